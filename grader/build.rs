@@ -15,7 +15,7 @@ const PARTS: &[&str] = &[
     "rubrics",
     "templates",
     "tests/submissions",
-    "grader/witness",
+    "grader/runner",
     "grader/judge",
 ];
 

@@ -2,17 +2,17 @@
 
 use ex00::{CausalOrder, ClockError, TimestampedEvent, VectorClock};
 use ex00_protocol::{Clocks, Order, Refusal, Slot};
+use runner::LiteMap;
 use std::mem;
-use witness::LiteMap;
 
 /// The clocks and events of one script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     clocks: LiteMap<Slot, VectorClock>,
     events: LiteMap<Slot, TimestampedEvent<u32>>,
 }
 
-impl World {
+impl Driver {
     #[expect(
         clippy::unwrap_or_default,
         reason = "`new` and `default` are two items of the contract"
@@ -46,7 +46,7 @@ fn wrong_refusal(error: &ClockError) -> Refusal {
     }
 }
 
-impl Clocks for World {
+impl Clocks for Driver {
     fn tick(&mut self, c: Slot, node: String) {
         self.clock(c).tick(&node);
     }

@@ -1,6 +1,6 @@
 //! The hidden checks of EX00: the contract of vector clocks, over random scripts.
 //!
-//! The contract determines nearly every answer, so most checks compare with the reference (`same`). Two kinds do not
+//! The contract determines nearly every answer, so most checks compare with the reference (`matches_reference`). Two kinds do not
 //! need it: the laws of a partial order, and histories of messages, whose causal order is known without any clock.
 //!
 //! A check's scripts use the calls it is about and the least that builds a state: `tick` alone builds any clock.
@@ -16,28 +16,19 @@
 //!   here looks at a representation, and no check says which clock is the larger in memory.
 //! - A persistent map behind `Arc`, where `clone` copies nothing: a clone is only ever told apart by later ticks.
 
-#[path = "judge/bytes.rs"]
 mod bytes;
-mod driver;
-#[path = "judge/events.rs"]
 mod events;
-#[path = "judge/history.rs"]
 mod history;
-#[path = "judge/order.rs"]
 mod order;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use std::ops::Range;
 
 use ex00_protocol::{Script, Slot, Step, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     ticks_count_each_node_alone,
     merge_takes_the_maximum_then_ticks,
     merge_learns_what_only_the_message_knows,
@@ -143,49 +134,55 @@ fn merging() -> impl Strategy<Value = Step> {
 }
 
 /// R1: a tick adds one to its node and to no other, and a node of which nothing is known counts zero.
-fn ticks_count_each_node_alone(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(asking_for_a_count()), same)
+fn ticks_count_each_node_alone(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asking(asking_for_a_count()), matches_reference)
 }
 
 /// R2: among clocks that know the same nodes, `merge` takes the larger counters, then ticks the local node.
-fn merge_takes_the_maximum_then_ticks(trial: &mut Trial<Script>) -> Verdict {
+fn merge_takes_the_maximum_then_ticks(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = asking(prop_oneof![merging(), asking_for_a_count()]);
-    trial.forall(script.prop_map(|script| [introductions(), script].concat()), same)
+    property.forall(
+        script.prop_map(|script| [introductions(), script].concat()),
+        matches_reference,
+    )
 }
 
 /// R2: `merge` works the same from and into an empty clock, and for nodes that one side only knows.
-fn merge_learns_what_only_the_message_knows(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(prop_oneof![merging(), asking_for_a_count()]), same)
+fn merge_learns_what_only_the_message_knows(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asking(prop_oneof![merging(), asking_for_a_count()]), matches_reference)
 }
 
 /// R4: the known nodes are exactly those that ticked, each once.
-fn nodes_are_those_that_ticked(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(clock().prop_map(known_nodes)), same)
+fn nodes_are_those_that_ticked(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asking(clock().prop_map(known_nodes)), matches_reference)
 }
 
 /// R4: the nodes of a received message are known, and so is the receiver.
-fn merging_makes_nodes_known(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(prop_oneof![merging(), clock().prop_map(known_nodes)]), same)
+fn merging_makes_nodes_known(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(
+        asking(prop_oneof![merging(), clock().prop_map(known_nodes)]),
+        matches_reference,
+    )
 }
 
 /// R7: `VectorClock::default()` has heard of nothing.
-fn a_default_clock_is_a_new_one(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(
+fn a_default_clock_is_a_new_one(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(
         asking(prop_oneof![clock().prop_map(default_to), asking_for_a_count()]),
-        same,
+        matches_reference,
     )
 }
 
 /// R7: a clone has the counters of its original, and neither follows the other.
-fn a_clone_is_independent(trial: &mut Trial<Script>) -> Verdict {
+fn a_clone_is_independent(property: &mut PropertyRunner<Script>) -> Verdict {
     let copying = two_clocks().prop_map(|(c, copy)| clone_to(c, copy));
-    trial.forall(asking(prop_oneof![copying, asking_for_a_count()]), same)
+    property.forall(asking(prop_oneof![copying, asking_for_a_count()]), matches_reference)
 }
 
 /// R7: a clock is `Send` and `Sync`; without them the step does not compile.
-fn a_clock_crosses_threads(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(
+fn a_clock_crosses_threads(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(
         asking((clock(), node()).prop_map(|(c, node)| get_across_threads(c, node))),
-        same,
+        matches_reference,
     )
 }

@@ -29,7 +29,7 @@ pub enum Refusal {
     Other,
 }
 
-witness::language! {
+runner::protocol! {
     /// Clocks and events by number. A clock that was not mentioned before is a new one. A step on an event that was
     /// never stamped does nothing and answers `false` or `None`.
     pub trait Clocks {

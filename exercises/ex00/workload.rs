@@ -1,10 +1,10 @@
 //! What is timed and counted: a comparison that has to look at every node, and the reception of a large message.
 
 use ex00::{CausalOrder, VectorClock};
+use runner::Work;
 use std::mem;
-use witness::Work;
 
-witness::workloads! { compare, merge }
+runner::workloads! { compare, merge }
 
 /// The names of `size` nodes.
 fn nodes(size: usize) -> Vec<String> {
@@ -26,7 +26,7 @@ fn compare(size: usize) -> Work {
     let nodes = nodes(size);
     let (mut left, mut right) = (clock(&nodes), clock(&nodes));
     right.tick(&nodes[size - 1]);
-    witness::work(move || {
+    runner::work(move || {
         mem::swap(&mut left, &mut right);
         match left.compare(&right) {
             CausalOrder::Before => 1,
@@ -42,7 +42,7 @@ fn merge(size: usize) -> Work {
     let nodes = nodes(size);
     let (receiver, message) = (clock(&nodes[..size * 2 / 3]), clock(&nodes[size / 3..]));
     let asked = [nodes[0].clone(), nodes[size / 2].clone(), nodes[size - 1].clone()];
-    witness::work(move || {
+    runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&message, &asked[0]);
         asked.iter().map(|node| receiver.get(node)).sum()

@@ -2,18 +2,18 @@
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode, hash_key, hash_vnode};
 use ex01_protocol::{DEFAULT_CONFIG, Node, Rings, Slot, config, key, node};
+use runner::LiteMap;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, RwLock};
 use std::thread;
-use witness::LiteMap;
 
 /// The rings of one script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     rings: LiteMap<Slot, ConsistentHashRing>,
 }
 
-impl World {
+impl Driver {
     fn ring(&mut self, slot: Slot) -> &mut ConsistentHashRing {
         self.rings.entry(slot).or_insert_with(|| new_ring(DEFAULT_CONFIG))
     }
@@ -80,7 +80,7 @@ fn sample(keys: u16) -> Vec<String> {
     (0..keys).map(key).collect()
 }
 
-impl Rings for World {
+impl Rings for Driver {
     fn create(&mut self, r: Slot, virtual_nodes: u16, replication: u8) {
         self.rings.insert(r, new_ring(config(virtual_nodes, replication)));
     }

@@ -1,7 +1,7 @@
 //! The hidden checks of EX01: the contract of a consistent hash ring, over random scripts.
 //!
 //! Which node holds a key depends on labels that every submission chooses for itself. So only memberships are compared
-//! with the reference (`same`); all else is judged by laws: answers about equal rings are equal, the holders of a key
+//! with the reference (`matches_reference`); all else is judged by laws: answers about equal rings are equal, the holders of a key
 //! follow from the points that the submission itself reports, and keys move only where a change explains it.
 //!
 //! A check's scripts use the calls it is about and the least that builds a ring. Rings with few virtual nodes are the
@@ -19,31 +19,16 @@
 //! - Replicas in a `HashSet` before they are returned: the driver sorts them, the primary apart.
 //! - Nodes that are equal if their names are (`perfect` too): nodes are compared field by field, never by `==`.
 
-mod driver;
-#[path = "judge/hashing.rs"]
 mod hashing;
-#[path = "judge/loads.rs"]
 mod loads;
-#[path = "judge/lookup.rs"]
 mod lookup;
-#[path = "judge/members.rs"]
 mod members;
-#[path = "judge/model.rs"]
 mod model;
-#[path = "judge/moves.rs"]
 mod moves;
-#[path = "judge/points.rs"]
 mod points;
-#[path = "judge/replicas.rs"]
 mod replicas;
-#[path = "judge/sharing.rs"]
 mod sharing;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use std::collections::BTreeSet;
 
@@ -51,7 +36,7 @@ use ex01_protocol::{Script, Slot, Step, key, steps::*};
 use proptest::{prelude::*, sample::subsequence};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     hashing::a_key_hashes_to_its_sha256,
     hashing::virtual_nodes_have_positions_of_their_own,
     hashing::positions_fill_all_bits,

@@ -55,7 +55,7 @@ fn literals(keys: u16) -> String {
     format!("(0..{keys}).map(|i| format!(\"key_{{i}}\")).collect::<Vec<_>>()")
 }
 
-witness::language! {
+runner::protocol! {
     /// Rings by number. A ring that was not created has the default configuration and no nodes. Bulk steps use the keys
     /// `key_0`, `key_1`..
     pub trait Rings {

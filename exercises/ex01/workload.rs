@@ -1,13 +1,13 @@
 //! The timed workloads. What they return follows from the contract, whatever the labels of the virtual nodes.
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
+use runner::Work;
 use std::any::Any;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use witness::Work;
 
-witness::workloads! { lookup, lookup_with_replicas, add_node, distribution_stats }
+runner::workloads! { lookup, lookup_with_replicas, add_node, distribution_stats }
 
 /// A ring of that many nodes of weight 1.
 fn ring(virtual_nodes: usize, replication_factor: usize, nodes: usize) -> ConsistentHashRing {
@@ -53,7 +53,7 @@ fn kept_ring(replication_factor: usize, size: usize) -> Rc<ConsistentHashRing> {
 fn lookups(replication_factor: usize, size: usize) -> Work {
     let ring = kept_ring(replication_factor, size);
     let keys = keys(100);
-    witness::work(move || {
+    runner::work(move || {
         keys.iter()
             .filter_map(|key| ring.lookup(key))
             .map(|found| 1 + found.replicas.len() as u64)
@@ -73,14 +73,14 @@ fn lookup_with_replicas(size: usize) -> Work {
 
 /// Builds a ring of `size` nodes of 100 virtual nodes each, one by one; counts its members.
 fn add_node(size: usize) -> Work {
-    witness::work(move || ring(100, 3, size).node_count() as u64)
+    runner::work(move || ring(100, 3, size).node_count() as u64)
 }
 
 /// The distribution of `size` keys over 100 nodes; the sum over the nodes is the number of keys.
 fn distribution_stats(size: usize) -> Work {
     let ring = ring(150, 1, 100);
     let keys = keys(size);
-    witness::work(move || {
+    runner::work(move || {
         let stats = ring.distribution_stats(&keys);
         stats.keys_per_node.values().map(|&count| count as u64).sum()
     })

@@ -11,12 +11,12 @@ use ex02_protocol::{
     AppendSent, Ballot, Entry, Hint, History, Nodes, Peer, Place, Proposal, Reach, Role, Size, Slot, Stored, Turn,
     VoteSent,
 };
+use runner::LiteMap;
 use std::time::Duration;
-use witness::LiteMap;
 
 /// The cluster and the nodes on their own of one script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     cluster: Option<Cluster>,
     alone: LiteMap<Slot, Alone>,
 }
@@ -120,7 +120,7 @@ fn applied(outputs: &[RaftOutput<u32>]) -> Vec<Entry> {
     outputs.iter().flat_map(entries).collect()
 }
 
-impl World {
+impl Driver {
     fn cluster(&mut self) -> &mut Cluster {
         self.cluster.get_or_insert_with(|| Cluster::new(5))
     }
@@ -132,7 +132,7 @@ impl World {
     }
 }
 
-impl Nodes for World {
+impl Nodes for Driver {
     fn cluster(&mut self, size: Size) {
         self.cluster = Some(Cluster::new(size.nodes()));
     }

@@ -1,7 +1,7 @@
 //! The hidden checks of EX02: the contract of one node, and the properties of clusters under faults.
 //!
 //! What one node answers is mostly determined by figure 2 of the paper, so those checks compare with the reference
-//! (`same`), over messages that could have come from a real cluster. They use the calls they are about and the least that
+//! (`matches_reference`), over messages that could have come from a real cluster. They use the calls they are about and the least that
 //! builds a state. A script that was cut down until its messages contradict each other proves nothing, and the law says
 //! so (`provided`).
 //!
@@ -27,32 +27,20 @@
 //! - Timers: some start the election timer anew whenever the term changes, some only where the statement says. Extra
 //!   timers are allowed everywhere, and must be in range.
 
-#[path = "judge/cluster.rs"]
 mod cluster;
-mod driver;
-#[path = "judge/election.rs"]
 mod election;
-#[path = "judge/follower.rs"]
 mod follower;
-#[path = "judge/leader.rs"]
 mod leader;
-#[path = "judge/progress.rs"]
 mod progress;
-#[path = "judge/safety.rs"]
 mod safety;
-#[cfg(test)]
-mod spec;
-#[path = "judge/timers.rs"]
 mod timers;
-#[cfg(test)]
-mod workload;
 
-use ex02_protocol::{HISTORIES, Peer, Script, Seen, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, Objection};
+use ex02_protocol::{HISTORIES, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
+use judge::{Case, Violation};
 use proptest::{prelude::*, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     election::a_higher_term_is_adopted,
     election::appends_bring_a_higher_term,
     election::a_timeout_starts_an_election,
@@ -127,8 +115,8 @@ fn winning(n: Slot, size: Size, term: u64) -> Vec<Step> {
 /// The law for scripts that could happen, and none for others.
 fn provided(
     possible: impl Fn(&[&Step]) -> bool,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Objection>,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
         if possible(&steps) { law(case) } else { Ok(()) }
@@ -136,14 +124,14 @@ fn provided(
 }
 
 /// Each step returns what the reference returns, but for what is not the law's business.
-fn same_but(blur: impl Fn(&mut Seen), text: &str) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+fn same_but(blur: impl Fn(&mut Response), text: &str) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             let (mut seen, mut expected) = (seen.clone(), expected.clone());
             blur(&mut seen);
             blur(&mut expected);
             if seen != expected {
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -151,10 +139,10 @@ fn same_but(blur: impl Fn(&mut Seen), text: &str) -> impl Fn(&Case<'_, Script>) 
 }
 
 /// Leaves of answers to requests their terms.
-fn only_terms(seen: &mut Seen) {
+fn only_terms(seen: &mut Response) {
     match seen {
-        Seen::request_vote(ballot) => ballot.granted = false,
-        Seen::append(stored) => stored.success = false,
+        Response::request_vote(ballot) => ballot.granted = false,
+        Response::append(stored) => stored.success = false,
         _ => {}
     }
 }

@@ -248,7 +248,7 @@ pub struct AppendSent {
     pub commit: u64,
 }
 
-witness::language! {
+runner::protocol! {
     /// A cluster, and nodes on their own. A node that was not mentioned before is new, in a cluster of five.
     pub trait Nodes {
         /// Starts a new cluster.

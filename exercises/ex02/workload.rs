@@ -1,9 +1,9 @@
 //! What is timed: commands replicated one by one on three nodes, and a heartbeat when there is nothing new to say.
 
 use ex02::{LogEntry, RaftConfig, RaftCore, RaftOutput, RequestVoteResponse};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { proposals, heartbeat }
+runner::workloads! { proposals, heartbeat }
 
 /// Three nodes, of which the first leads.
 struct Cluster {
@@ -76,7 +76,7 @@ fn value(entry: &LogEntry<u64>) -> u64 {
 
 /// `size` commands, each proposed and sent with a heartbeat of its own; then one more, so that all are applied by all.
 fn proposals(size: usize) -> Work {
-    witness::work(move || {
+    runner::work(move || {
         let mut cluster = Cluster::new();
         let mut sum = 0;
         for command in 0..size as u64 {
@@ -103,5 +103,5 @@ fn heartbeat(size: usize) -> Work {
         }
         cluster.heartbeat();
     }
-    witness::work(move || cluster.heartbeat() + cluster.followers.iter().map(RaftCore::commit_index).sum::<u64>())
+    runner::work(move || cluster.heartbeat() + cluster.followers.iter().map(RaftCore::commit_index).sum::<u64>())
 }

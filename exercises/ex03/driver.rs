@@ -2,15 +2,15 @@
 
 use ex03::{CRDT, GCounter, LWWMap, LWWRegister, ORSet, PNCounter, Timestamp};
 use ex03_protocol::{Order, Registry, Slot, counting, replica};
+use runner::{LiteMap, LiteSet};
 use std::cmp::Ordering;
 use std::mem;
 use std::thread::sleep;
 use std::time::Duration;
-use witness::{LiteMap, LiteSet};
 
 /// The replicas of one script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     gcounters: Slots<GCounter>,
     pncounters: Slots<PNCounter>,
     registers: Slots<LWWRegister<u32>>,
@@ -63,7 +63,7 @@ fn new_pncounter(_: String) -> PNCounter {
     PNCounter::new()
 }
 
-impl Registry for World {
+impl Registry for Driver {
     fn stamp_replica(&mut self, replica: String) -> String {
         Timestamp::new(replica).replica
     }

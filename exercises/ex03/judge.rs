@@ -1,7 +1,7 @@
 //! The hidden checks of EX03: five replicated types, over random scripts.
 //!
 //! What counters hold, and what a replica reads that merges nothing, the contract determines: such checks compare with
-//! the reference (`same`). Sets after merges are judged by the history itself: who had heard of which insertions when it
+//! the reference (`matches_reference`). Sets after merges are judged by the history itself: who had heard of which insertions when it
 //! removed. Registers and maps read the wall clock, or do not, so of concurrent writes any may win; their checks ask
 //! whether *one* order of the writes, in which a write comes after all that its writer had heard of, explains every
 //! answer. The laws of merging need no reference at all: states merged in different ways must look the same.
@@ -23,28 +23,17 @@
 //! - A map that keeps values apart from the timestamps of all keys ever written, or `Option`s in registers; `keys` in any
 //!   order, hence sorted by the driver.
 
-#[path = "judge/counters.rs"]
 mod counters;
-mod driver;
-#[path = "judge/map.rs"]
 mod map;
-#[path = "judge/register.rs"]
 mod register;
-#[path = "judge/set.rs"]
 mod set;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[path = "judge/stamps.rs"]
 mod stamps;
-#[cfg(test)]
-mod workload;
 
 use ex03_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     stamps::timestamps_are_ordered_by_time_then_replica,
     stamps::a_timestamp_keeps_its_replica,
     counters::gcounter_value_is_the_sum,

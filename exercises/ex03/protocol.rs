@@ -42,7 +42,7 @@ fn merging(letter: char, c: Slot, other: Slot) -> String {
     format!("{letter}{c}.merge(&{letter}{other}{clone});")
 }
 
-witness::language! {
+runner::protocol! {
     /// Replicas by type and number.
     pub trait Registry {
         /// The replica of a new timestamp.

@@ -1,9 +1,9 @@
 //! What is timed: the merge of two large sets that have much in common, and of two counters of many replicas.
 
 use ex03::{CRDT, GCounter, ORSet};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { merge_sets, merge_counters }
+runner::workloads! { merge_sets, merge_counters }
 
 /// A replica merges the state of another. Each has inserted `size` values, half of them in both; each has heard of the
 /// other before, and removed something since.
@@ -25,7 +25,7 @@ fn merge_sets(size: usize) -> Work {
         sender.insert(value);
     }
     let asked = [0, 1, 2, size / 2, size, size * 3 / 2 - 1];
-    witness::work(move || {
+    runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&sender);
         asked.iter().map(|value| u64::from(receiver.contains(value))).sum()
@@ -38,7 +38,7 @@ fn merge_counters(size: usize) -> Work {
     let (mut receiver, mut sender) = (GCounter::new(), GCounter::new());
     names[..size * 2 / 3].iter().for_each(|name| receiver.increment(name));
     names[size / 3..].iter().for_each(|name| sender.increment_by(name, 2));
-    witness::work(move || {
+    runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&sender);
         receiver.value()

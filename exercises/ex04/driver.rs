@@ -12,12 +12,12 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Instant;
 
 /// A member on its own, and a cluster.
-pub struct World {
+pub struct Driver {
     single: Single,
     cluster: Cluster,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             single: Single::new(Tuning::default()),
@@ -99,7 +99,7 @@ fn known(node: &GossipProtocol, itself: Peer) -> Vec<News> {
     known
 }
 
-impl Mesh for World {
+impl Mesh for Driver {
     fn tuned(&mut self, tuning: Tuning) {
         self.single = Single::new(tuning);
     }

@@ -4,30 +4,19 @@
 //! many messages a tick sends or of timers other than the one that the statement names. Clusters are judged by bounds that any
 //! gossip with the stated fan-out and duration keeps with room to spare. `notes.md` says which other designs must pass.
 
-#[path = "judge/cluster.rs"]
 mod cluster;
-mod driver;
-#[path = "judge/gossip.rs"]
 mod gossip;
-#[path = "judge/membership.rs"]
 mod membership;
-#[path = "judge/precedence.rs"]
 mod precedence;
-#[path = "judge/probes.rs"]
 mod probes;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex04_protocol::{Deed, News, Peer, SELF, Script, State, Step};
 use judge::Case;
 use proptest::prelude::*;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     membership::seeds_are_asked_for_all,
     membership::a_request_is_answered_with_all,
     membership::whoever_asks_becomes_a_member,

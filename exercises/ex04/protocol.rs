@@ -133,7 +133,7 @@ pub fn detection(members: u64, tuning: Tuning) -> u64 {
     2 * members + 2 + u64::from(tuning.suspicion) * (1 + log) + rounds(members)
 }
 
-witness::language! {
+runner::protocol! {
     /// A member on its own, named `p0`, and a cluster.
     pub trait Mesh {
         /// A new member on its own, that knows nobody.

@@ -1,12 +1,12 @@
 //! What is timed: a member of a large cluster that hears news, answers a probe and ticks.
 
 use ex04::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, Member, MemberId, MemberState, MemberUpdate};
+use runner::Work;
 use std::collections::HashMap;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Instant;
-use witness::Work;
 
-witness::workloads! { hear, tick }
+runner::workloads! { hear, tick }
 
 fn address(number: usize) -> SocketAddr {
     SocketAddr::from((Ipv4Addr::LOCALHOST, 1024 + number as u16))
@@ -53,7 +53,7 @@ fn member_of(size: usize) -> GossipProtocol {
 fn hear(size: usize) -> Work {
     let mut node = member_of(size);
     let mut next = 0;
-    witness::work(move || {
+    runner::work(move || {
         let updates = (0..10).map(|_| {
             next = next % size + 1;
             MemberUpdate {
@@ -75,5 +75,5 @@ fn hear(size: usize) -> Work {
 /// Ticks, and hears the answer; 1 if somebody was probed.
 fn tick(size: usize) -> Work {
     let mut node = member_of(size);
-    witness::work(move || u64::from(round(&mut node)))
+    runner::work(move || u64::from(round(&mut node)))
 }

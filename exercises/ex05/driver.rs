@@ -10,14 +10,14 @@ use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
 use ex05_protocol::{
     Answer, Asked, At, Contest, Epoch, Info, Locks, Outlived, Refusal, Settings, Slot, Term, Timed, Token,
 };
+use runner::LiteMap;
 use std::collections::BTreeMap;
 use std::mem;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
-use witness::LiteMap;
 
 /// A service, and what stands behind the script's numbers.
-pub struct World {
+pub struct Driver {
     epoch: Epoch,
     guards: LiteMap<Slot, LockGuard>,
     service: LockService,
@@ -26,7 +26,7 @@ pub struct World {
     short: Instant,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             epoch: Epoch::default(),
@@ -38,7 +38,7 @@ impl Default for World {
     }
 }
 
-impl World {
+impl Driver {
     fn token(&self, token: Token) -> FencingToken {
         FencingToken(token.number(&self.tokens))
     }
@@ -61,7 +61,7 @@ fn start(settings: &Settings) -> LockService {
     })
 }
 
-impl Locks for World {
+impl Locks for Driver {
     fn configure(&mut self, settings: Settings) {
         // Guards may be what a submission lacks: their type is not mentioned here.
         drop(mem::take(&mut self.guards));

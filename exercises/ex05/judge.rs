@@ -28,38 +28,24 @@
 //!   must be accepted only while the lock is free, and otherwise must merely do no harm.
 //! - Renewals counted from now, from the former end, or never to shorten a lease: hence two bounds instead of an end.
 
-#[path = "judge/asking.rs"]
 mod asking;
-mod driver;
-#[path = "judge/expiring.rs"]
 mod expiring;
-#[path = "judge/guarding.rs"]
 mod guarding;
-#[path = "judge/holding.rs"]
 mod holding;
-#[path = "judge/model.rs"]
 mod model;
-#[path = "judge/renewing.rs"]
 mod renewing;
-#[path = "judge/sharing.rs"]
 mod sharing;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[path = "judge/ticking.rs"]
 mod ticking;
-#[cfg(test)]
-mod workload;
 
 use ex05_protocol::{Script, Slot, Step, Term, Token, steps::*};
-use judge::{Trial, Verdict};
+use judge::{PropertyRunner, Verdict};
 use model::{Aspect, law};
 use proptest::{collection::vec, prelude::*, sample::select};
 use silence::always;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     holding::one_client_at_a_time_holds_a_lock,
     holding::a_refused_client_learns_who_and_until_when,
     holding::a_lease_lasts_as_long_as_asked,
@@ -188,6 +174,10 @@ fn some_expired() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// A check of scripts that wait.
-fn waiting(trial: &mut Trial<Script>, scripts: impl Strategy<Value = Vec<Step>>, wanted: &'static [Aspect]) -> Verdict {
-    always(trial.cases(WAITING), scripts, wanted)
+fn waiting(
+    property: &mut PropertyRunner<Script>,
+    scripts: impl Strategy<Value = Vec<Step>>,
+    wanted: &'static [Aspect],
+) -> Verdict {
+    always(property.cases(WAITING), scripts, wanted)
 }

@@ -286,7 +286,7 @@ impl Epoch {
     }
 }
 
-witness::language! {
+runner::protocol! {
     /// A service, guards of its locks, and slots of tokens. A script begins with a service whose default lease lasts an
     /// hour and that looks for expired locks at each tick.
     pub trait Locks {

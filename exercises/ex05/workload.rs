@@ -1,11 +1,11 @@
 //! What is timed: acquiring and releasing among many locks that are held, and cleaning up many that have expired.
 
 use ex05::{AcquireResult, LockService, LockServiceConfig};
+use runner::Work;
 use std::collections::HashMap;
 use std::time::Duration;
-use witness::Work;
 
-witness::workloads! { acquire_release, cleanup }
+runner::workloads! { acquire_release, cleanup }
 
 /// Acquisitions in one operation, and as many releases.
 const BATCH: usize = 64;
@@ -27,7 +27,7 @@ fn acquire_release(size: usize) -> Work {
         let _ = service.try_acquire(name.clone(), "holder".to_owned(), lease, HashMap::new());
     }
     let mut at = 0;
-    witness::work(move || {
+    runner::work(move || {
         let mut granted = 0;
         for _ in 0..BATCH {
             at = (at + 7919) % names.len();
@@ -54,7 +54,7 @@ fn cleanup(size: usize) -> Work {
     let is_silent = ![None, Some(Duration::from_secs(1)), lease].into_iter().any(grants);
     let told = if is_silent { 0 } else { names.len() as u64 };
     let mut service = service();
-    witness::work(move || {
+    runner::work(move || {
         for name in &names {
             let _ = service.try_acquire(name.clone(), client.clone(), lease, HashMap::new());
         }

@@ -12,9 +12,9 @@ mod topics;
 
 use ex06::{BrokerConfig, BrokerError, Message, MessageBroker};
 use ex06_protocol::{Aged, Broker, Described, Letter, Record, Refusal, Semantics, Slot, group, topic};
+use runner::{LiteMap, LiteSet};
 use std::collections::HashMap;
 use std::time::Instant;
-use witness::{LiteMap, LiteSet};
 
 /// Topic and partition.
 type Place = (String, u32);
@@ -23,7 +23,7 @@ type Place = (String, u32);
 type Who = (Slot, Slot);
 
 /// A broker, and what the script did with it.
-pub struct World {
+pub struct Driver {
     broker: MessageBroker,
     /// How many messages were made.
     messages: u32,
@@ -39,7 +39,7 @@ pub struct World {
     letters: LiteMap<Slot, bool>,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             broker: MessageBroker::new(BrokerConfig::default()),
@@ -53,7 +53,7 @@ impl Default for World {
     }
 }
 
-impl World {
+impl Driver {
     /// Starts again with another broker.
     fn restart(&mut self, set: impl FnOnce(&mut BrokerConfig)) {
         let mut config = BrokerConfig::default();
@@ -95,7 +95,7 @@ fn group_refusal(error: BrokerError) -> Refusal {
     }
 }
 
-impl Broker for World {
+impl Broker for Driver {
     fn default_partitions(&mut self, partitions: u8) {
         self.restart(|config| config.default_partitions = u32::from(partitions.max(1)));
     }

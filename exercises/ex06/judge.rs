@@ -2,7 +2,7 @@
 //!
 //! Where a message lies is for the broker to choose, so the judge believes what `publish` answers and keeps, from there, the
 //! books that the contract determines (`ledger`): what each group gets, in which order, how much at once, and from where it goes
-//! on. Where one partition and one consumer leave nothing open, answers are compared with the reference's (`same`). What several
+//! on. Where one partition and one consumer leave nothing open, answers are compared with the reference's (`matches_reference`). What several
 //! consumers get is judged by laws: nothing twice, nothing lost, partitions split evenly (`sharing`).
 //!
 //! What the statement leaves open never occurs in a script, or every answer is right: the partition of a message without a key,
@@ -30,39 +30,23 @@
 //! - A broker that removes expired messages whenever it is called, or hides them from `poll`: scripts with a short retention clean up
 //!   before they poll, and the statement says that only `cleanup_expired` removes what it counts.
 
-#[path = "judge/acks.rs"]
 mod acks;
-mod driver;
-#[path = "judge/groups.rs"]
 mod groups;
-#[path = "judge/guarantees.rs"]
 mod guarantees;
-#[path = "judge/ledger.rs"]
 mod ledger;
-#[path = "judge/offsets.rs"]
 mod offsets;
-#[path = "judge/publishing.rs"]
 mod publishing;
-#[path = "judge/reading.rs"]
 mod reading;
-#[path = "judge/retention.rs"]
 mod retention;
-#[path = "judge/sharing.rs"]
 mod sharing;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[path = "judge/topics.rs"]
 mod topics;
-#[cfg(test)]
-mod workload;
 
 use ex06_protocol::{Script, Semantics, Slot, Step, steps::*};
 use proptest::{collection::vec, option, prelude::*};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     topics::topics_are_created_once,
     topics::topics_keep_their_settings,
     topics::a_deleted_topic_takes_its_messages,

@@ -113,7 +113,7 @@ fn key_text(key: Option<u8>) -> String {
     key.map_or_else(|| "None".to_owned(), |key| format!("Some(b\"key{key}\".to_vec())"))
 }
 
-witness::language! {
+runner::protocol! {
     /// One broker. What a consumer *holds* is what was delivered to it and neither acknowledged nor refused. Steps that the
     /// contract leaves open do nothing: joining twice, subscribing to a topic that was never created, acknowledging or refusing
     /// what is not held.

@@ -1,11 +1,11 @@
 //! What is timed: messages on their way through a broker, and reading in the middle of a long partition.
 
 use ex06::{BrokerConfig, DeliverySemantics, Message, MessageBroker, TopicConfig};
+use runner::Work;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
-use witness::Work;
 
-witness::workloads! { stream, backlog }
+runner::workloads! { stream, backlog }
 
 /// Messages that are read and acknowledged at once.
 const BATCH: usize = 200;
@@ -71,7 +71,7 @@ fn consume(broker: &mut MessageBroker, max: usize) -> (usize, u64) {
 /// Publishes `size` messages to a new broker of four partitions, then reads and acknowledges them in batches.
 fn stream(size: usize) -> Work {
     let topic = TOPIC.to_owned();
-    witness::work(move || {
+    runner::work(move || {
         let (mut broker, now) = (broker(4), Instant::now());
         for number in 0..size {
             let _ = broker.publish(&topic, message(number, now));
@@ -97,7 +97,7 @@ fn backlog(size: usize) -> Work {
     for _ in 0..size.div_ceil(FEW) {
         consume(&mut broker, FEW);
     }
-    witness::work(move || {
+    runner::work(move || {
         let _ = broker.leave_group(&GROUP.to_owned(), &CONSUMER.to_owned());
         join(&mut broker);
         let messages = broker.poll(&GROUP.to_owned(), &CONSUMER.to_owned(), FEW, Duration::ZERO);

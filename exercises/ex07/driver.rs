@@ -11,13 +11,13 @@ use ex07::{ActiveSpan, Baggage, Span, SpanBuilder, TraceContext, Tracer};
 use ex07_protocol::{Attributes, Decider, Event, Ids, Kind, Remote, Slot, Status, Times, Tracing, Value, Way};
 use propagation::Headers;
 use recorder::Recorder;
+use runner::LiteMap;
 use sampling::Switch;
 use std::sync::Arc;
-use witness::LiteMap;
 
 /// What one script is about.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     contexts: LiteMap<Slot, TraceContext>,
     carriers: LiteMap<Slot, Headers>,
     baggage: LiteMap<Slot, Baggage>,
@@ -30,7 +30,7 @@ pub struct World {
     recorder: Arc<Recorder>,
 }
 
-impl World {
+impl Driver {
     /// The baggage in a slot.
     #[expect(clippy::unwrap_or_default, reason = "what a submission has is `new`")]
     fn bag(&mut self, b: Slot) -> &mut Baggage {
@@ -38,7 +38,7 @@ impl World {
     }
 }
 
-impl Tracing for World {
+impl Tracing for Driver {
     fn trace_to_hex(&mut self, high: u64, low: u64) -> String {
         contexts::trace_to_hex(high, low)
     }

@@ -1,6 +1,6 @@
 //! The hidden checks of EX07: W3C Trace Context, and spans that end once whatever happens.
 //!
-//! What the contract determines is compared with the reference (`same`): headers, attributes, which spans are exported and
+//! What the contract determines is compared with the reference (`matches_reference`): headers, attributes, which spans are exported and
 //! how often. Identifiers are drawn by the submission, so relations between them are judged by laws: who shares a trace,
 //! whose parent is whose (`kin`). A share of traces is judged by bounds on chance.
 //!
@@ -23,40 +23,24 @@
 //! - Headers cut at fixed positions, by `split('-')`, or read byte by byte by an automaton; a `tracestate` kept as it came
 //!   or written anew. Hence a `tracestate` is compared by its members, and no text is demanded but that of version 00.
 
-#[path = "judge/baggage.rs"]
 mod baggage;
-#[path = "judge/contexts.rs"]
 mod contexts;
-mod driver;
-#[path = "judge/exporting.rs"]
 mod exporting;
-#[path = "judge/headers.rs"]
 mod headers;
-#[path = "judge/ids.rs"]
 mod ids;
-#[path = "judge/kin.rs"]
 mod kin;
-#[path = "judge/lifetimes.rs"]
 mod lifetimes;
-#[path = "judge/propagation.rs"]
 mod propagation;
-#[path = "judge/recording.rs"]
 mod recording;
-#[path = "judge/sampling.rs"]
 mod sampling;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex07_protocol::{Decider, Script, Slot, Step};
-use judge::{Case, Objection, same};
+use judge::{Case, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     ids::ids_are_written_in_hexadecimal,
     ids::hexadecimal_is_read_back,
     ids::other_texts_are_no_ids,
@@ -111,12 +95,12 @@ judge::checks! {
     exporting::threads_share_a_tracer,
 }
 
-/// As `same`, if the statement settles every answer. A failing script is cut down, and must not end as an open question.
-fn settled(case: &Case<'_, Script>) -> Result<(), Objection> {
+/// As `matches_reference`, if the statement settles every answer. A failing script is cut down, and must not end as an open question.
+fn settled(case: &Case<'_, Script>) -> Result<(), Violation> {
     if case.steps().any(|(_, step, _)| is_open(step)) {
         return Ok(());
     }
-    same(case)
+    matches_reference(case)
 }
 
 /// What no script is made with, but may come of one that is cut down.

@@ -195,7 +195,7 @@ fn status(status: &Status) -> String {
     }
 }
 
-witness::language! {
+runner::protocol! {
     /// A tracer that samples everything unless another is asked for, and slots. A context that was not made is a fixed
     /// one, a builder that was not made is the tracer's, a span that was not started is not there.
     pub trait Tracing {

@@ -4,12 +4,12 @@ use ex07::{
     AlwaysOnSampler, AttributeValue, Carrier, ExportError, Propagator, Span, SpanExporter, SpanId, TraceContext,
     TraceFlags, TraceId, Tracer, W3CTraceContextPropagator,
 };
+use runner::Work;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use witness::Work;
 
-witness::workloads! { spans, inject_extract }
+runner::workloads! { spans, inject_extract }
 
 /// An exporter that counts.
 #[derive(Default)]
@@ -27,7 +27,7 @@ impl SpanExporter for Counter {
 fn spans(size: usize) -> Work {
     let counter = Arc::new(Counter::default());
     let tracer = Tracer::new("service", Arc::new(AlwaysOnSampler), counter.clone());
-    witness::work(move || {
+    runner::work(move || {
         let before = counter.0.load(Relaxed);
         let request = tracer.span("request").start();
         for number in 0..size {
@@ -76,7 +76,7 @@ fn inject_extract(size: usize) -> Work {
             trace_state: "congo=t61rcWkgMzE,rojo=00f067aa0ba902b7".to_owned(),
         })
         .collect();
-    witness::work(move || {
+    runner::work(move || {
         let mut sum = 0_u64;
         for context in &contexts {
             W3CTraceContextPropagator.inject(context, &mut headers);

@@ -1,32 +1,27 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 //!
-//! Servers listen on ports that the machine chooses. What must come is waited for with [`patience`]; no answer depends on how long
+//! Servers listen on ports that the machine chooses. What must come is waited for with [`polling`]; no answer depends on how long
 //! something took. The clock of retries is tokio's, stopped.
 
-#[path = "driver/clients.rs"]
 mod clients;
-#[path = "driver/extras.rs"]
 mod extras;
-#[path = "driver/limits.rs"]
 mod limits;
-#[path = "driver/middle.rs"]
 mod middle;
-#[path = "driver/tasks.rs"]
 mod tasks;
 
 use ex08::proto::Task;
 use ex08::proto::task_service_client::TaskServiceClient;
 use ex08::{GrpcServer, GrpcServerBuilder, GrpcServerConfig};
 use ex08_protocol::{Balance, Code, Health, NOTHING, OTHER, Opinion, Policy, Services, Slot, State, TaskView, Tried};
+use runner::aio::{Flavor, Runtime};
+use runner::polling;
 use std::net::SocketAddr;
 use std::time::UNIX_EPOCH;
 use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
-use witness::aio::{Flavor, Runtime};
-use witness::patience;
 
 /// A server, its tasks, and a client.
-pub struct World {
+pub struct Driver {
     runtime: Runtime,
     /// Made when it is needed first.
     client: Option<TaskServiceClient<Channel>>,
@@ -34,7 +29,7 @@ pub struct World {
     ids: Vec<String>,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::CurrentThread),
@@ -84,12 +79,12 @@ pub fn client(address: SocketAddr) -> TaskServiceClient<Channel> {
 /// What must come, unless it never does.
 pub async fn in_time<T>(event: impl Future<Output = T>) -> Option<T> {
     let mut event = std::pin::pin!(event);
-    for _ in 0..patience::looks() {
-        if let Ok(come) = tokio::time::timeout(patience::LOOK, &mut event).await {
+    for _ in 0..polling::looks() {
+        if let Ok(come) = tokio::time::timeout(polling::LOOK, &mut event).await {
             return Some(come);
         }
     }
-    patience::give_up();
+    polling::give_up();
     None
 }
 
@@ -129,7 +124,7 @@ pub fn view(task: Task) -> TaskView {
     }
 }
 
-impl World {
+impl Driver {
     /// The client of the script's server.
     fn client(&mut self) -> TaskServiceClient<Channel> {
         if self.client.is_none() {
@@ -149,7 +144,7 @@ impl World {
     }
 }
 
-impl Services for World {
+impl Services for Driver {
     fn create(
         &mut self,
         title: String,

@@ -1,28 +1,19 @@
 //! The hidden checks of EX08: a real server and real clients on the loopback.
 //!
-//! Where the statement determines the answers they are compared with the reference's (`same`). Choices of a balancer, waits and
+//! Where the statement determines the answers they are compared with the reference's (`matches_reference`). Choices of a balancer, waits and
 //! health are judged by laws, since their starting points and small variations are open. Nothing is decided by a clock: what
 //! must happen is waited for with much patience, and the clock of retries stands still.
 
-#[path = "judge/clients.rs"]
 mod clients;
-mod driver;
-#[path = "judge/middle.rs"]
 mod middle;
-#[path = "judge/servers.rs"]
 mod servers;
-#[cfg(test)]
-mod spec;
-#[path = "judge/tasks.rs"]
 mod tasks;
-#[cfg(test)]
-mod workload;
 
 use ex08_protocol::Script;
-use judge::{Case, Objection};
+use judge::{Case, Violation};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     tasks::created_tasks_can_be_read,
     tasks::bad_requests_have_their_codes,
     tasks::lists_stream_tasks_in_order,
@@ -55,11 +46,11 @@ judge::checks! {
     servers::a_taken_address_is_an_error,
 }
 
-/// Like `same`, with words of this check.
-fn same_as_told(case: &Case<'_, Script>, law: &str) -> Result<(), Objection> {
+/// Like `matches_reference`, with words of this check.
+fn same_as_told(case: &Case<'_, Script>, law: &str) -> Result<(), Violation> {
     let expected = case.expected();
     match case.steps().find(|(at, _, seen)| **seen != expected[*at]) {
-        Some((at, _, seen)) => Err(Objection::at(
+        Some((at, _, seen)) => Err(Violation::at(
             at,
             format!("{law}: expected {:?}, got {seen:?}", expected[at]),
         )),

@@ -137,7 +137,7 @@ pub enum Health {
     NotServing,
 }
 
-witness::language! {
+runner::protocol! {
     /// A server, a client, and their parts.
     pub trait Services {
         /// Creates a task.

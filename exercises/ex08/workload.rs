@@ -4,10 +4,10 @@ use ex08::proto::CreateTaskRequest;
 use ex08::proto::GetTaskRequest;
 use ex08::proto::task_service_client::TaskServiceClient;
 use ex08::{GrpcServerBuilder, GrpcServerConfig};
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 
-witness::workloads! { unary }
+runner::workloads! { unary }
 
 /// Reads one of a few tasks, `size` times.
 fn unary(size: usize) -> Work {
@@ -32,7 +32,7 @@ fn unary(size: usize) -> Work {
         }
         (client, ids)
     });
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut sum = 0;
             for at in 0..size {

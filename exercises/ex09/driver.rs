@@ -23,10 +23,10 @@ use ex09_protocol::{
     Act, Answered, Delivery, Done, Doors, Instance, Knock, Moment, NO_LEASE, Notes, Operation, Order, Refusal,
     Registry, Relation, Resident, Service, Slot, Status, Wanted,
 };
-use witness::aio::{Call, Flavor, Runtime};
+use runner::aio::{Call, Flavor, Runtime};
 
 /// A registry, the watches on it, and what stands behind the script's numbers.
-pub struct World {
+pub struct Driver {
     watches: Vec<Watch>,
     registry: Resident<ServiceRegistry>,
     notes: Notes,
@@ -46,7 +46,7 @@ struct Watch {
     deletions: bool,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         let runtime = Runtime::new(Flavor::CurrentThread);
         let registry = start(&runtime, RegistryConfig::default());
@@ -61,7 +61,7 @@ impl Default for World {
     }
 }
 
-impl World {
+impl Driver {
     /// Starts again with another registry.
     fn restart(&mut self, config: RegistryConfig) {
         self.watches.clear();
@@ -113,7 +113,7 @@ fn to_read(key: &str) -> TxnOp {
     }
 }
 
-impl Registry for World {
+impl Registry for Driver {
     fn limit_watchers(&mut self, limit: u8) {
         watches::limit(self, limit);
     }

@@ -1,6 +1,6 @@
 //! The hidden checks of EX09: a multi-version registry, asked by scripts.
 //!
-//! Where the contract determines the answer a script's answers are compared with the reference's (`same`): reads, past
+//! Where the contract determines the answer a script's answers are compared with the reference's (`matches_reference`): reads, past
 //! and present, versions, transactions, what a watch delivers. Revisions are compared as moments of the script, since
 //! their numbers are open. What is not determined is judged by laws: revisions only have to rise, the events of one
 //! commit may come in any order, a slow watch may end or catch up, a short lease may be raised or refused, and a
@@ -25,32 +25,20 @@
 //!   goes on whoever comes: hence a new service may have to wait for the next round, a status is waited for, and the
 //!   servers that are probed have threads of their own.
 
-#[path = "judge/concurrency.rs"]
 mod concurrency;
-mod driver;
-#[path = "judge/keys.rs"]
 mod keys;
-#[path = "judge/leases.rs"]
 mod leases;
-#[path = "judge/past.rs"]
 mod past;
-#[path = "judge/services.rs"]
 mod services;
-#[cfg(test)]
-mod spec;
-#[path = "judge/transactions.rs"]
 mod transactions;
-#[path = "judge/watches.rs"]
 mod watches;
-#[cfg(test)]
-mod workload;
 
-use ex09_protocol::{Moment, Operation, Script, Seen, Slot, Step};
-use judge::{Case, Objection};
+use ex09_protocol::{Moment, Operation, Response, Script, Slot, Step};
+use judge::{Case, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     keys::reads_see_the_last_write,
     keys::deletions_are_counted_and_returned,
     keys::a_put_tells_what_it_replaced,
@@ -156,15 +144,15 @@ fn script(steps: impl Strategy<Value = Step>, longest: usize) -> impl Strategy<V
 }
 
 /// The law of steps that say themselves whether all is well.
-fn all_is_well(case: &Case<'_, Script>, fault: &str) -> Result<(), Objection> {
-    let faulty = |seen: &Seen| match seen {
-        Seen::age(well) | Seen::outlive(well) | Seen::await_expiry(well) => !well,
-        Seen::expire(left) | Seen::expire_unheard(left) => !left.is_empty(),
-        Seen::discover_status((found, right)) => found != right,
+fn all_is_well(case: &Case<'_, Script>, fault: &str) -> Result<(), Violation> {
+    let faulty = |seen: &Response| match seen {
+        Response::age(well) | Response::outlive(well) | Response::await_expiry(well) => !well,
+        Response::expire(left) | Response::expire_unheard(left) => !left.is_empty(),
+        Response::discover_status((found, right)) => found != right,
         _ => false,
     };
     match case.steps().find(|(_, _, seen)| faulty(seen)) {
-        Some((at, _, _)) => Err(Objection::at(at, fault)),
+        Some((at, _, _)) => Err(Violation::at(at, fault)),
         None => Ok(()),
     }
 }

@@ -4,18 +4,18 @@
 //! the steps `write`, `erase` and `commit` note the revision they were answered, and moment `n` is the `n`-th of those,
 //! the first being 1. As an answer, moment 0 is a revision that was not noted. Leases, watches and doors have slots.
 
+use runner::aio::Call;
 use serde::{Deserialize, Serialize};
-use witness::aio::Call;
 
-#[path = "driver/doors.rs"]
-mod doors;
-#[path = "driver/plain.rs"]
-mod plain;
-#[path = "driver/resident.rs"]
-mod resident;
-pub use doors::Doors;
-pub use plain::*;
-pub use resident::Resident;
+// This file is a crate root; the inline module places its parts in `protocol/`.
+mod protocol {
+    pub mod doors;
+    pub mod plain;
+    pub mod resident;
+}
+pub use protocol::doors::Doors;
+pub use protocol::plain::*;
+pub use protocol::resident::Resident;
 
 /// The number of a lease, of a watch or of a door.
 pub type Slot = u8;
@@ -241,7 +241,7 @@ pub struct Answered {
     pub reply: Reply,
 }
 
-witness::language! {
+runner::protocol! {
     /// One registry, with the default configuration unless a step says otherwise.
     pub trait Registry {
         /// A new registry that allows so many watchers a key, at least one.

@@ -2,10 +2,10 @@
 
 use ex09::{GetOptions, PutOptions, RegistryConfig, ServiceRegistry, WatchEvent, WatchOptions};
 use ex09_protocol::Resident;
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 
-witness::workloads! { put_get, prefix_read, fan_out }
+runner::workloads! { put_get, prefix_read, fan_out }
 
 /// Operations in one: starting to wait for a future costs as much as some of them.
 const BATCH: usize = 64;
@@ -35,7 +35,7 @@ fn put_get(size: usize) -> Work {
         .collect();
     let registry = holding(&runtime, &keys);
     let mut at = 0;
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut sum = 0;
             for _ in 0..BATCH {
@@ -63,7 +63,7 @@ fn prefix_read(size: usize) -> Work {
     let wanted = (0..16).map(|number| format!("/services/m/{number:08}"));
     let keys: Vec<String> = others.chain(wanted).collect();
     let registry = holding(&runtime, &keys);
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut sum = 0;
             for _ in 0..BATCH {
@@ -100,7 +100,7 @@ fn fan_out(size: usize) -> Work {
     });
     let mut watches = Resident::new(&runtime, watches);
     let mut value = 0_u8;
-    witness::work(move || {
+    runner::work(move || {
         value = value.wrapping_add(1);
         runtime.block_on(async {
             let _ = registry.put(&key, vec![value], PutOptions::default()).await;

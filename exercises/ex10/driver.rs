@@ -7,15 +7,15 @@ mod wires;
 
 use ex10::{ChaosConfig, ChaosRunner, ClockSimulator, FailpointRegistry, NetworkSimulator, SimulationMode};
 use ex10_protocol::{Action, Chaos, Condition, Delay, Event, Kind, Life, Node, Outcome, Plan, Report, Sent};
+use runner::aio::{Flavor, Runtime};
 use std::any::Any;
 use std::cell::OnceCell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
-use witness::aio::{Flavor, Runtime};
 
 /// One of everything.
-pub struct World {
+pub struct Driver {
     runtime: Runtime,
     registry: Arc<FailpointRegistry>,
     network: Arc<NetworkSimulator>,
@@ -25,7 +25,7 @@ pub struct World {
     calls: Arc<AtomicU64>,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         // Virtual time: what sleeps costs nothing.
         let runtime = Runtime::new(Flavor::Paused);
@@ -58,7 +58,7 @@ fn runner(
     ChaosRunner::new(config, Arc::clone(network), Arc::clone(clock), Arc::clone(registry))
 }
 
-impl World {
+impl Driver {
     fn runner(&self) -> &ChaosRunner {
         let make = || -> Box<dyn Any> { Box::new(runner(1, &self.network, &self.clock, &self.registry)) };
         let runner = self.runner.get_or_init(make).downcast_ref();
@@ -75,7 +75,7 @@ fn millis(time: Duration) -> u64 {
     time.as_millis() as u64
 }
 
-impl Chaos for World {
+impl Chaos for Driver {
     fn register(&mut self, name: String, action: Action, condition: Option<Condition>, count: Option<u8>) {
         points::register(self, name, action, condition, count);
     }
@@ -188,7 +188,7 @@ impl Chaos for World {
         let after = Instant::now();
         std::thread::sleep(Duration::from_millis(3));
         let least = after.elapsed().as_secs_f64() * f64::from(scale);
-        let now = witness::block_on(clock.now()).as_secs_f64();
+        let now = runner::block_on(clock.now()).as_secs_f64();
         let most = before.elapsed().as_secs_f64() * f64::from(scale);
         least <= now + 0.001 && now <= most + 0.001
     }

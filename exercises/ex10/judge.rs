@@ -1,28 +1,19 @@
 //! The hidden checks of EX10: failpoints, network, clock and scenarios, asked by scripts.
 //!
-//! Where the contract determines the answer it is compared with the reference's (`same`). What is random is judged by
+//! Where the contract determines the answer it is compared with the reference's (`matches_reference`). What is random is judged by
 //! counting: of `n` independent draws, the number of those with a property is off its mean by less than a bound of
 //! Hoeffding (*Probability inequalities for sums of bounded random variables*, 1963) but for one case in 10^12.
 
-mod driver;
-#[path = "judge/network.rs"]
 mod network;
-#[path = "judge/points.rs"]
 mod points;
-#[path = "judge/scenarios.rs"]
 mod scenarios;
-#[cfg(test)]
-mod spec;
-#[path = "judge/time.rs"]
 mod time;
-#[cfg(test)]
-mod workload;
 
 use ex10_protocol::Script;
 use proptest::{prelude::*, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     points::a_failpoint_does_what_it_is_told,
     points::actions_compose,
     points::conditions_decide,

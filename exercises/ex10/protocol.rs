@@ -202,7 +202,7 @@ pub struct Report {
     pub millis: u64,
 }
 
-witness::language! {
+runner::protocol! {
     /// A registry of failpoints, a network, a clock and a runner over them.
     pub trait Chaos {
         /// Adds a failpoint.

@@ -1,11 +1,11 @@
 //! What is timed: what chaos costs where there is none.
 
 use ex10::{FailpointAction, FailpointRegistry, NetworkConfig, NetworkSimulator};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 use std::time::Duration;
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
 
-witness::workloads! { failpoint_off, plain_send }
+runner::workloads! { failpoint_off, plain_send }
 
 /// Operations in one: starting to wait for a future costs as much as some of them.
 const BATCH: usize = 256;
@@ -25,7 +25,7 @@ fn failpoint_off(size: usize) -> Work {
             .await;
         registry.disable("point::off").await;
     });
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut passed = 0;
             for _ in 0..BATCH {
@@ -48,7 +48,7 @@ fn plain_send(size: usize) -> Work {
     let network = NetworkSimulator::new(config, Some(1));
     let (from, to) = ("a".to_owned(), "b".to_owned());
     let message = std::sync::Arc::new(vec![1_u8; size]);
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut arrived = 0;
             for _ in 0..BATCH {

@@ -3,12 +3,12 @@
 use ex11::{CapClassification, CapError, CapProperty, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
 use ex11_protocol::{Holding, Kind, Level, Refusal, Systems, listed, name_of};
+use runner::{LiteMap, LiteSet, block_on};
 use std::mem;
-use witness::{LiteMap, LiteSet, block_on};
 
 /// The system of a script, and its clients.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     system: Option<CapSimulator>,
     size: u8,
     sessions: LiteMap<u8, ClientSession>,
@@ -18,7 +18,7 @@ pub struct World {
     written: LiteMap<(String, u64), u64>,
 }
 
-impl World {
+impl Driver {
     /// None is made by itself: a story without its making would not say which it is.
     fn system(&mut self) -> Result<&mut CapSimulator, Refusal> {
         self.system.as_mut().ok_or(Refusal::Unmade)
@@ -81,7 +81,7 @@ fn level_of(level: Level) -> ConsistencyLevel {
     }
 }
 
-impl Systems for World {
+impl Systems for Driver {
     fn simulate(&mut self, kind: Kind, n: u8, w: u8, r: u8) {
         let quorum = QuorumConfig {
             n: n.into(),

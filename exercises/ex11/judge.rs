@@ -4,23 +4,15 @@
 //! Steps that write and read say nothing of versions, which have checks of their own: a mistake in their numbers costs once.
 //! `notes.md` says which other designs must pass, and what is left open.
 
-mod driver;
-#[path = "judge/sessions.rs"]
 mod sessions;
-#[cfg(test)]
-mod spec;
-#[path = "judge/systems.rs"]
 mod systems;
-#[path = "judge/words.rs"]
 mod words;
-#[cfg(test)]
-mod workload;
 
 use ex11_protocol::{Kind, Level, Script, Step, steps::*};
 use proptest::{collection::vec, prelude::*};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     words::quorums_meet_exactly_above_n,
     words::strong_quorums_meet,
     words::available_quorums_are_single,

@@ -80,7 +80,7 @@ fn names(nodes: u8) -> String {
     names.collect::<Vec<_>>().join(", ")
 }
 
-witness::language! {
+runner::protocol! {
     /// One system and its clients. Nothing happens before they are made.
     pub trait Systems {
         /// A new system with quorums of its own.

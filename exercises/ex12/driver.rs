@@ -6,13 +6,13 @@ mod words;
 use cluster::Cluster;
 use ex12::{Acceptor, Learner, MultiPaxos, PaxosInstance, Phase1Message, Phase2Message, ProposalNumber, Proposer};
 use ex12_protocol::{Decision, Events, Number, Order, Paxos, Place, Reach, Reply, Slot, Vote, Word, word_of};
-use witness::LiteMap;
-use witness::aio::{Flavor, Runtime};
+use runner::LiteMap;
+use runner::aio::{Flavor, Runtime};
 use words::{number, proposal, value, word};
 
 /// The cluster, the roles and the engines of one script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     cluster: Option<Cluster>,
     acceptors: LiteMap<Slot, Acceptor>,
     proposers: LiteMap<Slot, Proposer>,
@@ -27,7 +27,7 @@ pub struct World {
     runtime: Option<Runtime>,
 }
 
-impl World {
+impl Driver {
     fn cluster(&mut self) -> &mut Cluster {
         self.cluster.get_or_insert_with(|| Cluster::new(5))
     }
@@ -60,7 +60,7 @@ impl World {
     }
 }
 
-impl Paxos for World {
+impl Paxos for Driver {
     fn cluster(&mut self, acceptors: u8) {
         self.cluster = Some(Cluster::new(acceptors.clamp(1, 7)));
     }

@@ -7,37 +7,22 @@
 //! schedules of competing proposers, losses, repetitions and late messages are judged by the properties of Paxos alone.
 //! `notes.md` says which other designs must pass, and what is left open.
 
-#[path = "judge/acceptor.rs"]
 mod acceptor;
-#[path = "judge/adoption.rs"]
 mod adoption;
-#[path = "judge/cluster.rs"]
 mod cluster;
-mod driver;
-#[path = "judge/instance.rs"]
 mod instance;
-#[path = "judge/leader.rs"]
 mod leader;
-#[path = "judge/learner.rs"]
 mod learner;
-#[path = "judge/progress.rs"]
 mod progress;
-#[path = "judge/proposer.rs"]
 mod proposer;
-#[path = "judge/safety.rs"]
 mod safety;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex12_protocol::{Number, Script, Slot};
 use proptest::prelude::*;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     proposer::numbers_compare_by_round_first,
     proposer::a_proposal_has_a_number_of_its_own,
     proposer::a_refusal_is_outbid,

@@ -123,7 +123,7 @@ pub enum Happening {
 /// What happened in a step, in order.
 pub type Events = Vec<Happening>;
 
-witness::language! {
+runner::protocol! {
     /// A cluster, and roles and engines on their own. What was not mentioned before is new: a cluster of five acceptors, a
     /// proposer named like its slot, engines of five acceptors.
     pub trait Paxos {

@@ -1,14 +1,14 @@
 //! What is timed: a log that is written from its beginning under one leader.
 
 use ex12::{ConsensusResult, MultiPaxos, Value};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { append }
+runner::workloads! { append }
 
 /// Appends `size` entries to a new log, one by one; the sum of what was chosen.
 fn append(size: usize) -> Work {
-    let runtime = witness::aio::Runtime::new(witness::aio::Flavor::CurrentThread);
-    witness::work(move || {
+    let runtime = runner::aio::Runtime::new(runner::aio::Flavor::CurrentThread);
+    runner::work(move || {
         runtime.block_on(async {
             let mut log = MultiPaxos::new(3);
             let mut sum = 0;

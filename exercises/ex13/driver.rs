@@ -3,30 +3,24 @@
 //! Time is virtual: it stands still while anything can happen, and then leaps to the next timer. So elections take no
 //! time of the machine, waiting for a condition is as good as being told, and how busy the machine is changes nothing.
 
-#[path = "driver/cluster.rs"]
 mod cluster;
-#[path = "driver/log.rs"]
 mod log;
-#[path = "driver/machines.rs"]
 mod machines;
-#[path = "driver/network.rs"]
 mod network;
-#[path = "driver/single.rs"]
 mod single;
-#[path = "driver/together.rs"]
 mod together;
 
 use ex13::{MemStorage, RaftError, Response};
 use ex13_protocol::{Act, Answered, Called, Ends, Look, Node, Nonsense, Op, Progress, Record, Reply, Slot, Track};
+use runner::aio::{Call, Flavor, Runtime};
 use std::time::Duration;
 use tokio::time::timeout;
-use witness::aio::{Call, Flavor, Runtime};
 
 /// How long, in virtual time, somebody waits before an answer is no longer expected: some twenty election timeouts.
 const PATIENCE: Duration = Duration::from_secs(6);
 
 /// What a script works with.
-pub struct World {
+pub struct Driver {
     storage: MemStorage,
     track: Track,
     machines: machines::Machines,
@@ -36,7 +30,7 @@ pub struct World {
     runtime: Runtime,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             storage: MemStorage::new(),
@@ -90,7 +84,7 @@ async fn outcome<T>(
     }
 }
 
-impl Node for World {
+impl Node for Driver {
     fn append_to_log(&mut self, term: u64, values: Vec<Vec<u8>>) -> bool {
         log::append_to_log(self, term, values)
     }

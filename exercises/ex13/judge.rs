@@ -3,7 +3,7 @@
 //! The library is the submission's own affair as long as its contract is kept, so three kinds of scripts are enough:
 //! one storage or state machine, by the methods that the library itself would call; calls from node to node; and whole
 //! clusters, from which at most one node is away. In the latter the answer to a client never depends on who leads or
-//! when, so answers are compared with the reference's (`same`). Where they are not determined, laws judge: what nodes
+//! when, so answers are compared with the reference's (`matches_reference`). Where they are not determined, laws judge: what nodes
 //! say of themselves must fit together, a node without a majority must not answer, a concurrent history must have a
 //! sequential explanation (Herlihy and Wing, *Linearizability*, 1990).
 //!
@@ -13,36 +13,22 @@
 //! # Other designs considered
 //! See `notes.md` beside this file.
 
-#[path = "judge/clients.rs"]
 mod clients;
-#[path = "judge/concurrency.rs"]
 mod concurrency;
-mod driver;
-#[path = "judge/failover.rs"]
 mod failover;
-#[path = "judge/log.rs"]
 mod log;
-#[path = "judge/machines.rs"]
 mod machines;
-#[path = "judge/membership.rs"]
 mod membership;
-#[path = "judge/metrics.rs"]
 mod metrics;
-#[path = "judge/network.rs"]
 mod network;
-#[path = "judge/snapshots.rs"]
 mod snapshots;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
-use ex13_protocol::{Script, Seen, Step, steps::*};
-use judge::{Case, Objection};
+use ex13_protocol::{Response, Script, Step, steps::*};
+use judge::{Case, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     log::the_course_methods_keep_a_log,
     log::the_library_finds_its_log,
     log::both_views_show_the_same_log,
@@ -123,9 +109,9 @@ fn read_all() -> Vec<Step> {
 }
 
 /// The law of steps whose every answer must have some property.
-fn each(is_right: impl Fn(&Seen) -> bool, fault: &str) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+fn each(is_right: impl Fn(&Response) -> bool, fault: &str) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| match case.steps().find(|(_, _, seen)| !is_right(seen)) {
-        Some((at, _, _)) => Err(Objection::at(at, fault)),
+        Some((at, _, _)) => Err(Violation::at(at, fault)),
         None => Ok(()),
     }
 }

@@ -5,8 +5,8 @@
 //! far it lies from an end. A cluster keeps at most one of its nodes *away*, isolated or stopped, so that a majority
 //! always stands, and every operation of a client has an answer that the contract determines.
 
+use runner::aio::Call;
 use serde::{Deserialize, Serialize};
-use witness::aio::Call;
 
 /// The number of a state machine or of a snapshot.
 pub type Slot = u8;
@@ -221,7 +221,7 @@ pub fn voters(named: &[u8]) -> Vec<u64> {
     voters
 }
 
-witness::language! {
+runner::protocol! {
     /// A storage, state machines, a network, clusters.
     pub trait Node {
         /// Appends entries of the course's type that write these values.

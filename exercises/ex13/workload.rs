@@ -4,10 +4,10 @@
 use ex13::{KvStateMachine, MemStorage, Request, Response, TypeConfig};
 use openraft::storage::RaftStateMachine;
 use openraft::{CommittedLeaderId, Entry, EntryPayload, LogId};
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 
-witness::workloads! { apply }
+runner::workloads! { apply }
 
 /// Applies a batch of `size` entries, the next ones of the log.
 fn apply(size: usize) -> Work {
@@ -15,7 +15,7 @@ fn apply(size: usize) -> Work {
     let opened = runtime.block_on(KvStateMachine::open(&MemStorage::new()));
     let mut machine = opened.expect("an empty storage can be opened");
     let mut index = 0;
-    witness::work(move || {
+    runner::work(move || {
         let next = |_| {
             index += 1;
             let request = Request::Set {

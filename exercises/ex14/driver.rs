@@ -7,9 +7,9 @@ use ex14::{
     Dht, DhtError, KBucket, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId, Reply, RoutingTable, Transport,
 };
 use ex14_protocol::{Contact, Found, Id, Kademlia, Message, Refusal, address, node_id, prefix};
+use runner::aio::{Flavor, Runtime};
+use runner::{LiteMap, LiteSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use witness::aio::{Flavor, Runtime};
-use witness::{LiteMap, LiteSet};
 
 /// Contacts of a bucket of a node.
 const K: usize = 20;
@@ -17,7 +17,7 @@ const K: usize = 20;
 const LONGEST_WAIT: u8 = 4;
 
 /// What the script built.
-pub struct World {
+pub struct Driver {
     bucket: KBucket,
     table: RoutingTable,
     dht: Option<Dht>,
@@ -93,7 +93,7 @@ fn no_answer() -> DhtError {
     DhtError::Network("no answer".to_owned())
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             bucket: KBucket::new(K),
@@ -105,7 +105,7 @@ impl Default for World {
     }
 }
 
-impl Drop for World {
+impl Drop for Driver {
     fn drop(&mut self) {
         // The nodes hold the wire, which holds the nodes.
         let nodes = std::mem::take(&mut lock(&self.network).nodes);
@@ -113,7 +113,7 @@ impl Drop for World {
     }
 }
 
-impl World {
+impl Driver {
     fn found(&mut self, n: u16) {
         // Whoever lacks it hears of it here, and not in a task of the submission's, which may swallow it.
         let _ = no_answer();
@@ -217,7 +217,7 @@ fn heard(message: KademliaMessage) -> Message {
     }
 }
 
-impl Kademlia for World {
+impl Kademlia for Driver {
     fn xor(&mut self, a: Id, b: Id) -> Id {
         Id(NodeId(a.0).xor_distance(&NodeId(b.0)).0)
     }

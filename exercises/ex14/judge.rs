@@ -5,30 +5,19 @@
 //! statement then finds the true closest nodes: a node of the answer that shares the longest prefix with a missed one
 //! would know a contact that shares a longer one. Other networks are judged by what must be found, never by a path.
 
-#[path = "judge/buckets.rs"]
 mod buckets;
-mod driver;
-#[path = "judge/identifiers.rs"]
 mod identifiers;
-#[path = "judge/lookups.rs"]
 mod lookups;
-#[path = "judge/messages.rs"]
 mod messages;
-#[cfg(test)]
-mod spec;
-#[path = "judge/tables.rs"]
 mod tables;
-#[path = "judge/values.rs"]
 mod values;
-#[cfg(test)]
-mod workload;
 
 use ex14_protocol::{Id, Script, Step, distance, node_id, spread};
 use judge::Case;
 use proptest::prelude::*;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     identifiers::distances_are_bitwise_differences,
     identifiers::prefixes_count_the_common_bits,
     identifiers::bits_are_counted_from_the_most_significant,

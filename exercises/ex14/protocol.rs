@@ -113,7 +113,7 @@ pub fn prefix(a: &Id, b: &Id) -> usize {
     first.map_or(256, |at| at * 8 + distance[at].leading_zeros() as usize)
 }
 
-witness::language! {
+runner::protocol! {
     /// Everything that EX14 can be asked to do.
     pub trait Kademlia {
         /// The XOR distance.

@@ -1,9 +1,9 @@
 //! The timed workload.
 
 use ex14::{NodeAddr, NodeId, RoutingTable};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { closest }
+runner::workloads! { closest }
 
 /// The 20 closest of `size` contacts to 20 targets; sums bytes of the farthest.
 fn closest(size: usize) -> Work {
@@ -18,7 +18,7 @@ fn closest(size: usize) -> Work {
     let targets: Vec<NodeId> = (0..20)
         .map(|number| NodeId(ex14_protocol::spread(5000 + number).0))
         .collect();
-    witness::work(move || {
+    runner::work(move || {
         let last = targets.iter().filter_map(|target| table.closest(target, 20).pop());
         last.map(|node| u64::from(node.id.0[0]) + 1).sum()
     })

@@ -9,8 +9,8 @@ use arena::Arena;
 use ex15::{LeaderElection, NodeId, PhiAccrualDetector, ShardId, ShardManager};
 use ex15_protocol::{Algorithm, Answer, Clusters, Health, Look, Move, Outcome, Post, Slot, State, Word};
 use member::{Member, THRESHOLD};
+use runner::LiteMap;
 use std::time::{Duration, Instant};
-use witness::LiteMap;
 use words::{ids, posts};
 
 /// A detector, and when it heard its last heartbeat.
@@ -22,7 +22,7 @@ struct Watcher {
 
 /// Everything there is in a script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     watchers: LiteMap<Slot, Watcher>,
     nodes: LiteMap<Slot, LeaderElection>,
     arena: Option<Arena>,
@@ -46,7 +46,7 @@ fn number(phi: f64) -> Option<f64> {
     (!phi.is_nan()).then_some(phi)
 }
 
-impl World {
+impl Driver {
     fn watcher(&mut self, d: Slot) -> &mut Watcher {
         self.watchers.entry(d).or_insert_with(|| watcher(8.0, 10))
     }
@@ -72,7 +72,7 @@ impl World {
     }
 }
 
-impl Clusters for World {
+impl Clusters for Driver {
     fn detector(&mut self, d: Slot, tenths: u16, samples: u8) {
         let made = watcher(f64::from(tenths) / 10.0, usize::from(samples.max(1)));
         self.watchers.insert(d, made);

@@ -6,36 +6,21 @@
 //! leads in the end. Owners of shards are taken as they come, and only counted. `members.rs` keeps a model of the members
 //! that says nothing where a detector may decide either way. No check looks at the real clock; `notes.md` says more.
 
-#[path = "judge/bully.rs"]
 mod bully;
-#[path = "judge/clusters.rs"]
 mod clusters;
-#[path = "judge/detector.rs"]
 mod detector;
-mod driver;
-#[path = "judge/health.rs"]
 mod health;
-#[path = "judge/members.rs"]
 mod members;
-#[path = "judge/model.rs"]
 mod model;
-#[path = "judge/raft.rs"]
 mod raft;
-#[path = "judge/settled.rs"]
 mod settled;
-#[path = "judge/shards.rs"]
 mod shards;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex15_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     detector::phi_is_a_number,
     detector::phi_rises_with_silence,
     detector::a_long_silence_is_suspicious,

@@ -135,7 +135,7 @@ fn algorithm(algorithm: Algorithm) -> String {
     format!("LeaderElectionAlgorithm::{algorithm:?}")
 }
 
-witness::language! {
+runner::protocol! {
     /// Detectors, elections, shards, a manager and a server. What was not made has a meaning: a detector of threshold 8 and
     /// 10 samples, a bully 3 among 1 to 5, a cluster of 5 bullies, 16 shards, manager 5 with 16 shards.
     pub trait Clusters {

@@ -1,9 +1,9 @@
 //! What can be timed: shards that are balanced as nodes come and go.
 
 use ex15::{NodeId, ShardManager};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { rebalance }
+runner::workloads! { rebalance }
 
 /// A node goes, and another comes, of 8; sums the moves.
 fn rebalance(size: usize) -> Work {
@@ -11,7 +11,7 @@ fn rebalance(size: usize) -> Work {
     let mut first = 0;
     let nodes = |first: u64| (first..first + 8).map(NodeId).collect::<Vec<_>>();
     shards.assign(&nodes(first));
-    witness::work(move || {
+    runner::work(move || {
         first += 1;
         shards.rebalance(&nodes(first)).len() as u64
     })

@@ -1,25 +1,20 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 
-#[path = "driver/definitions.rs"]
 mod definitions;
-#[path = "driver/envelopes.rs"]
 mod envelopes;
-#[path = "driver/meanwhile.rs"]
 mod meanwhile;
-#[path = "driver/people.rs"]
 mod people;
-#[path = "driver/wires.rs"]
 mod wires;
 
 use ex16::{MetadataMap, UserServiceClient, UserServiceServer};
 use ex16_protocol::{Answer, Definitions, Grpc, Method, Named, Refusal, Slot};
+use runner::LiteMap;
+use runner::aio::{Flavor, Runtime};
 use std::mem;
 use std::sync::Arc;
-use witness::LiteMap;
-use witness::aio::{Flavor, Runtime};
 
 /// One of everything, made when it is first needed, and clients by address.
-pub struct World {
+pub struct Driver {
     runtime: Runtime,
     metadata: Option<MetadataMap>,
     service: Option<Arc<UserServiceServer>>,
@@ -30,7 +25,7 @@ pub struct World {
     host: String,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
@@ -43,7 +38,7 @@ impl Default for World {
     }
 }
 
-impl Drop for World {
+impl Drop for Driver {
     /// Inside the runtime, where a submission may expect to be.
     fn drop(&mut self) {
         let (service, clients) = (self.service.take(), mem::take(&mut self.clients));
@@ -51,7 +46,7 @@ impl Drop for World {
     }
 }
 
-impl Grpc for World {
+impl Grpc for Driver {
     fn request(&mut self, text: String) -> (String, String) {
         envelopes::request(text)
     }

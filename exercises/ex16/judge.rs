@@ -1,26 +1,17 @@
 //! The hidden checks of EX16: envelopes, codes, a service that is asked directly, clients that reach it, and definitions of services.
 //!
-//! The contract determines nearly every answer, so most checks compare with the reference (`same`). Where two creations compete for one
+//! The contract determines nearly every answer, so most checks compare with the reference (`matches_reference`). Where two creations compete for one
 //! e-mail, either may win. What else was thought of is in notes.md.
 
-#[path = "judge/definitions.rs"]
 mod definitions;
-mod driver;
-#[path = "judge/envelopes.rs"]
 mod envelopes;
-#[path = "judge/people.rs"]
 mod people;
-#[cfg(test)]
-mod spec;
-#[path = "judge/wires.rs"]
 mod wires;
-#[cfg(test)]
-mod workload;
 
 use ex16_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     envelopes::messages_stay_as_they_are,
     envelopes::requests_carry_metadata,
     envelopes::responses_carry_metadata,

@@ -178,7 +178,7 @@ fn question(e: Slot) -> String {
     format!("Request::new(GetUserRequest {{ user_id: id_of_e{e} }})")
 }
 
-witness::language! {
+runner::protocol! {
     /// A map of metadata, a service, and servers and clients by address: a client is made when it is first needed.
     pub trait Grpc {
         /// A message in a request: seen, and taken out.

@@ -2,10 +2,10 @@
 //! about what it costs.
 
 use ex16::{CreateUserRequest, GetUserRequest, Request, UserService, UserServiceServer};
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 
-witness::workloads! { ask }
+runner::workloads! { ask }
 
 /// Asks for the last of `size` users.
 fn ask(size: usize) -> Work {
@@ -20,7 +20,7 @@ fn ask(size: usize) -> Work {
         let answer = runtime.block_on(service.create_user(Request::new(creation)));
         last = answer.map_or(last, |answer| answer.into_inner().user.id);
     }
-    witness::work(move || {
+    runner::work(move || {
         let question = GetUserRequest { user_id: last.clone() };
         let answer = runtime.block_on(service.get_user(Request::new(question)));
         answer.map_or(0, |answer| u64::from(answer.into_inner().user.is_some()))

@@ -1,8 +1,6 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 
-#[path = "driver/slots.rs"]
 mod slots;
-#[path = "driver/values.rs"]
 mod values;
 
 use ex17::automerge::{AutoCommit, Automerge, Value};
@@ -11,14 +9,14 @@ use ex17::{
     VectorClock,
 };
 use ex17_protocol::{Datum, Library, Slot, actor, counts_of, written};
+use runner::LiteSet;
 use slots::Slots;
 use std::mem;
 use values::{datum_of, value_of};
-use witness::LiteSet;
 
 /// The clocks and replicas of one script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     clocks: Slots<VectorClock>,
     gcounters: Slots<GCounter>,
     pncounters: Slots<PNCounter>,
@@ -56,7 +54,7 @@ fn sorted<T: Ord>(values: impl IntoIterator<Item = T>) -> Vec<T> {
     values
 }
 
-impl Library for World {
+impl Library for Driver {
     fn clock_inc(&mut self, k: Slot, actor: u64) {
         self.clocks.get(k, VectorClock::new).inc(actor);
     }

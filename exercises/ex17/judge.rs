@@ -1,7 +1,7 @@
 //! The hidden checks of EX17: clocks, seven replicated types, the traits and documents, over random scripts.
 //!
 //! What clocks, counters, growing sets, maps and operations hold, and what a list shows that merges nothing, the contract
-//! determines: such checks compare with the reference (`same`). The rest is judged by history. Sets that remove: who had heard
+//! determines: such checks compare with the reference (`matches_reference`). The rest is judged by history. Sets that remove: who had heard
 //! of which additions when it removed. Registers: which of the writes that were heard of no other one has seen, by their
 //! clocks. Documents: whether one order of the writes explains every answer. Lists: whether one order of all elements does, in
 //! which each was inserted where the script says. The laws of merging need no reference at all: states merged in different ways
@@ -11,34 +11,20 @@
 //! different writes of a register have different clocks, each of which says what its author had seen.
 //! What else was thought of is in notes.md.
 
-#[path = "judge/clocks.rs"]
 mod clocks;
-#[path = "judge/counters.rs"]
 mod counters;
-#[path = "judge/documents.rs"]
 mod documents;
-mod driver;
-#[path = "judge/gset.rs"]
 mod gset;
-#[path = "judge/list.rs"]
 mod list;
-#[path = "judge/map.rs"]
 mod map;
-#[path = "judge/orswot.rs"]
 mod orswot;
-#[path = "judge/register.rs"]
 mod register;
-#[cfg(test)]
-mod spec;
-#[path = "judge/traits.rs"]
 mod traits;
-#[cfg(test)]
-mod workload;
 
 use ex17_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     clocks::a_clock_counts_each_actor,
     clocks::a_clock_merges_by_maximum,
     clocks::clocks_with_the_same_counts_are_equal,

@@ -101,7 +101,7 @@ fn clock(counts: &[(u64, u64)]) -> String {
     )
 }
 
-witness::language! {
+runner::protocol! {
     /// Clocks and replicas by type and number.
     pub trait Library {
         /// Counts an event.

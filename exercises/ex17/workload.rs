@@ -1,9 +1,9 @@
 //! What is timed: the merge of two large sets that have much in common, and of two small ones with a long past.
 
 use ex17::{Orswot, StateCrdt};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { merge_sets, merge_after_removals }
+runner::workloads! { merge_sets, merge_after_removals }
 
 /// A replica merges the state of another. Each has added `size` values, half of them in both; each has heard of the other
 /// before, and removed something since.
@@ -25,7 +25,7 @@ fn merge_sets(size: usize) -> Work {
         sender.add(value, 2);
     }
     let asked = [0, 1, 2, size / 2, size, size * 3 / 2 - 1];
-    witness::work(move || {
+    runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&sender);
         asked.iter().map(|value| u64::from(receiver.contains(value))).sum()
@@ -47,7 +47,7 @@ fn merge_after_removals(size: usize) -> Work {
     sender.merge(&receiver);
     sender.add(size, 2);
     let asked = [0, size / 2, size, size + 15];
-    witness::work(move || {
+    runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&sender);
         asked.iter().map(|value| u64::from(receiver.contains(value))).sum()

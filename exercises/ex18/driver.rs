@@ -1,21 +1,16 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 
-#[path = "driver/kafka.rs"]
 mod kafka;
-#[path = "driver/messages.rs"]
 mod messages;
-#[path = "driver/nats.rs"]
 mod nats;
-#[path = "driver/rabbit.rs"]
 mod rabbit;
-#[path = "driver/redis.rs"]
 mod redis;
 
 use ex18_protocol::{Heard, Letter, Pending, Place, Queues, Record, Reset, Slot, Waited};
+use runner::aio::{Flavor, Runtime};
 use std::collections::BTreeMap;
 use std::mem;
 use std::time::Duration;
-use witness::aio::{Flavor, Runtime};
 
 /// How long something is waited for that does not come.
 const PATIENCE: Duration = Duration::from_millis(10);
@@ -23,7 +18,7 @@ const PATIENCE: Duration = Duration::from_millis(10);
 const LONG: Duration = Duration::from_secs(1);
 
 /// One of each system, and the number of the last message.
-pub struct World {
+pub struct Driver {
     runtime: Runtime,
     kafka: kafka::Kafka,
     nats: nats::Nats,
@@ -32,7 +27,7 @@ pub struct World {
     messages: u32,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
@@ -45,7 +40,7 @@ impl Default for World {
     }
 }
 
-impl Drop for World {
+impl Drop for Driver {
     /// Inside the runtime, where a submission may expect to be.
     fn drop(&mut self) {
         let (kafka, nats) = (mem::take(&mut self.kafka), mem::take(&mut self.nats));
@@ -54,7 +49,7 @@ impl Drop for World {
     }
 }
 
-impl World {
+impl Driver {
     /// What the next message says.
     fn next_message(&mut self) -> String {
         self.messages += 1;
@@ -67,7 +62,7 @@ fn text(payload: &[u8]) -> String {
     String::from_utf8_lossy(payload).into_owned()
 }
 
-impl Queues for World {
+impl Queues for Driver {
     fn message_ids(&mut self, messages: u16) -> usize {
         messages::ids(messages)
     }

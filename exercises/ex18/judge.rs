@@ -1,7 +1,7 @@
 //! The hidden checks of EX18: four message queues, asked by scripts.
 //!
 //! NATS, RabbitMQ and Redis answer one client at a time, so a script's answers are determined and compared with the reference's
-//! (`same`): times and ids stay in the driver, which knows entries by their numbers. Kafka leaves open which partition a message
+//! (`matches_reference`): times and ids stay in the driver, which knows entries by their numbers. Kafka leaves open which partition a message
 //! goes to, in which order partitions are read and who of a group reads what; there a ledger replays the script and asks for
 //! what every design shares: offsets without gaps, each partition in order, each message once for each group.
 //!
@@ -15,33 +15,20 @@
 //! - A RabbitMQ whose `next` answers `None` at once if nothing is ready, and one that waits: the driver takes both for nothing.
 //! - Streams as sorted vectors, ids counted for all streams together, pending entries by consumer.
 
-mod driver;
-#[path = "judge/groups.rs"]
 mod groups;
-#[path = "judge/kafka.rs"]
 mod kafka;
-#[path = "judge/ledger.rs"]
 mod ledger;
-#[path = "judge/messages.rs"]
 mod messages;
-#[path = "judge/nats.rs"]
 mod nats;
-#[path = "judge/pending.rs"]
 mod pending;
-#[path = "judge/rabbit.rs"]
 mod rabbit;
-#[path = "judge/redis.rs"]
 mod redis;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex18_protocol::{Script, Step};
 use proptest::{collection::vec, prelude::*};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     messages::message_ids_never_repeat,
     messages::messages_are_dated,
     kafka::offsets_count_from_zero_without_gaps,

@@ -111,7 +111,7 @@ fn count_text(count: Option<u8>) -> String {
     format!("{count:?}")
 }
 
-witness::language! {
+runner::protocol! {
     /// One producer with its consumers, one NATS client, one connection to RabbitMQ, one set of streams. Steps on what was never
     /// made do nothing. Unless a step says otherwise, waiting is given up after ten milliseconds of a clock that stands still while
     /// something can be done.

@@ -3,12 +3,12 @@
 use ex18::{
     FutureProducer, KafkaConfig, RabbitChannel, RabbitConnection, RabbitConsumer, RedisStreams, StreamConsumer,
 };
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 use std::collections::HashMap;
 use std::time::Duration;
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
 
-witness::workloads! { log, queue, stream }
+runner::workloads! { log, queue, stream }
 
 /// Operations in one: starting to wait for a future costs as much as some of them.
 const BATCH: usize = 32;
@@ -32,7 +32,7 @@ fn log(size: usize) -> Work {
         (producer, consumer)
     });
     let mut number = size.max(1);
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut sum = 0;
             for _ in 0..BATCH {
@@ -63,7 +63,7 @@ fn queue(size: usize) -> Work {
         (channel, consumer)
     });
     let mut number = size;
-    witness::work(move || {
+    runner::work(move || {
         // It stays: a channel need not outlive it.
         let _ = &connection;
         runtime.block_on(async {
@@ -100,7 +100,7 @@ fn stream(size: usize) -> Work {
         let _ = redis.xgroup_create("stream", "readers", "$").await;
         redis
     });
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut sum = 0;
             for _ in 0..BATCH {

@@ -13,14 +13,14 @@ mod spans;
 
 use ex19::{Span, TracerProvider};
 use ex19_protocol::{Context, News, Place, Record, Slot, Status, Telemetry, Times, Turn, name};
+use runner::LiteMap;
 use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread::ScopedJoinHandle;
-use witness::LiteMap;
 
 /// What one script is about.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     spans: LiteMap<Slot, Span>,
     /// Spans whose slot another one took. What becomes of a span that is dropped without an end is left open, so none is before the script is over.
     kept: Vec<Span>,
@@ -31,7 +31,7 @@ pub struct World {
     meters: meters::Meters,
 }
 
-impl World {
+impl Driver {
     fn keep(&mut self, s: Slot, span: Span) {
         self.kept.extend(self.spans.insert(s, span));
     }
@@ -44,7 +44,7 @@ fn join_all(threads: Vec<ScopedJoinHandle<'_, ()>>) {
     }
 }
 
-impl Telemetry for World {
+impl Telemetry for Driver {
     fn trace_ids(&mut self, threads: u8, count: u16) -> Vec<String> {
         ids::traces(threads, count)
     }

@@ -1,35 +1,22 @@
 //! The hidden checks of EX19: W3C Trace Context, who is whose child, who hears of spans, where they go, and numbers.
 //!
-//! What the contract determines is compared with the reference (`same`): identifiers that a submission draws are told by whose they are, so that
+//! What the contract determines is compared with the reference (`matches_reference`): identifiers that a submission draws are told by whose they are, so that
 //! they can be compared too. The standard is asked where its levels 1 (2021) and 2 agree. `notes.md` says which other designs must pass.
 
-#[path = "judge/contexts.rs"]
 mod contexts;
-mod driver;
-#[path = "judge/exports.rs"]
 mod exports;
-#[path = "judge/headers.rs"]
 mod headers;
-#[path = "judge/ids.rs"]
 mod ids;
-#[path = "judge/kin.rs"]
 mod kin;
-#[path = "judge/layers.rs"]
 mod layers;
-#[path = "judge/meters.rs"]
 mod meters;
-#[path = "judge/spans.rs"]
 mod spans;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex19_protocol::{Script, Slot};
 use proptest::{prelude::*, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     ids::ids_are_hexadecimal,
     ids::ids_are_drawn_at_random,
     spans::spans_are_what_they_are_given,

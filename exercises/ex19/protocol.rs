@@ -150,7 +150,7 @@ fn headers(traceparent: Option<&String>, tracestate: Option<&String>) -> String 
     format!("[{}]", all.into_iter().flatten().collect::<Vec<_>>().join(", "))
 }
 
-witness::language! {
+runner::protocol! {
     /// Tracing of all kinds. A span that was not made is not there; a provider with one exporter is, until another is asked for.
     pub trait Telemetry {
         /// So many trace identifiers from each of some threads.

@@ -1,15 +1,15 @@
 //! What could be timed: the life of a span, and the way of a context through headers. No budget rests on it.
 
 use ex19::{SpanContext, TraceContextPropagator, TracerProvider};
+use runner::Work;
 use std::collections::HashMap;
-use witness::Work;
 
-witness::workloads! { live, propagate }
+runner::workloads! { live, propagate }
 
 /// `size` spans that begin, are described, end and leave.
 fn live(size: usize) -> Work {
     let provider = TracerProvider::builder().build();
-    witness::work(move || {
+    runner::work(move || {
         for _ in 0..size {
             let mut span = provider.tracer("shop").start("order");
             span.set_attribute("http.method", "GET");
@@ -25,7 +25,7 @@ fn propagate(size: usize) -> Work {
     let provider = TracerProvider::builder().build();
     let context = SpanContext::from_span(&provider.tracer("shop").start("order"));
     let propagator = TraceContextPropagator::new();
-    witness::work(move || {
+    runner::work(move || {
         let read = (0..size).filter(|_| {
             let mut headers = HashMap::new();
             propagator.inject(&context, &mut headers);

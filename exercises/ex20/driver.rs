@@ -7,8 +7,8 @@ mod wires;
 
 use ex20::{DistributedSystem, FailureDetector, NetworkSimulator, PartialFailureHandler};
 use ex20_protocol::{Attempt, Detector, Failure, Fate, Fundamentals, Node, Preset, State, Tale, Tally};
+use runner::aio::{Flavor, Runtime};
 use std::time::{Duration, Instant};
-use witness::aio::{Flavor, Runtime};
 
 /// The rates and latencies of the network: a new one is made of them when it is needed.
 #[derive(Clone, Copy, Default)]
@@ -20,14 +20,14 @@ struct Settings {
 }
 
 /// A network and a system.
-pub struct World {
+pub struct Driver {
     /// Virtual time: what sleeps costs nothing.
     runtime: Runtime,
     settings: Settings,
     system: Option<DistributedSystem>,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
@@ -51,7 +51,7 @@ fn micros(time: Duration) -> u64 {
     time.as_micros() as u64
 }
 
-impl Fundamentals for World {
+impl Fundamentals for Driver {
     fn fallacies(&mut self) -> Vec<String> {
         ideas::fallacies()
     }
@@ -124,7 +124,7 @@ impl Fundamentals for World {
 
     fn alive(&mut self, timeout: u8, node: Node, silence: u8) -> bool {
         let detector = FailureDetector::new(u64::from(timeout) * HOUR_MS);
-        witness::block_on(detector.is_node_alive(&systems::name(node), ago(silence)))
+        runner::block_on(detector.is_node_alive(&systems::name(node), ago(silence)))
     }
 
     fn alive_by(&mut self, timeout: u8, interval: u8, threshold: u8, node: Node, silence: u8) -> bool {
@@ -132,7 +132,7 @@ impl Fundamentals for World {
         detector.timeout = HOUR * u32::from(timeout);
         detector.heartbeat_interval = HOUR * u32::from(interval);
         detector.suspicion_threshold = u32::from(threshold);
-        witness::block_on(detector.is_node_alive(&systems::name(node), ago(silence)))
+        runner::block_on(detector.is_node_alive(&systems::name(node), ago(silence)))
     }
 
     fn new_handler(&mut self) -> (u32, u64) {

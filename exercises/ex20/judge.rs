@@ -1,6 +1,6 @@
 //! The hidden checks of EX20: names and texts, a network that fails, a detector, retries and a small system.
 //!
-//! Where the contract determines the answer it is compared with the reference's (`same`); times are virtual, and a wait is
+//! Where the contract determines the answer it is compared with the reference's (`matches_reference`); times are virtual, and a wait is
 //! accepted within the bounds of the statement, whatever jitter there is. What is random is judged by counting: of `n`
 //! independent draws, the number of those with a property is off its mean by less than a bound of Hoeffding
 //! (*Probability inequalities for sums of bounded random variables*, 1963) but for one case in 10^12.
@@ -8,26 +8,16 @@
 //! Heartbeats are real instants, in hours: a wrong verdict would need a machine that hesitates for an hour.
 //! What else was thought of is in notes.md.
 
-#[path = "judge/detector.rs"]
 mod detector;
-mod driver;
-#[path = "judge/ideas.rs"]
 mod ideas;
-#[path = "judge/network.rs"]
 mod network;
-#[path = "judge/retry.rs"]
 mod retry;
-#[cfg(test)]
-mod spec;
-#[path = "judge/system.rs"]
 mod system;
-#[cfg(test)]
-mod workload;
 
 use ex20_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     ideas::the_eight_fallacies_differ,
     ideas::the_five_reasons_differ,
     ideas::the_seven_challenges_differ,

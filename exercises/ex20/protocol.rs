@@ -112,7 +112,7 @@ pub enum State {
     Other,
 }
 
-witness::language! {
+runner::protocol! {
     /// One network, described by its rates and latencies; one system on it; detectors and retries by themselves.
     pub trait Fundamentals {
         /// The texts of the eight fallacies.

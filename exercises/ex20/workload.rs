@@ -2,16 +2,16 @@
 //! wrong, and what a message takes its time for is the timer's.
 
 use ex20::NetworkSimulator;
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 
-witness::workloads! { send }
+runner::workloads! { send }
 
 /// Sends `size` messages, one after another, and adds up what arrives.
 fn send(size: usize) -> Work {
     let runtime = Runtime::new(Flavor::Paused);
     let network = NetworkSimulator::reliable();
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut sum = 0;
             for number in 0..size as u64 {

@@ -1,26 +1,22 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 
-#[path = "driver/conflicts.rs"]
 mod conflicts;
-#[path = "driver/multi.rs"]
 mod multi;
-#[path = "driver/ring.rs"]
 mod ring;
-#[path = "driver/single.rs"]
 mod single;
 
 use ex21::ReplicationError;
 use ex21_protocol::{Answer, Clusters, Copies, Hint, Mode, Rival, Rule, Settled, Slot, Written};
+use runner::aio::{Boxed, BoxedSend, Flavor, Runtime};
 use std::mem;
 use std::panic::resume_unwind;
 use std::time::Duration;
-use witness::aio::{Boxed, BoxedSend, Flavor, Runtime};
 
 /// Whatever ends, ends before: on a clock that is not real, it passes at once when nothing else can happen.
 const FOR_EVER: Duration = Duration::from_secs(1000);
 
 /// One cluster of each kind, and the number of the last value.
-pub struct World {
+pub struct Driver {
     runtime: Runtime,
     single: single::Single,
     multi: multi::Multi,
@@ -28,7 +24,7 @@ pub struct World {
     values: u32,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
@@ -40,7 +36,7 @@ impl Default for World {
     }
 }
 
-impl Drop for World {
+impl Drop for Driver {
     /// Inside the runtime, where a submission may expect to be.
     fn drop(&mut self) {
         let (single, multi) = (mem::take(&mut self.single), mem::take(&mut self.multi));
@@ -49,7 +45,7 @@ impl Drop for World {
     }
 }
 
-impl World {
+impl Driver {
     /// What the next write says.
     fn next_value(&mut self) -> String {
         self.values += 1;
@@ -96,7 +92,7 @@ fn answer(result: Result<(), ReplicationError>) -> Answer {
     }
 }
 
-impl Clusters for World {
+impl Clusters for Driver {
     fn lead(&mut self, mode: Mode, lags: Vec<u16>) {
         single::lead(self, mode, lags);
     }

@@ -1,6 +1,6 @@
 //! The hidden checks of EX21: three ways to replicate, asked by scripts.
 //!
-//! Where the statement determines an answer it is compared with the reference's (`same`). What it leaves open is never compared:
+//! Where the statement determines an answer it is compared with the reference's (`matches_reference`). What it leaves open is never compared:
 //! who is elected, versions, how long a write takes. For these there are laws that replay the script.
 //!
 //! The clock of the runtime is paused, so a lag of hours costs nothing, and tasks of one thread take turns where tokio has them
@@ -15,35 +15,21 @@
 //! - Reads of exactly `R` nodes, and of all that are there.
 //! - Leaders that remember what they changed, or what all agreed on, or that count versions in vectors.
 
-#[path = "judge/conflicts.rs"]
 mod conflicts;
-mod driver;
-#[path = "judge/elections.rs"]
 mod elections;
-#[path = "judge/failover.rs"]
 mod failover;
-#[path = "judge/handoff.rs"]
 mod handoff;
-#[path = "judge/modes.rs"]
 mod modes;
-#[path = "judge/quorums.rs"]
 mod quorums;
-#[path = "judge/regions.rs"]
 mod regions;
-#[path = "judge/repair.rs"]
 mod repair;
-#[cfg(test)]
-mod spec;
-#[path = "judge/versions.rs"]
 mod versions;
-#[cfg(test)]
-mod workload;
 
 use ex21_protocol::{Script, Step};
 use proptest::{collection::vec, prelude::*};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     elections::nodes_are_described,
     elections::nobody_writes_without_a_leader,
     elections::exactly_one_node_leads,

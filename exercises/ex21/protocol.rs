@@ -119,7 +119,7 @@ fn absent_text(nodes: &[Slot]) -> String {
     format!("[{}]", names.join(", "))
 }
 
-witness::language! {
+runner::protocol! {
     /// One cluster of each kind. Steps on a cluster that was never made do nothing.
     pub trait Clusters {
         /// Makes a cluster in which `n0` leads, and adds followers `n1`, `n2`.. with these lags.

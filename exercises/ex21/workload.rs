@@ -1,10 +1,10 @@
 //! What could be timed: writes and reads of a cluster without a leader. No budget rests on it.
 
 use ex21::LeaderlessCluster;
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 
-witness::workloads! { quorum }
+runner::workloads! { quorum }
 
 /// Writes and reads `size` keys, one after another.
 fn quorum(size: usize) -> Work {
@@ -16,7 +16,7 @@ fn quorum(size: usize) -> Work {
         }
         cluster
     });
-    witness::work(move || {
+    runner::work(move || {
         runtime.block_on(async {
             let mut length = 0;
             for number in 0..size {

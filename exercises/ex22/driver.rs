@@ -11,13 +11,13 @@ use cluster::Cluster;
 use ex22::GossipProtocol;
 use ex22_protocol::{Difference, Gossip, Message, Mode, News, Node, Own};
 use keys::Keys;
+use runner::aio::{Boxed, Flavor, Runtime};
 use std::future::Future;
 use std::time::Duration;
 use tokio::time::timeout;
-use witness::aio::{Boxed, Flavor, Runtime};
 
 /// A node on its own, a cluster, averages and keys.
-pub struct World {
+pub struct Driver {
     /// Virtual time: it passes only when nothing else can happen.
     runtime: Runtime,
     node: Option<GossipProtocol>,
@@ -26,7 +26,7 @@ pub struct World {
     keys: Keys,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
@@ -53,7 +53,7 @@ fn drive(runtime: &Runtime, call: Boxed<'_>) {
     let _ = runtime.block_on(async { timeout(FOR_EVER, call).await });
 }
 
-impl Gossip for World {
+impl Gossip for Driver {
     fn new_node(&mut self, mode: Mode) -> (u64, u32, Mode, u32) {
         members::new_node(self, mode)
     }

@@ -1,36 +1,24 @@
 //! The hidden checks of EX22: what a node believes, whom it tells, when it gives somebody up; a whole cluster; averages; keys.
 //!
-//! Where the contract determines the answer it is compared with the reference's (`same`). Who is drawn is random: single draws are
+//! Where the contract determines the answer it is compared with the reference's (`matches_reference`). Who is drawn is random: single draws are
 //! judged by what they may contain, many by counting, and clusters by bounds that gossip keeps but for one case in 10^12.
 //! Locks are judged without luck: tasks are made to pause at each of their locks in turn, and virtual time tells who waits for ever.
 //! What else was thought of is in notes.md.
 
-#[path = "judge/averages.rs"]
 mod averages;
-#[path = "judge/cluster.rs"]
 mod cluster;
-mod driver;
-#[path = "judge/keys.rs"]
 mod keys;
-#[path = "judge/members.rs"]
 mod members;
-#[path = "judge/rounds.rs"]
 mod rounds;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[path = "judge/time.rs"]
 mod time;
-#[cfg(test)]
-mod workload;
 
 use ex22_protocol::{News, Node, Script, State};
 use proptest::prelude::*;
 use proptest::{collection::vec, sample::select};
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     members::a_new_node_is_that_of_the_statement,
     members::a_new_address_comes_with_a_later_heartbeat,
     members::later_heartbeats_win,

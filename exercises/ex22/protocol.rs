@@ -111,7 +111,7 @@ pub fn farewell(nodes: u64, timeout: u32) -> u64 {
     rounds(nodes) + (2 * u64::from(timeout)).div_ceil(INTERVAL) + 1
 }
 
-witness::language! {
+runner::protocol! {
     /// A node on its own; a cluster; averages and keys by node.
     pub trait Gossip {
         /// The interval, the fan-out and the mode of a new node, and how many members it knows.

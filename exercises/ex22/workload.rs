@@ -2,18 +2,18 @@
 //! and what a message costs is the size of the cluster by design.
 
 use ex22::{GossipMessage, GossipMode, GossipProtocol, MemberInfo, MemberState};
+use runner::Work;
+use runner::aio::{Flavor, Runtime};
 use std::collections::HashMap;
-use witness::Work;
-use witness::aio::{Flavor, Runtime};
 
-witness::workloads! { hear }
+runner::workloads! { hear }
 
 /// Hears of `size` members, which have one more heartbeat each time.
 fn hear(size: usize) -> Work {
     let runtime = Runtime::new(Flavor::Paused);
     let node = runtime.block_on(async { GossipProtocol::new("local".to_owned(), GossipMode::PushPull) });
     let mut heartbeat = 0;
-    witness::work(move || {
+    runner::work(move || {
         heartbeat += 1;
         let member = |number: usize| MemberInfo {
             id: format!("member-{number}"),

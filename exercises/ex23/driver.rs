@@ -1,14 +1,9 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 
-#[path = "driver/gathering.rs"]
 mod gathering;
-#[path = "driver/keys.rs"]
 mod keys;
-#[path = "driver/plans.rs"]
 mod plans;
-#[path = "driver/ranges.rs"]
 mod ranges;
-#[path = "driver/tables.rs"]
 mod tables;
 
 use ex23::{
@@ -16,15 +11,15 @@ use ex23::{
     PartitionRouter, ScatterGather,
 };
 use ex23_protocol::{Aim, Columns, Keys, Move, Part, Partitioning, ascending, node, ratio};
+use runner::LiteSet;
 use std::collections::BTreeMap;
-use witness::LiteSet;
 
 /// An entry of an index: partition, key, value.
 type Entry = (u8, u8, u8);
 
 /// One of everything. What takes a parameter is not there until it is made, so that no story leaves out with which.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     detector: Option<HotSpotDetector>,
     fixed: Option<FixedPartitionScheme>,
     dynamic: Option<DynamicPartitionScheme>,
@@ -43,7 +38,7 @@ fn sorted<T: Ord>(things: impl IntoIterator<Item = T>) -> Vec<T> {
     things
 }
 
-impl Partitioning for World {
+impl Partitioning for Driver {
     fn rows(&mut self, boundaries: Vec<i64>, keys: Vec<i64>) -> Vec<(u32, Vec<i64>)> {
         tables::rows(&boundaries, &keys)
     }
@@ -232,7 +227,7 @@ impl Partitioning for World {
     }
 }
 
-impl World {
+impl Driver {
     fn local(&mut self) -> &mut LocalSecondaryIndex<u8, u8> {
         self.local.get_or_insert_with(LocalSecondaryIndex::new)
     }

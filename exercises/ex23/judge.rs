@@ -3,30 +3,18 @@
 //! Where a contract leaves choices (numbers of new partitions, where a range is cut, which partitions move) laws accept all of them;
 //! `notes.md` says which designs must pass.
 
-mod driver;
-#[path = "judge/gathering.rs"]
 mod gathering;
-#[path = "judge/keys.rs"]
 mod keys;
-#[path = "judge/loads.rs"]
 mod loads;
-#[path = "judge/plans.rs"]
 mod plans;
-#[path = "judge/ranges.rs"]
 mod ranges;
-#[path = "judge/routes.rs"]
 mod routes;
-#[path = "judge/sharing.rs"]
 mod sharing;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex23_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     keys::rows_go_with_their_keys,
     keys::columns_stay_whole,
     keys::ranges_end_before_their_boundary,

@@ -132,7 +132,7 @@ fn placed(current: &[u8]) -> String {
     format!("/* partitions 0.. on {nodes:?} */")
 }
 
-witness::language! {
+runner::protocol! {
     /// Partitioning of all kinds. Keys are bytes, or numbers as their eight bytes. A detector, a scheme or a router that was not made is not
     /// there: steps on it do nothing.
     pub trait Partitioning {

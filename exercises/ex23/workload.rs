@@ -1,9 +1,9 @@
 //! What could be timed: finding partitions on a ring. No budget rests on it.
 
 use ex23::{PartitionKey, PartitionStrategy, Partitioner};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { place }
+runner::workloads! { place }
 
 struct Number(u64);
 
@@ -17,7 +17,7 @@ impl PartitionKey for Number {
 fn place(size: usize) -> Work {
     let partitions = size as u32;
     let partitioner = Partitioner::new(PartitionStrategy::ConsistentHash { virtual_nodes: 16 }, partitions);
-    witness::work(move || {
+    runner::work(move || {
         let places = (0..100).map(|key| partitioner.partition_for_key(&Number(key)));
         places.filter(|place| *place < partitions).count() as u64
     })

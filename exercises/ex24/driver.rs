@@ -17,7 +17,7 @@ use words::Words;
 
 /// The replicas of one script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     words: Words,
     backup: Option<PbftReplica>,
     group: Option<Group>,
@@ -26,7 +26,7 @@ pub struct World {
     validator: Option<TendermintReplica>,
 }
 
-impl World {
+impl Driver {
     fn backup(&mut self) -> &mut PbftReplica {
         self.backup.get_or_insert_with(|| PbftReplica::new(1, 4))
     }
@@ -48,7 +48,7 @@ impl World {
     }
 }
 
-impl Councils for World {
+impl Councils for Driver {
     fn max_faults(&mut self, total: u32) -> u32 {
         max_faults_for_nodes(total)
     }

@@ -5,36 +5,21 @@
 //! execute: that they agree, and that an honest primary gets its requests through. `notes.md` says which other designs must pass,
 //! and what is left open.
 
-#[path = "judge/arithmetic.rs"]
 mod arithmetic;
-#[path = "judge/backup.rs"]
 mod backup;
-#[path = "judge/commits.rs"]
 mod commits;
-mod driver;
-#[path = "judge/group.rs"]
 mod group;
-#[path = "judge/hotstuff.rs"]
 mod hotstuff;
-#[path = "judge/progress.rs"]
 mod progress;
-#[path = "judge/silence.rs"]
 mod silence;
-#[cfg(test)]
-mod spec;
-#[path = "judge/tendermint.rs"]
 mod tendermint;
-#[path = "judge/traitors.rs"]
 mod traitors;
-#[path = "judge/views.rs"]
 mod views;
-#[cfg(test)]
-mod workload;
 
 use ex24_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     arithmetic::a_third_may_be_faulty,
     arithmetic::quorums_share_an_honest_replica,
     arithmetic::one_replica_leads,

@@ -192,7 +192,7 @@ pub fn word(request: &[u8]) -> Word {
     number.and_then(|number| number.parse().ok()).unwrap_or(NO_WORD)
 }
 
-witness::language! {
+runner::protocol! {
     /// Each script has one replica on its own of each kind, and one group.
     pub trait Councils {
         /// How many faulty replicas a group bears.

@@ -1,13 +1,13 @@
 //! What could be timed: requests that go through a group of four. No budget rests on it; this exercise is about who believes what.
 
 use ex24::PbftReplica;
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { requests }
+runner::workloads! { requests }
 
 /// Has `size` requests executed; how many the last replica has.
 fn requests(size: usize) -> Work {
-    witness::work(move || {
+    runner::work(move || {
         let mut replicas: Vec<PbftReplica> = (0..4).map(|id| PbftReplica::new(id, 4)).collect();
         for request in 0..size {
             let first = replicas[0].propose(request.to_le_bytes().to_vec());

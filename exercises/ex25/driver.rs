@@ -12,10 +12,10 @@ use ex25_protocol::{
     txn_name,
 };
 use participants::{Board, Party};
+use runner::aio::{Flavor, Runtime};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
-use witness::aio::{Flavor, Runtime};
 
 /// How long a phase may last.
 const PATIENCE: Duration = Duration::from_millis(TIMEOUT);
@@ -23,11 +23,11 @@ const PATIENCE: Duration = Duration::from_millis(TIMEOUT);
 const AFTERMATH: Duration = Duration::from_millis(20 * TIMEOUT);
 
 /// A runtime whose time is virtual.
-pub struct World {
+pub struct Driver {
     runtime: Runtime,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
@@ -101,13 +101,13 @@ fn watch(log: &TransactionLog) -> participants::Logged {
     Box::new(move |decision| phases(&log).contains(&decision))
 }
 
-impl World {
+impl Driver {
     fn wait<T>(&self, answer: impl Future<Output = T>) -> T {
         self.runtime.block_on(answer)
     }
 }
 
-impl Deals for World {
+impl Deals for Driver {
     fn two_phases(&mut self, habits: Vec<Habit>) -> Run {
         self.wait(async {
             let party = Party::gather(&habits, Board::unlogged());

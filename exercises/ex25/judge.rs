@@ -6,25 +6,16 @@
 //! hears anything, so that one is refused by all. Groups without anybody, which a script that is cut down may have, are passed over.
 //! `notes.md` says which other designs must pass, and what is left open.
 
-mod driver;
-#[path = "judge/recovery.rs"]
 mod recovery;
-#[path = "judge/sagas.rs"]
 mod sagas;
-#[cfg(test)]
-mod spec;
-#[path = "judge/three_phase.rs"]
 mod three_phase;
-#[path = "judge/two_phase.rs"]
 mod two_phase;
-#[cfg(test)]
-mod workload;
 
 use ex25_protocol::{Habit, Message, Run, Script, Step};
-use judge::Objection;
+use judge::Violation;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     two_phase::the_result_is_the_decision,
     two_phase::a_commit_needs_every_vote,
     two_phase::an_abort_reaches_whoever_promised,
@@ -90,7 +81,7 @@ fn heard(run: &Run, place: usize, message: Message) -> bool {
 }
 
 /// Both decisions must not be heard by anybody, nor by two.
-fn one_decision(run: &Run, at: usize) -> Result<(), Objection> {
+fn one_decision(run: &Run, at: usize) -> Result<(), Violation> {
     let first = |message| run.heard.iter().find(|heard| heard.message == message);
     match (first(Message::Commit), first(Message::Abort)) {
         (Some(commit), Some(abort)) => {
@@ -98,25 +89,25 @@ fn one_decision(run: &Run, at: usize) -> Result<(), Objection> {
                 "p{} hears that the transaction commits, p{} that it aborts",
                 commit.place, abort.place
             );
-            Err(Objection::at(at, text))
+            Err(Violation::at(at, text))
         }
         _ => Ok(()),
     }
 }
 
 /// Whoever says nothing contradicts nobody and is never late: there is something to judge once anybody hears anything.
-fn not_silent(is_silent: bool, at: usize) -> Result<(), Objection> {
+fn not_silent(is_silent: bool, at: usize) -> Result<(), Violation> {
     if is_silent {
         let text = "no participant hears anything: a transaction begins with asking all of them to vote";
-        return Err(Objection::at(at, text));
+        return Err(Violation::at(at, text));
     }
     Ok(())
 }
 
 /// Messages must be about the transaction.
-fn of_the_transaction(run: &Run, at: usize) -> Result<(), Objection> {
+fn of_the_transaction(run: &Run, at: usize) -> Result<(), Violation> {
     match run.heard.iter().find(|heard| heard.txn != Some(0)) {
-        Some(stray) => Err(Objection::at(
+        Some(stray) => Err(Violation::at(
             at,
             format!("what p{} hears is not about the transaction's id", stray.place),
         )),

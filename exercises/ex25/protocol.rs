@@ -240,7 +240,7 @@ fn habits(all: &[Habit]) -> String {
     format!("{all:?}")
 }
 
-witness::language! {
+runner::protocol! {
     /// Coordinators and sagas; each step has participants of its own.
     pub trait Deals {
         /// A transaction in two phases.

@@ -1,9 +1,9 @@
 //! What could be timed: a saga that runs to its end. No budget rests on it; this exercise is about who hears what.
 
 use ex25::SagaOrchestrator;
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { saga }
+runner::workloads! { saga }
 
 /// Runs a saga of `size` steps; 1 if it came to its end.
 fn saga(size: usize) -> Work {
@@ -11,5 +11,5 @@ fn saga(size: usize) -> Work {
     for step in 0..size {
         saga.add_step(&format!("step-{step}"), || Ok(()), || Ok(()));
     }
-    witness::work(move || u64::from(witness::block_on(saga.execute()).is_ok()))
+    runner::work(move || u64::from(runner::block_on(saga.execute()).is_ok()))
 }

@@ -9,7 +9,7 @@ use std::time::{Duration, SystemTime};
 
 /// Nothing is kept between steps.
 #[derive(Default)]
-pub struct World;
+pub struct Driver;
 
 fn moment(moment: Moment) -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::from_secs(ORIGIN) + Duration::from_nanos(moment)
@@ -71,7 +71,7 @@ fn relation(comparison: VectorComparison) -> Relation {
     }
 }
 
-impl Times for World {
+impl Times for Driver {
     fn skew(&mut self, local: Moment, remote: Moment) -> i128 {
         PhysicalClock::signed_skew(moment(local), moment(remote))
     }
@@ -105,7 +105,7 @@ impl Times for World {
     fn sync(&mut self, servers: u8) -> bool {
         let servers = (0..servers).map(|number| format!("server-{number}"));
         let mut client = NTPClient::new(servers.collect());
-        !matches!(witness::block_on(client.sync()), Err(NTPError::NoServers))
+        !matches!(runner::block_on(client.sync()), Err(NTPError::NoServers))
     }
 
     fn resync(&mut self) -> (bool, bool) {
@@ -120,7 +120,7 @@ impl Times for World {
             t4: 4 * hour,
         }));
         let before = is_off(&client);
-        let _ = witness::block_on(client.sync());
+        let _ = runner::block_on(client.sync());
         (before, is_off(&client))
     }
 

@@ -3,20 +3,13 @@
 //! What an answer must be is worked out here: sums of readings, and reachability in the graph of events. The reference is not asked, and
 //! the machine's clock is read by one step alone, with half an hour of margin. `notes.md` says which other designs must pass.
 
-#[path = "judge/causality.rs"]
 mod causality;
-mod driver;
-#[path = "judge/physical.rs"]
 mod physical;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex26_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     physical::skew_has_a_sign,
     physical::skews_are_opposite,
     physical::drift_follows_its_rate,

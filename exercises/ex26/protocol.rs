@@ -108,7 +108,7 @@ pub enum Relation {
 /// A Lamport timestamp: time and node.
 pub type Stamp = (u64, u32);
 
-witness::language! {
+runner::protocol! {
     /// Clocks of all kinds.
     pub trait Times {
         /// How far a remote clock is ahead, in ns.

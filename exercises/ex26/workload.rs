@@ -1,9 +1,9 @@
 //! What could be timed: comparing vector clocks. No budget rests on it.
 
 use ex26::{VectorClock, VectorComparison};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { compare }
+runner::workloads! { compare }
 
 /// Compares clocks that know `size` nodes; 1 if they are equal.
 fn compare(size: usize) -> Work {
@@ -11,5 +11,5 @@ fn compare(size: usize) -> Work {
     let heard = (0..size as u32).map(|node| (node, u64::from(node) + 1)).collect();
     clock.receive(&heard);
     let same = clock.clone();
-    witness::work(move || u64::from(clock.compare(&same) == VectorComparison::Equal))
+    runner::work(move || u64::from(clock.compare(&same) == VectorComparison::Equal))
 }

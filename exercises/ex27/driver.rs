@@ -11,12 +11,12 @@ use ex27::{
 use ex27_protocol::{
     Asked, Ballot, Change, Entry, History, Part, Parts, Place, Reach, Role, Slot, Stored, TERMS, Turn,
 };
+use runner::LiteMap;
 use std::collections::HashSet;
-use witness::LiteMap;
 
 /// All that a script works with.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     elections: LiteMap<Slot, RaftElection>,
     logs: LiteMap<Slot, RaftLog>,
     /// The terms of the nodes that own the logs.
@@ -82,7 +82,7 @@ fn servers(set: Reach) -> HashSet<u64> {
         .collect()
 }
 
-impl World {
+impl Driver {
     fn election(&mut self, n: Slot) -> &mut RaftElection {
         self.elections.entry(n).or_insert_with(|| RaftElection::new(1, 5))
     }
@@ -123,7 +123,7 @@ impl World {
     }
 }
 
-impl Parts for World {
+impl Parts for Driver {
     fn node(&mut self, n: Slot, size: u8) {
         self.elections.insert(n, RaftElection::new(1, usize::from(size.max(1))));
     }

@@ -5,30 +5,19 @@
 //! determined: its schedules, random ones and all short ones, are judged by the properties of figure 3 of the paper. `notes.md` says
 //! which other designs must pass, and what is left open.
 
-#[path = "judge/cluster.rs"]
 mod cluster;
-mod driver;
-#[path = "judge/election.rs"]
 mod election;
-#[path = "judge/log.rs"]
 mod log;
-#[path = "judge/membership.rs"]
 mod membership;
-#[path = "judge/safety.rs"]
 mod safety;
-#[path = "judge/snapshots.rs"]
 mod snapshots;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
-use ex27_protocol::{Entry, HISTORIES, Script, Seen, Slot, Step, TERMS, steps::*};
-use judge::{Case, Objection};
+use ex27_protocol::{Entry, HISTORIES, Response, Script, Slot, Step, TERMS, steps::*};
+use judge::{Case, Violation};
 use proptest::prelude::*;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     election::a_timeout_starts_an_election,
     election::a_candidate_shows_the_end_of_its_log,
     election::a_node_alone_elects_itself,
@@ -85,8 +74,8 @@ fn hearing(n: Slot, commit: u64) -> impl Strategy<Value = Step> {
 /// The law for scripts that could happen, and none for others: a story whose messages contradict each other teaches nothing.
 fn provided(
     possible: impl Fn(&[&Step]) -> bool,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Objection>,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
         if possible(&steps) { law(case) } else { Ok(()) }
@@ -96,15 +85,15 @@ fn provided(
 /// Compares with the reference what a check is about. `pick` takes that out of an answer, or nothing; where only one of the two has
 /// it, another check objects.
 fn agree<T: PartialEq>(
-    pick: impl Fn(&Seen) -> Option<T>,
+    pick: impl Fn(&Response) -> Option<T>,
     text: &str,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             if let (Some(seen), Some(expected)) = (pick(seen), pick(expected))
                 && seen != expected
             {
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -112,9 +101,9 @@ fn agree<T: PartialEq>(
 }
 
 /// The entries of a log, if that was asked.
-fn entries_of(seen: &Seen) -> Option<Vec<Entry>> {
+fn entries_of(seen: &Response) -> Option<Vec<Entry>> {
     match seen {
-        Seen::entries(entries) => Some(entries.clone()),
+        Response::entries(entries) => Some(entries.clone()),
         _ => None,
     }
 }

@@ -109,7 +109,7 @@ pub struct View {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Turn(pub Vec<View>);
 
-witness::language! {
+runner::protocol! {
     /// Elections, logs, snapshots, memberships, and a cluster.
     pub trait Parts {
         /// A new election of node 1 in a cluster of this size. One that is not begun so is in a cluster of five.

@@ -1,13 +1,13 @@
 //! What could be timed: entries that are replicated one by one. No budget rests on it; this exercise is about what nodes agree on.
 
 use ex27::{AppendEntries, RaftLog};
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { replication }
+runner::workloads! { replication }
 
 /// A leader appends `size` commands, and a follower takes each with a message of its own. The last index that both have.
 fn replication(size: usize) -> Work {
-    witness::work(move || {
+    runner::work(move || {
         let (mut leader, mut follower) = (RaftLog::new(), RaftLog::new());
         let mut matched = 0;
         for _ in 0..size {

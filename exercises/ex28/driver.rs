@@ -1,20 +1,17 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 
-#[path = "driver/clusters.rs"]
 mod clusters;
-#[path = "driver/fusions.rs"]
 mod fusions;
-#[path = "driver/points.rs"]
 mod points;
 
 use ex28::fault_injection::{DatabaseService, FailPoint, FailPointError, FailPointRegistry};
 use ex28::{CRDTCounter, TestingChallenges};
 use ex28_protocol::{Cluster, Container, Flaw, Fusion, Law, NODES, Slot, Testing};
-use witness::LiteMap;
+use runner::LiteMap;
 
 /// The counters, the registry and the database of a script.
 #[derive(Default)]
-pub struct World {
+pub struct Driver {
     counters: LiteMap<Slot, CRDTCounter>,
     registry: Option<FailPointRegistry>,
     handles: LiteMap<Slot, Option<FailPoint>>,
@@ -32,7 +29,7 @@ fn small(words: Vec<&'static str>) -> Vec<String> {
     words.into_iter().map(str::to_lowercase).collect()
 }
 
-impl Testing for World {
+impl Testing for Driver {
     fn words(&mut self) -> (Vec<String>, Vec<String>) {
         (
             small(TestingChallenges::challenges()),
@@ -181,7 +178,7 @@ impl Testing for World {
     }
 }
 
-impl World {
+impl Driver {
     fn counter(&mut self, c: Slot) -> &mut CRDTCounter {
         // `Default` is not asked of counters.
         let fresh = CRDTCounter::new;

@@ -2,26 +2,16 @@
 //!
 //! `notes.md` says which other designs must pass.
 
-#[path = "judge/clusters.rs"]
 mod clusters;
-#[path = "judge/counters.rs"]
 mod counters;
-#[path = "judge/databases.rs"]
 mod databases;
-mod driver;
-#[path = "judge/laws.rs"]
 mod laws;
-#[path = "judge/points.rs"]
 mod points;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex28_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     laws::difficulties_have_names,
     counters::counters_count_by_node,
     counters::counters_that_count_the_same_are_equal,

@@ -117,7 +117,7 @@ pub enum Flaw {
     DuplicateId(String),
 }
 
-witness::language! {
+runner::protocol! {
     /// Testing of all kinds.
     pub trait Testing {
         /// The words of the challenges and of the strategies, in small letters.

@@ -1,9 +1,9 @@
 //! What could be timed: merging counters. No budget rests on it.
 
 use ex28::CRDTCounter;
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { merge }
+runner::workloads! { merge }
 
 /// Merges a counter of `size` nodes into another; its value.
 fn merge(size: usize) -> Work {
@@ -12,7 +12,7 @@ fn merge(size: usize) -> Work {
         other.increment(node);
     }
     let mut counter = CRDTCounter::new();
-    witness::work(move || {
+    runner::work(move || {
         counter.merge(&other);
         counter.value()
     })

@@ -2,13 +2,9 @@
 //!
 //! What is in memory lives in virtual time; each server of a script has a runtime of its own, in real time.
 
-#[path = "driver/http.rs"]
 mod http;
-#[path = "driver/memory.rs"]
 mod memory;
-#[path = "driver/names.rs"]
 mod names;
-#[path = "driver/remote.rs"]
 mod remote;
 
 use ex29::{ConsulClient, ConsulError, DnsError, EtcdClient, EtcdError, EtcdServiceRegistry, WatchStream};
@@ -16,12 +12,12 @@ use ex29_protocol::{
     Answer, ConsulCall, Discovery, EtcdCall, Failure, Health, Instance, Manner, Outcome, Parts, Place, Records, Sent,
     Slot, System, Wanted,
 };
+use runner::aio::{Flavor, Runtime};
 use std::net::IpAddr;
 use std::time::Duration;
-use witness::aio::{Flavor, Runtime};
 
 /// The clients of a script, made when they are needed first.
-pub struct World {
+pub struct Driver {
     runtime: Runtime,
     etcd: Option<EtcdClient>,
     registry: Option<EtcdServiceRegistry>,
@@ -30,7 +26,7 @@ pub struct World {
     watches: Vec<WatchStream>,
 }
 
-impl Default for World {
+impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
@@ -79,7 +75,7 @@ fn sorted<T: Ord>(mut all: Vec<T>) -> Vec<T> {
     all
 }
 
-impl Discovery for World {
+impl Discovery for Driver {
     fn put(&mut self, key: String, value: String) -> Result<(), Failure> {
         let etcd = self.etcd();
         let put = async { EtcdClient::put(&etcd, &key, &value).await };
@@ -262,7 +258,7 @@ impl Discovery for World {
     }
 }
 
-impl World {
+impl Driver {
     /// The client of the script's etcd: a clone.
     fn etcd(&mut self) -> EtcdClient {
         let new = || EtcdClient::new(vec!["localhost:2379".to_owned()]);

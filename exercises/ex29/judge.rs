@@ -3,34 +3,20 @@
 //! What a client sends is read as JSON, as base64, as a name of DNS, never compared as text: there are many ways to write the same.
 //! `notes.md` says which other designs must pass.
 
-#[path = "judge/agent.rs"]
 mod agent;
-#[path = "judge/catalogue.rs"]
 mod catalogue;
-mod driver;
-#[path = "judge/failures.rs"]
 mod failures;
-#[path = "judge/gateway.rs"]
 mod gateway;
-#[path = "judge/keys.rs"]
 mod keys;
-#[path = "judge/merged.rs"]
 mod merged;
-#[path = "judge/names.rs"]
 mod names;
-#[path = "judge/network.rs"]
 mod network;
-#[path = "judge/questions.rs"]
 mod questions;
-#[cfg(test)]
-mod spec;
-#[cfg(test)]
-mod workload;
 
 use ex29_protocol::Script;
 
 judge::checks! {
-    driver::World;
+    crate::driver::Driver;
     keys::keys_keep_what_was_written,
     keys::deleting_tells_what_was_there,
     keys::a_prefix_is_a_prefix,

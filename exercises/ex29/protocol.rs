@@ -220,7 +220,7 @@ pub enum System {
     Dns,
 }
 
-witness::language! {
+runner::protocol! {
     /// Discovery of all kinds.
     pub trait Discovery {
         /// Writes a key.

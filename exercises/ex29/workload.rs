@@ -1,9 +1,9 @@
 //! What could be timed: reading a prefix. No budget rests on it.
 
 use ex29::EtcdClient;
-use witness::Work;
+use runner::Work;
 
-witness::workloads! { prefix }
+runner::workloads! { prefix }
 
 /// Reads 8 keys below one prefix among `size` others; how many there are.
 fn prefix(size: usize) -> Work {
@@ -16,9 +16,9 @@ fn prefix(size: usize) -> Work {
             client.put(&format!("/services/{key}"), "x").await.ok();
         }
     };
-    witness::block_on(filled);
-    witness::work(move || {
-        let found = witness::block_on(client.get_prefix("/services/"));
+    runner::block_on(filled);
+    runner::work(move || {
+        let found = runner::block_on(client.get_prefix("/services/"));
         found.map_or(0, |found| found.len() as u64)
     })
 }

@@ -6,11 +6,11 @@ use std::process::ExitCode;
 use clap::builder::{OsStringValueParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
+use crate::build::kit::KitError;
 use crate::examine::ExamineError;
-use crate::kit::KitError;
+use crate::host::sandbox::{LayerName, SandboxMode};
+use crate::host::signals;
 use crate::model::ids::ExerciseId;
-use crate::system::interrupt;
-use crate::system::sandbox::{LayerName, SandboxMode};
 
 mod catalogue;
 mod doctor;
@@ -212,7 +212,7 @@ impl CliError {
 /// Parses the arguments, runs the command, gives the exit status.
 pub fn main() -> ExitCode {
     let Cli { command, common } = Cli::parse();
-    if let Err(error) = interrupt::listen() {
+    if let Err(error) = signals::listen() {
         output::complain(&format!("cannot listen for signals: {error}"));
         return ExitCode::from(Exit::Failed.code());
     }
@@ -221,14 +221,14 @@ pub fn main() -> ExitCode {
         Command::Verify(args) => verify::run(&args, &common),
         Command::List => catalogue::list(&common),
         Command::Show { exercise } => catalogue::show(&exercise, &common),
-        Command::Policy => output::print(&crate::stages::policy::guide()).map(|()| Exit::Done),
+        Command::Policy => output::print(&crate::submission::policy::guide()).map(|()| Exit::Done),
         Command::Init { dir, exercises } => init::run(&dir, &exercises, &common),
         Command::Kit { action } => kit::run(&action, &common),
         Command::Schema { kind } => output::print(&crate::schema::schema(kind)).map(|()| Exit::Done),
         Command::Doctor => doctor::run(&common),
     };
     let exit = done.unwrap_or_else(|error| {
-        match interrupt::signal() {
+        match signals::signal() {
             Some(signal) => output::complain(&format!("interrupted by {signal}; no mark is given")),
             None => output::complain(error.message()),
         }

@@ -9,6 +9,11 @@ use std::{fs, io};
 
 use walkdir::WalkDir;
 
+pub mod catalog;
+pub mod config;
+pub mod diagnostic;
+pub mod discovery;
+
 /// The course of this build, path and content.
 static EMBEDDED: &[(&str, &[u8])] = &include!(concat!(env!("OUT_DIR"), "/course.in"));
 
@@ -21,7 +26,7 @@ const PARTS: &[&str] = &[
     "rubrics",
     "templates",
     "tests/submissions",
-    "grader/witness",
+    "grader/runner",
     "grader/judge",
 ];
 
@@ -95,7 +100,7 @@ impl Course {
             "exercises",
             "rubrics",
             "reference",
-            "grader/witness",
+            "grader/runner",
             "grader/judge",
         ] {
             if !root.join(needed).exists() {

@@ -3,22 +3,22 @@
 use std::path::{Path, PathBuf};
 use std::{io, thread};
 
-use crate::catalog::Package;
+use crate::build::kit::{Kit, KitError};
+use crate::build::rustc::BuildError;
 use crate::course::Course;
-use crate::kit::{Kit, KitError};
-use crate::model::evidence::{CheckRecord, Evidence};
+use crate::course::catalog::Package;
+use crate::host::job_slots::JobSlots;
+use crate::host::sandbox::{LayerState, Sandbox, SandboxError};
+use crate::host::toolchain::Toolchain;
+use crate::host::workdir::Workdir;
 use crate::model::exercise::Network;
 use crate::model::ids::{CheckId, CheckKind};
+use crate::model::run_results::{CheckRecord, RunResults};
 use crate::progress::{Event, Observer};
-use crate::stages::JudgeError;
-use crate::stages::build::BuildError;
-use crate::stages::intake::Sources;
-use crate::stages::memory::{Key, Memory};
-use crate::stages::policy::{self, Admission};
-use crate::system::cores::Cores;
-use crate::system::sandbox::{LayerState, Sandbox, SandboxError};
-use crate::system::toolchain::Toolchain;
-use crate::system::workdir::Workdir;
+use crate::run::JudgeError;
+use crate::run::result_cache::{Key, ResultCache};
+use crate::submission::load::Sources;
+use crate::submission::policy::{self, Admission};
 
 mod assembly;
 mod exam;
@@ -100,7 +100,7 @@ pub struct Examiner<'a> {
     /// Whether a second process may run beside the first, if a core is free for it.
     pub parallel: bool,
     /// The machine's cores, shared with other graders.
-    pub cores: &'a Cores,
+    pub cores: &'a JobSlots,
     /// Who watches.
     pub observer: &'a dyn Observer,
 }
@@ -124,11 +124,11 @@ impl Examiner<'_> {
     /// Examines the sources of one exercise, unless a memory knows what came of it; whether it did.
     pub fn examine_or_recall(
         &self,
-        memory: Option<&Memory>,
+        memory: Option<&ResultCache>,
         package: &Package,
         sources: Sources,
         scope: &Scope,
-    ) -> Result<(Evidence, bool), ExamineError> {
+    ) -> Result<(RunResults, bool), ExamineError> {
         let digest = sources.digest();
         if let Some(evidence) = self.recall(memory, package, digest, scope) {
             return Ok((evidence, true));
@@ -141,22 +141,22 @@ impl Examiner<'_> {
     /// What a memory knows of sources with this digest.
     pub fn recall(
         &self,
-        memory: Option<&Memory>,
+        memory: Option<&ResultCache>,
         package: &Package,
         sources: blake3::Hash,
         scope: &Scope,
-    ) -> Option<Evidence> {
+    ) -> Option<RunResults> {
         self.with_key(package, sources, scope, |key| memory?.recall(key))
     }
 
     /// Has a memory keep what came of sources with this digest.
     pub fn keep(
         &self,
-        memory: Option<&Memory>,
+        memory: Option<&ResultCache>,
         package: &Package,
         sources: blake3::Hash,
         scope: &Scope,
-        evidence: &Evidence,
+        evidence: &RunResults,
     ) {
         if let Some(memory) = memory {
             self.with_key(package, sources, scope, |key| memory.keep(key, evidence));
@@ -181,14 +181,14 @@ impl Examiner<'_> {
     }
 
     /// Examines the sources of one exercise.
-    pub fn examine(&self, package: &Package, sources: Sources, scope: &Scope) -> Result<Evidence, ExamineError> {
+    pub fn examine(&self, package: &Package, sources: Sources, scope: &Scope) -> Result<RunResults, ExamineError> {
         let admitted = match policy::scan(sources, &package.exercise) {
             Admission::Admitted(admitted) => admitted,
-            Admission::Refused(findings) => return Ok(Evidence::Refused { findings }),
+            Admission::Refused(findings) => return Ok(RunResults::Refused { findings }),
         };
         if let Some(reason) = self.obstacle(package) {
             let reason = reason.to_owned();
-            return Ok(Evidence::Unfinished { reason });
+            return Ok(RunResults::Unfinished { reason });
         }
         let kit = self
             .kit

@@ -4,19 +4,17 @@
 //! the build compiles it, checks and budgets observe it, scoring turns the evidence into a scorecard and a report shows that.
 //! See `ARCHITECTURE.md` for the map.
 
-pub mod catalog;
+pub mod build;
 pub mod cli;
 pub mod course;
-pub mod diagnostic;
 pub mod examine;
-pub mod kit;
+pub mod grade;
+pub mod host;
 pub mod model;
-pub mod pipeline;
 pub mod progress;
-mod reference;
 pub mod report;
+pub mod run;
 pub mod schema;
-pub mod stages;
-pub mod system;
-pub mod toml_source;
+pub mod score;
+pub mod submission;
 pub mod verify;

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use moulinette::cli;
-use moulinette::system::jail;
+use moulinette::host::jail;
 
 fn main() -> ExitCode {
     let mut arguments = std::env::args_os().skip(1);

@@ -2,7 +2,6 @@
 
 pub mod check;
 pub mod concepts;
-pub mod evidence;
 pub mod exercise;
 pub mod ids;
 pub mod limits;
@@ -10,5 +9,6 @@ pub mod points;
 pub mod result;
 pub mod rubric;
 pub mod rules;
+pub mod run_results;
 pub mod scorecard;
 pub mod verdict;

@@ -2,9 +2,9 @@
 
 use schemars::schema_for;
 
+use crate::course::config::RubricFile;
 use crate::model::exercise::Exercise;
 use crate::model::scorecard::Scorecard;
-use crate::toml_source::RubricFile;
 
 /// A format with a published schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]

@@ -8,16 +8,16 @@ use std::fmt;
 
 use jiff::Timestamp;
 
-use crate::catalog::Package;
+use crate::course::catalog::Package;
 use crate::examine::{ExamineError, Examiner, Scope};
-use crate::model::evidence::Evidence;
 use crate::model::ids::{CheckId, ExerciseId};
 use crate::model::result::{ExerciseResult, Session};
 use crate::model::rules::CourseRules;
+use crate::model::run_results::RunResults;
 use crate::model::scorecard::{Digests, ExerciseDigests, SandboxReport};
 use crate::model::verdict::Verdict;
-use crate::stages::memory::Memory;
-use crate::stages::score;
+use crate::run::result_cache::ResultCache;
+use crate::score;
 
 mod api;
 pub mod concepts;
@@ -30,7 +30,7 @@ mod outline;
 pub mod samples;
 mod trial;
 
-use trial::{Outcome, Trial};
+use trial::{Outcome, VerifyCase};
 
 /// Something that must change before a course is sound.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,7 +68,7 @@ pub fn exercise(
     package: &Package,
     rules: &CourseRules,
     share: usize,
-    memory: Option<&Memory>,
+    memory: Option<&ResultCache>,
     jobs: usize,
 ) -> Result<Proof, ExamineError> {
     let mut proof = Proof {
@@ -90,7 +90,11 @@ pub fn exercise(
     let mut trials = vec![reference(examiner, package, rules)];
     trials.extend(template(examiner, package));
     let fixed = trials.len();
-    match mutants::trials(examiner.course, package, &crate::reference::sources(examiner, package)) {
+    match mutants::trials(
+        examiner.course,
+        package,
+        &crate::build::reference::sources(examiner, package),
+    ) {
         Ok(more) => trials.extend(one_in(share, more, &package.key)),
         Err(problems) => proof
             .complaints
@@ -124,8 +128,8 @@ fn one_in<T>(share: usize, all: Vec<T>, key: &str) -> impl Iterator<Item = T> {
 }
 
 /// The reference earns everything.
-fn reference<'p>(examiner: &Examiner<'_>, package: &'p Package, rules: &'p CourseRules) -> Trial<'p> {
-    let judge = |evidence: &Evidence| {
+fn reference<'p>(examiner: &Examiner<'_>, package: &'p Package, rules: &'p CourseRules) -> VerifyCase<'p> {
+    let judge = |evidence: &RunResults| {
         let wanted = package
             .checks
             .iter()
@@ -140,9 +144,9 @@ fn reference<'p>(examiner: &Examiner<'_>, package: &'p Package, rules: &'p Cours
         }
         found
     };
-    Trial {
+    VerifyCase {
         place: format!("reference/{}", package.exercise.id),
-        sources: crate::reference::sources(examiner, package),
+        sources: crate::build::reference::sources(examiner, package),
         scope: Scope::All,
         compiles: true,
         judge: Box::new(judge),
@@ -150,14 +154,14 @@ fn reference<'p>(examiner: &Examiner<'_>, package: &'p Package, rules: &'p Cours
 }
 
 /// The template compiles and earns next to nothing.
-fn template<'p>(examiner: &Examiner<'_>, package: &'p Package) -> Option<Trial<'p>> {
+fn template<'p>(examiner: &Examiner<'_>, package: &'p Package) -> Option<VerifyCase<'p>> {
     let root = format!("templates/{}/", package.exercise.id);
     let sources = samples::sources(examiner.course, &root);
     if sources.files.is_empty() {
         return None;
     }
-    let judge = move |evidence: &Evidence| match evidence {
-        Evidence::Examined { checks, .. } => {
+    let judge = move |evidence: &RunResults| match evidence {
+        RunResults::Examined { checks, .. } => {
             let passed: Vec<_> = checks
                 .iter()
                 .filter(|check| check.verdict.earns())
@@ -174,18 +178,18 @@ fn template<'p>(examiner: &Examiner<'_>, package: &'p Package) -> Option<Trial<'
                 Vec::new()
             }
         }
-        Evidence::Unbuildable { errors, .. } => {
+        RunResults::Unbuildable { errors, .. } => {
             let first = errors
                 .first()
                 .map(|error| format!("{}:{}: {}", error.file, error.line, error.message))
                 .unwrap_or_default();
             vec![format!("the template does not compile: {first}")]
         }
-        Evidence::Refused { findings } => vec![format!("the template is refused: {findings:?}")],
-        Evidence::Missing => vec!["the template is missing".to_owned()],
-        Evidence::Unfinished { reason } => vec![reason.clone()],
+        RunResults::Refused { findings } => vec![format!("the template is refused: {findings:?}")],
+        RunResults::Missing => vec!["the template is missing".to_owned()],
+        RunResults::Unfinished { reason } => vec![reason.clone()],
     };
-    Some(Trial {
+    Some(VerifyCase {
         place: root,
         sources,
         scope: Scope::Unmeasured,
@@ -195,7 +199,7 @@ fn template<'p>(examiner: &Examiner<'_>, package: &'p Package) -> Option<Trial<'
 }
 
 /// The percentage that some evidence of an exercise is worth.
-pub(crate) fn mark(package: &Package, rules: &CourseRules, evidence: &Evidence) -> f64 {
+pub(crate) fn mark(package: &Package, rules: &CourseRules, evidence: &RunResults) -> f64 {
     let result = ExerciseResult {
         exercise: &package.exercise,
         rubric: &package.rubric,
@@ -225,10 +229,10 @@ pub(crate) fn mark(package: &Package, rules: &CourseRules, evidence: &Evidence) 
 }
 
 /// Where the verdicts of some evidence differ from what was expected.
-pub(crate) fn differences(evidence: &Evidence, wanted: &BTreeMap<CheckId, Verdict>, rule: &str) -> Vec<String> {
-    let Evidence::Examined { checks, .. } = evidence else {
+pub(crate) fn differences(evidence: &RunResults, wanted: &BTreeMap<CheckId, Verdict>, rule: &str) -> Vec<String> {
+    let RunResults::Examined { checks, .. } = evidence else {
         return match evidence {
-            Evidence::Unbuildable { errors, .. } => {
+            RunResults::Unbuildable { errors, .. } => {
                 if wanted.values().all(|verdict| *verdict == Verdict::NotCompiled) {
                     return Vec::new();
                 }

@@ -2,7 +2,7 @@
 //!
 //! Public checks are one integration test, hidden checks another, with proptest in it: `judge::checks!` makes it a test that
 //! compares two worlds of the submission in this process, which costs what comparing with the reference would. Dependencies,
-//! the witness, the judge and the protocol included, are compiled before; the package itself is a fresh copy every time, as for
+//! the runner, the judge and the protocol included, are compiled before; the package itself is a fresh copy every time, as for
 //! one submission after another. Workloads are left out.
 
 use std::env;
@@ -47,7 +47,7 @@ impl<'a> Baseline<'a> {
             .ok_or("Cargo.toml has a table `workspace`")?;
         workspace.insert(
             "members".into(),
-            strings(&["grader/witness", "grader/judge", "protocol/ex*"]),
+            strings(&["grader/runner", "grader/judge", "protocol/ex*"]),
         );
         workspace.remove("default-members");
         workspace.remove("exclude");
@@ -160,7 +160,7 @@ fn package(stage: &Stage, id: &str, checks: &Table, versions: &Value) -> Result<
         )]))
     };
     let version = |name: &str| match name {
-        "witness" | "judge" => path(format!("grader/{name}")),
+        "runner" | "judge" => path(format!("grader/{name}")),
         _ => versions.get(name).cloned().unwrap_or_else(|| "*".into()),
     };
     let allowed = stage

@@ -9,18 +9,18 @@ use std::thread;
 use std::time::Instant;
 
 use clap::Args;
-use moulinette::catalog::{Catalog, Package};
+use moulinette::build::kit::Kit;
 use moulinette::course::Course;
+use moulinette::course::catalog::{Catalog, Package};
 use moulinette::examine::{Examiner, Scope};
-use moulinette::kit::Kit;
-use moulinette::model::evidence::Evidence;
+use moulinette::host::job_slots::JobSlots;
+use moulinette::host::sandbox::{ProcessSandbox, SandboxMode};
+use moulinette::host::toolchain::Toolchain;
 use moulinette::model::ids::{CheckKind, ExerciseId};
+use moulinette::model::run_results::RunResults;
 use moulinette::model::verdict::Verdict;
 use moulinette::progress::Silent;
-use moulinette::stages::intake::{self, Intake, IntakeLimits, Submission};
-use moulinette::system::cores::Cores;
-use moulinette::system::sandbox::{ProcessSandbox, SandboxMode};
-use moulinette::system::toolchain::Toolchain;
+use moulinette::submission::load::{self, Intake, IntakeLimits, Submission};
 
 use crate::Result;
 use crate::clock::{self, Used};
@@ -162,7 +162,7 @@ impl Examine {
         let started = Instant::now();
         let course = Course::embedded();
         let catalog = Catalog::read(&course, &self.exercises)?;
-        let submission = intake::read(
+        let submission = load::read(
             &self.submission,
             &catalog.exercises(),
             &self.exercises,
@@ -180,7 +180,7 @@ impl Examine {
             seed: 0,
             shrinks: true,
             parallel: self.jobs > 1 && catalog.packages.len() == 1,
-            cores: &Cores::of(&self.cache),
+            cores: &JobSlots::of(&self.cache),
             observer: &Silent,
         };
         let startup = started.elapsed().as_secs_f64();
@@ -229,7 +229,7 @@ fn functional(examiner: &Examiner<'_>, package: &Package, submission: &Submissio
         .filter(|id| id.kind() != CheckKind::Budget);
     let evidence = examiner.examine(package, sources.clone(), &Scope::Only(scope.cloned().collect()))?;
     match evidence {
-        Evidence::Examined { checks, .. } => match checks.iter().find(|check| check.verdict != Verdict::Passed) {
+        RunResults::Examined { checks, .. } => match checks.iter().find(|check| check.verdict != Verdict::Passed) {
             None => Ok(()),
             Some(check) => Err(format!("{id}: {} {:?}: {}", check.id, check.verdict, check.detail).into()),
         },

@@ -54,7 +54,7 @@ impl Stage {
                 &stage.course_copy().join("exercises").join(id),
             )?;
         }
-        for runtime in ["grader/witness", "grader/judge"] {
+        for runtime in ["grader/runner", "grader/judge"] {
             stage.copy(runtime, &stage.course_copy().join(runtime))?;
         }
         Ok(stage)

@@ -3,7 +3,7 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use moulinette::system::sandbox::{Job, Launcher, Layer, Outcome, Profile, Sandbox, SandboxError};
+use moulinette::host::sandbox::{Job, Launcher, Layer, Outcome, Profile, Sandbox, SandboxError};
 use serde::{Deserialize, Serialize};
 
 /// Runs jobs in another sandbox and adds up what they took.
@@ -26,7 +26,7 @@ pub struct Split {
     pub compile: Share,
     /// Public checks.
     pub public: Share,
-    /// Judges with the witnesses they talked to.
+    /// Judges with the runners they talked to.
     pub judge: Share,
     /// Starting, watching and ending the processes of jobs: the time that callers waited beyond what jobs took.
     pub sandbox: f64,

@@ -69,7 +69,7 @@ fn small_course(exercise: &str) -> TempDir {
         fs::copy(repository().join(file), course.path().join(file)).expect("a file can be copied");
     }
     let folders = ["exercises", "reference", "templates"].map(|folder| format!("{folder}/{exercise}"));
-    let runtimes = ["grader/witness", "grader/judge"].map(str::to_owned);
+    let runtimes = ["grader/runner", "grader/judge"].map(str::to_owned);
     for folder in folders.iter().chain(&runtimes) {
         copy(&repository().join(folder), &course.path().join(folder));
     }

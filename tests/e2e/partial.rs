@@ -7,19 +7,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::ffi::OsStr;
 
-use moulinette::catalog::{Catalog, Package};
+use moulinette::build::kit::Kit;
 use moulinette::course::Course;
+use moulinette::course::catalog::{Catalog, Package};
 use moulinette::examine::{Examiner, Scope};
-use moulinette::kit::Kit;
-use moulinette::model::evidence::{CheckRecord, Evidence};
+use moulinette::host::cache;
+use moulinette::host::job_slots::JobSlots;
+use moulinette::host::sandbox::{ProcessSandbox, SandboxMode};
+use moulinette::host::toolchain::Toolchain;
 use moulinette::model::ids::CheckKind;
+use moulinette::model::run_results::{CheckRecord, RunResults};
 use moulinette::model::verdict::Verdict;
 use moulinette::progress::Silent;
-use moulinette::stages::intake::Sources;
-use moulinette::system::cache;
-use moulinette::system::cores::Cores;
-use moulinette::system::sandbox::{ProcessSandbox, SandboxMode};
-use moulinette::system::toolchain::Toolchain;
+use moulinette::submission::load::Sources;
 
 use self::items::{Files, Lack, Way};
 use self::mentions::Mentions;
@@ -42,7 +42,7 @@ struct Bench {
     kit: Kit,
     toolchain: Toolchain,
     sandbox: ProcessSandbox,
-    cores: Cores,
+    cores: JobSlots,
 }
 
 impl Bench {
@@ -54,7 +54,7 @@ impl Bench {
             catalog: Catalog::read(&course, &[]).expect("the course is valid"),
             kit: Kit::locate(&cache, &course, &toolchain),
             sandbox: ProcessSandbox::new(PROGRAM.into(), SandboxMode::Auto).expect("there is a sandbox"),
-            cores: Cores::of(&cache),
+            cores: JobSlots::of(&cache),
             course,
             toolchain,
         }
@@ -66,7 +66,7 @@ impl Bench {
     }
 
     /// Examines some sources: public and hidden checks, and budgets if things are chosen by name.
-    fn examine(&self, package: &Package, files: Files) -> Evidence {
+    fn examine(&self, package: &Package, files: Files) -> RunResults {
         let examiner = Examiner {
             course: &self.course,
             kit: &self.kit,
@@ -93,8 +93,8 @@ impl Bench {
     /// The reference without something, checked. None if nothing is left that compiles: then the item cannot be missed alone.
     fn without<'l>(&self, package: &Package, files: &Files, lack: &'l Lack) -> Option<Reduced<'l>> {
         let reduced = |way| match self.examine(package, items::without(files, way)) {
-            Evidence::Examined { checks, .. } => Some(Reduced { way, checks }),
-            Evidence::Unbuildable { .. } => None,
+            RunResults::Examined { checks, .. } => Some(Reduced { way, checks }),
+            RunResults::Unbuildable { .. } => None,
             other => panic!("{} leads to {other:?}", lack.title),
         };
         lack.ways.iter().find_map(reduced)

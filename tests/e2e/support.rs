@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 use std::time::Duration;
 use std::{env, fs};
 
-use moulinette::system::cache::closed_to_others;
+use moulinette::host::cache::closed_to_others;
 use serde_json::Value;
 use tempfile::TempDir;
 

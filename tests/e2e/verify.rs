@@ -16,7 +16,7 @@ mistake = "Merging adds the counters."
 file = "src/clock.rs"
 find = "Some(mine) => *mine = theirs.max(*mine),"
 replace = "/* {note} */ Some(mine) => *mine = mine.saturating_add(theirs.get()),"
-seen_by = ["hidden/merge_takes_the_maximum_then_ticks"]
+caught_by = ["hidden/merge_takes_the_maximum_then_ticks"]
 "#
     )
 }

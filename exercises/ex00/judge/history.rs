@@ -2,21 +2,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex00_protocol::{Script, Seen, Slot, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex00_protocol::{Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, option, prelude::*, sample::Index};
 
 /// Event `e` leaves its stamp, which is also its message, in slot `STAMPS + e`; process `p` has its clock in slot `p`.
 const STAMPS: Slot = 100;
 
 /// R8: between two stamps, `happened_before` is true exactly when a chain of events and messages joins them.
-pub fn happened_before_is_reachability(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(history(happened_before), reachability)
+pub fn happened_before_is_reachability(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(history(happened_before), reachability)
 }
 
 /// R8: two writes are in conflict, hence concurrent, exactly when no chain joins them either way.
-pub fn conflicts_are_unreachable(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(history(is_concurrent_with), reachability)
+pub fn conflicts_are_unreachable(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(history(is_concurrent_with), reachability)
 }
 
 fn name(process: Slot) -> String {
@@ -56,7 +56,7 @@ fn is_historical(step: &Step) -> bool {
 }
 
 /// Replays the script on sets of events, and compares the answers with what the sets say.
-fn reachability(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn reachability(case: &Case<'_, Script>) -> Result<(), Violation> {
     if !case.steps().all(|(_, step, _)| is_historical(step)) {
         return Ok(());
     }
@@ -75,12 +75,12 @@ fn reachability(case: &Case<'_, Script>) -> Result<(), Objection> {
                 let own = past(&pasts, c);
                 pasts.insert(*copy, own);
             }
-            (Step::happened_before { c, other }, Seen::happened_before(answer)) => {
+            (Step::happened_before { c, other }, Response::happened_before(answer)) => {
                 let (earlier, later) = (past(&pasts, c), past(&pasts, other));
                 let truth = earlier.is_subset(&later) && earlier != later;
                 agree(at, *answer, truth, LEADS)?;
             }
-            (Step::is_concurrent_with { c, other }, Seen::is_concurrent_with(answer)) => {
+            (Step::is_concurrent_with { c, other }, Response::is_concurrent_with(answer)) => {
                 let (left, right) = (past(&pasts, c), past(&pasts, other));
                 let truth = !left.is_subset(&right) && !right.is_subset(&left);
                 agree(at, *answer, truth, JOINS_NOT)?;
@@ -104,9 +104,9 @@ const JOINS_NOT: Reasons = [
 ];
 
 /// Objects to an answer that differs from the truth, with the reason of the truth.
-fn agree(at: usize, answer: bool, truth: bool, [yes, no]: Reasons) -> Result<(), Objection> {
+fn agree(at: usize, answer: bool, truth: bool, [yes, no]: Reasons) -> Result<(), Violation> {
     if answer == truth {
         return Ok(());
     }
-    Err(Objection::at(at, if truth { yes } else { no }))
+    Err(Violation::at(at, if truth { yes } else { no }))
 }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex00_protocol::{Order, Script, Seen, Slot, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex00_protocol::{Order, Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{CLOCKS, among_nested_ticks, clock, introductions, nested_tick};
+use crate::judge::{CLOCKS, among_nested_ticks, clock, introductions, nested_tick};
 
 /// A question about two clocks, possibly the same, among nested ticks.
 fn asking(question: fn(Slot, Slot) -> Step) -> impl Strategy<Value = Vec<Step>> {
@@ -14,83 +14,83 @@ fn asking(question: fn(Slot, Slot) -> Step) -> impl Strategy<Value = Vec<Step>> 
 }
 
 /// R3: among clocks that know the same nodes, `compare` looks at every counter.
-pub fn compare_is_componentwise(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(
+pub fn compare_is_componentwise(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(
         asking(compare).prop_map(|script| [introductions(), script].concat()),
-        same,
+        matches_reference,
     )
 }
 
 /// R3: a node that one of the clocks does not know counts zero there.
-pub fn an_absent_node_counts_zero(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(compare), same)
+pub fn an_absent_node_counts_zero(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asking(compare), matches_reference)
 }
 
 /// R3: `happened_before` is true exactly when no counter is larger and one is smaller.
-pub fn happened_before_agrees_with_the_counters(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(happened_before), same)
+pub fn happened_before_agrees_with_the_counters(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asking(happened_before), matches_reference)
 }
 
 /// R3: `is_concurrent_with` is true exactly when one counter is larger and one is smaller.
-pub fn concurrency_agrees_with_the_counters(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(is_concurrent_with), same)
+pub fn concurrency_agrees_with_the_counters(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asking(is_concurrent_with), matches_reference)
 }
 
 /// R7: `==` is true exactly when all counters are equal.
-pub fn equality_agrees_with_the_counters(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asking(equals), same)
+pub fn equality_agrees_with_the_counters(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asking(equals), matches_reference)
 }
 
 /// R3: `compare` is a partial order: a clock equals itself, swapping mirrors the answer, and the order is transitive. Not
 /// all clocks are equal.
-pub fn compare_is_a_partial_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn compare_is_a_partial_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let growth = vec(nested_tick(), 0..8).prop_map(|ticks| ticks.concat());
     let every_pair: Vec<Step> = CLOCKS
         .flat_map(|c| CLOCKS.map(move |other| compare(c, other)))
         .collect();
-    let verdict = trial.forall_then(growth, &every_pair, partial_order);
+    let verdict = property.forall_then(growth, &every_pair, partial_order);
     if verdict != Verdict::Passed {
         return verdict;
     }
     let event = |c: Slot| tick(c, "A".to_owned());
     let apart = [event(0), event(1), event(1), compare(0, 1)];
-    trial.scene(&apart, tells_apart)
+    property.scene(&apart, tells_apart)
 }
 
 /// The laws of a partial order also hold for whoever finds all clocks equal.
-fn tells_apart(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn tells_apart(case: &Case<'_, Script>) -> Result<(), Violation> {
     match case.steps().next_back() {
-        Some((at, _, Seen::compare(Order::Equal))) => {
-            Err(Objection::at(at, "c1 knows of an event that c0 has not heard of"))
+        Some((at, _, Response::compare(Order::Equal))) => {
+            Err(Violation::at(at, "c1 knows of an event that c0 has not heard of"))
         }
         _ => Ok(()),
     }
 }
 
 /// Judges the answers by each other alone; no reference is asked.
-fn partial_order(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn partial_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut answers = BTreeMap::new();
     for (at, step, seen) in case.steps() {
-        if let (Step::compare { c, other }, Seen::compare(order)) = (step, seen) {
+        if let (Step::compare { c, other }, Response::compare(order)) = (step, seen) {
             answers.insert((*c, *other), (at, *order));
         }
     }
     for (&(a, b), &(at, order)) in &answers {
         if a == b && order != Order::Equal {
-            return Err(Objection::at(at, "a clock is equal to itself"));
+            return Err(Violation::at(at, "a clock is equal to itself"));
         }
         if let Some(&(back_at, back)) = answers.get(&(b, a))
             && back != mirrored(order)
         {
             let text = format!("c{a} is {order:?} c{b}, so c{b} cannot be {back:?} c{a}");
-            return Err(Objection::at(at.max(back_at), text));
+            return Err(Violation::at(at.max(back_at), text));
         }
         for (&(_, c), &(next_at, next)) in answers.range((b, Slot::MIN)..=(b, Slot::MAX)) {
             if let (Some(expected), Some(&(far_at, far))) = (composed(order, next), answers.get(&(a, c)))
                 && far != expected
             {
                 let text = format!("c{a} is {order:?} c{b} and c{b} is {next:?} c{c}, so c{a} cannot be {far:?} c{c}");
-                return Err(Objection::at(at.max(next_at).max(far_at), text));
+                return Err(Violation::at(at.max(next_at).max(far_at), text));
             }
         }
     }

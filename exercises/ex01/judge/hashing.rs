@@ -2,22 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use ex01_protocol::{Script, Seen, Step, node, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex01_protocol::{Response, Script, Step, node, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 use sha2::{Digest, Sha256};
 
-use crate::FEWER;
+use crate::judge::FEWER;
 
 /// R1: a key hashes to eight consecutive bytes of the SHA-256 of its UTF-8 bytes, the same eight for all keys.
-pub fn a_key_hashes_to_its_sha256(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_key_hashes_to_its_sha256(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = prop_oneof![
         1 => Just(String::new()),
         1 => Just("abc".to_owned()),
         1 => Just("a".repeat(200)),
         4 => any::<String>(),
     ];
-    trial.forall(vec(key.prop_map(hash_key), 1..8), windows_of_the_digest)
+    property.forall(vec(key.prop_map(hash_key), 1..8), windows_of_the_digest)
 }
 
 /// How a digest may be cut: where the eight bytes begin, and in which order they are read.
@@ -43,14 +43,14 @@ impl Cut {
     }
 }
 
-fn windows_of_the_digest(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn windows_of_the_digest(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut cuts = Cut::all();
     for (at, step, seen) in case.steps() {
-        if let (Step::hash_key { key }, Seen::hash_key(hash)) = (step, seen) {
+        if let (Step::hash_key { key }, Response::hash_key(hash)) = (step, seen) {
             cuts.retain(|cut| cut.of(key) == *hash);
             if cuts.is_empty() {
                 let text = "no eight consecutive bytes of the SHA-256 digests, the same for all keys, give this number";
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
     }
@@ -58,23 +58,23 @@ fn windows_of_the_digest(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R1: different pairs of a node and an index have different positions, also where the text of one runs into the other.
-pub fn virtual_nodes_have_positions_of_their_own(trial: &mut Trial<Script>) -> Verdict {
+pub fn virtual_nodes_have_positions_of_their_own(property: &mut PropertyRunner<Script>) -> Verdict {
     let id = select(vec![
         "n1", "n11", "n111", "n", "1", "11", "", "n-1", "n#1", "n:1", "n_1",
     ]);
     let hashing = (id, 1..120_u16).prop_map(|(id, count)| hash_vnodes(id.to_owned(), count));
-    trial.cases(FEWER).forall(vec(hashing, 1..6), no_position_twice)
+    property.cases(FEWER).forall(vec(hashing, 1..6), no_position_twice)
 }
 
-fn no_position_twice(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn no_position_twice(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut holders = BTreeMap::new();
     for (at, step, seen) in case.steps() {
-        if let (Step::hash_vnodes { id, .. }, Seen::hash_vnodes(positions)) = (step, seen) {
+        if let (Step::hash_vnodes { id, .. }, Response::hash_vnodes(positions)) = (step, seen) {
             for (index, position) in positions.iter().enumerate() {
                 let (other, its_index) = holders.entry(*position).or_insert((id, index));
                 if (*other, *its_index) != (id, index) {
                     let text = format!("hash_vnode({id:?}, {index}) is hash_vnode({other:?}, {its_index})");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
         }
@@ -86,22 +86,22 @@ fn no_position_twice(case: &Case<'_, Script>) -> Result<(), Objection> {
 const SAMPLE: u16 = 256;
 
 /// R1: among the positions of a node, each of the 64 bits is about as often one as zero.
-pub fn positions_fill_all_bits(trial: &mut Trial<Script>) -> Verdict {
+pub fn positions_fill_all_bits(property: &mut PropertyRunner<Script>) -> Verdict {
     let hashing = any::<u8>().prop_map(|n| vec![hash_vnodes(node(n).id, SAMPLE)]);
-    trial.cases(32).forall(hashing, bits_are_balanced)
+    property.cases(32).forall(hashing, bits_are_balanced)
 }
 
 /// A bit of 256 digests is one 128 times on average, with a standard deviation of 8. A quarter and three quarters are
 /// eight deviations away: by Hoeffding's bound `2 exp(-2 * 64^2 / 256)` a given bit of a given node strays so far with a
 /// probability below 3e-14, and one of 64 bits of one of 256 nodes with one below 5e-10.
-fn bits_are_balanced(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn bits_are_balanced(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        if let (Step::hash_vnodes { count: SAMPLE, .. }, Seen::hash_vnodes(positions)) = (step, seen) {
+        if let (Step::hash_vnodes { count: SAMPLE, .. }, Response::hash_vnodes(positions)) = (step, seen) {
             for bit in 0..u64::BITS {
                 let ones = positions.iter().filter(|position| *position >> bit & 1 == 1).count();
                 if !(64..=192).contains(&ones) {
                     let text = format!("bit {bit} is one in {ones} of {SAMPLE} positions, which are to fill 64 bits");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
         }

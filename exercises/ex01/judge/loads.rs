@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex01_protocol::{Script, Seen, Slot, Step, node, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex01_protocol::{Response, Script, Slot, Step, node, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::{
+use crate::judge::{
     FEWER, RING,
     model::{Ring, Rings},
     nodes, ring,
@@ -17,15 +17,15 @@ use crate::{
 const LOADED: [&[u8]; 3] = [&[0, 2], &[0, 1, 2], &[0, 3, 6, 9]];
 
 /// R8: with 512 virtual nodes a unit of weight, a node's share of 8000 keys is about its share of the weights.
-pub fn loads_are_proportional_to_weights(trial: &mut Trial<Script>) -> Verdict {
+pub fn loads_are_proportional_to_weights(property: &mut PropertyRunner<Script>) -> Verdict {
     let loaded = |(r, nodes): (Slot, &&[u8])| [ring(r, 512, 1, nodes), vec![count_owners(r, 8000)]].concat();
     let script: Vec<Step> = (RING..).zip(&LOADED).flat_map(loaded).collect();
-    trial.cases(1).forall(Just(script), |case: &Case<'_, Script>| {
+    property.cases(1).forall(Just(script), |case: &Case<'_, Script>| {
         let mut rings = Rings::default();
         for (at, step, seen) in case.steps() {
-            if let (Step::count_owners { r, keys }, Seen::count_owners(counts)) = (step, seen) {
+            if let (Step::count_owners { r, keys }, Response::count_owners(counts)) = (step, seen) {
                 let ring = rings.get(*r);
-                shares_are_fair(&ring, *keys, counts).map_err(|text| Objection::at(at, text))?;
+                shares_are_fair(&ring, *keys, counts).map_err(|text| Violation::at(at, text))?;
             }
             rings.apply(step);
         }
@@ -75,13 +75,13 @@ fn asking(questions: fn(u16) -> [Step; 2]) -> impl Strategy<Value = Vec<Step>> {
 /// Lets `law` judge each answer by the ring and by how many keys its nodes hold, as lookups have it.
 fn judged_by_lookups(
     case: &Case<'_, Script>,
-    law: impl Fn(&Ring, u16, &BTreeMap<String, u64>, &Seen) -> Result<(), String>,
-) -> Result<(), Objection> {
+    law: impl Fn(&Ring, u16, &BTreeMap<String, u64>, &Response) -> Result<(), String>,
+) -> Result<(), Violation> {
     let mut rings = Rings::default();
     let mut held = BTreeMap::<(Ring, u16), &BTreeMap<String, u64>>::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
-            (Step::count_owners { r, keys }, Seen::count_owners(counts)) => {
+            (Step::count_owners { r, keys }, Response::count_owners(counts)) => {
                 held.insert((rings.get(*r), *keys), counts);
             }
             (
@@ -92,7 +92,7 @@ fn judged_by_lookups(
             ) => {
                 let ring = rings.get(*r);
                 if let Some(counts) = held.get(&(ring.clone(), *keys)) {
-                    law(&ring, *keys, counts, seen).map_err(|text| Objection::at(at, text))?;
+                    law(&ring, *keys, counts, seen).map_err(|text| Violation::at(at, text))?;
                 }
             }
             _ => {}
@@ -103,14 +103,14 @@ fn judged_by_lookups(
 }
 
 /// R9: `keys_per_node` counts each key for the primary that `lookup` finds, and none is lost.
-pub fn statistics_count_every_key(trial: &mut Trial<Script>) -> Verdict {
+pub fn statistics_count_every_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = asking(|keys| [count_owners(RING, keys), keys_per_node(RING, keys)]);
-    trial.cases(FEWER).forall(script, |case: &Case<'_, Script>| {
+    property.cases(FEWER).forall(script, |case: &Case<'_, Script>| {
         judged_by_lookups(case, |ring, keys, held, seen| match seen {
-            Seen::keys_per_node(counts) if counts != held => {
+            Response::keys_per_node(counts) if counts != held => {
                 Err(format!("by lookups, the nodes hold {held:?} of the keys"))
             }
-            Seen::keys_per_node(counts)
+            Response::keys_per_node(counts)
                 if !ring.members.is_empty() && counts.values().sum::<u64>() != u64::from(keys) =>
             {
                 Err(format!("these are not {keys} keys"))
@@ -121,11 +121,11 @@ pub fn statistics_count_every_key(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: `standard_deviation` is that of the numbers of keys, of the population or of a sample.
-pub fn the_deviation_is_that_of_the_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_deviation_is_that_of_the_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = asking(|keys| [count_owners(RING, keys), standard_deviation(RING, keys)]);
-    forall_held(trial.cases(FEWER), script, |case: &Case<'_, Script>| {
+    forall_held(property.cases(FEWER), script, |case: &Case<'_, Script>| {
         judged_by_lookups(case, |ring, _, held, seen| match seen {
-            Seen::standard_deviation(deviation) => {
+            Response::standard_deviation(deviation) => {
                 one_of(*deviation, readings(ring, held).map(|(deviation, _)| deviation), held)
             }
             _ => Ok(()),
@@ -134,11 +134,11 @@ pub fn the_deviation_is_that_of_the_counts(trial: &mut Trial<Script>) -> Verdict
 }
 
 /// R9: `coefficient_of_variation` is the deviation divided by the mean.
-pub fn the_variation_is_relative_to_the_mean(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_variation_is_relative_to_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = asking(|keys| [count_owners(RING, keys), coefficient_of_variation(RING, keys)]);
-    forall_held(trial.cases(FEWER), script, |case: &Case<'_, Script>| {
+    forall_held(property.cases(FEWER), script, |case: &Case<'_, Script>| {
         judged_by_lookups(case, |ring, _, held, seen| match seen {
-            Seen::coefficient_of_variation(variation) => {
+            Response::coefficient_of_variation(variation) => {
                 let variations = readings(ring, held).map(|(deviation, mean)| deviation / mean);
                 one_of(*variation, variations, held)
             }
@@ -177,7 +177,7 @@ fn one_of(number: f64, readings: impl Iterator<Item = f64>, held: &BTreeMap<Stri
 
 /// R9: over no nodes, one node or no keys, deviation and variation are 0, not a division by zero; over uneven loads they
 /// are not.
-pub fn statistics_of_nothing_are_zero(trial: &mut Trial<Script>) -> Verdict {
+pub fn statistics_of_nothing_are_zero(property: &mut PropertyRunner<Script>) -> Verdict {
     let barren = prop_oneof![
         (1..60_u16).prop_map(|keys| (Vec::new(), keys)),
         (nodes(), 1..60_u16).prop_map(|(nodes, keys)| (nodes[..1].to_vec(), keys)),
@@ -188,17 +188,17 @@ pub fn statistics_of_nothing_are_zero(trial: &mut Trial<Script>) -> Verdict {
         script.extend([standard_deviation(RING, keys), coefficient_of_variation(RING, keys)]);
         script
     });
-    let verdict = trial.forall(script, |case: &Case<'_, Script>| {
+    let verdict = property.forall(script, |case: &Case<'_, Script>| {
         let mut rings = Rings::default();
         for (at, step, seen) in case.steps() {
             if let (
                 Step::standard_deviation { r, keys } | Step::coefficient_of_variation { r, keys },
-                Seen::standard_deviation(number) | Seen::coefficient_of_variation(number),
+                Response::standard_deviation(number) | Response::coefficient_of_variation(number),
             ) = (step, seen)
             {
                 let nothing = rings.get(*r).members.len() < 2 || *keys == 0;
                 if nothing && !(-1e-9..=1e-9).contains(number) {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("there is nothing to compare, so it is 0, not {number}"),
                     ));
@@ -212,7 +212,7 @@ pub fn statistics_of_nothing_are_zero(trial: &mut Trial<Script>) -> Verdict {
     let questions = vec![standard_deviation(RING, 101), coefficient_of_variation(RING, 101)];
     let uneven = [ring(RING, CROWDED, 1, &[0, 3]), questions].concat();
     unless_silent(
-        trial,
+        property,
         verdict,
         &uneven,
         "two nodes cannot share 101 keys evenly, so it is not 0",

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex01_protocol::{Script, Seen, Slot, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex01_protocol::{Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::{
+use crate::judge::{
     FEWER, RING,
     model::{Circle, Ring, Rings},
     nodes, ring, some_of, virtual_nodes,
@@ -16,7 +16,7 @@ use crate::{
 const ALONE: Slot = 100;
 
 /// R2: a node has `virtual_nodes` times its weight of points, and takes them along when it leaves.
-pub fn points_are_virtual_nodes_times_weight(trial: &mut Trial<Script>) -> Verdict {
+pub fn points_are_virtual_nodes_times_weight(property: &mut PropertyRunner<Script>) -> Verdict {
     // A point of `n1` with a careless label is one of `n11`.
     let nodes = some_of(vec![0, 1, 2, 10, 11]);
     let script = (1..=40_u16, nodes, any::<bool>()).prop_map(|(virtual_nodes, nodes, leaves)| {
@@ -27,14 +27,14 @@ pub fn points_are_virtual_nodes_times_weight(trial: &mut Trial<Script>) -> Verdi
         script.push(points(RING));
         script
     });
-    trial.cases(FEWER).forall(script, |case: &Case<'_, Script>| {
+    property.cases(FEWER).forall(script, |case: &Case<'_, Script>| {
         let mut rings = Rings::default();
         for (at, step, seen) in case.steps() {
-            if let (Step::points { r }, Seen::points(positions)) = (step, seen) {
+            if let (Step::points { r }, Response::points(positions)) = (step, seen) {
                 let (expected, got) = (rings.get(*r).point_count(), positions.len());
                 if got != expected {
                     let text = format!("virtual_nodes times the weights is {expected}, not {got} positions");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             rings.apply(step);
@@ -44,17 +44,17 @@ pub fn points_are_virtual_nodes_times_weight(trial: &mut Trial<Script>) -> Verdi
 }
 
 /// R2: `ring_debug` lists positions in ascending order, each once.
-pub fn points_are_sorted(trial: &mut Trial<Script>) -> Verdict {
+pub fn points_are_sorted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes())
         .prop_map(|(virtual_nodes, nodes)| [ring(RING, virtual_nodes, 1, &nodes), vec![points(RING)]].concat());
-    trial.forall(script, |case: &Case<'_, Script>| {
+    property.forall(script, |case: &Case<'_, Script>| {
         let mut rings = Rings::default();
         for (at, step, seen) in case.steps() {
-            if let (Step::points { r }, Seen::points(positions)) = (step, seen) {
+            if let (Step::points { r }, Response::points(positions)) = (step, seen) {
                 has_points(&rings.get(*r), at, positions)?;
                 if let Some(pair) = positions.windows(2).find(|pair| pair[0] >= pair[1]) {
                     let text = format!("{} comes before {}", pair[0], pair[1]);
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             rings.apply(step);
@@ -64,24 +64,24 @@ pub fn points_are_sorted(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R2: a ring has the points that its nodes have when each is alone.
-pub fn points_depend_on_their_node_alone(trial: &mut Trial<Script>) -> Verdict {
+pub fn points_depend_on_their_node_alone(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes()).prop_map(|(virtual_nodes, nodes)| {
         let together = [ring(RING, virtual_nodes, 1, &nodes), vec![points(RING)]].concat();
         [introductions(virtual_nodes, 1, &nodes), together].concat()
     });
-    trial.forall(script, |case: &Case<'_, Script>| {
+    property.forall(script, |case: &Case<'_, Script>| {
         let mut rings = Rings::default();
         let mut known = KnownPoints::default();
         for (at, step, seen) in case.steps() {
             known.learn(&rings, at, step, seen)?;
-            if let (Step::points { r }, Seen::points(positions)) = (step, seen)
+            if let (Step::points { r }, Response::points(positions)) = (step, seen)
                 && let Some(circle) = Circle::of(&rings.get(*r), &known.0)
             {
                 let mut positions = positions.clone();
                 positions.sort_unstable();
                 if positions != circle.positions() {
                     let text = "these are not the points that the nodes have when each is alone";
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             rings.apply(step);
@@ -97,9 +97,9 @@ pub fn introductions(virtual_nodes: u16, replication: u8, nodes: &[u8]) -> Vec<S
 }
 
 /// Objects to nodes without points: whatever is said of points would hold for them.
-fn has_points(ring: &Ring, at: usize, positions: &[u64]) -> Result<(), Objection> {
+fn has_points(ring: &Ring, at: usize, positions: &[u64]) -> Result<(), Violation> {
     if positions.is_empty() && !ring.members.is_empty() {
-        return Err(Objection::at(at, "the ring has nodes, so it has points"));
+        return Err(Violation::at(at, "the ring has nodes, so it has points"));
     }
     Ok(())
 }
@@ -111,8 +111,8 @@ pub struct KnownPoints(pub BTreeMap<(usize, usize, u8), Vec<u64>>);
 
 impl KnownPoints {
     /// Notes the answer if it is about a ring of one node.
-    pub fn learn(&mut self, rings: &Rings, at: usize, step: &Step, seen: &Seen) -> Result<(), Objection> {
-        if let (Step::points { r }, Seen::points(positions)) = (step, seen) {
+    pub fn learn(&mut self, rings: &Rings, at: usize, step: &Step, seen: &Response) -> Result<(), Violation> {
+        if let (Step::points { r }, Response::points(positions)) = (step, seen) {
             let ring = rings.get(*r);
             has_points(&ring, at, positions)?;
             if ring.members.len() == 1 {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex01_protocol::{Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex01_protocol::{Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::{
+use crate::judge::{
     RING,
     model::{Ring, Rings},
     nodes, ring,
@@ -19,44 +19,44 @@ const CASES: u32 = 64;
 const KEYS: u16 = 8;
 
 /// R11: threads that look keys up at once find what one alone finds.
-pub fn threads_find_the_same_nodes(trial: &mut Trial<Script>) -> Verdict {
+pub fn threads_find_the_same_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes(), 2..=4_u8).prop_map(|(virtual_nodes, nodes, threads)| {
         let mut script = ring(RING, virtual_nodes, 1, &nodes);
         script.extend([read_together(RING, threads, KEYS), owners(RING, KEYS)]);
         script
     });
-    forall_held(trial.cases(CASES), script, before_or_after)
+    forall_held(property.cases(CASES), script, before_or_after)
 }
 
 /// R11: while a node joins, who holds the read lock sees the ring without it or the ring with it, and not backwards.
-pub fn readers_see_the_ring_before_or_after_a_change(trial: &mut Trial<Script>) -> Verdict {
+pub fn readers_see_the_ring_before_or_after_a_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes(), 2..=4_u8).prop_map(|(virtual_nodes, nodes, threads)| {
         let mut script = ring(RING, virtual_nodes, 1, &nodes);
         script.push(owners(RING, KEYS));
-        script.push(join_while_reading(RING, crate::NODES.end, threads, KEYS));
+        script.push(join_while_reading(RING, crate::judge::NODES.end, threads, KEYS));
         script.push(owners(RING, KEYS));
         script
     });
-    forall_held(trial.cases(CASES), script, before_or_after)
+    forall_held(property.cases(CASES), script, before_or_after)
 }
 
 type Owners = Vec<Option<String>>;
 
 /// Threads must see what one thread alone sees before or after the change, where the script asked it.
-fn before_or_after(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn before_or_after(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut rings = Rings::default();
     let mut alone = BTreeMap::<(Ring, usize), (usize, &Owners)>::new();
     let mut shared = Vec::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
-            (Step::owners { r, .. }, Seen::owners(owners)) => {
+            (Step::owners { r, .. }, Response::owners(owners)) => {
                 alone.entry((rings.get(*r), owners.len())).or_insert((at, owners));
             }
-            (Step::read_together { r, keys, .. }, Seen::read_together(threads)) => {
+            (Step::read_together { r, keys, .. }, Response::read_together(threads)) => {
                 let rounds = threads.iter().map(std::slice::from_ref).collect();
                 shared.push((at, rings.get(*r), rings.get(*r), *keys, rounds));
             }
-            (Step::join_while_reading { r, n, keys, .. }, Seen::join_while_reading(threads)) => {
+            (Step::join_while_reading { r, n, keys, .. }, Response::join_while_reading(threads)) => {
                 let rounds: Vec<&[Owners]> = threads.iter().map(Vec::as_slice).collect();
                 shared.push((at, rings.get(*r), rings.get(*r).with(*n), *keys, rounds));
             }
@@ -72,7 +72,7 @@ fn before_or_after(case: &Case<'_, Script>) -> Result<(), Objection> {
                 if let Some(odd) = rounds[old..].iter().find(|seen| seen != after) {
                     let text =
                         format!("a thread saw {odd:?}: neither the ring before nor the one after, or out of order");
-                    return Err(Objection::at(at.max(*first).max(*last), text));
+                    return Err(Violation::at(at.max(*first).max(*last), text));
                 }
             }
         }

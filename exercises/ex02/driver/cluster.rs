@@ -9,8 +9,8 @@ use ex02::{
     RequestVoteResponse,
 };
 use ex02_protocol::{Entry, Place, Proposal, Reach, Role, Shown, Turn, View, Vote};
+use runner::{LiteMap, LiteSet};
 use std::collections::VecDeque;
-use witness::{LiteMap, LiteSet};
 
 /// Nodes and the network between them.
 pub struct Cluster {

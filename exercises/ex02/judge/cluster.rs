@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use ex02_protocol::{Entry, Place, Reach, Role, Script, Seen, Size, Step, View, Vote, steps::*};
-use judge::{Case, Objection};
+use ex02_protocol::{Entry, Place, Reach, Response, Role, Script, Size, Step, View, Vote, steps::*};
+use judge::{Case, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// A node as it was last seen.
@@ -73,14 +73,15 @@ impl Moment<'_> {
 pub fn follow(
     case: &Case<'_, Script>,
     mut law: impl FnMut(&Moment<'_>) -> Result<(), String>,
-) -> Result<(), Objection> {
+) -> Result<(), Violation> {
     let mut now = Nodes::new();
     for (at, step, seen) in case.steps() {
         let (views, votes): (&[View], &[Vote]) = match seen {
-            Seen::campaign(turn) | Seen::replicate(turn) | Seen::arrive_late(turn) | Seen::settle(turn) => {
-                (&turn.nodes, &turn.votes)
-            }
-            Seen::propose(proposal) => (&proposal.nodes, &[]),
+            Response::campaign(turn)
+            | Response::replicate(turn)
+            | Response::arrive_late(turn)
+            | Response::settle(turn) => (&turn.nodes, &turn.votes),
+            Response::propose(proposal) => (&proposal.nodes, &[]),
             _ => continue,
         };
         let was = now.clone();
@@ -94,7 +95,7 @@ pub fn follow(
             views,
             votes,
         })
-        .map_err(|text| Objection::at(at, text))?;
+        .map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }

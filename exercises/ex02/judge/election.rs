@@ -2,23 +2,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex02_protocol::{AppendSent, Peer, Script, Seen, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex02_protocol::{AppendSent, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::{last_append, only_terms, peer, provided, same_but, size, slot, winning};
+use crate::judge::{last_append, only_terms, peer, provided, same_but, size, slot, winning};
 
 /// R1: a request or an answer of a higher term, in an election, makes a follower of that term.
-pub fn a_higher_term_is_adopted(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(
+pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(
         in_any_role(election_message),
         provided(asks_apart, same_but(only_terms, ADOPTED)),
     )
 }
 
 /// R1: an append of a higher term, or the answer to one, makes a follower of that term.
-pub fn appends_bring_a_higher_term(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(
+pub fn appends_bring_a_higher_term(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(
         in_any_role(append_message),
         provided(leads_at_most_term_one, same_but(only_terms, ADOPTED)),
     )
@@ -73,39 +73,39 @@ fn flat(pairs: Vec<(Step, Step)>) -> Vec<Step> {
 }
 
 /// R2: a timeout makes a candidate of the next term, which asks every other node once.
-pub fn a_timeout_starts_an_election(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), size()).prop_flat_map(|(n, size)| {
         let question = prop_oneof![Just(state(n)), Just(term(n)), Just(votes_sent(n))];
         let asked = vec(question, 1..4).prop_map(move |questions| [vec![time_out(n)], questions].concat());
         vec(asked, 1..4).prop_map(move |asked| [vec![start(n, size)], asked.concat()].concat())
     });
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R2: a candidate shows the index and the term of its last entry.
-pub fn a_candidate_shows_the_end_of_its_log(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_candidate_shows_the_end_of_its_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), size(), 1..=TERMS, 1..9_u64).prop_map(|(n, size, term, count)| {
         vec![start(n, size), append(n, term, 0, count, 0), time_out(n), votes_sent(n)]
     });
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R3: one vote a term, its own candidacy included; the same candidate may ask again, and an old term is refused.
-pub fn a_vote_is_given_once_a_term(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
     let asks = |n: Slot| (peer(), 1..5_u64).prop_map(move |(from, term)| request_vote(n, from, term, 0, 0));
     let script = slot().prop_flat_map(move |n| vec(prop_oneof![6 => asks(n), 1 => Just(time_out(n))], 1..16));
-    trial.forall(script, same)
+    property.forall(script, matches_reference)
 }
 
 /// R3: a vote goes only to a log whose last term is higher, or is the same with at least the same length.
-pub fn a_vote_needs_an_up_to_date_log(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=TERMS).prop_flat_map(|(n, term)| {
         let end = prop_oneof![1 => Just((0, 0)), 9 => (1..9_u64, 1..=TERMS)];
         let asks = (peer(), TERMS + 1..TERMS + 9, end);
         let asks = asks.prop_map(move |(from, term, (index, last))| request_vote(n, from, term, index, last));
         vec(asks, 1..8).prop_map(move |asks| [vec![append(n, term, 0, u64::MAX, 0)], asks].concat())
     });
-    trial.forall(script, provided(asks_apart, same))
+    property.forall(script, provided(asks_apart, matches_reference))
 }
 
 /// Votes are asked for in terms of which no leader is known, and a candidate shows one log in a term.
@@ -129,7 +129,7 @@ fn asks_apart(steps: &[&Step]) -> bool {
 }
 
 /// R4: more than half of the nodes, counted once each and with their votes of this term, make a leader, and no fewer.
-pub fn a_majority_of_voters_elects(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_majority_of_voters_elects(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), size(), 1..4_u64, 0..4_u64).prop_flat_map(|(n, size, timeouts, salt)| {
         // A node's answer in a term is always the same.
         let answers = move |from: Peer, term: u64| voted(n, from, term, !(from.id() + term + salt).is_multiple_of(4));
@@ -145,7 +145,7 @@ pub fn a_majority_of_voters_elects(trial: &mut Trial<Script>) -> Verdict {
         let asked = vec((answer, prop_oneof![3 => Just(state(n)), 1 => Just(term(n))]), 1..8);
         asked.prop_map(move |asked| [begin.clone(), flat(asked)].concat())
     });
-    trial.forall(script, provided(answers_its_elections, same))
+    property.forall(script, provided(answers_its_elections, matches_reference))
 }
 
 /// An election that is won is the last, votes are of elections that were held, and a node answers one way in each.
@@ -172,10 +172,10 @@ fn answers_its_elections(steps: &[&Step]) -> bool {
 }
 
 /// R4: a winner says so to every other node at once, and knows that it leads.
-pub fn a_new_leader_speaks_at_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_leader_speaks_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), size(), 0..=TERMS)
         .prop_map(|(n, size, term)| [winning(n, size, term), vec![state(n), leader(n), appends_sent(n)]].concat());
-    trial.cases(64).forall(script, provided(wins_the_next_term, speaks))
+    property.cases(64).forall(script, provided(wins_the_next_term, speaks))
 }
 
 /// The votes are those of the only election.
@@ -192,12 +192,12 @@ fn wins_the_next_term(steps: &[&Step]) -> bool {
 }
 
 /// As the reference in its role; as leader, with appends to the same nodes and itself as leader.
-fn speaks(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn speaks(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
         let wrong = match (seen, expected) {
-            (Seen::state(role), Seen::state(right)) => role != right,
-            (Seen::leader(leader), Seen::leader(Some(1))) => *leader != Some(1),
-            (Seen::appends_sent(sent), Seen::appends_sent(right)) => {
+            (Response::state(role), Response::state(right)) => role != right,
+            (Response::leader(leader), Response::leader(Some(1))) => *leader != Some(1),
+            (Response::appends_sent(sent), Response::appends_sent(right)) => {
                 let targets =
                     |sent: &[AppendSent]| -> BTreeSet<u64> { sent.iter().map(|append| append.target).collect() };
                 targets(sent) != targets(right)
@@ -205,7 +205,7 @@ fn speaks(case: &Case<'_, Script>) -> Result<(), Objection> {
             _ => false,
         };
         if wrong {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 "a new leader knows that it leads, and sends an append to every other node at once",
             ));

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use ex02_protocol::{AppendSent, Entry, Peer, Role, Script, Seen, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex02_protocol::{AppendSent, Entry, Peer, Response, Role, Script, Size, Slot, Step, TERMS, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{last_append, peer, provided, size, slot, winning};
+use crate::judge::{last_append, peer, provided, size, slot, winning};
 
 /// A node of any role, with any log: only its first steps, and the slot.
 fn in_any_role() -> impl Strategy<Value = (Slot, Vec<Step>)> {
@@ -34,12 +34,12 @@ fn offering(n: Slot) -> impl Strategy<Value = Step> {
 }
 
 /// R7: a leader appends a command behind its log, in its term; nobody else takes any.
-pub fn only_a_leader_takes_commands(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_a_leader_takes_commands(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = in_any_role().prop_flat_map(|(n, role)| {
         let asked = vec(prop_oneof![3 => offering(n), 1 => Just(log(n))], 1..6);
         asked.prop_map(move |asked| [role.clone(), asked].concat())
     });
-    trial.forall(script, provided(votes_of_the_election, same))
+    property.forall(script, provided(votes_of_the_election, matches_reference))
 }
 
 /// There is one election, after all appends, and its votes are of its term; answers of a later one are refusals.
@@ -64,19 +64,19 @@ fn votes_of_the_election(steps: &[&Step]) -> bool {
 }
 
 /// R7: a heartbeat of a leader is an append to every other node, and that of another node is none.
-pub fn only_a_leader_sends_heartbeats(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_a_leader_sends_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = in_any_role().prop_map(|(n, role)| [role, vec![beat(n), appends_sent(n)]].concat());
-    trial.forall(script, provided(votes_of_the_election, to_the_same_nodes))
+    property.forall(script, provided(votes_of_the_election, to_the_same_nodes))
 }
 
 fn targets(sent: &[AppendSent]) -> BTreeSet<u64> {
     sent.iter().map(|append| append.target).collect()
 }
 
-fn to_the_same_nodes(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn to_the_same_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut beaten = false;
     for ((at, step, seen), expected) in case.steps().zip(case.expected()) {
-        if let (true, Seen::appends_sent(sent), Seen::appends_sent(right)) = (beaten, seen, expected)
+        if let (true, Response::appends_sent(sent), Response::appends_sent(right)) = (beaten, seen, expected)
             && targets(sent) != targets(right)
         {
             let text = if right.is_empty() {
@@ -84,7 +84,7 @@ fn to_the_same_nodes(case: &Case<'_, Script>) -> Result<(), Objection> {
             } else {
                 "a leader sends an append to every other node"
             };
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
         beaten = matches!(step, Step::beat { .. });
     }
@@ -93,33 +93,33 @@ fn to_the_same_nodes(case: &Case<'_, Script>) -> Result<(), Objection> {
 
 /// R7: an append is the whole rest of the leader's log from some entry on, with the term before it, and claims no commit
 /// that the leader does not have.
-pub fn appends_carry_the_rest_of_the_log(trial: &mut Trial<Script>) -> Verdict {
+pub fn appends_carry_the_rest_of_the_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = leading(0..=TERMS).prop_flat_map(|(n, begin)| {
         let shown = vec![log(n), commit(n), term(n), beat(n), appends_sent(n)];
         let acknowledging = peer().prop_map(move |from| vec![acknowledged(n, from)]);
         let event = prop_oneof![2 => offering(n).prop_map(|step| vec![step]), 1 => acknowledging, 2 => Just(shown)];
         vec(event, 1..10).prop_map(move |events| [begin.clone(), events.concat()].concat())
     });
-    trial.forall(script, provided(votes_of_the_election, carries_the_rest))
+    property.forall(script, provided(votes_of_the_election, carries_the_rest))
 }
 
-fn carries_the_rest(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn carries_the_rest(case: &Case<'_, Script>) -> Result<(), Violation> {
     speaks(case)?;
-    let seen: Vec<(usize, &Step, &Seen)> = case.steps().collect();
+    let seen: Vec<(usize, &Step, &Response)> = case.steps().collect();
     for window in seen.windows(5) {
         let [
-            (_, _, Seen::log(log)),
-            (_, _, Seen::commit(commit)),
-            (_, _, Seen::term(term)),
+            (_, _, Response::log(log)),
+            (_, _, Response::commit(commit)),
+            (_, _, Response::term(term)),
             (_, Step::beat { .. }, _),
-            (at, _, Seen::appends_sent(sent)),
+            (at, _, Response::appends_sent(sent)),
         ] = window
         else {
             continue;
         };
         for append in sent {
             rest(append, log, *commit, *term)
-                .map_err(|text| Objection::at(*at, format!("to node {}: {text}", append.target)))?;
+                .map_err(|text| Violation::at(*at, format!("to node {}: {text}", append.target)))?;
         }
     }
     Ok(())
@@ -127,14 +127,14 @@ fn carries_the_rest(case: &Case<'_, Script>) -> Result<(), Objection> {
 
 /// A heartbeat sends something if that of the reference does: nothing is wrong with appends that are not there. The
 /// reference is asked only about silence, since where its appends begin is its own business.
-fn speaks(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn speaks(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((_, before, _), (at, step, seen)) in case.steps().zip(case.steps().skip(1)) {
-        if let (Step::beat { n: beaten }, Step::appends_sent { n }, Seen::appends_sent(sent)) = (before, step, seen)
+        if let (Step::beat { n: beaten }, Step::appends_sent { n }, Response::appends_sent(sent)) = (before, step, seen)
             && beaten == n
             && sent.is_empty()
             && case.expected()[at] != *seen
         {
-            return Err(Objection::at(at, "a leader sends an append to every other node"));
+            return Err(Violation::at(at, "a leader sends an append to every other node"));
         }
     }
     Ok(())
@@ -163,7 +163,7 @@ fn rest(append: &AppendSent, log: &[Entry], commit: u64, term: u64) -> Result<()
 }
 
 /// R7: after a refusal without a hint, the next append to that node begins at least one entry earlier.
-pub fn a_refused_append_is_sent_from_earlier(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_refused_append_is_sent_from_earlier(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), size(), 1..=TERMS).prop_flat_map(|(n, size, term)| {
         let begin = [winning(n, size, term), vec![state(n), appends_sent(n)]].concat();
         let refused = peer().prop_map(move |from| {
@@ -176,7 +176,7 @@ pub fn a_refused_append_is_sent_from_earlier(trial: &mut Trial<Script>) -> Verdi
         });
         vec(refused, 1..5).prop_map(move |refused| [begin.clone(), refused.concat()].concat())
     });
-    trial.forall(script, provided(refused_in_its_term, goes_back))
+    property.forall(script, provided(refused_in_its_term, goes_back))
 }
 
 fn refused_in_its_term(steps: &[&Step]) -> bool {
@@ -185,19 +185,19 @@ fn refused_in_its_term(steps: &[&Step]) -> bool {
     votes_of_the_election(steps) && steps.iter().all(current)
 }
 
-fn goes_back(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn goes_back(case: &Case<'_, Script>) -> Result<(), Violation> {
     speaks(case)?;
     let mut begins = BTreeMap::<(Slot, u64), u64>::new();
     let mut refused = BTreeSet::new();
     let mut leads = BTreeSet::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
-            (Step::state { n }, Seen::state(Role::Leader)) => drop(leads.insert(*n)),
+            (Step::state { n }, Response::state(Role::Leader)) => drop(leads.insert(*n)),
             (Step::state { n }, _) => drop(leads.remove(n)),
             (Step::appended { n, from, .. }, _) => {
                 refused.insert((*n, from.id()));
             }
-            (Step::appends_sent { n }, Seen::appends_sent(sent)) => {
+            (Step::appends_sent { n }, Response::appends_sent(sent)) => {
                 for append in sent {
                     let before = begins.insert((*n, append.target), append.prev.0);
                     if let (true, true, Some(before)) =
@@ -208,7 +208,7 @@ fn goes_back(case: &Case<'_, Script>) -> Result<(), Objection> {
                             "node {} refused prev_log_index {before}: this one is not earlier",
                             append.target
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
             }
@@ -231,21 +231,21 @@ fn committing(n: Slot) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R8: a success counts for the whole log, and what a majority holds is committed and handed out at once.
-pub fn a_leader_commits_what_a_majority_holds(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = leading(0..=0)
         .prop_flat_map(|(n, begin)| committing(n).prop_map(move |events| [begin.clone(), events].concat()));
-    trial.forall(script, provided(votes_of_the_election, same))
+    property.forall(script, provided(votes_of_the_election, matches_reference))
 }
 
 /// R8: what a majority holds of older terms is committed only with an entry of this one (figure 8).
-pub fn older_entries_wait_for_a_newer_one(trial: &mut Trial<Script>) -> Verdict {
+pub fn older_entries_wait_for_a_newer_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = leading(1..=TERMS)
         .prop_flat_map(|(n, begin)| committing(n).prop_map(move |events| [begin.clone(), events].concat()));
-    trial.forall(script, provided(votes_of_the_election, same))
+    property.forall(script, provided(votes_of_the_election, matches_reference))
 }
 
 /// R8: successes and votes of an older term, or given to who does not lead, change nothing.
-pub fn late_answers_mean_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn late_answers_mean_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=TERMS, any::<bool>()).prop_flat_map(|(n, last, leads)| {
         let begin = if leads {
             winning(n, Size::Three, last)
@@ -256,7 +256,7 @@ pub fn late_answers_mean_nothing(trial: &mut Trial<Script>) -> Verdict {
         let event = prop_oneof![1 => offering(n), 2 => late, 1 => Just(state(n)), 1 => Just(commit(n))];
         vec(event, 1..12).prop_map(move |events| [begin.clone(), events].concat())
     });
-    trial.forall(script, provided(answered_earlier, same))
+    property.forall(script, provided(answered_earlier, matches_reference))
 }
 
 fn answered_earlier(steps: &[&Step]) -> bool {

@@ -1,29 +1,29 @@
 //! What faults may only delay: a majority that can talk goes on.
 
 use ex02_protocol::{Reach, Role, Script, Size, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::cluster::{Moment, follow, name, schedule};
+use crate::judge::cluster::{Moment, follow, name, schedule};
 
 /// The command of the last proposal, which no schedule has.
 const LAST: u32 = 1000;
 
 /// R10: after any schedule, three nodes that can all talk elect a leader, repair their logs and apply a new command.
-pub fn a_majority_makes_progress(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn a_majority_makes_progress(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(128)
         .forall_then(schedule(Just(Size::Three)), &[settle(0b111, LAST)], progress)
 }
 
 /// R10: after any schedule, three nodes of five that can all talk elect a leader, repair their logs and apply a new command.
-pub fn three_of_five_make_progress(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(128)
         .forall_then(schedule(Just(Size::Five)), &[settle(0b1_0110, LAST)], progress)
 }
 
-fn progress(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn progress(case: &Case<'_, Script>) -> Result<(), Violation> {
     follow(case, |moment| match moment.step {
         Step::settle { reach, .. } => settled(moment, *reach),
         _ => Ok(()),

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry as Slot;
 
 use ex02_protocol::{Entry, Place, Role, Script, Size, Step, steps::settle};
-use judge::{Case, Objection, Trial, Verdict};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::cluster::{Node, any_size, comeback, follow, name, schedule};
+use crate::judge::cluster::{Node, any_size, comeback, follow, name, schedule};
 
 /// Schedules that a property is tried on.
 const SCHEDULES: u32 = 128;
@@ -31,22 +31,22 @@ enum About {
 
 /// Runs schedules on clusters of any size.
 fn always(
-    trial: &mut Trial<Script>,
+    property: &mut PropertyRunner<Script>,
     schedules: u32,
     about: About,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Objection>,
+    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    let verdict = trial.cases(schedules).forall(schedule(any_size()), law);
-    unless_idle(trial, about, verdict)
+    let verdict = property.cases(schedules).forall(schedule(any_size()), law);
+    require_progress(property, about, verdict)
 }
 
 /// The verdict on a law, unless that passed because there is nothing to judge: five new nodes that can all talk do by R10
 /// what every law is about.
-fn unless_idle(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Verdict {
+fn require_progress(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
     }
-    trial.once(vec![settle(0b1_1111, 1)], |case| {
+    property.once(vec![settle(0b1_1111, 1)], |case| {
         follow(case, |moment| {
             let nodes = || moment.now.values();
             let (happens, idle) = match about {
@@ -69,8 +69,8 @@ fn unless_idle(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Ver
 }
 
 /// R4, R9: no two nodes lead the same term.
-pub fn a_term_has_one_leader(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, SCHEDULES, About::Leaders, |case| {
+pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, SCHEDULES, About::Leaders, |case| {
         let mut leaders = BTreeMap::new();
         follow(case, |moment| {
             for (node, _, now) in moment.changed().filter(|(_, _, now)| now.role == Role::Leader) {
@@ -90,8 +90,8 @@ pub fn a_term_has_one_leader(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3, R9: no node votes for two candidates in the same term, itself included.
-pub fn a_node_votes_once_a_term(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, SCHEDULES, About::Leaders, |case| {
+pub fn a_node_votes_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, SCHEDULES, About::Leaders, |case| {
         let mut given = BTreeMap::<(Place, u64), Place>::new();
         follow(case, |moment| {
             let own = match moment.step {
@@ -118,8 +118,8 @@ pub fn a_node_votes_once_a_term(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R1, R9: no node goes back to an older term or a lower commit index.
-pub fn terms_and_commits_never_decrease(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, SCHEDULES, About::Commits, |case| {
+pub fn terms_and_commits_never_decrease(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, SCHEDULES, About::Commits, |case| {
         follow(case, |moment| {
             for (node, was, now) in moment.changed() {
                 if now.term < was.term {
@@ -150,8 +150,8 @@ fn alike(left: &[Entry], right: &[Entry]) -> usize {
 }
 
 /// R7, R9: as long as a node leads, its log only grows.
-pub fn a_leader_only_appends(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, SCHEDULES, About::Logs, |case| {
+pub fn a_leader_only_appends(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, SCHEDULES, About::Logs, |case| {
         follow(case, |moment| {
             for (node, was, now) in moment.changed() {
                 let led = was.role == Role::Leader && now.role == Role::Leader && was.term == now.term;
@@ -170,8 +170,8 @@ fn lost<'a>(was: &'a Node, now: &Node) -> &'a [Entry] {
 }
 
 /// R5, R9: nothing is removed from a log that is committed, nor within one term without a conflict in its place.
-pub fn an_append_takes_nothing_back(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, MANY_SCHEDULES, About::Logs, |case| {
+pub fn an_append_takes_nothing_back(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, MANY_SCHEDULES, About::Logs, |case| {
         follow(case, |moment| {
             for (node, was, now) in moment.changed() {
                 let Some(gone) = lost(&was, &now).first() else { continue };
@@ -193,8 +193,8 @@ pub fn an_append_takes_nothing_back(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: two logs with an entry of the same index and term are the same up to there; entries know their index.
-pub fn logs_agree_up_to_a_shared_entry(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, SCHEDULES, About::Logs, |case| {
+pub fn logs_agree_up_to_a_shared_entry(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, SCHEDULES, About::Logs, |case| {
         follow(case, |moment| {
             let grown = moment.views.iter().filter(|view| view.log.is_some());
             for (node, now) in grown.filter_map(|view| Some((view.node, moment.now.get(&view.node)?))) {
@@ -220,8 +220,8 @@ pub fn logs_agree_up_to_a_shared_entry(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: what is committed in a term is in the log of whoever leads a later one.
-pub fn a_leader_holds_what_was_committed(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, MANY_SCHEDULES, About::Commits, |case| {
+pub fn a_leader_holds_what_was_committed(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, MANY_SCHEDULES, About::Commits, |case| {
         // Each committed entry, and the term of the first node that was seen to have committed it.
         let mut committed = Vec::<(Entry, u64)>::new();
         follow(case, |moment| {
@@ -255,8 +255,8 @@ pub fn a_leader_holds_what_was_committed(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6, R9: every node applies the same commands, from index 1 on, without gap or repetition.
-pub fn all_apply_the_same_commands(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, MANY_SCHEDULES, About::Commits, |case| {
+pub fn all_apply_the_same_commands(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, MANY_SCHEDULES, About::Commits, |case| {
         let mut applied = BTreeMap::<u64, (Place, Entry)>::new();
         follow(case, |moment| {
             for (node, was, now) in moment.changed() {
@@ -289,10 +289,10 @@ pub fn all_apply_the_same_commands(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6: a node hands out what it commits in the call that commits it.
-pub fn what_is_committed_is_applied(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_is_committed_is_applied(property: &mut PropertyRunner<Script>) -> Verdict {
     // A node alone may commit in `propose`, which has no outputs.
     let size = prop_oneof![Just(Size::Three), Just(Size::Five)];
-    let verdict = trial.cases(SCHEDULES).forall(schedule(size), |case| {
+    let verdict = property.cases(SCHEDULES).forall(schedule(size), |case| {
         follow(case, |moment| {
             for (node, _, now) in moment.changed() {
                 if now.applied.len() as u64 != now.commit {
@@ -306,12 +306,12 @@ pub fn what_is_committed_is_applied(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         })
     });
-    unless_idle(trial, About::Commits, verdict)
+    require_progress(property, About::Commits, verdict)
 }
 
 /// R8, R9: the last entry that a leader commits is of its own term (figure 8).
-pub fn old_entries_commit_with_a_new_one(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, MANY_SCHEDULES, About::Commits, |case| {
+pub fn old_entries_commit_with_a_new_one(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, MANY_SCHEDULES, About::Commits, |case| {
         follow(case, |moment| {
             for (node, _, now) in moment.changed().filter(|(_, was, now)| is_committing(was, now)) {
                 let last = now
@@ -336,9 +336,9 @@ fn is_committing(was: &Node, now: &Node) -> bool {
 }
 
 /// R8, R9: what anybody has committed is in the logs of a majority.
-pub fn a_majority_holds_what_is_committed(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_majority_holds_what_is_committed(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = prop_oneof![3 => schedule(any_size()).boxed(), 1 => comeback().boxed()];
-    let verdict = trial.cases(SCHEDULES).forall(script, |case| {
+    let verdict = property.cases(SCHEDULES).forall(script, |case| {
         let size = case.steps().find_map(|(_, step, _)| match step {
             Step::cluster { size } => Some(*size),
             _ => None,
@@ -359,5 +359,5 @@ pub fn a_majority_holds_what_is_committed(trial: &mut Trial<Script>) -> Verdict 
             Ok(())
         })
     });
-    unless_idle(trial, About::Commits, verdict)
+    require_progress(property, About::Commits, verdict)
 }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ex02_protocol::{HISTORIES, Peer, Script, Seen, Slot, Step, TERMS, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex02_protocol::{HISTORIES, Peer, Response, Script, Slot, Step, TERMS, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::{appending, peer, size, slot, winning};
+use crate::judge::{appending, peer, size, slot, winning};
 
 /// Two nodes with the same history.
 const TWINS: (Slot, Slot) = (0, HISTORIES);
@@ -16,7 +16,7 @@ const TWINS: (Slot, Slot) = (0, HISTORIES);
 const SHORTEST: u16 = 150;
 
 /// R11: every election timeout is in the configured range, both ends included, and a candidate has one.
-pub fn election_timeouts_stay_in_range(trial: &mut Trial<Script>) -> Verdict {
+pub fn election_timeouts_stay_in_range(property: &mut PropertyRunner<Script>) -> Verdict {
     let script =
         (slot(), 1..=5_u8, SHORTEST..1000, prop_oneof![0..4_u16, Just(150)]).prop_flat_map(|(n, id, min, width)| {
             // Not the node itself.
@@ -28,22 +28,22 @@ pub fn election_timeouts_stay_in_range(trial: &mut Trial<Script>) -> Verdict {
             let asked = vec(event.prop_map(move |event| vec![event, election_timers(n)]), 1..6);
             asked.prop_map(move |asked| [vec![start_timed(n, id, min, width)], asked.concat()].concat())
         });
-    trial.forall(script, in_range)
+    property.forall(script, in_range)
 }
 
-fn in_range(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut range = 150..=300_u64;
     let mut asked = false;
     for (at, step, seen) in case.steps() {
         if let Step::start_timed { min, width, .. } = step {
             range = u64::from(*min)..=u64::from(*min) + u64::from(*width);
         }
-        if let Seen::election_timers(timers) = seen {
+        if let Response::election_timers(timers) = seen {
             if let Some(timer) = timers.iter().find(|timer| !range.contains(timer)) {
-                return Err(Objection::at(at, format!("{timer} ms is not within {range:?}")));
+                return Err(Violation::at(at, format!("{timer} ms is not within {range:?}")));
             }
             if asked && timers.is_empty() {
-                return Err(Objection::at(at, "a candidate starts its election timer anew"));
+                return Err(Violation::at(at, "a candidate starts its election timer anew"));
             }
         }
         asked = matches!(step, Step::time_out { .. });
@@ -52,7 +52,7 @@ fn in_range(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R11: election timeouts are not all the same.
-pub fn election_timeouts_vary(trial: &mut Trial<Script>) -> Verdict {
+pub fn election_timeouts_vary(property: &mut PropertyRunner<Script>) -> Verdict {
     let elections = |n: u8| {
         [
             vec![start_timed(n, n, SHORTEST, 150)],
@@ -61,14 +61,14 @@ pub fn election_timeouts_vary(trial: &mut Trial<Script>) -> Verdict {
         .concat()
     };
     let script: Vec<Step> = (1..=3).flat_map(elections).collect();
-    trial.cases(1).forall(Just(script), not_all_the_same)
+    property.cases(1).forall(Just(script), not_all_the_same)
 }
 
-fn not_all_the_same(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn not_all_the_same(case: &Case<'_, Script>) -> Result<(), Violation> {
     // Only what a candidate says: others need no timer.
     let candidates = case.steps().zip(case.steps().skip(1));
     let timers = candidates.filter_map(|((_, before, _), (at, step, seen))| match (before, step, seen) {
-        (Step::time_out { n: fired }, Step::election_timers { n }, Seen::election_timers(timers)) if fired == n => {
+        (Step::time_out { n: fired }, Step::election_timers { n }, Response::election_timers(timers)) if fired == n => {
             Some((at, timers))
         }
         _ => None,
@@ -76,7 +76,7 @@ fn not_all_the_same(case: &Case<'_, Script>) -> Result<(), Objection> {
     let timers: Vec<_> = timers.collect();
     let drawn: BTreeSet<u64> = timers.iter().flat_map(|(_, timers)| timers.iter().copied()).collect();
     match timers.last() {
-        Some((at, _)) if timers.len() > 3 && drawn.len() < 2 => Err(Objection::at(
+        Some((at, _)) if timers.len() > 3 && drawn.len() < 2 => Err(Violation::at(
             *at,
             "nodes and terms all have the same election timeout, or none: their votes will split",
         )),
@@ -85,7 +85,7 @@ fn not_all_the_same(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R11: who grants a vote or hears of the leader starts the election timer anew.
-pub fn a_vote_or_an_append_restarts_the_timer(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_vote_or_an_append_restarts_the_timer(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = slot().prop_flat_map(|n| {
         let asks = (peer(), TERMS + 1..12_u64).prop_map(move |(from, term)| request_vote(n, from, term, 9, TERMS));
         vec(
@@ -93,23 +93,25 @@ pub fn a_vote_or_an_append_restarts_the_timer(trial: &mut Trial<Script>) -> Verd
             1..8,
         )
     });
-    trial.forall(script.prop_map(|steps| steps.concat()), restarts)
+    property.forall(script.prop_map(|steps| steps.concat()), restarts)
 }
 
-fn restarts(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn restarts(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut reason = None;
     let mut voted = BTreeSet::new();
     for (at, step, seen) in case.steps() {
-        if let (Some(reason), Seen::election_timers(timers)) = (reason, seen)
+        if let (Some(reason), Response::election_timers(timers)) = (reason, seen)
             && timers.is_empty()
         {
-            return Err(Objection::at(at, reason));
+            return Err(Violation::at(at, reason));
         }
         reason = match (step, seen) {
-            (Step::append { term, .. }, Seen::append(stored)) if stored.term == (*term).clamp(1, TERMS) => {
+            (Step::append { term, .. }, Response::append(stored)) if stored.term == (*term).clamp(1, TERMS) => {
                 Some("who hears of the leader starts its election timer anew")
             }
-            (Step::request_vote { term, .. }, Seen::request_vote(ballot)) if ballot.granted && voted.insert(*term) => {
+            (Step::request_vote { term, .. }, Response::request_vote(ballot))
+                if ballot.granted && voted.insert(*term) =>
+            {
                 Some("who grants its vote starts its election timer anew")
             }
             _ => None,
@@ -119,21 +121,21 @@ fn restarts(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R11: a leader schedules its next heartbeat when it wins and at every heartbeat.
-pub fn a_leader_schedules_heartbeats(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), size(), 0..=TERMS, 0..3_usize).prop_map(|(n, size, term, beats)| {
         let begin = [winning(n, size, term), vec![heartbeat_timers(n)]].concat();
         [begin, vec![[beat(n), heartbeat_timers(n)]; beats].concat()].concat()
     });
-    trial.cases(64).forall(script, schedules)
+    property.cases(64).forall(script, schedules)
 }
 
-fn schedules(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn schedules(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-        if let (Seen::heartbeat_timers(timers), Seen::heartbeat_timers(right)) = (seen, expected)
+        if let (Response::heartbeat_timers(timers), Response::heartbeat_timers(right)) = (seen, expected)
             && !right.is_empty()
             && !timers.contains(&50)
         {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 "a leader schedules its next heartbeat, after 50 ms here",
             ));
@@ -143,7 +145,7 @@ fn schedules(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R12: two nodes that are configured and called alike answer alike.
-pub fn equal_calls_get_equal_answers(trial: &mut Trial<Script>) -> Verdict {
+pub fn equal_calls_get_equal_answers(property: &mut PropertyRunner<Script>) -> Verdict {
     let n = TWINS.0;
     let event = prop_oneof![
         2 => Just(time_out(n)),
@@ -173,7 +175,7 @@ pub fn equal_calls_get_equal_answers(trial: &mut Trial<Script>) -> Verdict {
             .flat_map(|step| [on(&step, TWINS.1), step])
             .collect()
     });
-    trial.forall(twice, alike)
+    property.forall(twice, alike)
 }
 
 /// The term of a new node that saw these events.
@@ -219,7 +221,7 @@ fn on(step: &Step, n: Slot) -> Step {
 }
 
 /// As long as both nodes did the same, they answered the same.
-fn alike(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn alike(case: &Case<'_, Script>) -> Result<(), Violation> {
     let of = |n: Slot| case.steps().filter(move |(_, step, _)| on(step, n) == **step);
     for ((at, step, seen), (twin_at, twin_step, twin_seen)) in of(TWINS.0).zip(of(TWINS.1)) {
         if on(twin_step, TWINS.0) != *step {
@@ -227,7 +229,7 @@ fn alike(case: &Case<'_, Script>) -> Result<(), Objection> {
         }
         if seen != twin_seen {
             let text = "two nodes of the same configuration were called alike, and answer differently";
-            return Err(Objection::at(at.max(twin_at), text));
+            return Err(Violation::at(at.max(twin_at), text));
         }
     }
     Ok(())

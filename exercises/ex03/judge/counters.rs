@@ -5,10 +5,10 @@ use std::ops::Range;
 use ex03_protocol::{Script, Slot, Step, steps::*};
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::silence::unless_silent;
+use crate::judge::silence::unless_silent;
 
 const GCOUNTER: Replicas<Script> = Replicas {
     copy: gcounter_copy,
@@ -50,42 +50,44 @@ fn growth(replicas: Range<Slot>) -> impl Strategy<Value = Step> {
 }
 
 /// R2: the value is the sum of all increments, under whatever names.
-pub fn gcounter_value_is_the_sum(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(128).forall(
+pub fn gcounter_value_is_the_sum(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(128).forall(
         some(prop_oneof![growth(0..2), (0..2_u8).prop_map(gcounter_value)]),
-        same,
+        matches_reference,
     )
 }
 
 /// R2: the share of a replica is what was counted under its name: 0 if nothing was.
-pub fn gcounter_knows_the_share_of_each_replica(trial: &mut Trial<Script>) -> Verdict {
+pub fn gcounter_knows_the_share_of_each_replica(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (0..2_u8, 0..2_u8, name()).prop_map(|(c, of, name)| gcounter_replica_value(c, of, name));
-    trial.cases(128).forall(some(prop_oneof![growth(0..2), question]), same)
+    property
+        .cases(128)
+        .forall(some(prop_oneof![growth(0..2), question]), matches_reference)
 }
 
 /// R3: merging takes the larger count of each replica, known to one side or both: nothing is counted twice or lost.
-pub fn gcounter_merge_takes_the_larger_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = REPLICAS.prop_map(gcounter_value);
     let script = some(prop_oneof![2 => GCOUNTER.among(REPLICAS, growth(REPLICAS)), 1 => question]);
-    trial.forall(script, same)
+    property.forall(script, matches_reference)
 }
 
 /// R11: the merge of two `GCounter` is commutative, associative and idempotent.
-pub fn gcounter_merge_obeys_the_laws(trial: &mut Trial<Script>) -> Verdict {
+pub fn gcounter_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(
-        trial.cases(32),
+        property.cases(32),
         &GCOUNTER,
         some(GCOUNTER.among(REPLICAS, growth(REPLICAS))),
     );
-    unless_silent(trial, &GCOUNTER, &COUNTED, verdict)
+    unless_silent(property, &GCOUNTER, &COUNTED, verdict)
 }
 
 /// R11: `GCounter` replicas that have heard of each other's increments have the same value.
-pub fn gcounters_converge(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = replicas::converges(trial.cases(32), &GCOUNTER, |count| {
+pub fn gcounters_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = replicas::converges(property.cases(32), &GCOUNTER, |count| {
         some(GCOUNTER.among(0..count, growth(0..count)))
     });
-    unless_silent(trial, &GCOUNTER, &COUNTED, verdict)
+    unless_silent(property, &GCOUNTER, &COUNTED, verdict)
 }
 
 fn movement(replicas: Range<Slot>) -> impl Strategy<Value = Step> {
@@ -98,38 +100,38 @@ fn movement(replicas: Range<Slot>) -> impl Strategy<Value = Step> {
 }
 
 /// R4: the value is what was added less what was taken away, and may be negative.
-pub fn pncounter_value_is_the_signed_sum(trial: &mut Trial<Script>) -> Verdict {
+pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (0..2_u8).prop_map(pncounter_value);
-    trial
+    property
         .cases(128)
-        .forall(some(prop_oneof![movement(0..2), question]), same)
+        .forall(some(prop_oneof![movement(0..2), question]), matches_reference)
 }
 
 /// R4: merging loses no increment and no decrement, and counts none of them twice.
-pub fn pncounter_merge_keeps_both_directions(trial: &mut Trial<Script>) -> Verdict {
+pub fn pncounter_merge_keeps_both_directions(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = REPLICAS.prop_map(pncounter_value);
     // What is merged must have moved since it was last merged, and up and down cancel out: hence no zeros.
     let script = vec(
         prop_oneof![2 => PNCOUNTER.among(REPLICAS, movement(REPLICAS)), 1 => question],
         8..32,
     );
-    trial.forall(script, same)
+    property.forall(script, matches_reference)
 }
 
 /// R11: the merge of two `PNCounter` is commutative, associative and idempotent.
-pub fn pncounter_merge_obeys_the_laws(trial: &mut Trial<Script>) -> Verdict {
+pub fn pncounter_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(
-        trial.cases(32),
+        property.cases(32),
         &PNCOUNTER,
         some(PNCOUNTER.among(REPLICAS, movement(REPLICAS))),
     );
-    unless_silent(trial, &PNCOUNTER, &MOVED, verdict)
+    unless_silent(property, &PNCOUNTER, &MOVED, verdict)
 }
 
 /// R11: `PNCounter` replicas that have heard of each other's changes have the same value.
-pub fn pncounters_converge(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = replicas::converges(trial.cases(32), &PNCOUNTER, |count| {
+pub fn pncounters_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = replicas::converges(property.cases(32), &PNCOUNTER, |count| {
         some(PNCOUNTER.among(0..count, movement(0..count)))
     });
-    unless_silent(trial, &PNCOUNTER, &MOVED, verdict)
+    unless_silent(property, &PNCOUNTER, &MOVED, verdict)
 }

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use ex03_protocol::{Script, Seen, Slot, Step, replica, steps::*};
+use ex03_protocol::{Response, Script, Slot, Step, replica, steps::*};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, Objection, Trial, Verdict, same};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::prelude::*;
 
-use crate::silence::unless_silent;
+use crate::judge::silence::unless_silent;
 
 const REGISTER: Replicas<Script> = Replicas {
     copy: register_copy,
@@ -36,19 +36,19 @@ fn growth(registers: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R5: a register holds what was written last; a new one holds nothing.
-pub fn the_last_set_is_read(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_set_is_read(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = some(prop_oneof![write(0..2), (0..2_u8).prop_map(register_get)]).prop_map(numbered);
-    trial.cases(128).forall(script, same)
+    property.cases(128).forall(script, matches_reference)
 }
 
 /// R5: each write has a larger timestamp than the one before, with the name of its register.
-pub fn timestamps_grow_with_each_set(trial: &mut Trial<Script>) -> Verdict {
+pub fn timestamps_grow_with_each_set(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = some(prop_oneof![2 => write(0..2), 1 => (0..2_u8).prop_map(register_timestamp)]);
-    trial.cases(128).forall(script, timestamps)
+    property.cases(128).forall(script, timestamps)
 }
 
 /// R6: a merge keeps the larger timestamp; a write after it has one above both, with the name of its own register.
-pub fn the_largest_timestamp_wins(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_largest_timestamp_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     // What is written is stamped, or its timestamp cannot be known.
     let script = some(REGISTER.among(REPLICAS, write(REPLICAS))).prop_map(|script| {
         let looked_at = script.into_iter().flat_map(|step| {
@@ -60,7 +60,7 @@ pub fn the_largest_timestamp_wins(trial: &mut Trial<Script>) -> Verdict {
         });
         looked_at.collect::<Vec<Step>>()
     });
-    trial.forall(script, timestamps)
+    property.forall(script, timestamps)
 }
 
 type Stamp = (u64, String);
@@ -79,7 +79,7 @@ struct Stamped {
 }
 
 /// Compares each timestamp that is looked at with those that came into it.
-fn timestamps(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn timestamps(case: &Case<'_, Script>) -> Result<(), Violation> {
     if !follows_the_rules(case) {
         return Ok(());
     }
@@ -111,7 +111,7 @@ fn timestamps(case: &Case<'_, Script>) -> Result<(), Objection> {
                 register.is_fresh = false;
                 registers.insert(*copy, register);
             }
-            (Step::register_timestamp { c }, Seen::register_timestamp(stamp)) => {
+            (Step::register_timestamp { c }, Response::register_timestamp(stamp)) => {
                 let mut register = of(&registers, c);
                 if !register.is_written {
                     continue;
@@ -127,14 +127,14 @@ fn timestamps(case: &Case<'_, Script>) -> Result<(), Objection> {
     Ok(())
 }
 
-fn stamped_as_it_must_be(at: usize, c: Slot, register: &Stamped, stamp: &Stamp) -> Result<(), Objection> {
+fn stamped_as_it_must_be(at: usize, c: Slot, register: &Stamped, stamp: &Stamp) -> Result<(), Violation> {
     let largest = register.largest.as_ref();
     if register.is_fresh && stamp.1 != replica(c) {
         let text = format!(
             "r{c} wrote this value: the timestamp must have its name, {:?}",
             replica(c)
         );
-        return Err(Objection::at(at, text));
+        return Err(Violation::at(at, text));
     }
     if register.is_fresh
         && let Some(largest) = largest
@@ -142,14 +142,14 @@ fn stamped_as_it_must_be(at: usize, c: Slot, register: &Stamped, stamp: &Stamp) 
     {
         let text =
             format!("a write must have a larger timestamp than all that its register has seen, {largest:?} among them");
-        return Err(Objection::at(at, text));
+        return Err(Violation::at(at, text));
     }
     if register.is_known
         && let Some(largest) = largest
         && stamp != largest
     {
         let text = format!("the largest timestamp that this register has seen is {largest:?}, and that write wins");
-        return Err(Objection::at(at, text));
+        return Err(Violation::at(at, text));
     }
     Ok(())
 }
@@ -168,19 +168,19 @@ fn follows_the_rules(case: &Case<'_, Script>) -> bool {
 
 /// R6: some order of the writes, the same for all replicas, explains every value that is read: a write comes after those
 /// that its register had heard of, and a register that was never written wins over none.
-pub fn one_order_of_writes_explains_every_register(trial: &mut Trial<Script>) -> Verdict {
+pub fn one_order_of_writes_explains_every_register(property: &mut PropertyRunner<Script>) -> Verdict {
     let register = prop_oneof![3 => REPLICAS, 1 => MESSAGES];
     let step = prop_oneof![
         3 => REGISTER.among(REPLICAS, write(REPLICAS)),
         1 => register.prop_map(register_get),
     ];
     let script = some_meetings(step, REGISTER.meeting(REPLICAS, register_get));
-    trial
+    property
         .cases(512)
         .forall(script.prop_map(numbered), explained_by_one_order)
 }
 
-fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     if !follows_the_rules(case) {
         return Ok(());
     }
@@ -195,7 +195,7 @@ fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Objection> {
             }
             (Step::register_merge { c, other }, _) => writes.merge(*c, *other),
             (Step::register_copy { c, copy }, _) => writes.copy(*c, *copy),
-            (Step::register_get { c }, Seen::register_get(shown)) => writes.read(at, *c, "", *shown)?,
+            (Step::register_get { c }, Response::register_get(shown)) => writes.read(at, *c, "", *shown)?,
             _ => {}
         }
     }
@@ -203,7 +203,7 @@ fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R6: a register that was made after a write, and never written, does not win over it, whichever merges the other.
-pub fn an_unwritten_register_wins_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_unwritten_register_wins_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (REPLICAS, 1..3_u8, any::<bool>()).prop_map(|(c, further, is_heard)| {
         let new = (c + further) % REPLICAS.end;
         let hearing = if is_heard {
@@ -213,24 +213,24 @@ pub fn an_unwritten_register_wins_nothing(trial: &mut Trial<Script>) -> Verdict 
         };
         vec![register_set(c, 1), pause(), hearing, register_get(c), register_get(new)]
     });
-    trial.cases(16).forall(script, explained_by_one_order)
+    property.cases(16).forall(script, explained_by_one_order)
 }
 
 /// R5, R6: writes that follow each other faster than a clock ticks stay in order, of one register or of two in turn.
-pub fn quick_writes_stay_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn quick_writes_stay_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let rounds = || 1..400_u16;
     let script = prop_oneof![rounds().prop_map(register_follow), rounds().prop_map(register_relay)];
-    trial.cases(24).forall(script.prop_map(|step| vec![step]), |case| {
+    property.cases(24).forall(script.prop_map(|step| vec![step]), |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::register_follow { rounds }, Seen::register_follow(seen))
-            | (Step::register_relay { rounds }, Seen::register_relay(seen)) = (step, seen)
+            if let (Step::register_follow { rounds }, Response::register_follow(seen))
+            | (Step::register_relay { rounds }, Response::register_relay(seen)) = (step, seen)
                 && seen < rounds
             {
                 let text = format!(
                     "in {} of {rounds} rounds the register that merged did not get what was written last",
                     rounds - seen
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -238,13 +238,13 @@ pub fn quick_writes_stay_in_order(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: the merge of two `LWWRegister` is commutative, associative and idempotent.
-pub fn register_merge_obeys_the_laws(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = replicas::laws(trial.cases(96), &REGISTER, growth(REPLICAS));
-    unless_silent(trial, &REGISTER, &[register_set(0, 1)], verdict)
+pub fn register_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = replicas::laws(property.cases(96), &REGISTER, growth(REPLICAS));
+    unless_silent(property, &REGISTER, &[register_set(0, 1)], verdict)
 }
 
 /// R11: `LWWRegister` replicas that have heard of each other's writes hold the same value.
-pub fn registers_converge(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = replicas::converges(trial.cases(96), &REGISTER, |count| growth(0..count));
-    unless_silent(trial, &REGISTER, &[register_set(0, 1)], verdict)
+pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = replicas::converges(property.cases(96), &REGISTER, |count| growth(0..count));
+    unless_silent(property, &REGISTER, &[register_set(0, 1)], verdict)
 }

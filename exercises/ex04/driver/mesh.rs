@@ -4,8 +4,8 @@ use super::single::Timers;
 use super::{address, config, id, known, meant, member, told};
 use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberUpdate};
 use ex04_protocol::{INTERVAL, News, Peer, State, Tuning, peer_at, peer_named};
+use runner::{LiteMap, LiteSet};
 use std::collections::VecDeque;
-use witness::{LiteMap, LiteSet};
 
 /// No wait for something to become true lasts longer, in rounds.
 const LONGEST: u64 = 400;

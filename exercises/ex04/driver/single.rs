@@ -3,8 +3,8 @@
 use super::{address, config, id, told};
 use ex04::{GossipAction, GossipMessage, GossipProtocol, Member, MemberId, MemberSelector, MemberUpdate};
 use ex04_protocol::{Answers, Deed, INTERVAL, News, Peer, SELF, Tuning, peer_at, peer_named};
+use runner::LiteMap;
 use std::collections::{HashSet, VecDeque};
-use witness::LiteMap;
 
 /// A member, what time it is, and how its peers behave.
 pub(super) struct Single {

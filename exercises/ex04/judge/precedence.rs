@@ -1,11 +1,11 @@
 //! Which story about a member is believed (SWIM, section 4.2).
 
-use ex04_protocol::{Deed, News, Peer, SELF, Script, Seen, State, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex04_protocol::{Deed, News, Peer, Response, SELF, Script, State, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::silence::unless_silent;
-use crate::{alive, known, news, peer, told};
+use crate::judge::silence::unless_silent;
+use crate::judge::{alive, known, news, peer, told};
 
 /// How a story that comes later compares with what is known; nothing where that is open.
 fn outcome(known: News, story: News) -> Option<News> {
@@ -45,7 +45,7 @@ fn within_sync(story: News) -> Step {
 }
 
 /// Whether what is known follows from what was told.
-fn follows(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn follows(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut is: Option<News> = None;
     for (at, step, seen) in case.steps() {
         match (step, seen) {
@@ -63,10 +63,10 @@ fn follows(case: &Case<'_, Script>) -> Result<(), Objection> {
                     };
                 }
             }
-            (_, Seen::members(members)) => {
+            (_, Response::members(members)) => {
                 let Some(right) = is else { continue };
                 if known(members, right.peer) != Some((right.state, right.incarnation)) {
-                    return Err(Objection::at(at, format!("known is {members:?} instead of {right:?}")));
+                    return Err(Violation::at(at, format!("known is {members:?} instead of {right:?}")));
                 }
             }
             _ => {}
@@ -76,7 +76,7 @@ fn follows(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R6: news of a higher incarnation replace what is known.
-pub fn newer_incarnations_win(trial: &mut Trial<Script>) -> Verdict {
+pub fn newer_incarnations_win(property: &mut PropertyRunner<Script>) -> Verdict {
     let state = select(vec![State::Alive, State::Suspect]);
     let stories = vec(state, 1..6).prop_map(|states| states.into_iter().zip(1..).collect::<Vec<_>>());
     let last = (
@@ -87,36 +87,36 @@ pub fn newer_incarnations_win(trial: &mut Trial<Script>) -> Verdict {
         stories.push((state, 9));
         stories
     });
-    trial.cases(64).forall(told_in_turn(stories), follows)
+    property.cases(64).forall(told_in_turn(stories), follows)
 }
 
 /// R6: of one incarnation, `Suspect` replaces `Alive`, and `Dead` or `Left` replace both; `Alive` replaces nothing.
-pub fn of_equal_incarnations_the_worse_story_wins(trial: &mut Trial<Script>) -> Verdict {
+pub fn of_equal_incarnations_the_worse_story_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     let state = select(vec![State::Alive, State::Suspect, State::Dead, State::Left]);
     let stories = vec(state, 1..6).prop_map(|states| states.into_iter().map(|state| (state, 0)).collect::<Vec<_>>());
-    trial.cases(96).forall(told_in_turn(stories), follows)
+    property.cases(96).forall(told_in_turn(stories), follows)
 }
 
 /// R6: news of a lower incarnation change nothing.
-pub fn old_stories_change_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn old_stories_change_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = select(vec![State::Alive, State::Suspect]).prop_map(|state| (state, 5));
     let older = vec((select(vec![State::Alive, State::Suspect]), 0..5_u64), 1..5);
     let stories = (first, older).prop_map(|(first, older)| [vec![first], older].concat());
-    trial.cases(64).forall(told_in_turn(stories), follows)
+    property.cases(64).forall(told_in_turn(stories), follows)
 }
 
 /// R6: who is dead or has left comes back with a higher incarnation only.
-pub fn nobody_comes_back_with_an_old_incarnation(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_comes_back_with_an_old_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let gone = select(vec![State::Dead, State::Left]);
     let stories = (gone, 0..4_u64, vec(0..7_u64, 1..4)).prop_map(|(gone, at, later)| {
         let later = later.into_iter().map(|incarnation| (State::Alive, incarnation));
         [(gone, at)].into_iter().chain(later).collect::<Vec<_>>()
     });
-    trial.cases(64).forall(told_in_turn(stories), follows)
+    property.cases(64).forall(told_in_turn(stories), follows)
 }
 
 /// R7: who hears that it is itself suspect or dead tells others at once, in a gossip of a higher incarnation, that it is alive.
-pub fn a_suspicion_is_refuted_at_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_suspicion_is_refuted_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let accusation = (select(vec![State::Suspect, State::Dead]), 0..4_u64, 0..4_u8);
     let script = (0..4_u8, vec(accusation, 1..4)).prop_map(|(peers, accusations)| {
         let accusations = accusations.into_iter().map(|(state, at, way)| match way {
@@ -125,11 +125,11 @@ pub fn a_suspicion_is_refuted_at_once(trial: &mut Trial<Script>) -> Verdict {
         });
         [vec![sync(alive(1..=peers))], accusations.collect()].concat()
     });
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         let mut own = 0;
         for (at, step, seen) in case.steps() {
             let (news, deeds) = match (step, seen) {
-                (Step::gossip { news, .. }, Seen::gossip(deeds)) | (Step::sync { news }, Seen::sync(deeds)) => {
+                (Step::gossip { news, .. }, Response::gossip(deeds)) | (Step::sync { news }, Response::sync(deeds)) => {
                     (news, deeds)
                 }
                 _ => continue,
@@ -149,7 +149,7 @@ pub fn a_suspicion_is_refuted_at_once(trial: &mut Trial<Script>) -> Verdict {
                             "it is said to be {:?}, and sends nobody an Alive of a higher incarnation",
                             accused.state
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
             }
@@ -160,23 +160,23 @@ pub fn a_suspicion_is_refuted_at_once(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R7: an accusation of an old incarnation does not make a member raise its own.
-pub fn old_accusations_are_ignored(trial: &mut Trial<Script>) -> Verdict {
+pub fn old_accusations_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..6_u64, vec(0..6_u64, 1..4)).prop_map(|(first, later)| {
         let later = later.into_iter().filter(move |at| *at < first);
         let accusations = [first].into_iter().chain(later);
         let accusations = accusations.map(|at| gossip(1, vec![news(SELF, State::Suspect, at)]));
         [vec![sync(alive([1]))], accusations.collect(), vec![asked_for_all(1)]].concat()
     });
-    let verdict = trial.cases(48).forall(script, |case| {
+    let verdict = property.cases(48).forall(script, |case| {
         let mut before = None;
         for (at, step, seen) in case.steps() {
             let (own, accused) = match (step, seen) {
-                (Step::gossip { news, .. }, Seen::gossip(deeds)) => {
+                (Step::gossip { news, .. }, Response::gossip(deeds)) => {
                     let own = told(deeds).filter(|news| news.peer == SELF);
                     let accused = news.iter().map(|news| news.incarnation).max();
                     (own.map(|news| news.incarnation).max(), accused)
                 }
-                (_, Seen::asked_for_all(deeds)) => {
+                (_, Response::asked_for_all(deeds)) => {
                     let own = deeds.iter().find_map(|deed| match deed {
                         Deed::Sync(_, members) => known(members, SELF),
                         _ => None,
@@ -189,7 +189,7 @@ pub fn old_accusations_are_ignored(trial: &mut Trial<Script>) -> Verdict {
                 // An accusation that is not old is to be refuted.
                 (Some(before), Some(now)) if now != before && accused.is_none_or(|accused| accused < before) => {
                     let text = format!("it was at incarnation {before}, an older accusation makes it {now}");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
                 _ => before = own.or(before),
             }
@@ -197,7 +197,7 @@ pub fn old_accusations_are_ignored(trial: &mut Trial<Script>) -> Verdict {
         Ok(())
     });
     unless_silent(
-        trial,
+        property,
         verdict,
         &[
             sync(alive(1..4)),
@@ -208,14 +208,14 @@ pub fn old_accusations_are_ignored(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R7: who hears that it is alive, as it told itself, keeps its incarnation.
-pub fn an_echo_changes_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_echo_changes_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..5_u8).prop_map(|echoes| {
         let echoes = (0..echoes).map(|_| gossip(1, vec![news(SELF, State::Alive, 0)]));
         [vec![sync(alive([1]))], echoes.collect(), vec![asked_for_all(1)]].concat()
     });
-    let verdict = trial.cases(8).forall(script, |case| {
+    let verdict = property.cases(8).forall(script, |case| {
         for (at, _, seen) in case.steps() {
-            let Seen::asked_for_all(deeds) = seen else { continue };
+            let Response::asked_for_all(deeds) = seen else { continue };
             let own = deeds.iter().find_map(|deed| match deed {
                 Deed::Sync(_, members) => known(members, SELF),
                 _ => None,
@@ -224,16 +224,16 @@ pub fn an_echo_changes_nothing(trial: &mut Trial<Script>) -> Verdict {
                 && incarnation > 0
             {
                 let text = format!("nobody accused it, and its incarnation is {incarnation}");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
     });
-    unless_silent(trial, verdict, &[sync(alive(1..4)), asked_for_all(1)])
+    unless_silent(property, verdict, &[sync(alive(1..4)), asked_for_all(1)])
 }
 
 /// R8: a description is replaced by that of a higher incarnation, and by no other; news without one leave it.
-pub fn descriptions_go_with_their_incarnation(trial: &mut Trial<Script>) -> Verdict {
+pub fn descriptions_go_with_their_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let telling = (0..5_u64, 0..3_u8, 0..9_u8);
     let script = (peer(), vec(telling, 1..6)).prop_map(|(peer, told)| {
         let told = told.into_iter().flat_map(move |(incarnation, key, value)| {
@@ -245,7 +245,7 @@ pub fn descriptions_go_with_their_incarnation(trial: &mut Trial<Script>) -> Verd
         });
         told.collect::<Vec<Step>>()
     });
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         let mut subjects = case.steps().filter_map(|(_, step, _)| told_by(step));
         let Some((subject, ..)) = subjects.next() else {
             return Ok(());
@@ -261,12 +261,12 @@ pub fn descriptions_go_with_their_incarnation(trial: &mut Trial<Script>) -> Verd
                 latest = Some(incarnation);
                 right = description.map_or(right, |(key, value)| vec![(format!("k{key}"), format!("v{value}"))]);
             }
-            if let (Step::metadata { peer }, Seen::metadata(found)) = (step, seen)
+            if let (Step::metadata { peer }, Response::metadata(found)) = (step, seen)
                 && *peer == subject
                 && found.clone().unwrap_or_default() != right
             {
                 let text = format!("it is described as {found:?} instead of {right:?}");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())

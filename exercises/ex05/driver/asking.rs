@@ -1,6 +1,6 @@
 //! What is told of locks.
 
-use super::World;
+use super::Driver;
 use ex05::LockInfo;
 use ex05_protocol::{Epoch, Info, Timed};
 use std::collections::BTreeMap;
@@ -21,22 +21,22 @@ fn all(epoch: Epoch, infos: Vec<LockInfo>) -> Vec<Info> {
     infos
 }
 
-pub(super) fn info(world: &World, lock: &String) -> Timed<Option<Info>> {
+pub(super) fn info(world: &Driver, lock: &String) -> Timed<Option<Info>> {
     let epoch = world.epoch;
     epoch.timed(|| world.service.get_lock_info(lock).map(|info| told(epoch, info)))
 }
 
-pub(super) fn metadata(world: &World, lock: &String) -> Timed<Option<BTreeMap<String, String>>> {
+pub(super) fn metadata(world: &Driver, lock: &String) -> Timed<Option<BTreeMap<String, String>>> {
     let found = |info: LockInfo| info.metadata.into_iter().collect();
     world.epoch.timed(|| world.service.get_lock_info(lock).map(found))
 }
 
-pub(super) fn list(world: &World) -> Timed<Vec<Info>> {
+pub(super) fn list(world: &Driver) -> Timed<Vec<Info>> {
     let epoch = world.epoch;
     epoch.timed(|| all(epoch, world.service.list_locks()))
 }
 
-pub(super) fn list_client(world: &World, client: &String) -> Timed<Vec<Info>> {
+pub(super) fn list_client(world: &Driver, client: &String) -> Timed<Vec<Info>> {
     let epoch = world.epoch;
     epoch.timed(|| all(epoch, world.service.list_client_locks(client)))
 }

@@ -1,12 +1,12 @@
 //! Guards: what they hold, for how long, and that they let go.
 
-use super::{World, start};
+use super::{Driver, start};
 use ex05::LockClient;
 use ex05_protocol::{At, Outlived, Settings, Slot, Term, Timed};
 use std::thread;
 use std::time::{Duration, Instant};
 
-pub(super) fn acquire(world: &mut World, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
+pub(super) fn acquire(world: &mut Driver, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
     world.guards.remove(&g);
     let term = if term == Term::Default { Term::Hours(1) } else { term };
     let (client, time) = (LockClient::new(client), term.duration().unwrap_or_default());
@@ -21,18 +21,18 @@ pub(super) fn acquire(world: &mut World, g: Slot, lock: String, client: String, 
     answer
 }
 
-pub(super) fn token(world: &mut World, g: Slot) -> Timed<Option<u64>> {
+pub(super) fn token(world: &mut Driver, g: Slot) -> Timed<Option<u64>> {
     let guard = world.guards.get(&g);
     let token = world.epoch.timed(|| guard.map(|guard| guard.fencing_token().0));
     world.tokens.extend(token.value.map(|token| (g, token)));
     token
 }
 
-pub(super) fn lock(world: &World, g: Slot) -> Option<String> {
+pub(super) fn lock(world: &Driver, g: Slot) -> Option<String> {
     world.guards.get(&g).map(|guard| guard.lock_id().clone())
 }
 
-pub(super) fn remaining(world: &World, g: Slot) -> Timed<Option<At>> {
+pub(super) fn remaining(world: &Driver, g: Slot) -> Timed<Option<At>> {
     let guard = world.guards.get(&g);
     world.epoch.timed(|| guard.map(|guard| At::of(guard.time_remaining())))
 }

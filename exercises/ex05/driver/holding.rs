@@ -1,6 +1,6 @@
 //! Acquiring, releasing and renewing.
 
-use super::World;
+use super::Driver;
 use ex05::{AcquireResult, LockError};
 use ex05_protocol::{Answer, Asked, At, Refusal, Slot, Term, Timed, Token};
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ fn hours(hours: u16) -> Option<Duration> {
 }
 
 pub(super) fn acquire(
-    world: &mut World,
+    world: &mut Driver,
     t: Slot,
     lock: String,
     client: String,
@@ -58,7 +58,7 @@ pub(super) fn acquire(
     answer
 }
 
-pub(super) fn ask_for_hours(world: &mut World, lock: String, client: String, asked: u16) -> Timed<Asked> {
+pub(super) fn ask_for_hours(world: &mut Driver, lock: String, client: String, asked: u16) -> Timed<Asked> {
     let (epoch, service) = (world.epoch, &mut world.service);
     epoch.timed(|| {
         let answer = service.try_acquire(lock, client, hours(asked), HashMap::new());
@@ -66,13 +66,13 @@ pub(super) fn ask_for_hours(world: &mut World, lock: String, client: String, ask
     })
 }
 
-pub(super) fn release(world: &mut World, lock: &String, client: &String, token: Token) -> Timed<Result<(), Refusal>> {
+pub(super) fn release(world: &mut Driver, lock: &String, client: &String, token: Token) -> Timed<Result<(), Refusal>> {
     let (epoch, token) = (world.epoch, world.token(token));
     epoch.timed(|| world.service.release(lock, client, token).map_err(refusal))
 }
 
 pub(super) fn renew(
-    world: &mut World,
+    world: &mut Driver,
     lock: &String,
     client: &String,
     token: Token,
@@ -89,7 +89,7 @@ pub(super) fn renew(
 }
 
 pub(super) fn renew_for_hours(
-    world: &mut World,
+    world: &mut Driver,
     lock: &String,
     client: &String,
     token: Token,

@@ -1,6 +1,6 @@
 //! What a service does from time to time.
 
-use super::World;
+use super::Driver;
 use ex05::LockServiceEvent;
 use ex05_protocol::{At, Timed};
 
@@ -10,12 +10,12 @@ fn sorted<T: Ord>(mut timed: Timed<Vec<T>>) -> Timed<Vec<T>> {
     timed
 }
 
-pub(super) fn cleanup(world: &mut World) -> Timed<Vec<String>> {
+pub(super) fn cleanup(world: &mut Driver) -> Timed<Vec<String>> {
     let service = &mut world.service;
     sorted(world.epoch.timed(|| service.cleanup_expired()))
 }
 
-pub(super) fn expired(world: &mut World) -> Timed<Vec<(String, String)>> {
+pub(super) fn expired(world: &mut Driver) -> Timed<Vec<(String, String)>> {
     let service = &mut world.service;
     let told = |event| {
         if let LockServiceEvent::LockExpired { lock_id, holder } = event {
@@ -31,7 +31,7 @@ pub(super) fn expired(world: &mut World) -> Timed<Vec<(String, String)>> {
     )
 }
 
-pub(super) fn soon(world: &mut World) -> Timed<Vec<(String, String, At)>> {
+pub(super) fn soon(world: &mut Driver) -> Timed<Vec<(String, String, At)>> {
     let service = &mut world.service;
     let told = |event| {
         if let LockServiceEvent::LockExpiringSoon {

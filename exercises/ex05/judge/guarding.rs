@@ -2,11 +2,11 @@
 //!
 //! Few scripts with few guards: a design with a thread for each guard may take its time to end it.
 
-use ex05_protocol::{Outlived, Script, Seen, Slot, Step, Term, Token, steps::*};
-use judge::{Objection, Trial, Verdict};
+use ex05_protocol::{Outlived, Response, Script, Slot, Step, Term, Token, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::{Aspect, after, always, client, law, lock, long, script, slot};
+use crate::judge::{Aspect, after, always, client, law, lock, long, script, slot};
 
 /// Scripts of a check with guards.
 const CASES: u32 = 20;
@@ -31,13 +31,15 @@ fn guarded(steps: impl Strategy<Value = Step>, longest: usize) -> impl Strategy<
 
 /// R10: a client gets a guard of a lock that is free, and then nobody else gets the lock; if it is not free, it gets
 /// none.
-pub fn a_guard_holds_its_lock(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_guard_holds_its_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = after(script(acquiring(), 4), guarded(acquiring(), 8));
-    trial.cases(CASES).forall(scripts, law(&[Aspect::Guard, Aspect::Grant]))
+    property
+        .cases(CASES)
+        .forall(scripts, law(&[Aspect::Guard, Aspect::Grant]))
 }
 
 /// R2, R5, R10: a guard tells its lock and the token of its grant, which is valid, and new.
-pub fn a_guard_tells_its_lock_and_token(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_guard_tells_its_lock_and_token(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => guard_slot().prop_map(guard_token),
         1 => guard_slot().prop_map(guard_lock),
@@ -47,11 +49,11 @@ pub fn a_guard_tells_its_lock_and_token(trial: &mut Trial<Script>) -> Verdict {
     ];
     let wanted = &[Aspect::GuardSays, Aspect::Valid, Aspect::Invalid, Aspect::Info];
     let scripts = after(script(acquiring(), 3), guarded(steps, 12));
-    always(trial.cases(CASES), scripts, wanted)
+    always(property.cases(CASES), scripts, wanted)
 }
 
 /// R10: a guard tells what remains of its lease.
-pub fn a_guard_tells_what_remains(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_guard_tells_what_remains(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (lock(), client(), long(), 8..16_u8).prop_map(|(lock, client, term, millis)| {
         vec![
             guard(10, lock.clone(), client, term),
@@ -61,21 +63,21 @@ pub fn a_guard_tells_what_remains(trial: &mut Trial<Script>) -> Verdict {
             info(lock),
         ]
     });
-    trial.cases(4).forall(scripts, law(&[Aspect::Remaining]))
+    property.cases(4).forall(scripts, law(&[Aspect::Remaining]))
 }
 
 /// R10: at the tick after its guard was dropped, a lock is free.
-pub fn a_dropped_guard_frees_its_lock(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => guard_slot().prop_map(drop_guard),
         2 => Just(tick_expired()),
         3 => acquiring(),
     ];
-    trial.cases(CASES).forall(guarded(steps, 12), law(&[Aspect::Grant]))
+    property.cases(CASES).forall(guarded(steps, 12), law(&[Aspect::Grant]))
 }
 
 /// R10: a guard whose lock has another holder by now frees nothing when it is dropped.
-pub fn a_late_drop_frees_nobody_else(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_late_drop_frees_nobody_else(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (lock(), client(), client(), long(), any::<bool>()).prop_map(|(lock, first, second, term, ticks)| {
         let mut script = vec![
             guard(10, lock.clone(), first.clone(), term),
@@ -92,19 +94,19 @@ pub fn a_late_drop_frees_nobody_else(trial: &mut Trial<Script>) -> Verdict {
         ]);
         script
     });
-    trial
+    property
         .cases(CASES)
         .forall(scripts, law(&[Aspect::Valid, Aspect::Invalid, Aspect::Grant]))
 }
 
 /// R10: a guard holds its lock for longer than its lease, if the service ticks.
-pub fn a_guard_outlives_its_lease(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![outlive()], |case| {
-        let lost = case.steps().find(|(_, _, seen)| matches!(seen, Seen::outlive(Outlived::Lost)));
+pub fn a_guard_outlives_its_lease(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![outlive()], |case| {
+        let lost = case.steps().find(|(_, _, seen)| matches!(seen, Response::outlive(Outlived::Lost)));
         match lost {
             Some((at, _, _)) => {
                 let text = "the guard lives and the service ticks all the time, but the lock was lost when its first lease ended";
-                Err(Objection::at(at, text))
+                Err(Violation::at(at, text))
             }
             None => Ok(()),
         }

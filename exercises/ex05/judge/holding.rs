@@ -1,29 +1,29 @@
 //! Acquiring and releasing: who holds what, and by which token.
 
 use ex05_protocol::{Script, Settings, Step, Term, Token, steps::*};
-use judge::{Trial, Verdict};
+use judge::{PropertyRunner, Verdict};
 use proptest::prelude::*;
 
-use crate::{
+use crate::judge::{
     Aspect, acquiring, after, always, client, everything_held, law, lock, long, releasing, script, slot, token,
 };
 
 /// R1: a lock that nobody holds is granted, and one that somebody holds is granted to nobody else.
-pub fn one_client_at_a_time_holds_a_lock(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(script(acquiring(), 16), law(&[Aspect::Grant]))
+pub fn one_client_at_a_time_holds_a_lock(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(script(acquiring(), 16), law(&[Aspect::Grant]))
 }
 
 /// R1: a client that is refused learns who holds the lock, and until when.
-pub fn a_refused_client_learns_who_and_until_when(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, script(acquiring(), 16), &[Aspect::Refused])
+pub fn a_refused_client_learns_who_and_until_when(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, script(acquiring(), 16), &[Aspect::Refused])
 }
 
 /// R1: a lease lasts as long as was asked for, or as long as the configuration says.
-pub fn a_lease_lasts_as_long_as_asked(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_lease_lasts_as_long_as_asked(property: &mut PropertyRunner<Script>) -> Verdict {
     let term = prop_oneof![2 => long(), 1 => Just(Term::Default)];
     let asking =
         (slot(), lock(), client(), term).prop_map(|(t, lock, client, term)| try_acquire(t, lock, client, term));
-    always(trial, after(configuring(), script(asking, 8)), &[Aspect::Lease])
+    always(property, after(configuring(), script(asking, 8)), &[Aspect::Lease])
 }
 
 fn configuring() -> impl Strategy<Value = Vec<Step>> {
@@ -36,7 +36,7 @@ fn configuring() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R1: a lease longer than the maximum is refused and grants nothing; the maximum itself is allowed.
-pub fn a_lease_beyond_the_maximum_is_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_lease_beyond_the_maximum_is_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (2..40_u16).prop_flat_map(|max_hours| {
         let settings = Settings {
             max_hours,
@@ -51,11 +51,11 @@ pub fn a_lease_beyond_the_maximum_is_refused(trial: &mut Trial<Script>) -> Verdi
             script(prop_oneof![2 => asking, 1 => taking], 10),
         )
     });
-    trial.forall(scripts, law(&[Aspect::Maximum, Aspect::Grant]))
+    property.forall(scripts, law(&[Aspect::Maximum, Aspect::Grant]))
 }
 
 /// R1, R5: a client that asks for a lock that it holds, however it is answered, still holds it.
-pub fn a_holder_that_asks_again_keeps_its_lock(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_holder_that_asks_again_keeps_its_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     let asking = |client| {
         (slot(), client, long())
             .prop_map(|(t, client, term): (u8, String, Term)| try_acquire(t, "orders".to_owned(), client, term))
@@ -65,20 +65,20 @@ pub fn a_holder_that_asks_again_keeps_its_lock(trial: &mut Trial<Script>) -> Ver
         1 => asking(client().boxed()),
         2 => slot().prop_map(|t| is_valid("orders".to_owned(), Token::Of(t))),
     ];
-    trial.forall(script(steps, 14), law(&[Aspect::Grant, Aspect::Valid, Aspect::Invalid]))
+    property.forall(script(steps, 14), law(&[Aspect::Grant, Aspect::Valid, Aspect::Invalid]))
 }
 
 /// R2: tokens rise from 1 on, over all locks and clients.
-pub fn tokens_rise_over_all_locks(trial: &mut Trial<Script>) -> Verdict {
+pub fn tokens_rise_over_all_locks(property: &mut PropertyRunner<Script>) -> Verdict {
     let asking =
         (slot(), "[a-z]{1,4}", client(), long()).prop_map(|(t, lock, client, term)| try_acquire(t, lock, client, term));
-    always(trial, script(asking, 16), &[Aspect::Order])
+    always(property, script(asking, 16), &[Aspect::Order])
 }
 
 /// R2, R3: a token is never given out again, also when the lock was released.
-pub fn tokens_rise_after_a_release(trial: &mut Trial<Script>) -> Verdict {
+pub fn tokens_rise_after_a_release(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => acquiring(), 1 => own_release()];
-    always(trial, script(steps, 24), &[Aspect::Order])
+    always(property, script(steps, 24), &[Aspect::Order])
 }
 
 /// Few clients and locks, so that releases often are those of the holder.
@@ -99,38 +99,38 @@ fn two_clients() -> impl Strategy<Value = Step> {
 }
 
 /// R3: its holder can release a lock, and from then on it is free.
-pub fn a_released_lock_is_free_at_once(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(script(two_clients(), 16), law(&[Aspect::Release, Aspect::Grant]))
+pub fn a_released_lock_is_free_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(script(two_clients(), 16), law(&[Aspect::Release, Aspect::Grant]))
 }
 
 /// R3: a client that does not hold the lock cannot release it, even by the right token.
-pub fn another_client_cannot_release(trial: &mut Trial<Script>) -> Verdict {
+pub fn another_client_cannot_release(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => acquiring(), 3 => releasing()];
-    trial.forall(script(steps, 16), law(&[Aspect::ReleaseClient, Aspect::Grant]))
+    property.forall(script(steps, 16), law(&[Aspect::ReleaseClient, Aspect::Grant]))
 }
 
 /// R3: the holder cannot release its lock by another token, smaller or greater.
-pub fn another_token_cannot_release(trial: &mut Trial<Script>) -> Verdict {
+pub fn another_token_cannot_release(property: &mut PropertyRunner<Script>) -> Verdict {
     let beginning = everything_held(long().boxed());
     let releasing = (lock(), client(), token()).prop_map(|(lock, client, token)| release(lock, client, token));
     let steps = prop_oneof![1 => acquiring(), 3 => releasing];
-    trial.forall(
+    property.forall(
         after(beginning, script(steps, 12)),
         law(&[Aspect::ReleaseToken, Aspect::Grant]),
     )
 }
 
 /// R3: releasing again by the same token is no error while nobody else has the lock, and never frees another's lock.
-pub fn releasing_again_is_no_error(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(script(two_clients(), 20), law(&[Aspect::ReleaseAgain, Aspect::Grant]))
+pub fn releasing_again_is_no_error(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(script(two_clients(), 20), law(&[Aspect::ReleaseAgain, Aspect::Grant]))
 }
 
 /// R5: of all tokens, only that of the holder is valid.
-pub fn only_the_token_of_the_holder_is_valid(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_the_token_of_the_holder_is_valid(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => acquiring(),
         1 => own_release(),
         3 => (lock(), token()).prop_map(|(lock, token)| is_valid(lock, token)),
     ];
-    always(trial, script(steps, 20), &[Aspect::Valid, Aspect::Invalid])
+    always(property, script(steps, 20), &[Aspect::Valid, Aspect::Invalid])
 }

@@ -1,25 +1,21 @@
 //! What a service may answer: its locks, as far as the script and the answers so far determine them.
 //!
-//! The model follows the answers, so that one wrong answer is one objection, and a check objects only to the
+//! The model follows the answers, so that one wrong answer is one violation, and a check objects only to the
 //! [`Aspect`]s that it is about. Whether a lease is in force is decided by the moments of each step: before the end it
 //! is, after the end it is over, and around the end nothing is said. So no answer is ever called wrong because the
 //! machine was slow.
 
-#[path = "model/asking.rs"]
 mod asking;
-#[path = "model/guards.rs"]
 mod guards;
-#[path = "model/holding.rs"]
 mod holding;
-#[path = "model/ticking.rs"]
 mod ticking;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex05_protocol::{At, Script, Seen, Settings, Slot, Step, Term, Timed, Token};
-use judge::{Case, Objection};
+use ex05_protocol::{At, Response, Script, Settings, Slot, Step, Term, Timed, Token};
+use judge::{Case, Violation};
 
-/// What an objection is about.
+/// What a violation is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Aspect {
     /// Whether a lock is granted.
@@ -172,7 +168,7 @@ pub(super) struct Lock {
 /// The service of a script.
 pub(super) struct Model<'w> {
     wanted: &'w [Aspect],
-    pub objection: Option<Objection>,
+    pub violation: Option<Violation>,
     /// The number of the step at hand.
     pub at: usize,
     pub settings: Settings,
@@ -193,14 +189,14 @@ pub(super) struct Model<'w> {
 }
 
 /// The law of a check that is about these aspects.
-pub fn law(wanted: &'static [Aspect]) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+pub fn law(wanted: &'static [Aspect]) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let mut model = Model::new(wanted);
         for (at, step, seen) in case.steps() {
             model.at = at;
             model.take(step, seen);
-            if let Some(objection) = model.objection.take() {
-                return Err(objection);
+            if let Some(violation) = model.violation.take() {
+                return Err(violation);
             }
         }
         Ok(())
@@ -227,7 +223,7 @@ impl<'w> Model<'w> {
     fn new(wanted: &'w [Aspect]) -> Self {
         Self {
             wanted,
-            objection: None,
+            violation: None,
             at: 0,
             settings: Settings::default(),
             locks: BTreeMap::new(),
@@ -244,8 +240,8 @@ impl<'w> Model<'w> {
 
     /// Objects to the step at hand, if the check is about this.
     pub(super) fn object(&mut self, aspect: Aspect, text: impl Into<String>) {
-        if self.wanted.contains(&aspect) && self.objection.is_none() {
-            self.objection = Some(Objection::at(self.at, text));
+        if self.wanted.contains(&aspect) && self.violation.is_none() {
+            self.violation = Some(Violation::at(self.at, text));
         }
     }
 
@@ -317,7 +313,7 @@ impl<'w> Model<'w> {
         }
     }
 
-    fn take(&mut self, step: &Step, seen: &Seen) {
+    fn take(&mut self, step: &Step, seen: &Response) {
         match (step, seen) {
             (Step::configure { settings }, _) => {
                 *self = Model {
@@ -325,7 +321,7 @@ impl<'w> Model<'w> {
                     ..Model::new(self.wanted)
                 }
             }
-            (Step::try_acquire { t, lock, client, term }, Seen::try_acquire(answer)) => {
+            (Step::try_acquire { t, lock, client, term }, Response::try_acquire(answer)) => {
                 self.acquired(*t, lock, client, *term, &BTreeMap::new(), answer);
             }
             (
@@ -335,12 +331,12 @@ impl<'w> Model<'w> {
                     client,
                     metadata,
                 },
-                Seen::try_acquire_with(answer),
+                Response::try_acquire_with(answer),
             ) => self.acquired(*t, lock, client, Term::Hours(1), metadata, answer),
-            (Step::ask_for_hours { lock, client, hours }, Seen::ask_for_hours(answer)) => {
+            (Step::ask_for_hours { lock, client, hours }, Response::ask_for_hours(answer)) => {
                 self.asked_for(lock, client, *hours, answer);
             }
-            (Step::release { lock, client, token }, Seen::release(answer)) => {
+            (Step::release { lock, client, token }, Response::release(answer)) => {
                 self.released(lock, client, *token, answer);
             }
             (
@@ -350,7 +346,7 @@ impl<'w> Model<'w> {
                     token,
                     term,
                 },
-                Seen::renew(answer),
+                Response::renew(answer),
             ) => self.renewed(lock, client, *token, *term, answer),
             (
                 Step::renew_for_hours {
@@ -359,22 +355,22 @@ impl<'w> Model<'w> {
                     token,
                     hours,
                 },
-                Seen::renew_for_hours(answer),
+                Response::renew_for_hours(answer),
             ) => self.renewed_for(lock, client, *token, *hours, answer),
-            (Step::is_valid { lock, token }, Seen::is_valid(answer)) => self.validated(lock, *token, answer),
-            (Step::info { lock }, Seen::info(answer)) => self.informed(lock, answer),
-            (Step::metadata { lock }, Seen::metadata(answer)) => self.described(lock, answer),
-            (Step::list {}, Seen::list(answer)) => self.listed(None, answer),
-            (Step::list_client { client }, Seen::list_client(answer)) => self.listed(Some(client), answer),
-            (Step::cleanup {}, Seen::cleanup(answer)) => self.cleaned(answer),
-            (Step::tick_expired {}, Seen::tick_expired(answer)) => self.told_expired(answer),
-            (Step::tick_soon {}, Seen::tick_soon(answer)) => self.warned(answer),
-            (Step::guard { g, lock, client, term }, Seen::guard(answer)) => {
+            (Step::is_valid { lock, token }, Response::is_valid(answer)) => self.validated(lock, *token, answer),
+            (Step::info { lock }, Response::info(answer)) => self.informed(lock, answer),
+            (Step::metadata { lock }, Response::metadata(answer)) => self.described(lock, answer),
+            (Step::list {}, Response::list(answer)) => self.listed(None, answer),
+            (Step::list_client { client }, Response::list_client(answer)) => self.listed(Some(client), answer),
+            (Step::cleanup {}, Response::cleanup(answer)) => self.cleaned(answer),
+            (Step::tick_expired {}, Response::tick_expired(answer)) => self.told_expired(answer),
+            (Step::tick_soon {}, Response::tick_soon(answer)) => self.warned(answer),
+            (Step::guard { g, lock, client, term }, Response::guard(answer)) => {
                 self.guarded(*g, lock, client, *term, answer);
             }
-            (Step::guard_token { g }, Seen::guard_token(answer)) => self.guard_token(*g, answer),
-            (Step::guard_lock { g }, Seen::guard_lock(answer)) => self.guard_lock(*g, answer.as_deref()),
-            (Step::remaining { g }, Seen::remaining(answer)) => self.remains(*g, answer),
+            (Step::guard_token { g }, Response::guard_token(answer)) => self.guard_token(*g, answer),
+            (Step::guard_lock { g }, Response::guard_lock(answer)) => self.guard_lock(*g, answer.as_deref()),
+            (Step::remaining { g }, Response::remaining(answer)) => self.remains(*g, answer),
             (Step::drop_guard { g }, _) => self.drop_guard(*g),
             // Waiting shows in the moments; the others have laws of their own.
             _ => {}

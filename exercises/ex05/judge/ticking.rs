@@ -1,10 +1,10 @@
 //! Cleaning up and ticking: each expiry is told once, and each that comes soon.
 
 use ex05_protocol::{Script, Settings, Step, Term, Token, steps::*};
-use judge::{Trial, Verdict};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{Aspect, LOCKS, after, always, client, lock, long, script, short, slot, some_expired, waiting};
+use crate::judge::{Aspect, LOCKS, after, always, client, lock, long, script, short, slot, some_expired, waiting};
 
 /// Other locks than those of [`LOCKS`], so that one table holds more of them.
 fn more() -> impl Strategy<Value = Vec<Step>> {
@@ -38,35 +38,35 @@ fn many_expired(steps: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec
 }
 
 /// R8: a cleanup reports each lock that has expired, once.
-pub fn a_cleanup_reports_each_expired_lock_once(trial: &mut Trial<Script>) -> Verdict {
-    waiting(trial, many_expired(Just(cleanup())), &[Aspect::Cleanup])
+pub fn a_cleanup_reports_each_expired_lock_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    waiting(property, many_expired(Just(cleanup())), &[Aspect::Cleanup])
 }
 
 /// R8: a cleanup neither reports nor frees locks that are held or were released.
-pub fn a_cleanup_spares_other_locks(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_cleanup_spares_other_locks(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => Just(cleanup()),
         3 => (0..3_u8).prop_map(|t| is_valid(LOCKS[usize::from(t)].to_owned(), Token::Of(t))),
     ];
     let scripts = after(released(), many_expired(steps));
-    always(trial.cases(3), scripts, &[Aspect::CleanupOther, Aspect::Valid])
+    always(property.cases(3), scripts, &[Aspect::CleanupOther, Aspect::Valid])
 }
 
 /// R9: ticks tell of each expiry, with who held the lock, once.
-pub fn a_tick_tells_each_expiry_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_tick_tells_each_expiry_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => Just(tick_expired()), 1 => Just(pause(3))];
     let scripts = many_expired(steps).prop_map(|script| [script, vec![pause(4), tick_expired()]].concat());
-    waiting(trial, scripts, &[Aspect::Expiry])
+    waiting(property, scripts, &[Aspect::Expiry])
 }
 
 /// R9: ticks tell of no expiry of a lock that is held or was released.
-pub fn a_tick_tells_no_other_expiry(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_tick_tells_no_other_expiry(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = after(released(), many_expired(Just(tick_expired())));
-    always(trial.cases(3), scripts, &[Aspect::ExpiryOther])
+    always(property.cases(3), scripts, &[Aspect::ExpiryOther])
 }
 
 /// R9: when no more than the margin of a lease remains, a tick tells who should renew it, and what remains.
-pub fn a_tick_warns_within_the_margin(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_tick_warns_within_the_margin(property: &mut PropertyRunner<Script>) -> Verdict {
     // Of an hour, all but 3.6 milliseconds; of three hours, all but 11.
     let settings = Settings {
         margin_ppm: 999_999,
@@ -83,11 +83,11 @@ pub fn a_tick_warns_within_the_margin(trial: &mut Trial<Script>) -> Verdict {
         script.extend([pause(14), tick_soon(), pause(4), tick_soon()]);
         script
     });
-    waiting(trial, scripts, &[Aspect::Warning])
+    waiting(property, scripts, &[Aspect::Warning])
 }
 
 /// R9: ticks warn of no lease of which more than the margin remains, and of no lock that is free.
-pub fn a_tick_warns_of_nothing_else(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_tick_warns_of_nothing_else(property: &mut PropertyRunner<Script>) -> Verdict {
     let configuring = (100_000..900_000_u32).prop_map(|margin_ppm| {
         vec![configure(Settings {
             margin_ppm,
@@ -99,5 +99,5 @@ pub fn a_tick_warns_of_nothing_else(trial: &mut Trial<Script>) -> Verdict {
     let releasing = (lock(), client(), slot()).prop_map(|(lock, client, t)| release(lock, client, Token::Of(t)));
     let steps = prop_oneof![4 => acquiring, 2 => releasing, 1 => Just(tick_soon()), 1 => Just(pause(1))];
     let scripts = after(configuring, script(steps, 14));
-    always(trial.cases(24), scripts, &[Aspect::WarningOther])
+    always(property.cases(24), scripts, &[Aspect::WarningOther])
 }

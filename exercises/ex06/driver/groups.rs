@@ -1,10 +1,10 @@
 //! Groups: joining and leaving, and what their consumers get.
 
-use super::{Who, World, acks, group_refusal};
+use super::{Driver, Who, acks, group_refusal};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
 use ex06_protocol::{Letter, Record, Refusal, Semantics, Slot, consumer, group, topic};
+use runner::{LiteMap, LiteSet};
 use std::time::Duration;
-use witness::{LiteMap, LiteSet};
 
 fn semantics_of(semantics: Semantics) -> DeliverySemantics {
     match semantics {
@@ -14,7 +14,7 @@ fn semantics_of(semantics: Semantics) -> DeliverySemantics {
     }
 }
 
-pub(super) fn join(world: &mut World, who: Who, topics: &[Slot], semantics: Semantics) -> Result<(), Refusal> {
+pub(super) fn join(world: &mut Driver, who: Who, topics: &[Slot], semantics: Semantics) -> Result<(), Refusal> {
     let topics: LiteSet<Slot> = topics.iter().copied().filter(|t| world.created.contains(t)).collect();
     if topics.is_empty() || world.members.contains_key(&who) {
         return Ok(());
@@ -27,7 +27,7 @@ pub(super) fn join(world: &mut World, who: Who, topics: &[Slot], semantics: Sema
     Ok(())
 }
 
-pub(super) fn leave(world: &mut World, who: Who) -> Result<(), Refusal> {
+pub(super) fn leave(world: &mut Driver, who: Who) -> Result<(), Refusal> {
     let (g, c) = (group(who.0), consumer(who.1));
     let left = world.broker.leave_group(&g, &c);
     world.members.remove(&who);
@@ -37,9 +37,9 @@ pub(super) fn leave(world: &mut World, who: Who) -> Result<(), Refusal> {
 
 /// Leaves, lets something happen, and joins again as before.
 pub(super) fn come_back(
-    world: &mut World,
+    world: &mut Driver,
     who: Who,
-    meanwhile: impl FnOnce(&mut World) -> Result<(), Refusal>,
+    meanwhile: impl FnOnce(&mut Driver) -> Result<(), Refusal>,
 ) -> Result<(), Refusal> {
     let Some((topics, semantics)) = world.members.get(&who).cloned() else {
         return Ok(());
@@ -50,11 +50,11 @@ pub(super) fn come_back(
 }
 
 /// Polls once, without waiting.
-fn get(world: &mut World, (g, c): (&str, &str), max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
+fn get(world: &mut Driver, (g, c): (&str, &str), max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
     world.broker.poll(&g.to_owned(), &c.to_owned(), max, Duration::ZERO)
 }
 
-pub(super) fn poll(world: &mut World, who: Who, max: u8) -> Result<Vec<Record>, Refusal> {
+pub(super) fn poll(world: &mut Driver, who: Who, max: u8) -> Result<Vec<Record>, Refusal> {
     let (g, c) = (group(who.0), consumer(who.1));
     let messages = match get(world, (&g, &c), usize::from(max)) {
         Ok(messages) => messages,
@@ -78,7 +78,7 @@ pub(super) fn poll(world: &mut World, who: Who, max: u8) -> Result<Vec<Record>, 
     Ok(records)
 }
 
-pub(super) fn read_letters(world: &mut World, who: Who, max: u8) -> Vec<Letter> {
+pub(super) fn read_letters(world: &mut Driver, who: Who, max: u8) -> Vec<Letter> {
     let (g, c) = (group(who.0), consumer(who.1));
     let messages = get(world, (&g, &c), usize::from(max)).unwrap_or_default();
     let letter = |message: ConsumedMessage| Letter {
@@ -89,7 +89,7 @@ pub(super) fn read_letters(world: &mut World, who: Who, max: u8) -> Vec<Letter> 
     messages.into_iter().map(letter).collect()
 }
 
-pub(super) fn dead_letters(world: &mut World, t: Slot) -> Vec<String> {
+pub(super) fn dead_letters(world: &mut Driver, t: Slot) -> Vec<String> {
     let (g, c) = (format!("undertakers-{t}"), "undertaker".to_owned());
     // The first time only; later it belongs to the group.
     if world.letters.get(&t) == Some(&false) {
@@ -108,7 +108,7 @@ const KEYS: u32 = 512;
 const SWEEPS: usize = 8;
 
 /// Lets every member read what there is and acknowledge it, and says from which partitions of `topic` it came.
-fn sweep(world: &mut World, members: &[Who], topic: &str) -> Vec<(Slot, Vec<u32>)> {
+fn sweep(world: &mut Driver, members: &[Who], topic: &str) -> Vec<(Slot, Vec<u32>)> {
     let mut read = LiteMap::<Slot, LiteSet<u32>>::new();
     for who in members {
         let partitions = read.entry(who.1).or_default();
@@ -128,12 +128,12 @@ fn sweep(world: &mut World, members: &[Who], topic: &str) -> Vec<(Slot, Vec<u32>
 }
 
 /// How many partitions a topic has.
-fn partitions(world: &World, name: &String) -> u32 {
+fn partitions(world: &Driver, name: &String) -> u32 {
     let config: Option<TopicConfig> = world.broker.get_topic_config(name);
     config.map_or(0, |config| config.partitions)
 }
 
-pub(super) fn owners(world: &mut World, g: Slot, t: Slot) -> Vec<(Slot, Vec<u32>)> {
+pub(super) fn owners(world: &mut Driver, g: Slot, t: Slot) -> Vec<(Slot, Vec<u32>)> {
     let name = topic(t);
     let members: Vec<Who> = world.members.keys().copied().filter(|who| who.0 == g).collect();
     sweep(world, &members, &name);

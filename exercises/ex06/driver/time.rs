@@ -1,7 +1,7 @@
 //! Waiting. What has to be over is waited for a little longer than it takes; what has to be in time is timed, and done again with more
 //! time if the machine was too slow for it.
 
-use super::{World, acks, groups, offsets, publishing, topics};
+use super::{Driver, acks, groups, offsets, publishing, topics};
 use ex06::BrokerConfig;
 use ex06_protocol::{Aged, Semantics};
 use std::thread::sleep;
@@ -23,20 +23,20 @@ pub(super) fn wait() {
 }
 
 /// A broker with one topic of one partition, and one consumer.
-fn start(world: &mut World, set: impl FnOnce(&mut BrokerConfig)) {
+fn start(world: &mut Driver, set: impl FnOnce(&mut BrokerConfig)) {
     world.restart(set);
     // If this is refused nothing will be polled, which says enough.
     let _ = topics::create(world, 0, 1, None, None);
     let _ = groups::join(world, (0, 0), &[0], Semantics::AtLeastOnce);
 }
 
-fn publish(world: &mut World, messages: u8) {
+fn publish(world: &mut Driver, messages: u8) {
     for _ in 0..messages {
         let _ = publishing::publish(world, 0, None);
     }
 }
 
-fn offsets_polled(world: &mut World) -> Vec<u64> {
+fn offsets_polled(world: &mut Driver) -> Vec<u64> {
     let records = groups::poll(world, (0, 0), u8::MAX).unwrap_or_default();
     records.into_iter().map(|record| record.offset).collect()
 }
@@ -46,7 +46,7 @@ fn in_time<T>(time: Duration, attempt: impl FnMut(Duration) -> Option<T>) -> Opt
     (0..=DOUBLED).map(|times| time * 2_u32.pow(times)).find_map(attempt)
 }
 
-pub(super) fn age(world: &mut World, old: u8, young: u8) -> Option<Aged> {
+pub(super) fn age(world: &mut Driver, old: u8, young: u8) -> Option<Aged> {
     in_time(RETENTION, |retention| {
         start(world, |config| config.retention_ms = retention.as_millis() as u64);
         publish(world, old);
@@ -65,7 +65,7 @@ pub(super) fn age(world: &mut World, old: u8, young: u8) -> Option<Aged> {
     })
 }
 
-pub(super) fn neglect(world: &mut World, messages: u8, acknowledged: u8) -> Option<Vec<u64>> {
+pub(super) fn neglect(world: &mut Driver, messages: u8, acknowledged: u8) -> Option<Vec<u64>> {
     in_time(PATIENCE, |patience| {
         start(world, |config| config.ack_timeout_ms = patience.as_millis() as u64);
         publish(world, messages);

@@ -1,6 +1,6 @@
 //! Topics: created, described, deleted.
 
-use super::World;
+use super::Driver;
 use ex06::{BrokerError, TopicConfig};
 use ex06_protocol::{Described, Refusal, Slot, topic};
 
@@ -14,7 +14,7 @@ fn config(name: String, partitions: u32) -> TopicConfig {
 }
 
 pub(super) fn create(
-    world: &mut World,
+    world: &mut Driver,
     t: Slot,
     partitions: u8,
     retention_ms: Option<u32>,
@@ -34,7 +34,7 @@ pub(super) fn create(
     })
 }
 
-pub(super) fn create_dead_letters(world: &mut World, t: Slot) -> bool {
+pub(super) fn create_dead_letters(world: &mut Driver, t: Slot) -> bool {
     let letters = format!("{}.dlq", topic(t));
     let created = world.broker.create_topic(config(letters, 1)).is_ok();
     if created {
@@ -43,7 +43,7 @@ pub(super) fn create_dead_letters(world: &mut World, t: Slot) -> bool {
     created
 }
 
-pub(super) fn delete(world: &mut World, t: Slot) -> Result<(), Refusal> {
+pub(super) fn delete(world: &mut Driver, t: Slot) -> Result<(), Refusal> {
     let name = topic(t);
     let deleted = world.broker.delete_topic(&name);
     if deleted.is_ok() {
@@ -56,7 +56,7 @@ pub(super) fn delete(world: &mut World, t: Slot) -> Result<(), Refusal> {
     deleted.map_err(super::topic_refusal)
 }
 
-pub(super) fn described(world: &World, t: Slot) -> Option<Described> {
+pub(super) fn described(world: &Driver, t: Slot) -> Option<Described> {
     let config = world.broker.get_topic_config(&topic(t))?;
     Some(Described {
         name: config.name,

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex06_protocol::{Record, Refusal, Seen, Slot, Step, topic};
-use judge::Objection;
+use ex06_protocol::{Record, Refusal, Response, Slot, Step, topic};
+use judge::Violation;
 
-use crate::Case;
+use crate::judge::Case;
 
 /// Topic and partition.
 pub type Place = (String, u32);
@@ -46,53 +46,53 @@ impl Reader {
 }
 
 /// The law of one consumer: it gets each partition in order, as much at once as there is, and goes on where the script left it.
-pub fn follows_the_logs(case: &Case<'_>) -> Result<(), Objection> {
+pub fn follows_the_logs(case: &Case<'_>) -> Result<(), Violation> {
     let mut ledger = Ledger::default();
     for (at, step, seen) in case.steps() {
-        ledger.enter(step, seen).map_err(|text| Objection::at(at, text))?;
+        ledger.enter(step, seen).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }
 
 impl Ledger {
     /// Takes note of a step, or objects to what was seen.
-    fn enter(&mut self, step: &Step, seen: &Seen) -> Result<(), String> {
+    fn enter(&mut self, step: &Step, seen: &Response) -> Result<(), String> {
         match (step, seen) {
-            (Step::create { t, partitions }, Seen::create(Ok(()))) => {
+            (Step::create { t, partitions }, Response::create(Ok(()))) => {
                 self.topics.insert(topic(*t), (*partitions).max(1));
             }
-            (Step::publish { .. }, Seen::publish(Ok(record))) => self.publish(record),
-            (Step::publish_batch { .. }, Seen::publish_batch(Ok(records))) => {
+            (Step::publish { .. }, Response::publish(Ok(record))) => self.publish(record),
+            (Step::publish_batch { .. }, Response::publish_batch(Ok(records))) => {
                 records.iter().for_each(|record| self.publish(record));
             }
-            (Step::join { g, c, topics, .. }, Seen::join(answer)) => return self.join((*g, *c), topics, answer),
+            (Step::join { g, c, topics, .. }, Response::join(answer)) => return self.join((*g, *c), topics, answer),
             (Step::leave { g, c }, _) => {
                 if let Some(reader) = self.readers.get_mut(g).filter(|reader| reader.consumer == Some(*c)) {
                     reader.consumer = None;
                     reader.held.clear();
                 }
             }
-            (Step::delete { t }, Seen::delete(Ok(()))) => self.forget(&topic(*t)),
-            (Step::come_back { g, c }, Seen::come_back(answer)) => {
+            (Step::delete { t }, Response::delete(Ok(()))) => self.forget(&topic(*t)),
+            (Step::come_back { g, c }, Response::come_back(answer)) => {
                 self.come_back((*g, *c));
                 return self.accepted((*g, *c), answer);
             }
-            (Step::renew { g, c, t }, Seen::renew(answer)) if self.reader((*g, *c)).is_some() => {
+            (Step::renew { g, c, t }, Response::renew(answer)) if self.reader((*g, *c)).is_some() => {
                 self.come_back((*g, *c));
                 self.accepted((*g, *c), answer)?;
                 self.forget(&topic(*t));
                 self.topics.insert(topic(*t), 1);
             }
-            (Step::poll { g, c, max }, Seen::poll(answer)) => return self.poll((*g, *c), *max, answer),
-            (Step::consume { g, c, max }, Seen::consume(answer)) => {
+            (Step::poll { g, c, max }, Response::poll(answer)) => return self.poll((*g, *c), *max, answer),
+            (Step::consume { g, c, max }, Response::consume(answer)) => {
                 self.poll((*g, *c), *max, answer)?;
                 self.acknowledge((*g, *c));
             }
-            (Step::acknowledge { g, c }, Seen::acknowledge(answer)) => {
+            (Step::acknowledge { g, c }, Response::acknowledge(answer)) => {
                 self.acknowledge((*g, *c));
                 return self.accepted((*g, *c), answer);
             }
-            (Step::acknowledge_up_to { g, c, nth }, Seen::acknowledge_up_to(answer)) => {
+            (Step::acknowledge_up_to { g, c, nth }, Response::acknowledge_up_to(answer)) => {
                 if let Some(reader) = self.reader((*g, *c)) {
                     let at = usize::from(*nth) % reader.held.len().max(1);
                     if let Some((place, offset)) = reader.held.iter().nth(at).cloned() {
@@ -177,12 +177,12 @@ impl Ledger {
         said
     }
 
-    fn seek(&mut self, step: &Step, seen: &Seen) -> Result<(), String> {
+    fn seek(&mut self, step: &Step, seen: &Response) -> Result<(), String> {
         let (who, t, partition, answer) = match (step, seen) {
-            (Step::seek_back { g, c, t, partition, .. }, Seen::seek_back(answer))
-            | (Step::seek_beyond { g, c, t, partition, .. }, Seen::seek_beyond(answer))
-            | (Step::seek_to_beginning { g, c, t, partition }, Seen::seek_to_beginning(answer))
-            | (Step::seek_to_end { g, c, t, partition }, Seen::seek_to_end(answer)) => {
+            (Step::seek_back { g, c, t, partition, .. }, Response::seek_back(answer))
+            | (Step::seek_beyond { g, c, t, partition, .. }, Response::seek_beyond(answer))
+            | (Step::seek_to_beginning { g, c, t, partition }, Response::seek_to_beginning(answer))
+            | (Step::seek_to_end { g, c, t, partition }, Response::seek_to_end(answer)) => {
                 ((*g, *c), topic(*t), *partition, answer)
             }
             _ => return Ok(()),

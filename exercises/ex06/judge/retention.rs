@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex06_protocol::{Aged, Refusal, Script, Seen, Slot, Step, steps::*, topic};
-use judge::{Objection, Trial, Verdict};
+use ex06_protocol::{Aged, Refusal, Response, Script, Slot, Step, steps::*, topic};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{prelude::*, sample::select};
 
-use crate::{Case, after, joining};
+use crate::judge::{Case, after, joining};
 
 /// A day.
 const LONG: u32 = 86_400_000;
@@ -50,7 +50,7 @@ impl Kept {
     }
 
     /// Takes note of a step, and objects to a wrong number.
-    fn enter(&mut self, step: &Step, seen: &Seen) -> Result<(), String> {
+    fn enter(&mut self, step: &Step, seen: &Response) -> Result<(), String> {
         match (step, seen) {
             (Step::forget_quickly {}, _) => {
                 *self = Self {
@@ -58,18 +58,18 @@ impl Kept {
                     ..Self::default()
                 }
             }
-            (Step::create_with { t, retention_ms, .. }, Seen::create_with(Ok(()))) => {
+            (Step::create_with { t, retention_ms, .. }, Response::create_with(Ok(()))) => {
                 self.brief
                     .insert(*t, retention_ms.map_or(self.quickly, |retention| retention <= 1));
             }
-            (Step::publish { t, .. }, Seen::publish(Ok(record))) => {
+            (Step::publish { t, .. }, Response::publish(Ok(record))) => {
                 let (published, _) = self.counts.entry(*t).or_default();
                 if record.offset != *published {
                     return Err(format!("offset {published} comes next, whatever was removed"));
                 }
                 *published += 1;
             }
-            (Step::cleanup {}, Seen::cleanup(count)) => {
+            (Step::cleanup {}, Response::cleanup(count)) => {
                 let mut expired = 0;
                 for (t, (published, removed)) in &mut self.counts {
                     if self.brief.get(t) == Some(&true) {
@@ -81,13 +81,13 @@ impl Kept {
                     return Err(format!("{expired} messages have expired since the last cleanup"));
                 }
             }
-            (Step::total_messages {}, Seen::total_messages(total)) => {
+            (Step::total_messages {}, Response::total_messages(total)) => {
                 let left: u64 = self.left().map(|(_, left)| left).sum();
                 if *total != left {
                     return Err(format!("{left} messages are there"));
                 }
             }
-            (Step::messages_per_topic {}, Seen::messages_per_topic(counts)) => {
+            (Step::messages_per_topic {}, Response::messages_per_topic(counts)) => {
                 let left: Vec<_> = self.left().filter(|(_, left)| *left > 0).collect();
                 let left: Vec<_> = left.into_iter().map(|(t, left)| (topic(t), left)).collect();
                 if *counts != left {
@@ -102,45 +102,45 @@ impl Kept {
 
 /// R13: `cleanup_expired` removes the messages that are older than their topic, or else the broker, keeps them, counts them, and leaves
 /// the others.
-pub fn expired_messages_are_removed_and_counted(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(20).forall(aging(vec![cleanup()]), numbers_agree)
+pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(20).forall(aging(vec![cleanup()]), numbers_agree)
 }
 
 /// R13, R14: removed messages are counted no more.
-pub fn totals_shrink_with_a_cleanup(trial: &mut Trial<Script>) -> Verdict {
+pub fn totals_shrink_with_a_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     let totals = vec![total_messages(), messages_per_topic()];
-    trial.cases(20).forall(aging(totals), numbers_agree)
+    property.cases(20).forall(aging(totals), numbers_agree)
 }
 
-fn numbers_agree(case: &Case<'_>) -> Result<(), Objection> {
+fn numbers_agree(case: &Case<'_>) -> Result<(), Violation> {
     let mut kept = Kept::default();
     for (at, step, seen) in case.steps() {
-        kept.enter(step, seen).map_err(|text| Objection::at(at, text))?;
+        kept.enter(step, seen).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }
 
 /// R13: a consumer gets what is left after a cleanup, and at the right offsets.
-pub fn what_is_left_can_be_read(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_is_left_can_be_read(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![6 => (0..3_u8).prop_map(|t| publish(t, None)), 1 => Just(cleanup())];
     let ending = [cleanup(), joining(0, 0, &[0, 1, 2]), poll(0, 0, u8::MAX)];
-    trial
+    property
         .cases(16)
         .forall_then(after(beginning(), steps, 14), &ending, left_over)
 }
 
-fn left_over(case: &Case<'_>) -> Result<(), Objection> {
+fn left_over(case: &Case<'_>) -> Result<(), Violation> {
     let mut left = BTreeMap::<Slot, Vec<(u64, String)>>::new();
     let mut published = BTreeMap::<Slot, u64>::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
-            (Step::publish { t, .. }, Seen::publish(Ok(record))) => {
+            (Step::publish { t, .. }, Response::publish(Ok(record))) => {
                 let offset = published.entry(*t).or_default();
                 left.entry(*t).or_default().push((*offset, record.message.clone()));
                 *offset += 1;
             }
             (Step::cleanup {}, _) => drop(left.remove(&0)),
-            (Step::poll { .. }, Seen::poll(Ok(records))) => {
+            (Step::poll { .. }, Response::poll(Ok(records))) => {
                 let expected = left.iter().flat_map(|(t, messages)| {
                     messages
                         .iter()
@@ -152,7 +152,7 @@ fn left_over(case: &Case<'_>) -> Result<(), Objection> {
                     .map(|record| (record.topic.clone(), record.offset, record.message.clone()))
                     .collect();
                 if came != expected {
-                    return Err(Objection::at(at, format!("{expected:?} is left")));
+                    return Err(Violation::at(at, format!("{expected:?} is left")));
                 }
             }
             _ => {}
@@ -162,11 +162,11 @@ fn left_over(case: &Case<'_>) -> Result<(), Objection> {
 }
 
 /// R12, R13: a partition whose first messages expired begins at the first that is left, for `seek_to_beginning` and `seek`.
-pub fn a_shortened_partition_keeps_its_offsets(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_shortened_partition_keeps_its_offsets(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..4_u8, 1..4_u8).prop_map(|(old, young)| vec![age(old, young)]);
-    trial.cases(2).forall(script, |case| {
+    property.cases(2).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::age { old, young }, Seen::age(Some(aged))) = (step, seen) else {
+            let (Step::age { old, young }, Response::age(Some(aged))) = (step, seen) else {
                 continue;
             };
             let (first, end) = (u64::from(*old), u64::from(*old) + u64::from(*young));
@@ -182,7 +182,7 @@ pub fn a_shortened_partition_keeps_its_offsets(trial: &mut Trial<Script>) -> Ver
                 sought,
             };
             if *aged != expected {
-                return Err(Objection::at(at, format!("{expected:?} was expected")));
+                return Err(Violation::at(at, format!("{expected:?} was expected")));
             }
         }
         Ok(())

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex06_protocol::{Record, Seen, Slot, Step, topic};
-use judge::Objection;
+use ex06_protocol::{Record, Response, Slot, Step, topic};
+use judge::Violation;
 
-use crate::Case;
+use crate::judge::Case;
 
 /// A message: topic, partition and offset.
 type Message = (String, u32, u64);
@@ -52,20 +52,20 @@ fn place(record: &Record) -> Message {
 
 impl Groups {
     /// Takes note of a step, and gives what it delivered to whom.
-    fn enter<'s>(&mut self, step: &Step, seen: &'s Seen) -> (Slot, Slot, &'s [Record]) {
+    fn enter<'s>(&mut self, step: &Step, seen: &'s Response) -> (Slot, Slot, &'s [Record]) {
         match (step, seen) {
-            (Step::create { t, .. }, Seen::create(Ok(()))) => drop(self.topics.insert(topic(*t))),
-            (_, Seen::publish(Ok(record))) => drop(self.published.insert(place(record))),
-            (_, Seen::publish_batch(Ok(records))) => self.published.extend(records.iter().map(place)),
-            (Step::join { g, c, topics, .. }, Seen::join(Ok(()))) => self.join((*g, *c), topics),
-            (Step::leave { g, c }, Seen::leave(Ok(()))) => {
+            (Step::create { t, .. }, Response::create(Ok(()))) => drop(self.topics.insert(topic(*t))),
+            (_, Response::publish(Ok(record))) => drop(self.published.insert(place(record))),
+            (_, Response::publish_batch(Ok(records))) => self.published.extend(records.iter().map(place)),
+            (Step::join { g, c, topics, .. }, Response::join(Ok(()))) => self.join((*g, *c), topics),
+            (Step::leave { g, c }, Response::leave(Ok(()))) => {
                 let group = self.groups.entry(*g).or_default();
                 group.members.remove(c);
                 group.change();
             }
-            (Step::acknowledge { g, c }, Seen::acknowledge(answer)) => self.acknowledge((*g, *c), answer.is_err()),
-            (Step::poll { g, c, .. }, Seen::poll(Ok(records)))
-            | (Step::consume { g, c, .. }, Seen::consume(Ok(records))) => return (*g, *c, records),
+            (Step::acknowledge { g, c }, Response::acknowledge(answer)) => self.acknowledge((*g, *c), answer.is_err()),
+            (Step::poll { g, c, .. }, Response::poll(Ok(records)))
+            | (Step::consume { g, c, .. }, Response::consume(Ok(records))) => return (*g, *c, records),
             _ => {}
         }
         (0, 0, &[])
@@ -129,10 +129,10 @@ impl Groups {
     }
 }
 
-fn lost(case: &Case<'_>, missing: Option<(Slot, &Message)>) -> Result<(), Objection> {
+fn lost(case: &Case<'_>, missing: Option<(Slot, &Message)>) -> Result<(), Violation> {
     let last = case.steps().map(|(at, _, _)| at).next_back().unwrap_or_default();
     match missing {
-        Some((g, (topic, partition, offset))) => Err(Objection::at(
+        Some((g, (topic, partition, offset))) => Err(Violation::at(
             last,
             format!("everybody has polled, but g{g} never got offset {offset} of partition {partition} of `{topic}`"),
         )),
@@ -142,7 +142,7 @@ fn lost(case: &Case<'_>, missing: Option<(Slot, &Message)>) -> Result<(), Object
 
 /// The law of groups in which nothing fails, for scripts that end with everybody's poll: each message of its topics comes to
 /// each group once, to a member that reads the topic, in the order of its partition, and none is missing in the end.
-pub fn each_message_once(case: &Case<'_>) -> Result<(), Objection> {
+pub fn each_message_once(case: &Case<'_>) -> Result<(), Violation> {
     let mut groups = Groups::default();
     let mut last = BTreeMap::<(Slot, String, u32), u64>::new();
     for (at, step, seen) in case.steps() {
@@ -160,14 +160,14 @@ pub fn each_message_once(case: &Case<'_>) -> Result<(), Objection> {
                 .get(&c)
                 .is_some_and(|member| member.topics.contains(topic));
             if !reads {
-                return Err(Objection::at(at, format!("c{c} does not read `{topic}`")));
+                return Err(Violation::at(at, format!("c{c} does not read `{topic}`")));
             }
             if !group.delivered.insert(place(record)) {
-                return Err(Objection::at(at, format!("{message} has come to g{g} before")));
+                return Err(Violation::at(at, format!("{message} has come to g{g} before")));
             }
             let last = last.entry((g, topic.clone(), *partition)).or_default();
             if *offset < *last {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("offset {offset} of partition {partition} comes after offset {last}"),
                 ));
@@ -180,14 +180,14 @@ pub fn each_message_once(case: &Case<'_>) -> Result<(), Objection> {
 }
 
 /// The law of at most once: nothing comes twice to a group.
-pub fn nothing_twice(case: &Case<'_>) -> Result<(), Objection> {
+pub fn nothing_twice(case: &Case<'_>) -> Result<(), Violation> {
     let mut groups = Groups::default();
     for (at, step, seen) in case.steps() {
         let (g, _, records) = groups.enter(step, seen);
         let group = groups.groups.entry(g).or_default();
         for record in records {
             if !group.delivered.insert(place(record)) {
-                return Err(Objection::at(at, format!("{} has come to g{g} before", record.message)));
+                return Err(Violation::at(at, format!("{} has come to g{g} before", record.message)));
             }
         }
     }
@@ -196,7 +196,7 @@ pub fn nothing_twice(case: &Case<'_>) -> Result<(), Objection> {
 
 /// The law of at least once, for scripts that end with the only member's poll: each message was acknowledged by somebody, or that
 /// member holds it; and what was acknowledged by the owner of its partition does not come again.
-pub fn nothing_lost(case: &Case<'_>) -> Result<(), Objection> {
+pub fn nothing_lost(case: &Case<'_>) -> Result<(), Violation> {
     let mut groups = Groups::default();
     for (at, step, seen) in case.steps() {
         let (g, c, records) = groups.enter(step, seen);
@@ -213,7 +213,7 @@ pub fn nothing_lost(case: &Case<'_>) -> Result<(), Objection> {
             .find(|message| group.settled.contains(message));
         if let Some((topic, partition, offset)) = again {
             let text = format!("offset {offset} of partition {partition} of `{topic}` was acknowledged");
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
     }
     let safe = |group: &Group, message: &Message| {

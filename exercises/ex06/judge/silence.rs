@@ -1,10 +1,10 @@
 //! Brokers that say nothing. Most laws forbid something, so they hold for whoever keeps and delivers nothing.
 
-use ex06_protocol::{Script, Seen, Semantics, Step, steps::*};
-use judge::{Trial, Verdict};
+use ex06_protocol::{Response, Script, Semantics, Step, steps::*};
+use judge::{PropertyRunner, Verdict};
 
 /// The verdict on a law about what consumers get, unless it passed because nobody ever gets anything.
-pub fn unless_nothing_comes(trial: &mut Trial<Script>, semantics: Semantics, verdict: Verdict) -> Verdict {
+pub fn unless_nothing_comes(property: &mut PropertyRunner<Script>, semantics: Semantics, verdict: Verdict) -> Verdict {
     let script = [
         create(0, 1),
         join(0, 0, vec![0], semantics),
@@ -12,21 +12,21 @@ pub fn unless_nothing_comes(trial: &mut Trial<Script>, semantics: Semantics, ver
         poll(0, 0, 1),
     ];
     let text = "a message was published, and nothing comes: a broker that delivers nothing keeps no promise yet";
-    trial.unless_idle(verdict, &script, text, is_something)
+    property.require_progress(verdict, &script, text, is_something)
 }
 
 /// The verdict on a law about places, unless it passed because `publish` has the same answer for all messages.
-pub fn unless_nothing_is_kept(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+pub fn unless_nothing_is_kept(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let messages = (0..8).map(|number| publish(0, Some(number % 6)));
     let script: Vec<Step> = [create(0, 4)].into_iter().chain(messages).collect();
     let text = "all messages are at offset 0 of partition 0, where there is room for one: they are not kept yet";
-    trial.unless_idle(verdict, &script, text, is_something)
+    property.require_progress(verdict, &script, text, is_something)
 }
 
-fn is_something(seen: &Seen) -> bool {
+fn is_something(seen: &Response) -> bool {
     match seen {
-        Seen::poll(Ok(records)) => !records.is_empty(),
-        Seen::publish(Ok(record)) => (record.partition, record.offset) != (0, 0),
+        Response::poll(Ok(records)) => !records.is_empty(),
+        Response::publish(Ok(record)) => (record.partition, record.offset) != (0, 0),
         _ => false,
     }
 }

@@ -1,6 +1,6 @@
 //! Identifiers and contexts.
 
-use super::World;
+use super::Driver;
 use ex07::{SpanId, TraceContext, TraceFlags, TraceId};
 use ex07_protocol::{Ids, Remote, Slot, stranger, trace_id};
 use std::thread;
@@ -72,7 +72,7 @@ pub(super) fn of_trace(trace: u128) -> TraceContext {
 }
 
 /// The context in a slot.
-pub(super) fn known(world: &mut World, c: Slot) -> &mut TraceContext {
+pub(super) fn known(world: &mut Driver, c: Slot) -> &mut TraceContext {
     let (trace, span) = stranger(c);
     world.contexts.entry(c).or_insert_with(|| with_ids(trace, span, true))
 }

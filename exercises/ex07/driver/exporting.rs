@@ -1,12 +1,12 @@
 //! Exporters, and tracers that several threads share.
 
 use super::recorder::Recorder;
-use super::{World, sampling};
+use super::{Driver, sampling};
 use ex07::{AlwaysOnSampler, JaegerExporter, Span, SpanBuilder, SpanExporter, StdoutExporter, Tracer};
 use std::sync::Arc;
 use std::thread;
 
-pub(super) fn flush(world: &mut World) {
+pub(super) fn flush(world: &mut Driver) {
     sampling::tracer(world).flush();
 }
 

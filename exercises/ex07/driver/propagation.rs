@@ -1,10 +1,10 @@
 //! Carriers and propagators.
 
-use super::{World, contexts};
+use super::{Driver, contexts};
 use ex07::{Carrier, CompositePropagator, Propagator, TraceContext, W3CTraceContextPropagator};
 use ex07_protocol::{Slot, Way, own_header};
+use runner::LiteMap;
 use std::sync::Arc;
-use witness::LiteMap;
 
 /// Headers by name. As in HTTP, the case of a name does not matter.
 #[derive(Debug, Default)]
@@ -65,25 +65,25 @@ pub(super) fn members(list: &str) -> Vec<String> {
     members.filter(|member| !member.is_empty()).map(str::to_owned).collect()
 }
 
-pub(super) fn carrier(world: &mut World, k: Slot) -> &mut Headers {
+pub(super) fn carrier(world: &mut Driver, k: Slot) -> &mut Headers {
     world.carriers.entry(k).or_default()
 }
 
-pub(super) fn inject(world: &mut World, k: Slot, c: Slot) {
+pub(super) fn inject(world: &mut Driver, k: Slot, c: Slot) {
     let context = contexts::known(world, c).clone();
     W3CTraceContextPropagator.inject(&context, carrier(world, k));
 }
 
-pub(super) fn extract(world: &mut World, k: Slot) -> Option<TraceContext> {
+pub(super) fn extract(world: &mut Driver, k: Slot) -> Option<TraceContext> {
     W3CTraceContextPropagator.extract(carrier(world, k))
 }
 
-pub(super) fn inject_all(world: &mut World, k: Slot, c: Slot, ways: &[Way]) {
+pub(super) fn inject_all(world: &mut Driver, k: Slot, c: Slot, ways: &[Way]) {
     let context = contexts::known(world, c).clone();
     composite(ways).inject(&context, carrier(world, k));
 }
 
-pub(super) fn extract_any(world: &mut World, k: Slot, ways: &[Way]) -> Option<ex07_protocol::Remote> {
+pub(super) fn extract_any(world: &mut Driver, k: Slot, ways: &[Way]) -> Option<ex07_protocol::Remote> {
     composite(ways)
         .extract(carrier(world, k))
         .as_ref()

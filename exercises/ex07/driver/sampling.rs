@@ -1,7 +1,7 @@
 //! Samplers, and tracers that use them.
 
 use super::recorder::Recorder;
-use super::{World, contexts};
+use super::{Driver, contexts};
 use ex07::{AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, TraceContext, Tracer};
 use ex07_protocol::{Decider, drawn_traces, ratio};
 use std::mem;
@@ -34,7 +34,7 @@ impl Sampler for Switch {
     }
 }
 
-fn sampler(world: &World, decider: Decider) -> Arc<dyn Sampler> {
+fn sampler(world: &Driver, decider: Decider) -> Arc<dyn Sampler> {
     match decider {
         Decider::On => Arc::new(AlwaysOnSampler),
         Decider::Off => Arc::new(AlwaysOffSampler),
@@ -44,7 +44,7 @@ fn sampler(world: &World, decider: Decider) -> Arc<dyn Sampler> {
 }
 
 /// A new tracer. What belonged to the last one ends before.
-pub(super) fn trace_with(world: &mut World, decider: Decider) {
+pub(super) fn trace_with(world: &mut Driver, decider: Decider) {
     world.active.clear();
     world.builders.clear();
     world.ended.clear();
@@ -54,14 +54,14 @@ pub(super) fn trace_with(world: &mut World, decider: Decider) {
 }
 
 /// The tracer of a script that asked for none samples everything.
-pub(super) fn tracer(world: &mut World) -> &Tracer {
+pub(super) fn tracer(world: &mut Driver) -> &Tracer {
     let exporter = Arc::clone(&world.recorder);
     world
         .tracer
         .get_or_insert_with(|| Tracer::new("service", Arc::new(AlwaysOnSampler), exporter))
 }
 
-pub(super) fn should_sample(world: &World, decider: Decider, context: &TraceContext, called: &str) -> bool {
+pub(super) fn should_sample(world: &Driver, decider: Decider, context: &TraceContext, called: &str) -> bool {
     sampler(world, decider).should_sample(context, called)
 }
 

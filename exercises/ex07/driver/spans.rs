@@ -1,7 +1,7 @@
 //! Spans: building, changing and ending them, and reading what they recorded.
 
 use super::recorder::Recorder;
-use super::{World, contexts, sampling};
+use super::{Driver, contexts, sampling};
 use ex07::{AlwaysOnSampler, AttributeValue, Span, SpanBuilder, SpanKind, SpanStatus, Tracer};
 use ex07_protocol::{Attributes, Event, KEYS, Kind, Remote, Slot, Status, Times, Value, name};
 use std::collections::HashMap;
@@ -9,30 +9,30 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
-pub(super) fn build(world: &mut World, s: Slot) {
+pub(super) fn build(world: &mut Driver, s: Slot) {
     let builder = sampling::tracer(world).span(name(s));
     world.builders.insert(s, builder);
 }
 
-pub(super) fn build_alone(world: &mut World, s: Slot) {
+pub(super) fn build_alone(world: &mut Driver, s: Slot) {
     world.builders.insert(s, SpanBuilder::new(name(s)));
 }
 
-pub(super) fn build_under(world: &mut World, s: Slot, c: Slot) {
+pub(super) fn build_under(world: &mut Driver, s: Slot, c: Slot) {
     let parent = contexts::known(world, c).clone();
     let builder = sampling::tracer(world).span_with_parent(name(s), &parent);
     world.builders.insert(s, builder);
 }
 
 /// Takes the builder of a slot.
-pub(super) fn builder(world: &mut World, s: Slot) -> SpanBuilder {
+pub(super) fn builder(world: &mut Driver, s: Slot) -> SpanBuilder {
     if let Some(builder) = world.builders.remove(&s) {
         return builder;
     }
     sampling::tracer(world).span(name(s))
 }
 
-pub(super) fn start(world: &mut World, s: Slot) {
+pub(super) fn start(world: &mut Driver, s: Slot) {
     drop(world.active.remove(&s));
     let span = builder(world, s).start();
     world.active.insert(s, span);
@@ -76,30 +76,30 @@ fn from_attributes(attributes: &HashMap<String, AttributeValue>) -> Attributes {
     ours.map(|(key, value)| (key.clone(), from_value(value))).collect()
 }
 
-pub(super) fn with_kind(world: &mut World, s: Slot, kind: Kind) {
+pub(super) fn with_kind(world: &mut Driver, s: Slot, kind: Kind) {
     let builder = builder(world, s).with_kind(to_kind(kind));
     world.builders.insert(s, builder);
 }
 
-pub(super) fn with_attribute(world: &mut World, s: Slot, key: String, value: Value) {
+pub(super) fn with_attribute(world: &mut Driver, s: Slot, key: String, value: Value) {
     let builder = builder(world, s).with_attribute(key, to_value(value));
     world.builders.insert(s, builder);
 }
 
-pub(super) fn set_attribute(world: &mut World, s: Slot, key: String, value: Value) {
+pub(super) fn set_attribute(world: &mut Driver, s: Slot, key: String, value: Value) {
     if let Some(span) = world.active.get_mut(&s) {
         span.set_attribute(key, to_value(value));
     }
 }
 
-pub(super) fn add_event_with(world: &mut World, s: Slot, event: String, attributes: Attributes) {
+pub(super) fn add_event_with(world: &mut Driver, s: Slot, event: String, attributes: Attributes) {
     if let Some(span) = world.active.get_mut(&s) {
         let attributes = attributes.into_iter().map(|(key, value)| (key, to_value(value)));
         span.add_event_with_attrs(event, attributes.collect());
     }
 }
 
-pub(super) fn set_status(world: &mut World, s: Slot, to: Status) {
+pub(super) fn set_status(world: &mut Driver, s: Slot, to: Status) {
     if let Some(span) = world.active.get_mut(&s) {
         span.set_status(match to {
             Status::Unset => SpanStatus::Unset,
@@ -110,7 +110,7 @@ pub(super) fn set_status(world: &mut World, s: Slot, to: Status) {
 }
 
 /// Unwinds through a scope that owns the span, as a panic does.
-pub(super) fn panic_with(world: &mut World, s: Slot) {
+pub(super) fn panic_with(world: &mut Driver, s: Slot) {
     let span = world.active.remove(&s);
     let panicked = catch_unwind(AssertUnwindSafe(move || {
         let _span = span;
@@ -120,7 +120,7 @@ pub(super) fn panic_with(world: &mut World, s: Slot) {
 }
 
 /// The data of a span, from `end` or else from the exporter.
-pub(super) fn found(world: &mut World, s: Slot) -> Option<Span> {
+pub(super) fn found(world: &mut Driver, s: Slot) -> Option<Span> {
     if let Some(span) = world.ended.get(&s) {
         return Some(span.clone());
     }
@@ -129,7 +129,7 @@ pub(super) fn found(world: &mut World, s: Slot) -> Option<Span> {
     exported.iter().find(|span| span.name == name(s)).cloned()
 }
 
-pub(super) fn kind(world: &mut World, s: Slot) -> Option<Kind> {
+pub(super) fn kind(world: &mut Driver, s: Slot) -> Option<Kind> {
     found(world, s).map(|span| match span.kind {
         SpanKind::Internal => Kind::Internal,
         SpanKind::Server => Kind::Server,
@@ -139,11 +139,11 @@ pub(super) fn kind(world: &mut World, s: Slot) -> Option<Kind> {
     })
 }
 
-pub(super) fn attributes(world: &mut World, s: Slot) -> Option<Attributes> {
+pub(super) fn attributes(world: &mut Driver, s: Slot) -> Option<Attributes> {
     found(world, s).map(|span| from_attributes(&span.attributes))
 }
 
-pub(super) fn events(world: &mut World, s: Slot) -> Option<Vec<Event>> {
+pub(super) fn events(world: &mut Driver, s: Slot) -> Option<Vec<Event>> {
     let span = found(world, s)?;
     let events = span.events.iter().map(|event| Event {
         name: event.name.clone(),
@@ -152,7 +152,7 @@ pub(super) fn events(world: &mut World, s: Slot) -> Option<Vec<Event>> {
     Some(events.collect())
 }
 
-pub(super) fn status(world: &mut World, s: Slot) -> Option<Status> {
+pub(super) fn status(world: &mut Driver, s: Slot) -> Option<Status> {
     found(world, s).map(|span| match span.status {
         SpanStatus::Unset => Status::Unset,
         SpanStatus::Ok => Status::Ok,
@@ -160,7 +160,7 @@ pub(super) fn status(world: &mut World, s: Slot) -> Option<Status> {
     })
 }
 
-pub(super) fn links(world: &mut World, s: Slot) -> Option<Vec<Remote>> {
+pub(super) fn links(world: &mut Driver, s: Slot) -> Option<Vec<Remote>> {
     found(world, s).map(|span| span.links.iter().map(|link| contexts::remote(&link.context)).collect())
 }
 

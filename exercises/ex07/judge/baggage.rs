@@ -1,10 +1,10 @@
 //! Baggage: a map, and copies of it.
 
 use ex07_protocol::{Script, Step, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
-use crate::{one_of, script, slot};
+use crate::judge::{one_of, script, slot};
 
 fn key() -> impl Strategy<Value = String> {
     one_of(&["tenant", "user", "User", "", "clé"])
@@ -19,27 +19,28 @@ fn changes() -> impl Strategy<Value = Step> {
 }
 
 /// R13: `get` gives what was last `set` and not removed; removing what is not there does nothing.
-pub fn baggage_keeps_the_last_value(trial: &mut Trial<Script>) -> Verdict {
+pub fn baggage_keeps_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (slot(), key()).prop_map(|(b, key)| item(b, key));
-    trial
-        .cases(192)
-        .forall(script(prop_oneof![2 => changes(), 1 => question], 24), same)
+    property.cases(192).forall(
+        script(prop_oneof![2 => changes(), 1 => question], 24),
+        matches_reference,
+    )
 }
 
 /// R13: `iter` gives each item once.
-pub fn all_items_are_listed_once(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(192).forall(
+pub fn all_items_are_listed_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(192).forall(
         script(prop_oneof![3 => changes(), 1 => slot().prop_map(items)], 24),
-        same,
+        matches_reference,
     )
 }
 
 /// R13: a clone and its original change apart.
-pub fn copies_of_baggage_are_apart(trial: &mut Trial<Script>) -> Verdict {
+pub fn copies_of_baggage_are_apart(property: &mut PropertyRunner<Script>) -> Verdict {
     let copying = (slot(), slot()).prop_map(|(b, copy)| copy_baggage(b, copy));
     let question = (slot(), key()).prop_map(|(b, key)| item(b, key));
-    trial.cases(128).forall(
+    property.cases(128).forall(
         script(prop_oneof![3 => changes(), 1 => copying, 2 => question], 24),
-        same,
+        matches_reference,
     )
 }

@@ -2,26 +2,26 @@
 
 use std::collections::BTreeMap;
 
-use ex07_protocol::{Script, Seen, Slot, Step, name, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex07_protocol::{Response, Script, Slot, Step, name, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{one_of, slot};
+use crate::judge::{one_of, slot};
 
 /// How many spans are dropped to see whether they are exported one by one.
 const MANY: u16 = 200;
 
 /// R11: spans that end one after another share calls of `export`.
-pub fn spans_are_exported_in_batches(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![count_exports(MANY)], |case: &Case<'_, Script>| {
+pub fn spans_are_exported_in_batches(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![count_exports(MANY)], |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
-            if let (Step::count_exports { spans: MANY }, Seen::count_exports(calls)) = (step, seen)
+            if let (Step::count_exports { spans: MANY }, Response::count_exports(calls)) = (step, seen)
                 && !(1..=u32::from(MANY) / 2).contains(calls)
             {
                 let most = MANY / 2;
                 let text =
                     format!("{MANY} spans took {calls} calls of `export`: one at least is due, and {most} at most");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -29,7 +29,7 @@ pub fn spans_are_exported_in_batches(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: an exporter that fails makes no panic; spans that end when it works again are exported once.
-pub fn a_failing_exporter_stops_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_failing_exporter_stops_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         4 => slot().prop_map(start),
         3 => slot().prop_map(finish),
@@ -37,7 +37,7 @@ pub fn a_failing_exporter_stops_nothing(trial: &mut Trial<Script>) -> Verdict {
         2 => Just(flush()),
     ];
     let script = vec(step, 1..24).prop_map(|steps| [steps, vec![exporter_works(true), flush()]].concat());
-    trial.forall(script, working_times_count)
+    property.forall(script, working_times_count)
 }
 
 /// How often a span of some name must have been exported, and how often it may.
@@ -51,7 +51,7 @@ struct Count {
     doubtful: usize,
 }
 
-fn working_times_count(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn working_times_count(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut counts = BTreeMap::<String, Count>::new();
     let mut active = BTreeMap::<Slot, ()>::new();
     let mut works = true;
@@ -68,7 +68,7 @@ fn working_times_count(case: &Case<'_, Script>) -> Result<(), Objection> {
                 }
                 works = *now;
             }
-            (Step::flush {}, Seen::flush(names)) => {
+            (Step::flush {}, Response::flush(names)) => {
                 for (name, count) in &mut counts {
                     if works {
                         count.sure += std::mem::take(&mut count.waiting);
@@ -78,11 +78,11 @@ fn working_times_count(case: &Case<'_, Script>) -> Result<(), Objection> {
                     if !(count.sure..=most).contains(&exported) {
                         let sure = count.sure;
                         let text = format!("{name:?} is to be exported {sure} to {most} times by now, not {exported}");
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
                 if let Some(name) = names.iter().find(|name| !counts.contains_key(*name)) {
-                    return Err(Objection::at(at, format!("{name:?} has not ended")));
+                    return Err(Violation::at(at, format!("{name:?} has not ended")));
                 }
             }
             _ => {}
@@ -96,20 +96,20 @@ fn working_times_count(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R11: `StdoutExporter` takes spans without an error.
-pub fn standard_output_takes_spans(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![print_span()], same)
+pub fn standard_output_takes_spans(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![print_span()], matches_reference)
 }
 
 /// R11: `JaegerExporter` does not panic where nobody listens; whether it says so is its own business.
-pub fn a_missing_collector_is_no_panic(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_missing_collector_is_no_panic(property: &mut PropertyRunner<Script>) -> Verdict {
     let endpoint = one_of(&["", "127.0.0.1:1", "http://127.0.0.1:1/api/traces"]);
-    trial
+    property
         .cases(6)
         .forall(vec(endpoint.prop_map(send_span), 1..3), |_: &Case<'_, Script>| Ok(()))
 }
 
 /// R12: threads share a tracer: each of their spans is exported once, also while others flush.
-pub fn threads_share_a_tracer(trial: &mut Trial<Script>) -> Verdict {
+pub fn threads_share_a_tracer(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..=4_u8, 1..=40_u8).prop_map(|(threads, spans)| vec![together(threads, spans)]);
-    trial.cases(24).forall(script, same)
+    property.cases(24).forall(script, matches_reference)
 }

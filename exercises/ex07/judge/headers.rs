@@ -1,20 +1,20 @@
 //! The header `traceparent`, with the cases of the standard's own tests (w3c/trace-context, `test/test.py`) among others.
 
 use ex07_protocol::{Script, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::silence::unless_no_header_is_read;
-use crate::{one_of, script, settled, span, trace};
+use crate::judge::silence::unless_no_header_is_read;
+use crate::judge::{one_of, script, settled, span, trace};
 
 const TRACE: &str = "12345678901234567890123456789012";
 const SPAN: &str = "1234567890123456";
 
 /// R3: `to_traceparent` writes version 00, both identifiers in lower case, and the sampled flag.
-pub fn traceparent_is_written_as_the_standard_says(trial: &mut Trial<Script>) -> Verdict {
+pub fn traceparent_is_written_as_the_standard_says(property: &mut PropertyRunner<Script>) -> Verdict {
     let made = (trace(), span(), any::<bool>())
         .prop_map(|((high, low), span, sampled)| vec![context(0, high, low, span, sampled), traceparent(0)]);
-    trial.cases(128).forall(made, same)
+    property.cases(128).forall(made, matches_reference)
 }
 
 /// The four fields of a good header.
@@ -30,9 +30,9 @@ fn fields() -> impl Strategy<Value = [String; 4]> {
 }
 
 /// R3: a good header of version 00 is read, whatever its flags; the lowest bit of those is the sampled flag.
-pub fn traceparent_is_read(trial: &mut Trial<Script>) -> Verdict {
+pub fn traceparent_is_read(property: &mut PropertyRunner<Script>) -> Verdict {
     let good = fields().prop_map(|fields| read(fields.join("-")));
-    trial.cases(192).forall(script(good, 4), same)
+    property.cases(192).forall(script(good, 4), matches_reference)
 }
 
 /// Fields that the standard refuses, in the place of a good one.
@@ -73,19 +73,19 @@ fn bad_field() -> impl Strategy<Value = (usize, String)> {
 }
 
 /// R3: a header with one bad field is refused: zero identifiers, version ff, wrong lengths, upper case, other characters.
-pub fn malformed_traceparents_are_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn malformed_traceparents_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let version = one_of(&["00", "00", "01", "cc"]);
     let malformed = (fields(), bad_field(), version).prop_map(|(mut fields, (at, bad), version)| {
         fields[0] = version;
         fields[at] = bad;
         read(fields.join("-"))
     });
-    let verdict = trial.forall(script(malformed, 4), same);
-    unless_no_header_is_read(trial, verdict)
+    let verdict = property.forall(script(malformed, 4), matches_reference);
+    unless_no_header_is_read(property, verdict)
 }
 
 /// R3: texts that are no header at all, or have more or fewer fields than version 00 has, are refused without a panic.
-pub fn broken_traceparents_are_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn broken_traceparents_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let without = (fields(), 0..4_usize).prop_map(|(fields, at)| {
         let mut fields = fields.to_vec();
         fields.remove(at);
@@ -98,12 +98,12 @@ pub fn broken_traceparents_are_refused(trial: &mut Trial<Script>) -> Verdict {
     // No dash in it, so it is no header; the lengths around 55 bytes are the ones where cutting by bytes goes wrong.
     let garbage = vec(one_of(&["a", "0", "é", "🦀", ".", "f"]), 0..60).prop_map(|parts| parts.concat());
     let texts = prop_oneof![without, beyond, separators, cut, garbage];
-    let verdict = trial.forall(script(texts.prop_map(read), 4), same);
-    unless_no_header_is_read(trial, verdict)
+    let verdict = property.forall(script(texts.prop_map(read), 4), matches_reference);
+    unless_no_header_is_read(property, verdict)
 }
 
 /// R3: versions 01 to fe are read by their first four fields; more may follow, but only behind another dash.
-pub fn later_versions_are_understood(trial: &mut Trial<Script>) -> Verdict {
+pub fn later_versions_are_understood(property: &mut PropertyRunner<Script>) -> Verdict {
     let version = prop_oneof![
         one_of(&["01", "02", "12", "cc", "fe"]),
         (1..=254_u8).prop_map(|version| format!("{version:02x}"))
@@ -122,5 +122,5 @@ pub fn later_versions_are_understood(trial: &mut Trial<Script>) -> Verdict {
         fields[0] = version;
         read(fields.join("-") + &more)
     });
-    trial.forall(script(later, 4), settled)
+    property.forall(script(later, 4), settled)
 }

@@ -2,20 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use ex07_protocol::{Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex07_protocol::{Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::silence::unless_no_id_is_read;
-use crate::{one_of, script, span, trace};
+use crate::judge::silence::unless_no_id_is_read;
+use crate::judge::{one_of, script, span, trace};
 
 /// R1: `to_hex` writes 32 and 16 hexadecimal digits in lower case, leading zeros included.
-pub fn ids_are_written_in_hexadecimal(trial: &mut Trial<Script>) -> Verdict {
+pub fn ids_are_written_in_hexadecimal(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = prop_oneof![
         trace().prop_map(|(high, low)| trace_to_hex(high, low)),
         span().prop_map(span_to_hex),
     ];
-    trial.cases(128).forall(script(question, 6), same)
+    property.cases(128).forall(script(question, 6), matches_reference)
 }
 
 /// Digits of an identifier, as `to_hex` writes them.
@@ -24,13 +24,13 @@ fn digits() -> impl Strategy<Value = (String, String)> {
 }
 
 /// R1: `from_hex` reads what `to_hex` writes.
-pub fn hexadecimal_is_read_back(trial: &mut Trial<Script>) -> Verdict {
+pub fn hexadecimal_is_read_back(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = digits().prop_map(|(trace, span)| vec![trace_from_hex(trace), span_from_hex(span)]);
-    trial.cases(128).forall(question, same)
+    property.cases(128).forall(question, matches_reference)
 }
 
 /// R1: texts of another length, or with anything but hexadecimal digits in them, are `None` and never a panic.
-pub fn other_texts_are_no_ids(trial: &mut Trial<Script>) -> Verdict {
+pub fn other_texts_are_no_ids(property: &mut PropertyRunner<Script>) -> Verdict {
     let odd = one_of(&["+", "-", " ", "g", "_", ".", "é", "0x", "\n", "\0", "٣"]);
     let spoilt = (digits(), odd, 0..16_usize, any::<bool>()).prop_map(|((trace, span), odd, at, first)| {
         let at = if first { 0 } else { at };
@@ -49,50 +49,52 @@ pub fn other_texts_are_no_ids(trial: &mut Trial<Script>) -> Verdict {
             span_from_hex(format!("{span}{}", &trace[..cut])),
         ]
     });
-    let verdict = trial.forall(prop_oneof![2 => spoilt, 1 => other_lengths], same);
-    unless_no_id_is_read(trial, verdict)
+    let verdict = property.forall(prop_oneof![2 => spoilt, 1 => other_lengths], matches_reference);
+    unless_no_id_is_read(property, verdict)
 }
 
 /// R1: what `generate` gives is never zero and never comes twice, whichever threads ask.
 ///
 /// By chance alone 64 bits come twice among the 2048 of a script with a probability below `2048^2 / 2^65`, and in one of
 /// 16 scripts below 2e-12.
-pub fn generated_ids_never_repeat(trial: &mut Trial<Script>) -> Verdict {
+pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verdict {
     let (threads, count) = (|| 1..=4_u8, || 1..=128_u16);
     let question = prop_oneof![
         (threads(), count()).prop_map(|(threads, count)| generate_traces(threads, count)),
         (threads(), count()).prop_map(|(threads, count)| generate_spans(threads, count)),
     ];
-    trial.cases(16).forall(vec(question, 1..=4), |case: &Case<'_, Script>| {
-        let (mut traces, mut spans) = (BTreeSet::new(), BTreeSet::new());
-        for (at, _, seen) in case.steps() {
-            let is_new = match seen {
-                Seen::generate_traces(drawn) => drawn.iter().all(|id| *id != (0, 0) && traces.insert(*id)),
-                Seen::generate_spans(drawn) => drawn.iter().all(|id| *id != 0 && spans.insert(*id)),
-                _ => true,
-            };
-            if !is_new {
-                return Err(Objection::at(at, "an identifier is zero, or was given before"));
+    property
+        .cases(16)
+        .forall(vec(question, 1..=4), |case: &Case<'_, Script>| {
+            let (mut traces, mut spans) = (BTreeSet::new(), BTreeSet::new());
+            for (at, _, seen) in case.steps() {
+                let is_new = match seen {
+                    Response::generate_traces(drawn) => drawn.iter().all(|id| *id != (0, 0) && traces.insert(*id)),
+                    Response::generate_spans(drawn) => drawn.iter().all(|id| *id != 0 && spans.insert(*id)),
+                    _ => true,
+                };
+                if !is_new {
+                    return Err(Violation::at(at, "an identifier is zero, or was given before"));
+                }
             }
-        }
-        Ok(())
-    })
+            Ok(())
+        })
 }
 
 /// How many identifiers are drawn to look at their bits.
 const SAMPLE: u16 = 512;
 
 /// R1: identifiers are drawn from all there are: each bit is about as often one as zero.
-pub fn generated_ids_use_all_bits(trial: &mut Trial<Script>) -> Verdict {
+pub fn generated_ids_use_all_bits(property: &mut PropertyRunner<Script>) -> Verdict {
     let drawing = vec![generate_traces(1, SAMPLE), generate_spans(1, SAMPLE)];
-    trial.once(drawing, |case: &Case<'_, Script>| {
+    property.once(drawing, |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             match (step, seen) {
-                (Step::generate_traces { count: SAMPLE, .. }, Seen::generate_traces(drawn)) => {
+                (Step::generate_traces { count: SAMPLE, .. }, Response::generate_traces(drawn)) => {
                     balanced(at, "the first 64 bits", drawn.iter().map(|(high, _)| *high))?;
                     balanced(at, "the last 64 bits", drawn.iter().map(|(_, low)| *low))?;
                 }
-                (Step::generate_spans { count: SAMPLE, .. }, Seen::generate_spans(drawn)) => {
+                (Step::generate_spans { count: SAMPLE, .. }, Response::generate_spans(drawn)) => {
                     balanced(at, "64 bits", drawn.iter().copied())?;
                 }
                 _ => {}
@@ -104,12 +106,12 @@ pub fn generated_ids_use_all_bits(trial: &mut Trial<Script>) -> Verdict {
 
 /// A bit is one in 256 of 512 draws on average. That it strays by 128 has a probability below `2 exp(-2 * 128^2 / 512)`,
 /// or 4e-28 (Hoeffding), and that one of 192 bits does, below 1e-25.
-fn balanced(at: usize, what: &str, drawn: impl Iterator<Item = u64> + Clone) -> Result<(), Objection> {
+fn balanced(at: usize, what: &str, drawn: impl Iterator<Item = u64> + Clone) -> Result<(), Violation> {
     for bit in 0..u64::BITS {
         let ones = drawn.clone().filter(|id| id >> bit & 1 == 1).count();
         if !(128..=384).contains(&ones) {
             let text = format!("of {what}, number {bit} from the right is one in {ones} of {SAMPLE} identifiers");
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
     }
     Ok(())

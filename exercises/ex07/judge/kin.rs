@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex07_protocol::{Ids, Slot, Step};
-use judge::Objection;
+use judge::Violation;
 
 /// A person of the family: a context or a span, as the script made it.
 type Person = usize;
@@ -108,21 +108,21 @@ impl Kin {
     }
 
     /// Learns the identifiers of the context in a slot.
-    pub fn learn_context(&mut self, at: usize, c: Slot, ids: &Ids) -> Result<(), Objection> {
+    pub fn learn_context(&mut self, at: usize, c: Slot, ids: &Ids) -> Result<(), Violation> {
         let person = self.context(c);
         self.learn(at, person, ids, !self.received.contains(&c))
     }
 
     /// Learns those of the span that was last started in a slot.
-    pub fn learn_span(&mut self, at: usize, s: Slot, ids: &Ids) -> Result<(), Objection> {
+    pub fn learn_span(&mut self, at: usize, s: Slot, ids: &Ids) -> Result<(), Violation> {
         match self.last.get(&s).copied() {
             Some(person) => self.learn(at, person, ids, true),
             None => Ok(()),
         }
     }
 
-    fn learn(&mut self, at: usize, person: Person, ids: &Ids, tells_parent: bool) -> Result<(), Objection> {
-        let wrong = |text: String| Err(Objection::at(at, text));
+    fn learn(&mut self, at: usize, person: Person, ids: &Ids, tells_parent: bool) -> Result<(), Violation> {
+        let wrong = |text: String| Err(Violation::at(at, text));
         if let Some(before) = self.known.get(&person)
             && (&before.trace, &before.span) != (&ids.trace, &ids.span)
         {

@@ -1,15 +1,15 @@
 //! Propagators: both headers of the standard, and several ways at once.
 
 use ex07_protocol::{Script, Slot, Step, Way, own_header, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::{GOOD_STATES, one_of, script, settled, slot, span, trace};
+use crate::judge::{GOOD_STATES, one_of, script, settled, slot, span, trace};
 
 const GOOD: &str = "00-12345678901234567890123456789012-1234567890123456-01";
 
 /// R4, R5: `inject` writes `traceparent`, and `tracestate` if there is one.
-pub fn inject_writes_both_headers(trial: &mut Trial<Script>) -> Verdict {
+pub fn inject_writes_both_headers(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (trace(), span(), any::<bool>(), prop::option::of(one_of(&GOOD_STATES))).prop_map(
         |((high, low), span, sampled, list)| {
             let mut script = vec![context(0, high, low, span, sampled)];
@@ -18,11 +18,11 @@ pub fn inject_writes_both_headers(trial: &mut Trial<Script>) -> Verdict {
             script
         },
     );
-    trial.cases(128).forall(script, settled)
+    property.cases(128).forall(script, settled)
 }
 
 /// R5: `extract` reads what the carrier has: nothing without a good `traceparent`, whatever else there is.
-pub fn extract_reads_the_context(trial: &mut Trial<Script>) -> Verdict {
+pub fn extract_reads_the_context(property: &mut PropertyRunner<Script>) -> Verdict {
     let value = one_of(&[
         GOOD,
         "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00",
@@ -46,7 +46,7 @@ pub fn extract_reads_the_context(trial: &mut Trial<Script>) -> Verdict {
         1 => slot().prop_map(|k| header(k, "tracestate".to_owned(), "foo=1".to_owned())),
         3 => slot().prop_map(extract),
     ];
-    trial.cases(192).forall(script(step, 10), settled)
+    property.cases(192).forall(script(step, 10), settled)
 }
 
 /// A carrier with a good `traceparent` and this list.
@@ -75,14 +75,14 @@ fn good_list() -> impl Strategy<Value = String> {
 }
 
 /// R4: `extract` keeps a good `tracestate`, all its members, in order.
-pub fn tracestate_is_kept(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn tracestate_is_kept(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(128)
         .forall(good_list().prop_map(|list| arriving(0, list)), settled)
 }
 
 /// R4: one bad member, or more than 32, and the whole `tracestate` is dropped; `traceparent` stays.
-pub fn a_malformed_tracestate_is_dropped_alone(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_malformed_tracestate_is_dropped_alone(property: &mut PropertyRunner<Script>) -> Verdict {
     let member = one_of(&[
         "foo",
         "foo =1",
@@ -118,7 +118,7 @@ pub fn a_malformed_tracestate_is_dropped_alone(trial: &mut Trial<Script>) -> Ver
         });
     let list = prop_oneof![6 => among, 1 => (33..40_usize).prop_map(list_of)];
     let script = list.prop_map(|list| [arriving(0, list), vec![extract(0)]].concat());
-    trial.forall(script, settled)
+    property.forall(script, settled)
 }
 
 fn way() -> impl Strategy<Value = Way> {
@@ -134,18 +134,18 @@ fn header_of(way: Way) -> String {
 }
 
 /// R5: `CompositePropagator` writes the headers of each of its propagators.
-pub fn a_composite_writes_every_way(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_composite_writes_every_way(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (span(), vec(way(), 0..4)).prop_map(|(span, ways)| {
         let mut script = vec![context(0, 1, 2, span, true), inject_all(0, 0, ways)];
         let all = [Way::W3C, Way::Own(1), Way::Own(2), Way::Own(3)];
         script.extend(all.map(|way| sent(0, header_of(way))));
         script
     });
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// R5: `CompositePropagator` reads by the first of its propagators that finds a context.
-pub fn a_composite_reads_the_first_way_that_answers(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_composite_reads_the_first_way_that_answers(property: &mut PropertyRunner<Script>) -> Verdict {
     let arriving = (way(), span(), any::<bool>()).prop_map(|(way, span, is_good)| {
         let value = if is_good {
             format!("00-{:032x}-{span:016x}-01", 7)
@@ -157,5 +157,5 @@ pub fn a_composite_reads_the_first_way_that_answers(trial: &mut Trial<Script>) -
     let asking = vec(way(), 0..4).prop_map(|ways| extract_any(0, ways));
     let script =
         (vec(arriving, 0..5), vec(asking, 1..4)).prop_map(|(headers, questions)| [headers, questions].concat());
-    trial.cases(192).forall(script, same)
+    property.cases(192).forall(script, matches_reference)
 }

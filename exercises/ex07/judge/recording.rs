@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use ex07_protocol::{Attributes, KEYS, Kind, Script, Seen, Slot, Status, Step, Times, Value, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex07_protocol::{Attributes, KEYS, Kind, Response, Script, Slot, Status, Step, Times, Value, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 
-use crate::{one_of, span, trace};
+use crate::judge::{one_of, span, trace};
 
 /// The slot of most scripts.
 const S: Slot = 0;
@@ -39,7 +39,7 @@ fn living(early: Vec<Step>, late: Vec<Step>, ending: fn(Slot) -> Step, questions
 }
 
 /// R6: attributes are kept, before the start and after it, of every type; the last value of a key counts.
-pub fn attributes_are_kept(trial: &mut Trial<Script>) -> Verdict {
+pub fn attributes_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let early = vec(
         (key(), value()).prop_map(|(key, value)| with_attribute(S, key, value)),
         0..5,
@@ -49,7 +49,7 @@ pub fn attributes_are_kept(trial: &mut Trial<Script>) -> Verdict {
         0..5,
     );
     let script = (early, late).prop_map(|(early, late)| living(early, late, finish, &[attributes]));
-    trial.cases(192).forall(script, same)
+    property.cases(192).forall(script, matches_reference)
 }
 
 fn event() -> impl Strategy<Value = Step> {
@@ -61,15 +61,15 @@ fn event() -> impl Strategy<Value = Step> {
 }
 
 /// R6: events are kept in order, each with its attributes.
-pub fn events_are_kept_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(event(), 0..7).prop_map(|late| living(Vec::new(), late, finish, &[events]));
-    trial.cases(192).forall(script, same)
+    property.cases(192).forall(script, matches_reference)
 }
 
 /// R6: the status is what was said last, and `Unset` if nothing was.
 ///
 /// Errors only, then `Ok` at most once: whether anything can be said after `Ok`, or taken back, is open.
-pub fn the_last_status_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_status_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let failing = one_of(&["no", "never", ""]);
     let failure = (failing, any::<bool>()).prop_map(|(message, short)| {
         if short {
@@ -82,11 +82,11 @@ pub fn the_last_status_counts(trial: &mut Trial<Script>) -> Verdict {
         late.extend(well);
         living(Vec::new(), late, finish, &[status])
     });
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// R6: a span has the kind that was said, and is `Internal` if none was.
-pub fn kinds_are_kept(trial: &mut Trial<Script>) -> Verdict {
+pub fn kinds_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let all = vec![
         Kind::Internal,
         Kind::Server,
@@ -98,11 +98,11 @@ pub fn kinds_are_kept(trial: &mut Trial<Script>) -> Verdict {
         let early = said.map(|kind| with_kind(S, kind)).into_iter().collect();
         living(early, Vec::new(), finish, &[kind])
     });
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }
 
 /// R6: links are kept in order.
-pub fn links_are_kept_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn links_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let contexts = vec((trace(), span(), any::<bool>()), 0..5);
     let script = contexts.prop_map(|contexts| {
         let mut early = Vec::new();
@@ -111,7 +111,7 @@ pub fn links_are_kept_in_order(trial: &mut Trial<Script>) -> Verdict {
         }
         living(early, Vec::new(), finish, &[links])
     });
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// Attributes and events of a span.
@@ -125,24 +125,24 @@ fn happenings() -> impl Strategy<Value = (Vec<Step>, Vec<Step>)> {
 }
 
 /// R6, R10: `end` returns the span with all that was recorded.
-pub fn end_returns_what_was_recorded(trial: &mut Trial<Script>) -> Verdict {
+pub fn end_returns_what_was_recorded(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = happenings().prop_map(|(early, late)| living(early, late, end, &[attributes, events, kind, status]));
-    trial.cases(128).forall(script, same)
+    property.cases(128).forall(script, matches_reference)
 }
 
 /// R6: a span of `SpanBuilder::new` works like any other, is returned by `end`, and is exported nowhere.
-pub fn a_span_of_no_tracer_is_recorded(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_span_of_no_tracer_is_recorded(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = happenings().prop_map(|(early, late)| {
         let mut script = living(early, late, end, &[attributes, events]);
         script[0] = build_alone(S);
         script.extend([build_alone(1), start(1), finish(1), flush()]);
         script
     });
-    trial.cases(96).forall(script, nothing_is_exported_of_no_tracer)
+    property.cases(96).forall(script, nothing_is_exported_of_no_tracer)
 }
 
 /// As the reference, but for spans that some cut of the script leaves to the tracer: whether `end` exports is open.
-fn nothing_is_exported_of_no_tracer(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn nothing_is_exported_of_no_tracer(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut alone = BTreeMap::new();
     let mut owned = Vec::new();
     for (at, step, seen) in case.steps() {
@@ -154,13 +154,13 @@ fn nothing_is_exported_of_no_tracer(case: &Case<'_, Script>) -> Result<(), Objec
                 alone.insert(*s, false);
             }
             (Step::start { s }, _) if !alone.remove(s).unwrap_or_default() => owned.push(ex07_protocol::name(*s)),
-            (Step::flush {}, Seen::flush(names)) if names.iter().any(|name| !owned.contains(name)) => {
-                return Err(Objection::at(at, "a span that belongs to no tracer was exported"));
+            (Step::flush {}, Response::flush(names)) if names.iter().any(|name| !owned.contains(name)) => {
+                return Err(Violation::at(at, "a span that belongs to no tracer was exported"));
             }
             (Step::attributes { .. } | Step::events { .. }, seen)
                 if owned.is_empty() && *seen != case.expected()[at] =>
             {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     "the answer differs from what the contract determines",
                 ));
@@ -173,19 +173,19 @@ fn nothing_is_exported_of_no_tracer(case: &Case<'_, Script>) -> Result<(), Objec
 
 /// R6, R10: start, events and end are moments at which they happened, each as far behind the one before as it took: a
 /// millisecond at least.
-pub fn times_are_those_of_the_span(trial: &mut Trial<Script>) -> Verdict {
+pub fn times_are_those_of_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let right = Times {
         ended: true,
         present: true,
         started: true,
         lasting: true,
     };
-    trial.once(vec![times(true), times(false)], |case: &Case<'_, Script>| {
+    property.once(vec![times(true), times(false)], |case: &Case<'_, Script>| {
         for (at, _, seen) in case.steps() {
-            if let Seen::times(times) = seen
+            if let Response::times(times) = seen
                 && *times != right
             {
-                return Err(Objection::at(at, wrong_time(times)));
+                return Err(Violation::at(at, wrong_time(times)));
             }
         }
         Ok(())

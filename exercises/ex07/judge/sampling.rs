@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use ex07_protocol::{Decider, Script, Seen, Slot, Step, name, ratio, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex07_protocol::{Decider, Response, Script, Slot, Step, name, ratio, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::silence::{unless_no_span_is_exported, unless_no_trace_is_sampled};
-use crate::{kin::Kin, one_of, script, settled, slot, span};
+use crate::judge::silence::{unless_no_span_is_exported, unless_no_trace_is_sampled};
+use crate::judge::{kin::Kin, one_of, script, settled, slot, span};
 
 /// Roots that come and go, and flushes.
 fn roots_among(other: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -21,7 +21,7 @@ fn roots_among(other: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<
 }
 
 /// R8: spans that the sampler refuses are not exported, the others are.
-pub fn unsampled_spans_are_not_exported(trial: &mut Trial<Script>) -> Verdict {
+pub fn unsampled_spans_are_not_exported(property: &mut PropertyRunner<Script>) -> Verdict {
     let mixed = select(vec![Decider::On, Decider::Off, Decider::Ratio(0), Decider::Ratio(1000)]);
     let refusing = select(vec![Decider::Off, Decider::Ratio(0)]);
     let script = prop_oneof![
@@ -36,7 +36,7 @@ pub fn unsampled_spans_are_not_exported(trial: &mut Trial<Script>) -> Verdict {
         ]
         .concat()
     });
-    trial.cases(128).forall(script, |case: &Case<'_, Script>| {
+    property.cases(128).forall(script, |case: &Case<'_, Script>| {
         let has = |wanted: fn(&Step) -> bool| case.steps().any(|(_, step, _)| wanted(step));
         let refuses = has(|step| {
             matches!(
@@ -55,16 +55,16 @@ pub fn unsampled_spans_are_not_exported(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R8: the decision is the sampler's at the start; what it would say later changes nothing.
-pub fn the_decision_is_made_at_the_start(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_decision_is_made_at_the_start(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = roots_among(any::<bool>().prop_map(tell)).prop_map(|steps| {
         let ending = vec![finish(0), finish(1), finish(2), flush()];
         [vec![trace_with(Decider::Told)], steps, ending].concat()
     });
-    trial.forall(script, same)
+    property.forall(script, matches_reference)
 }
 
 /// R8: at the start of a root the sampler is asked once, about the trace and the name of the span.
-pub fn the_sampler_is_asked_once_about_the_span(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_sampler_is_asked_once_about_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (vec(any::<bool>(), 1..5), any::<bool>()).prop_map(|(answers, drops)| {
         let mut script = vec![trace_with(Decider::Told)];
         for (s, answer) in (0..).zip(answers) {
@@ -74,13 +74,13 @@ pub fn the_sampler_is_asked_once_about_the_span(trial: &mut Trial<Script>) -> Ve
         }
         script
     });
-    trial.cases(64).forall(script, asked_at_the_start)
+    property.cases(64).forall(script, asked_at_the_start)
 }
 
 /// A root that was started: the number of its step, its name, and its trace as far as known.
 type Started = (usize, String, Option<String>);
 
-fn asked_at_the_start(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn asked_at_the_start(case: &Case<'_, Script>) -> Result<(), Violation> {
     // Those since the sampler was last looked at; the step that started the span of a slot, and that of a context.
     let mut started: Vec<Started> = Vec::new();
     let mut active = BTreeMap::<Slot, usize>::new();
@@ -96,7 +96,7 @@ fn asked_at_the_start(case: &Case<'_, Script>) -> Result<(), Objection> {
             (Step::note { c, s }, _) => {
                 noted.extend(active.get(s).map(|start| (*c, *start)));
             }
-            (Step::ids { c }, Seen::ids(ids)) => {
+            (Step::ids { c }, Response::ids(ids)) => {
                 if let Some((_, _, trace)) = started.iter_mut().find(|(start, ..)| noted.get(c) == Some(start)) {
                     *trace = Some(ids.trace.clone());
                 }
@@ -104,7 +104,7 @@ fn asked_at_the_start(case: &Case<'_, Script>) -> Result<(), Objection> {
             (Step::finish { s } | Step::end { s }, _) => {
                 active.remove(s);
             }
-            (Step::asked {}, Seen::asked(questions)) => {
+            (Step::asked {}, Response::asked(questions)) => {
                 let agree = |((trace, name), (_, started, its_trace)): (&(String, String), &Started)| {
                     name == started && its_trace.as_ref().is_none_or(|its_trace| its_trace == trace)
                 };
@@ -115,7 +115,7 @@ fn asked_at_the_start(case: &Case<'_, Script>) -> Result<(), Objection> {
                     };
                     let roots = started.iter().map(root).collect::<Vec<_>>().join(", ");
                     let text = format!("it is to be asked once about each span started since the last look: [{roots}]");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
                 started.clear();
             }
@@ -126,7 +126,7 @@ fn asked_at_the_start(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R8: `is_sampled` of a root's context is what the sampler said.
-pub fn the_context_tells_the_decision(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_context_tells_the_decision(property: &mut PropertyRunner<Script>) -> Verdict {
     let decider = select(vec![Decider::On, Decider::Off, Decider::Told]);
     let script = (decider, vec(any::<bool>(), 1..5)).prop_map(|(decider, answers)| {
         let mut script = vec![trace_with(decider)];
@@ -135,7 +135,7 @@ pub fn the_context_tells_the_decision(trial: &mut Trial<Script>) -> Verdict {
         }
         script
     });
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// Traces at the ends of what a sampler may compare: all zeros or ones in either half.
@@ -146,18 +146,18 @@ fn extreme_trace() -> impl Strategy<Value = (u64, u64)> {
 }
 
 /// R9: a ratio of 0 or less samples nothing and one of 1 or more everything, whatever the trace.
-pub fn ratios_are_exact_at_both_ends(trial: &mut Trial<Script>) -> Verdict {
+pub fn ratios_are_exact_at_both_ends(property: &mut PropertyRunner<Script>) -> Verdict {
     let per_mille = select(vec![0, 0, 1000, 1000, -1, -1000, 1001, 2000]);
     let question = (per_mille, extreme_trace(), span()).prop_map(|(per_mille, (high, low), span)| {
         should_sample(Decider::Ratio(per_mille), high, low, span, "any".to_owned())
     });
     let fixed = (select(vec![Decider::On, Decider::Off]), extreme_trace(), span())
         .prop_map(|(decider, (high, low), span)| should_sample(decider, high, low, span, "any".to_owned()));
-    trial.forall(script(prop_oneof![5 => question, 1 => fixed], 8), settled)
+    property.forall(script(prop_oneof![5 => question, 1 => fixed], 8), settled)
 }
 
 /// R9: for the same ratio and the same trace the answer is always the same, whatever the span and its name.
-pub fn a_ratio_decides_by_the_trace_alone(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_ratio_decides_by_the_trace_alone(property: &mut PropertyRunner<Script>) -> Verdict {
     let trace = select(vec![
         (1, 2),
         (u64::MAX, 7),
@@ -173,7 +173,7 @@ pub fn a_ratio_decides_by_the_trace_alone(trial: &mut Trial<Script>) -> Verdict 
         .prop_map(|(per_mille, (high, low), span, called)| {
             should_sample(Decider::Ratio(per_mille), high, low, span, called)
         });
-    let verdict = trial
+    let verdict = property
         .cases(128)
         .forall(script(question, 24), |case: &Case<'_, Script>| {
             let mut answers = BTreeMap::new();
@@ -185,16 +185,16 @@ pub fn a_ratio_decides_by_the_trace_alone(trial: &mut Trial<Script>) -> Verdict 
                         low,
                         ..
                     },
-                    Seen::should_sample(answer),
+                    Response::should_sample(answer),
                 ) = (step, seen)
                     && *answers.entry((*ratio, *high, *low)).or_insert(*answer) != *answer
                 {
-                    return Err(Objection::at(at, "the same trace got another answer before"));
+                    return Err(Violation::at(at, "the same trace got another answer before"));
                 }
             }
             Ok(())
         });
-    unless_no_trace_is_sampled(trial, verdict)
+    unless_no_trace_is_sampled(property, verdict)
 }
 
 /// Ratios whose share is looked at.
@@ -210,7 +210,7 @@ const DRAWS: u16 = 4096;
 /// compare them or a hash of them with a threshold.
 const STRAY: f64 = 0.055;
 
-fn shares_are_right(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn shares_are_right(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
         if let (
             Step::count_sampled {
@@ -222,7 +222,7 @@ fn shares_are_right(case: &Case<'_, Script>) -> Result<(), Objection> {
                 per_mille,
                 count: DRAWS,
             },
-            Seen::count_sampled(sampled) | Seen::count_recorded(sampled),
+            Response::count_sampled(sampled) | Response::count_recorded(sampled),
         ) = (step, seen)
         {
             let share = f64::from(*sampled) / f64::from(DRAWS);
@@ -231,7 +231,7 @@ fn shares_are_right(case: &Case<'_, Script>) -> Result<(), Objection> {
                 let text = format!(
                     "{share:.3} of {DRAWS} random traces is sampled, where {due:.3} is due, give or take {STRAY}"
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
     }
@@ -239,21 +239,21 @@ fn shares_are_right(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R9: of random traces, the share that is sampled is the ratio, up to chance.
-pub fn a_ratio_is_the_share_of_traces(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_ratio_is_the_share_of_traces(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = any::<u64>().prop_map(|seed| RATIOS.map(|per_mille| count_sampled(per_mille, seed, DRAWS)).to_vec());
-    trial.cases(1).forall(script, shares_are_right)
+    property.cases(1).forall(script, shares_are_right)
 }
 
 /// R8, R9: of the roots that a tracer starts, it exports that share.
-pub fn a_tracer_records_the_share(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(
+pub fn a_tracer_records_the_share(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(
         RATIOS.map(|per_mille| count_recorded(per_mille, DRAWS)).to_vec(),
         shares_are_right,
     )
 }
 
 /// R9: with a ratio, a trace is exported with all its spans or with none.
-pub fn a_trace_is_sampled_whole(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_trace_is_sampled_whole(property: &mut PropertyRunner<Script>) -> Verdict {
     let parents = vec((0..4_u8, any::<bool>()), 2..10);
     let script = (select(vec![300, 500, 700]), parents).prop_map(|(per_mille, parents)| {
         let mut script = vec![trace_with(Decider::Ratio(per_mille))];
@@ -269,18 +269,18 @@ pub fn a_trace_is_sampled_whole(trial: &mut Trial<Script>) -> Verdict {
         script.push(flush());
         script
     });
-    let verdict = trial.cases(96).forall(script, all_or_none);
-    unless_no_span_is_exported(trial, verdict)
+    let verdict = property.cases(96).forall(script, all_or_none);
+    unless_no_span_is_exported(property, verdict)
 }
 
-fn all_or_none(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn all_or_none(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut kin = Kin::default();
     let mut dropped = Vec::new();
     for (at, step, seen) in case.steps() {
         kin.apply(step);
         match (step, seen) {
             (Step::finish { s }, _) => dropped.push(*s),
-            (Step::flush {}, Seen::flush(names)) => {
+            (Step::flush {}, Response::flush(names)) => {
                 for mut tree in kin.trees().into_iter().filter(|tree| tree.len() > 1) {
                     tree.retain(|s| dropped.contains(s));
                     let exported = tree.iter().filter(|s| names.contains(&name(**s))).count();
@@ -289,7 +289,7 @@ fn all_or_none(case: &Case<'_, Script>) -> Result<(), Objection> {
                             "of the trace of {:?}, some spans are exported and others are not",
                             name(tree[0])
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
             }

@@ -1,43 +1,43 @@
 //! Submissions that say nothing. They read no header and sample no trace, and so break none of the laws about which.
 
-use ex07_protocol::{Script, Seen, steps::*};
-use judge::{Trial, Verdict};
+use ex07_protocol::{Response, Script, steps::*};
+use judge::{PropertyRunner, Verdict};
 
 const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
 const SPAN: &str = "00f067aa0ba902b7";
 
 /// The verdict on what is no identifier, unless it passed because nothing is one.
-pub fn unless_no_id_is_read(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+pub fn unless_no_id_is_read(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let script = [trace_from_hex(TRACE.to_owned()), span_from_hex(SPAN.to_owned())];
     let text = "good identifiers are refused too: what is refused has to be told from them";
-    trial.unless_idle(verdict, &script, text, is_something)
+    property.require_progress(verdict, &script, text, is_something)
 }
 
 /// The verdict on what is no `traceparent`, unless it passed because nothing is one.
-pub fn unless_no_header_is_read(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+pub fn unless_no_header_is_read(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let script = ["00", "01"].map(|flags| read(format!("00-{TRACE}-{SPAN}-{flags}")));
     let text = "good headers are refused too: what is refused has to be told from them";
-    trial.unless_idle(verdict, &script, text, is_something)
+    property.require_progress(verdict, &script, text, is_something)
 }
 
 /// The verdict on how a ratio decides, unless it passed because no trace is ever sampled. That it samples none of 64, by chance
 /// alone, has a probability of 1e-64.
-pub fn unless_no_trace_is_sampled(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+pub fn unless_no_trace_is_sampled(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let text = "of 64 traces nine in ten are to be sampled, and none is: there is no decision yet";
-    trial.unless_idle(verdict, &[count_sampled(900, 0, 64)], text, is_something)
+    property.require_progress(verdict, &[count_sampled(900, 0, 64)], text, is_something)
 }
 
 /// The same for a law about the spans that a tracer exports.
-pub fn unless_no_span_is_exported(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+pub fn unless_no_span_is_exported(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let text = "of 64 traces nine in ten are to be exported, and none is: there is no trace yet that could have holes";
-    trial.unless_idle(verdict, &[count_recorded(900, 64)], text, is_something)
+    property.require_progress(verdict, &[count_recorded(900, 64)], text, is_something)
 }
 
-fn is_something(seen: &Seen) -> bool {
+fn is_something(seen: &Response) -> bool {
     match seen {
-        Seen::trace_from_hex(id) | Seen::span_from_hex(id) => id.is_some(),
-        Seen::read(context) => context.is_some(),
-        Seen::count_sampled(count) | Seen::count_recorded(count) => *count > 0,
+        Response::trace_from_hex(id) | Response::span_from_hex(id) => id.is_some(),
+        Response::read(context) => context.is_some(),
+        Response::count_sampled(count) | Response::count_recorded(count) => *count > 0,
         _ => false,
     }
 }

@@ -1,7 +1,7 @@
 //! Clients: attempts and their waits, and how calls are spread.
 
-use ex08_protocol::{Balance, Outcome, Policy, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex08_protocol::{Balance, Outcome, Policy, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Codes for attempts: two that are always in `codes` and others.
@@ -32,9 +32,9 @@ fn expected(policy: &Policy, codes: &[u8]) -> (Outcome, usize) {
     (Outcome::Exhausted, policy.retries as usize + 1)
 }
 
-fn counted(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn counted(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        if let (Step::retry { policy, codes }, Seen::retry(tried)) = (step, seen) {
+        if let (Step::retry { policy, codes }, Response::retry(tried)) = (step, seen) {
             let (outcome, attempts) = expected(policy, codes);
             if tried.outcome != outcome || tried.waits.len() + 1 != attempts {
                 let text = format!(
@@ -42,7 +42,7 @@ fn counted(case: &Case<'_, Script>) -> Result<(), Objection> {
                     tried.outcome,
                     tried.waits.len() + 1
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
     }
@@ -50,33 +50,33 @@ fn counted(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R9: there are at most `max_retries` attempts after the first; a success ends them, and the last failure exhausts them.
-pub fn attempts_are_counted(trial: &mut Trial<Script>) -> Verdict {
+pub fn attempts_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script =
         (policy(), vec(select(RETRYABLE.to_vec()), 0..7)).prop_map(|(policy, codes)| vec![retry(policy, codes)]);
-    trial.cases(40).forall(script, counted)
+    property.cases(40).forall(script, counted)
 }
 
 /// R9: a code that is not in `retryable_codes` ends the call at once, as `GrpcError` with that code.
-pub fn only_retryable_codes_are_retried(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -> Verdict {
     let codes = (vec(select(RETRYABLE.to_vec()), 0..3), select(OTHERS.to_vec()));
     let script = (policy(), codes).prop_map(|(policy, (mut codes, last))| {
         codes.push(last);
         vec![retry(policy, codes)]
     });
-    trial.cases(40).forall(script, counted)
+    property.cases(40).forall(script, counted)
 }
 
 /// R10: waits are those of the policy, of which at most half may be left out at random, and never above the limit; the last attempt is followed by none.
-pub fn waits_grow_up_to_a_limit(trial: &mut Trial<Script>) -> Verdict {
+pub fn waits_grow_up_to_a_limit(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (policy(), 1..6_usize).prop_map(|(policy, failures)| vec![retry(policy, vec![14; failures])]);
-    trial.cases(40).forall(script, |case| {
+    property.cases(40).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::retry { policy, codes }, Seen::retry(tried)) = (step, seen) else {
+            let (Step::retry { policy, codes }, Response::retry(tried)) = (step, seen) else {
                 continue;
             };
             let (_, attempts) = expected(policy, codes);
             if tried.waits.len() + 1 != attempts {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("there are {} attempts, not {attempts}", tried.waits.len() + 1),
                 ));
@@ -90,7 +90,7 @@ pub fn waits_grow_up_to_a_limit(trial: &mut Trial<Script>) -> Verdict {
                         "the wait before retry {} is {right} ms by the policy, and was {taken} ms",
                         retry + 1
                     );
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
                 wait *= policy.multiplier;
             }
@@ -100,7 +100,7 @@ pub fn waits_grow_up_to_a_limit(trial: &mut Trial<Script>) -> Verdict {
                     "the call ended {} ms after its last attempt: there is nothing left to wait for",
                     tried.after
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -108,10 +108,10 @@ pub fn waits_grow_up_to_a_limit(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: an attempt that takes longer than `request_timeout_ms` is given up: another one follows if `DeadlineExceeded` is retryable, `Timeout` if not.
-pub fn an_attempt_has_a_limit(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_attempt_has_a_limit(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec![vec![stalled(false)], vec![stalled(true)]];
-    trial.every(scripts, |case| {
-        let Some((at, Step::stalled { retried }, Seen::stalled(tried))) = case.steps().next() else {
+    property.every(scripts, |case| {
+        let Some((at, Step::stalled { retried }, Response::stalled(tried))) = case.steps().next() else {
             return Ok(());
         };
         let expected = if *retried {
@@ -124,7 +124,7 @@ pub fn an_attempt_has_a_limit(trial: &mut Trial<Script>) -> Verdict {
             return Ok(());
         }
         let text = format!("expected (outcome, attempts) {expected:?}, got {came:?}");
-        Err(Objection::at(at, text))
+        Err(Violation::at(at, text))
     })
 }
 
@@ -132,16 +132,16 @@ pub fn an_attempt_has_a_limit(trial: &mut Trial<Script>) -> Verdict {
 fn choices(
     case: &Case<'_, Script>,
     law: impl Fn(&[u8], usize, &[bool], &Balance) -> Result<(), String>,
-) -> Result<(), Objection> {
+) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        if let (Step::balance { strategy, n, keep }, Seen::balance(chosen)) = (step, seen) {
+        if let (Step::balance { strategy, n, keep }, Response::balance(chosen)) = (step, seen) {
             let Some(chosen) = chosen else {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     "`connect` failed, or `endpoint` is none of the configuration",
                 ));
             };
-            law(chosen, usize::from(*n), keep, strategy).map_err(|text| Objection::at(at, text))?;
+            law(chosen, usize::from(*n), keep, strategy).map_err(|text| Violation::at(at, text))?;
         }
     }
     Ok(())
@@ -154,9 +154,9 @@ fn counts(chosen: &[u8], servers: usize) -> Vec<usize> {
 }
 
 /// R11: with `RoundRobin`, of as many choices in a row as there are servers each gets one, whoever begins.
-pub fn round_robin_takes_turns(trial: &mut Trial<Script>) -> Verdict {
+pub fn round_robin_takes_turns(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..6_u8, vec(any::<bool>(), 1..30)).prop_map(|(n, keep)| vec![balance(Balance::RoundRobin, n, keep)]);
-    trial.cases(12).forall(script, |case| {
+    property.cases(12).forall(script, |case| {
         choices(case, |chosen, n, _, _| {
             match chosen
                 .windows(n)
@@ -172,7 +172,7 @@ pub fn round_robin_takes_turns(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R12: with `WeightedRoundRobin`, in a round of as many choices as the weights' sum each server is chosen as often as its weight says.
-pub fn weights_are_respected(trial: &mut Trial<Script>) -> Verdict {
+pub fn weights_are_respected(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (vec(0..5_u32, 1..4), 1..5_u32, 1..4_usize).prop_map(|(mut weights, first, rounds)| {
         weights.insert(0, first);
         let sum: u32 = weights.iter().sum();
@@ -183,7 +183,7 @@ pub fn weights_are_respected(trial: &mut Trial<Script>) -> Verdict {
             vec![false; sum as usize * rounds],
         )]
     });
-    trial.cases(12).forall(script, |case| {
+    property.cases(12).forall(script, |case| {
         choices(case, |chosen, n, _, strategy| {
             let Balance::Weighted(weights) = strategy else {
                 return Ok(());
@@ -207,9 +207,9 @@ pub fn weights_are_respected(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R13: with `LeastConnections`, the chosen server is one of those with the fewest connections in use; a connection is in use until it is dropped.
-pub fn the_least_used_server_is_chosen(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_least_used_server_is_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..5_u8, vec(any::<bool>(), 1..30)).prop_map(|(n, keep)| vec![balance(Balance::Least, n, keep)]);
-    trial.cases(12).forall(script, |case| {
+    property.cases(12).forall(script, |case| {
         choices(case, |chosen, n, keep, _| {
             let mut in_use = vec![0; n];
             for (turn, server) in chosen.iter().map(|server| usize::from(*server)).enumerate() {
@@ -226,8 +226,8 @@ pub fn the_least_used_server_is_chosen(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R13: with `Random`, every server gets its share, and the order is no fixed one.
-pub fn random_choices_reach_everybody(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![balance(Balance::Random, 3, vec![false; 600])], |case| {
+pub fn random_choices_reach_everybody(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![balance(Balance::Random, 3, vec![false; 600])], |case| {
         choices(case, |chosen, n, _, _| {
             let counts = counts(chosen, n);
             // 200 each are expected, with a deviation of 12; a fixed cycle never repeats a server.
@@ -243,9 +243,9 @@ pub fn random_choices_reach_everybody(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: connections lead to the server that they name.
-pub fn calls_reach_all_servers(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![spread(6)], |case| match case.steps().next() {
-        Some((at, _, Seen::spread(counts))) if counts != &[3, 3] => Err(Objection::at(
+pub fn calls_reach_all_servers(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![spread(6)], |case| match case.steps().next() {
+        Some((at, _, Response::spread(counts))) if counts != &[3, 3] => Err(Violation::at(
             at,
             format!("of 6 calls in turn the two servers have {counts:?}, not 3 each"),
         )),

@@ -2,19 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use ex08_protocol::{Opinion, Script, Seen, Step, steps::*};
-use judge::{Objection, Trial, Verdict};
+use ex08_protocol::{Opinion, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::same_as_told;
+use crate::judge::same_as_told;
 
 fn names(count: impl Into<proptest::collection::SizeRange>) -> impl Strategy<Value = Vec<String>> {
     vec(select(vec!["a", "b", "c", "d"]).prop_map(str::to_owned), count)
 }
 
 /// R6: requests pass interceptors in the order in which they were added, responses backwards.
-pub fn interceptors_run_in_order(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(6)
         .forall(names(0..5).prop_map(|names| vec![chain(names, None)]), |case| {
             same_as_told(
@@ -25,20 +25,20 @@ pub fn interceptors_run_in_order(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6: the first refusal is the answer, and neither later interceptors nor the service see the request.
-pub fn a_refusal_stops_the_chain(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_refusal_stops_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (names(2..5), 0..4_u8).prop_map(|(names, refusing)| {
         let refusing = refusing % names.len() as u8;
         vec![chain(names, Some(refusing))]
     });
-    trial.cases(8).forall(script, |case| {
+    property.cases(8).forall(script, |case| {
         let heard =
             |lines: &[String]| -> Vec<String> { lines.iter().filter(|line| line.contains(" in ")).cloned().collect() };
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-            if let (Seen::chain((lines, code)), Seen::chain((right, refusal))) = (seen, expected)
+            if let (Response::chain((lines, code)), Response::chain((right, refusal))) = (seen, expected)
                 && (heard(lines) != heard(right) || code != refusal)
             {
                 let text = format!("after a refusal: expected {right:?} and code {refusal}, got {lines:?} and {code}");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -46,23 +46,23 @@ pub fn a_refusal_stops_the_chain(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6: logs can tell the library's interceptors by their names.
-pub fn interceptors_have_names(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![interceptor_names()], |case| {
-        let Some((at, _, Seen::interceptor_names(names))) = case.steps().next() else {
+pub fn interceptors_have_names(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![interceptor_names()], |case| {
+        let Some((at, _, Response::interceptor_names(names))) = case.steps().next() else {
             return Ok(());
         };
         let different: BTreeSet<&String> = names.iter().filter(|name| !name.is_empty()).collect();
         if different.len() == names.len() {
             return Ok(());
         }
-        Err(Objection::at(at, "each must have a name, and one of its own"))
+        Err(Violation::at(at, "each must have a name, and one of its own"))
     })
 }
 
 /// R6: what an interceptor sets in the metadata later ones and the client see.
-pub fn metadata_pass_through_the_chain(trial: &mut Trial<Script>) -> Verdict {
+pub fn metadata_pass_through_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
     let value = select(vec!["1", "request-42", "a b"]).prop_map(str::to_owned);
-    trial
+    property
         .cases(4)
         .forall(value.prop_map(|value| vec![metadata(value)]), |case| {
             same_as_told(case, "metadata that an interceptor set are lost")
@@ -93,24 +93,26 @@ fn opinion() -> impl Strategy<Value = Opinion> {
 }
 
 /// R7: the token of `Bearer` is judged, its claims are added to the request, and each error has its code.
-pub fn tokens_are_extracted_and_judged(trial: &mut Trial<Script>) -> Verdict {
+pub fn tokens_are_extracted_and_judged(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (header(), opinion()).prop_map(|(header, opinion)| auth(header, opinion));
-    trial.cases(60).forall(vec(step, 1..4), |case| {
+    property.cases(60).forall(vec(step, 1..4), |case| {
         same_as_told(case, "the code, the subject or the roles are not those of the token")
     })
 }
 
 /// R7: a server with the interceptor serves only calls with a good token.
-pub fn a_server_asks_for_tokens(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_server_asks_for_tokens(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (header(), opinion()).prop_map(|(header, opinion)| guarded(header, opinion));
-    trial.cases(8).forall(step.prop_map(|step: Step| vec![step]), |case| {
-        same_as_told(case, "the call does not have the code that its token deserves")
-    })
+    property
+        .cases(8)
+        .forall(step.prop_map(|step: Step| vec![step]), |case| {
+            same_as_told(case, "the call does not have the code that its token deserves")
+        })
 }
 
 /// R8: each call is recorded with its method and its code, and none is active afterwards.
-pub fn every_call_is_measured(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(6).forall(
+pub fn every_call_is_measured(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(6).forall(
         vec(any::<bool>(), 0..6).prop_map(|calls| vec![metrics(calls)]),
         |case| {
             same_as_told(

@@ -1,6 +1,6 @@
 //! Keys in the present: writing, reading, deleting, and what is known of one key.
 
-use super::World;
+use super::Driver;
 use ex09::{GetOptions, KeyValue, PutOptions, RegistryError};
 use ex09_protocol::{Moment, Refusal, Slot, pairs};
 
@@ -13,7 +13,7 @@ pub(super) fn refusal(error: RegistryError) -> Refusal {
 }
 
 /// A key as it is now, or as the options say.
-pub(super) fn read(world: &World, key: &str, options: GetOptions) -> Result<KeyValue, Refusal> {
+pub(super) fn read(world: &Driver, key: &str, options: GetOptions) -> Result<KeyValue, Refusal> {
     match world.wait(world.registry.get(key, options)) {
         Ok(mut found) => found.kvs.pop().ok_or(Refusal::Other),
         Err(error) => Err(refusal(error)),
@@ -21,7 +21,7 @@ pub(super) fn read(world: &World, key: &str, options: GetOptions) -> Result<KeyV
 }
 
 /// Whether the key has a value.
-pub(super) fn exists(world: &World, key: &str) -> Result<(), Refusal> {
+pub(super) fn exists(world: &Driver, key: &str) -> Result<(), Refusal> {
     read(world, key, GetOptions::default())?;
     Ok(())
 }
@@ -35,12 +35,12 @@ pub(super) fn held(kvs: Vec<KeyValue>) -> Vec<(String, Vec<u8>)> {
     pairs(held)
 }
 
-pub(super) fn put(world: &World, key: &str, value: u8) -> bool {
+pub(super) fn put(world: &Driver, key: &str, value: u8) -> bool {
     let answer = world.wait(world.registry.put(key, vec![value], PutOptions::default()));
     answer.is_ok()
 }
 
-pub(super) fn put_asking(world: &World, key: &str, value: u8) -> Result<Option<Vec<u8>>, Refusal> {
+pub(super) fn put_asking(world: &Driver, key: &str, value: u8) -> Result<Option<Vec<u8>>, Refusal> {
     let asking = PutOptions {
         prev_kv: true,
         ..PutOptions::default()
@@ -51,7 +51,7 @@ pub(super) fn put_asking(world: &World, key: &str, value: u8) -> Result<Option<V
     }
 }
 
-pub(super) fn put_other(world: &World, key: &str, value: u8) -> bool {
+pub(super) fn put_other(world: &Driver, key: &str, value: u8) -> bool {
     let unless_same = PutOptions {
         ignore_value: true,
         ..PutOptions::default()
@@ -59,40 +59,40 @@ pub(super) fn put_other(world: &World, key: &str, value: u8) -> bool {
     world.wait(world.registry.put(key, vec![value], unless_same)).is_ok()
 }
 
-pub(super) fn get(world: &World, key: &str) -> Result<Vec<u8>, Refusal> {
+pub(super) fn get(world: &Driver, key: &str) -> Result<Vec<u8>, Refusal> {
     Ok(read(world, key, GetOptions::default())?.value)
 }
 
 /// Deletes one key or all of a prefix.
-pub(super) fn delete(world: &World, key: &str, prefix: bool) -> usize {
+pub(super) fn delete(world: &Driver, key: &str, prefix: bool) -> usize {
     match world.wait(world.registry.delete(key, prefix)) {
         Ok(answer) => answer.deleted,
         Err(_) => 0,
     }
 }
 
-pub(super) fn delete_asking(world: &World, prefix: &str) -> Vec<(String, Vec<u8>)> {
+pub(super) fn delete_asking(world: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)> {
     match world.wait(world.registry.delete(prefix, true)) {
         Ok(answer) => held(answer.prev_kvs),
         Err(_) => Vec::new(),
     }
 }
 
-pub(super) fn version(world: &World, key: &str) -> Result<u64, Refusal> {
+pub(super) fn version(world: &Driver, key: &str) -> Result<u64, Refusal> {
     Ok(read(world, key, GetOptions::default())?.version)
 }
 
-pub(super) fn created(world: &World, key: &str) -> Result<Moment, Refusal> {
+pub(super) fn created(world: &Driver, key: &str) -> Result<Moment, Refusal> {
     let kv = read(world, key, GetOptions::default())?;
     Ok(world.notes.moment(kv.create_revision))
 }
 
-pub(super) fn modified(world: &World, key: &str) -> Result<Moment, Refusal> {
+pub(super) fn modified(world: &Driver, key: &str) -> Result<Moment, Refusal> {
     let kv = read(world, key, GetOptions::default())?;
     Ok(world.notes.moment(kv.mod_revision))
 }
 
-pub(super) fn lease(world: &World, key: &str) -> Result<Option<Slot>, Refusal> {
+pub(super) fn lease(world: &Driver, key: &str) -> Result<Option<Slot>, Refusal> {
     let lease = read(world, key, GetOptions::default())?.lease;
     Ok(lease.map(|lease| world.notes.slot(lease)))
 }

@@ -1,10 +1,10 @@
 //! Leases: granting, renewing, ending, and waiting for their end.
 
-use super::{World, keys, reading, watches};
+use super::{Driver, keys, reading, watches};
 use ex09::{PutOptions, RegistryConfig, RegistryError, WatchEvent};
 use ex09_protocol::{End, Event, Refusal, Slot, names};
+use runner::polling::{LOOK, give_up, looks};
 use std::time::{Duration, Instant};
-use witness::patience::{LOOK, give_up, looks};
 
 fn refusal(error: RegistryError) -> Refusal {
     match error {
@@ -13,7 +13,7 @@ fn refusal(error: RegistryError) -> Refusal {
     }
 }
 
-fn put_on(world: &World, key: &str, value: u8, lease: u64) -> Result<(), RegistryError> {
+fn put_on(world: &Driver, key: &str, value: u8, lease: u64) -> Result<(), RegistryError> {
     let options = PutOptions {
         lease: Some(lease),
         ..PutOptions::default()
@@ -23,18 +23,18 @@ fn put_on(world: &World, key: &str, value: u8, lease: u64) -> Result<(), Registr
 }
 
 /// A lease, unless it is refused.
-fn lease_for(world: &World, ttl: Duration) -> Option<u64> {
+fn lease_for(world: &Driver, ttl: Duration) -> Option<u64> {
     world.wait(world.registry.lease_grant(ttl)).ok()
 }
 
 /// Starts again with a registry that grants short leases.
-fn allow_short_leases(world: &mut World) {
+fn allow_short_leases(world: &mut Driver) {
     limit(world, 0);
 }
 
 /// Writes keys on a lease that will not last, and waits for its end. The keys that stay. A lease that is over when a
 /// key is written takes none; that is no fault. Where a key without lease is not found either, none has ended.
-fn write_and_wait(world: &World, keys: Vec<String>) -> Vec<String> {
+fn write_and_wait(world: &Driver, keys: Vec<String>) -> Vec<String> {
     keys::put(world, "lasting", 1);
     let (Ok(()), Some(lease)) = (
         keys::exists(world, "lasting"),
@@ -57,19 +57,19 @@ fn write_and_wait(world: &World, keys: Vec<String>) -> Vec<String> {
     left
 }
 
-pub(super) fn limit(world: &mut World, secs: u16) {
+pub(super) fn limit(world: &mut Driver, secs: u16) {
     world.restart(RegistryConfig {
         min_lease_ttl_secs: u64::from(secs),
         ..RegistryConfig::default()
     });
 }
 
-pub(super) fn grant(world: &mut World, l: Slot, hours: u8) -> bool {
+pub(super) fn grant(world: &mut Driver, l: Slot, hours: u8) -> bool {
     let lease = lease_for(world, Duration::from_secs(3600 * u64::from(hours.max(1))));
     world.notes.grant(l, lease)
 }
 
-pub(super) fn granted(world: &World, secs: u16) -> Option<u64> {
+pub(super) fn granted(world: &Driver, secs: u16) -> Option<u64> {
     let lease = lease_for(world, Duration::from_secs(u64::from(secs)))?;
     match world.wait(world.registry.lease_info(lease)) {
         Ok(info) => Some(info.granted_ttl.as_secs()),
@@ -78,39 +78,39 @@ pub(super) fn granted(world: &World, secs: u16) -> Option<u64> {
 }
 
 /// The lease of a slot. Without one a step does nothing, in whatever registry.
-fn of_slot(world: &World, l: Slot) -> Result<u64, Refusal> {
+fn of_slot(world: &Driver, l: Slot) -> Result<u64, Refusal> {
     world.notes.granted(l).ok_or(Refusal::LeaseNotFound)
 }
 
-pub(super) fn put_leased(world: &World, key: &str, value: u8, l: Slot) -> Result<(), Refusal> {
+pub(super) fn put_leased(world: &Driver, key: &str, value: u8, l: Slot) -> Result<(), Refusal> {
     put_on(world, key, value, of_slot(world, l)?).map_err(refusal)
 }
 
-pub(super) fn revoke(world: &World, l: Slot) -> Result<(), Refusal> {
+pub(super) fn revoke(world: &Driver, l: Slot) -> Result<(), Refusal> {
     let answer = world.wait(world.registry.lease_revoke(of_slot(world, l)?));
     answer.map_err(refusal)
 }
 
-pub(super) fn lease_keys(world: &World, l: Slot) -> Result<Vec<String>, Refusal> {
+pub(super) fn lease_keys(world: &Driver, l: Slot) -> Result<Vec<String>, Refusal> {
     match world.wait(world.registry.lease_info(of_slot(world, l)?)) {
         Ok(info) => Ok(names(info.keys)),
         Err(error) => Err(refusal(error)),
     }
 }
 
-pub(super) fn keep_alive(world: &World, l: Slot) -> Result<bool, Refusal> {
+pub(super) fn keep_alive(world: &Driver, l: Slot) -> Result<bool, Refusal> {
     match world.wait(world.registry.lease_keepalive(of_slot(world, l)?)) {
         Ok(info) => Ok(info.ttl <= info.granted_ttl && info.ttl * 2 > info.granted_ttl),
         Err(error) => Err(refusal(error)),
     }
 }
 
-pub(super) fn expire(world: &mut World, keys: Vec<String>) -> Vec<String> {
+pub(super) fn expire(world: &mut Driver, keys: Vec<String>) -> Vec<String> {
     allow_short_leases(world);
     write_and_wait(world, keys)
 }
 
-pub(super) fn expire_unheard(world: &mut World, keys: Vec<String>) -> Vec<String> {
+pub(super) fn expire_unheard(world: &mut Driver, keys: Vec<String>) -> Vec<String> {
     allow_short_leases(world);
     if watches::watch(world, 0, "/", true).is_err() {
         return keys;
@@ -131,7 +131,7 @@ pub(super) fn expire_unheard(world: &mut World, keys: Vec<String>) -> Vec<String
 }
 
 /// Whoever refuses to begin is seen by other checks. A lease that is over before its key is written takes none.
-pub(super) fn await_expiry(world: &mut World, key: &str) -> bool {
+pub(super) fn await_expiry(world: &mut Driver, key: &str) -> bool {
     allow_short_leases(world);
     if watches::watch(world, 0, key, false).is_err() {
         return true;
@@ -154,7 +154,7 @@ pub(super) fn await_expiry(world: &mut World, key: &str) -> bool {
 }
 
 /// Renews a lease for longer than it was granted for. False if its key was gone before it could be.
-pub(super) fn outlive(world: &mut World, key: &str) -> bool {
+pub(super) fn outlive(world: &mut Driver, key: &str) -> bool {
     allow_short_leases(world);
     let ttl = Duration::from_secs(1);
     let started = Instant::now();

@@ -1,11 +1,11 @@
 //! All keys of a prefix, now or then.
 
-use super::{World, keys};
+use super::{Driver, keys};
 use ex09::{GetOptions, KeyValue, SortOrder};
 use ex09_protocol::{Moment, Order};
 
 /// Keys as they come; none if that is an error.
-fn found(world: &World, prefix: &str, options: GetOptions) -> Vec<KeyValue> {
+fn found(world: &Driver, prefix: &str, options: GetOptions) -> Vec<KeyValue> {
     match world.wait(world.registry.get(prefix, options)) {
         Ok(found) => found.kvs,
         Err(_) => Vec::new(),
@@ -26,11 +26,11 @@ fn sort_order(order: Order) -> SortOrder {
     }
 }
 
-pub(super) fn list(world: &World, prefix: &str) -> Vec<(String, Vec<u8>)> {
+pub(super) fn list(world: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)> {
     keys::held(found(world, prefix, all()))
 }
 
-pub(super) fn list_at(world: &World, prefix: &str, moment: Moment) -> Vec<(String, Vec<u8>)> {
+pub(super) fn list_at(world: &Driver, prefix: &str, moment: Moment) -> Vec<(String, Vec<u8>)> {
     let then = GetOptions {
         revision: world.notes.revision(moment),
         ..all()
@@ -38,7 +38,7 @@ pub(super) fn list_at(world: &World, prefix: &str, moment: Moment) -> Vec<(Strin
     keys::held(found(world, prefix, then))
 }
 
-pub(super) fn count(world: &World, prefix: &str) -> usize {
+pub(super) fn count(world: &Driver, prefix: &str) -> usize {
     match world.wait(world.registry.get(prefix, all())) {
         Ok(found) => found.count,
         Err(_) => 0,
@@ -46,7 +46,7 @@ pub(super) fn count(world: &World, prefix: &str) -> usize {
 }
 
 /// The keys in the order in which they come.
-fn coming(world: &World, prefix: &str, options: GetOptions) -> Vec<String> {
+fn coming(world: &Driver, prefix: &str, options: GetOptions) -> Vec<String> {
     let mut keys = Vec::new();
     for kv in found(world, prefix, options) {
         keys.push(kv.key);
@@ -54,7 +54,7 @@ fn coming(world: &World, prefix: &str, options: GetOptions) -> Vec<String> {
     keys
 }
 
-pub(super) fn in_order(world: &World, prefix: &str, order: Order) -> Vec<String> {
+pub(super) fn in_order(world: &Driver, prefix: &str, order: Order) -> Vec<String> {
     let options = GetOptions {
         sort_order: sort_order(order),
         ..all()
@@ -62,7 +62,7 @@ pub(super) fn in_order(world: &World, prefix: &str, order: Order) -> Vec<String>
     coming(world, prefix, options)
 }
 
-pub(super) fn first(world: &World, prefix: &str, order: Order, limit: u8) -> Vec<String> {
+pub(super) fn first(world: &Driver, prefix: &str, order: Order, limit: u8) -> Vec<String> {
     let options = GetOptions {
         sort_order: sort_order(order),
         limit: Some(usize::from(limit.max(1))),
@@ -71,7 +71,7 @@ pub(super) fn first(world: &World, prefix: &str, order: Order, limit: u8) -> Vec
     coming(world, prefix, options)
 }
 
-pub(super) fn keys_only(world: &World, prefix: &str) -> Vec<(String, Vec<u8>)> {
+pub(super) fn keys_only(world: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)> {
     let options = GetOptions {
         keys_only: true,
         ..all()

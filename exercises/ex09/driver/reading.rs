@@ -1,13 +1,13 @@
 //! Reading watches: until a mark, and in a storm of writes.
 
-use super::{Watch, World, start};
+use super::{Driver, Watch, start};
 use ex09::{PutOptions, RegistryConfig, ServiceRegistry, WatchEvent, WatchHandle, WatchOptions, WatchResponse};
 use ex09_protocol::{Delivery, End, Event, Resident, Slot, at_once, mark, number_of_mark};
+use runner::aio::{BoxedSend, Flavor, Runtime};
+use runner::polling::{LOOK, give_up, looks};
 use std::pin::Pin;
 use std::sync::Arc;
 use tokio::time::timeout;
-use witness::aio::{BoxedSend, Flavor, Runtime};
-use witness::patience::{LOOK, give_up, looks};
 
 /// Patience ran out.
 pub(super) struct Silence;
@@ -87,7 +87,7 @@ fn read_until_mark(
 }
 
 /// Reads a watch of the script until a mark arrives.
-fn read_watch(world: &mut World, w: Slot) -> (Vec<WatchResponse>, End) {
+fn read_watch(world: &mut Driver, w: Slot) -> (Vec<WatchResponse>, End) {
     for watch in &mut world.watches {
         if watch.slot == w {
             return read_until_mark(&world.runtime, &world.registry, watch, &mut world.marks);
@@ -107,7 +107,7 @@ fn modified(events: &[WatchEvent]) -> u64 {
     greatest
 }
 
-pub(super) fn drain(world: &mut World, w: Slot) -> Delivery {
+pub(super) fn drain(world: &mut Driver, w: Slot) -> Delivery {
     let (responses, end) = read_watch(world, w);
     let mut events = Vec::new();
     for response in &responses {
@@ -121,7 +121,7 @@ pub(super) fn drain(world: &mut World, w: Slot) -> Delivery {
     Delivery { events, end }
 }
 
-pub(super) fn drain_deletions(world: &mut World, w: Slot) -> Vec<(String, Option<Vec<u8>>)> {
+pub(super) fn drain_deletions(world: &mut Driver, w: Slot) -> Vec<(String, Option<Vec<u8>>)> {
     let mut deletions = Vec::new();
     for response in read_watch(world, w).0 {
         for event in response.events {
@@ -133,7 +133,7 @@ pub(super) fn drain_deletions(world: &mut World, w: Slot) -> Vec<(String, Option
     deletions
 }
 
-pub(super) fn drain_revisions(world: &mut World, w: Slot) -> Vec<(u64, u64)> {
+pub(super) fn drain_revisions(world: &mut Driver, w: Slot) -> Vec<(u64, u64)> {
     let mut revisions = Vec::new();
     for response in read_watch(world, w).0 {
         revisions.push((response.revision, modified(&response.events)));

@@ -1,12 +1,12 @@
 //! Services: registering and finding them, and waiting for what their health checks say.
 
-use super::{World, leases};
+use super::{Driver, leases};
 use ex09::{HealthCheckDef, RegistryConfig, RegistryError, ServiceInstance, ServiceRegistration, ServiceStatus};
 use ex09_protocol::{Instance, Knock, Refusal, Service, Slot, Status, instances as in_order, listed, metadata, names};
+use runner::polling::{LOOK, give_up, looks};
 use std::time::Duration;
-use witness::patience::{LOOK, give_up, looks};
 
-fn discovered(world: &World, name: &str, namespace: &str) -> Vec<ServiceInstance> {
+fn discovered(world: &Driver, name: &str, namespace: &str) -> Vec<ServiceInstance> {
     world.wait(world.registry.discover(name, namespace)).unwrap_or_default()
 }
 
@@ -18,12 +18,18 @@ fn ids(services: Vec<ServiceInstance>) -> Vec<String> {
     names(ids)
 }
 
-fn filtered(world: &World, name: &str, namespace: &str, tags: &[String], status: Option<ServiceStatus>) -> Vec<String> {
+fn filtered(
+    world: &Driver,
+    name: &str,
+    namespace: &str,
+    tags: &[String],
+    status: Option<ServiceStatus>,
+) -> Vec<String> {
     let found = world.wait(world.registry.discover_with_filters(name, namespace, tags, status));
     ids(found.unwrap_or_default())
 }
 
-fn register_with(world: &mut World, l: Slot, service: Service, health_checks: Vec<HealthCheckDef>) -> bool {
+fn register_with(world: &mut Driver, l: Slot, service: Service, health_checks: Vec<HealthCheckDef>) -> bool {
     let registration = ServiceRegistration {
         id: service.id(),
         metadata: metadata(service.number),
@@ -39,12 +45,12 @@ fn register_with(world: &mut World, l: Slot, service: Service, health_checks: Ve
     world.notes.grant(l, lease.ok())
 }
 
-pub(super) fn register(world: &mut World, l: Slot, service: Service) -> bool {
+pub(super) fn register(world: &mut Driver, l: Slot, service: Service) -> bool {
     let timeout = Duration::from_secs(3600);
     register_with(world, l, service, vec![HealthCheckDef::Ttl { timeout }])
 }
 
-pub(super) fn deregister(world: &World, id: &str, namespace: &str) -> Result<(), Refusal> {
+pub(super) fn deregister(world: &Driver, id: &str, namespace: &str) -> Result<(), Refusal> {
     match world.wait(world.registry.deregister_service(id, namespace)) {
         Ok(()) => Ok(()),
         Err(RegistryError::ServiceNotFound(_)) => Err(Refusal::ServiceNotFound),
@@ -52,11 +58,11 @@ pub(super) fn deregister(world: &World, id: &str, namespace: &str) -> Result<(),
     }
 }
 
-pub(super) fn discover(world: &World, name: &str, namespace: &str) -> Vec<String> {
+pub(super) fn discover(world: &Driver, name: &str, namespace: &str) -> Vec<String> {
     ids(discovered(world, name, namespace))
 }
 
-pub(super) fn instances(world: &World, name: &str, namespace: &str) -> Vec<Instance> {
+pub(super) fn instances(world: &Driver, name: &str, namespace: &str) -> Vec<Instance> {
     let mut instances = Vec::new();
     for service in discovered(world, name, namespace) {
         instances.push(Instance {
@@ -73,7 +79,7 @@ pub(super) fn instances(world: &World, name: &str, namespace: &str) -> Vec<Insta
     in_order(instances)
 }
 
-pub(super) fn discover_tagged(world: &World, name: &str, namespace: &str, tags: &[String]) -> Vec<String> {
+pub(super) fn discover_tagged(world: &Driver, name: &str, namespace: &str, tags: &[String]) -> Vec<String> {
     filtered(world, name, namespace, tags, None)
 }
 
@@ -88,7 +94,7 @@ fn meant(status: Status) -> ServiceStatus {
 
 /// What the filter finds, between two looks at the statuses that agree: one that is probed may change at any time.
 pub(super) fn discover_status(
-    world: &World,
+    world: &Driver,
     name: &str,
     namespace: &str,
     status: Status,
@@ -106,20 +112,20 @@ pub(super) fn discover_status(
 }
 
 /// The services that say themselves that they have this status.
-fn having(world: &World, name: &str, namespace: &str, status: ServiceStatus) -> Vec<String> {
+fn having(world: &Driver, name: &str, namespace: &str, status: ServiceStatus) -> Vec<String> {
     let mut having = discovered(world, name, namespace);
     having.retain(|service| service.status == status);
     ids(having)
 }
 
-pub(super) fn probe_each_second(world: &mut World) {
+pub(super) fn probe_each_second(world: &mut Driver) {
     world.restart(RegistryConfig {
         health_check_interval_secs: 1,
         ..RegistryConfig::default()
     });
 }
 
-pub(super) fn register_checked(world: &mut World, l: Slot, checks: Vec<Knock>) -> bool {
+pub(super) fn register_checked(world: &mut Driver, l: Slot, checks: Vec<Knock>) -> bool {
     // Nobody who listens takes that long, however busy the machine is.
     let timeout = Duration::from_secs(60);
     let mut health_checks = Vec::new();
@@ -140,7 +146,7 @@ pub(super) fn register_checked(world: &mut World, l: Slot, checks: Vec<Knock>) -
     register_with(world, l, Service::checked(l), health_checks)
 }
 
-pub(super) fn becomes(world: &World, l: Slot, wanted: &[Status]) -> bool {
+pub(super) fn becomes(world: &Driver, l: Slot, wanted: &[Status]) -> bool {
     if world.notes.granted(l).is_none() {
         return false;
     }

@@ -6,9 +6,9 @@ use ex09::{
     TxnOpResponse,
 };
 use ex09_protocol::{Act, Answered, Reply, Resident, at_once, bytes, number, recorded};
+use runner::aio::{BoxedSend, Call, Flavor, Operation as Task, Runtime};
 use std::sync::Arc;
 use tokio::task::yield_now;
-use witness::aio::{BoxedSend, Call, Flavor, Operation as Task, Runtime};
 
 /// A registry for tasks on several threads, with these keys at 0.
 fn shared(threads: &Runtime, keys: &[&str]) -> Arc<Resident<ServiceRegistry>> {

@@ -1,11 +1,11 @@
 //! Transactions: comparisons of each kind, and lists of operations.
 
-use super::{World, comparison, has, keys, to_read, to_write};
+use super::{Driver, comparison, has, keys, to_read, to_write};
 use ex09::{Compare, CompareTarget, PutOptions, Transaction, TxnOp, TxnOpResponse};
 use ex09_protocol::{Done, Moment, NO_LEASE, Operation, Refusal, Relation, Slot, settled};
 
 /// Writes `/yes` or `/no`. Whether the comparisons held.
-fn choose(world: &World, compare: Vec<Compare>) -> Result<bool, Refusal> {
+fn choose(world: &Driver, compare: Vec<Compare>) -> Result<bool, Refusal> {
     let answer = world.wait(world.registry.txn(Transaction {
         compare,
         success: vec![to_write("/yes", vec![1])],
@@ -17,7 +17,7 @@ fn choose(world: &World, compare: Vec<Compare>) -> Result<bool, Refusal> {
     }
 }
 
-fn translated(world: &World, operations: Vec<Operation>) -> Vec<TxnOp> {
+fn translated(world: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
     let mut translated = Vec::new();
     for operation in settled(operations, &|key| keys::exists(world, key).is_ok()) {
         let last = match operation {
@@ -35,7 +35,7 @@ fn translated(world: &World, operations: Vec<Operation>) -> Vec<TxnOp> {
     translated
 }
 
-pub(super) fn commit(world: &mut World, operations: Vec<Operation>) -> Result<Vec<Done>, Refusal> {
+pub(super) fn commit(world: &mut Driver, operations: Vec<Operation>) -> Result<Vec<Done>, Refusal> {
     let answer = world.wait(world.registry.txn(Transaction {
         compare: Vec::new(),
         success: translated(world, operations),
@@ -68,7 +68,7 @@ pub(super) fn commit(world: &mut World, operations: Vec<Operation>) -> Result<Ve
     Ok(done)
 }
 
-pub(super) fn commit_refused(world: &World, operations: Vec<Operation>) -> bool {
+pub(super) fn commit_refused(world: &Driver, operations: Vec<Operation>) -> bool {
     let mut success = translated(world, operations);
     success.push(TxnOp::Put {
         key: "/refused".to_owned(),
@@ -86,38 +86,38 @@ pub(super) fn commit_refused(world: &World, operations: Vec<Operation>) -> bool 
     answer.is_err()
 }
 
-pub(super) fn if_version(world: &World, key: &str, relation: Relation, version: u8) -> Result<bool, Refusal> {
+pub(super) fn if_version(world: &Driver, key: &str, relation: Relation, version: u8) -> Result<bool, Refusal> {
     let target = CompareTarget::Version(u64::from(version));
     choose(world, comparison(key, target, relation))
 }
 
-pub(super) fn if_created(world: &World, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
+pub(super) fn if_created(world: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
     let target = CompareTarget::CreateRevision(world.notes.revision(moment).unwrap_or(0));
     choose(world, comparison(key, target, relation))
 }
 
-pub(super) fn if_modified(world: &World, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
+pub(super) fn if_modified(world: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
     let target = CompareTarget::ModRevision(world.notes.revision(moment).unwrap_or(0));
     choose(world, comparison(key, target, relation))
 }
 
-pub(super) fn if_value(world: &World, key: &str, relation: Relation, value: Vec<u8>) -> Result<bool, Refusal> {
+pub(super) fn if_value(world: &Driver, key: &str, relation: Relation, value: Vec<u8>) -> Result<bool, Refusal> {
     keys::exists(world, key)?;
     choose(world, comparison(key, CompareTarget::Value(value), relation))
 }
 
-pub(super) fn if_lease(world: &World, key: &str, l: Slot) -> Result<bool, Refusal> {
+pub(super) fn if_lease(world: &Driver, key: &str, l: Slot) -> Result<bool, Refusal> {
     keys::exists(world, key)?;
     let lease = world.notes.granted(l).ok_or(Refusal::LeaseNotFound)?;
     choose(world, has(key, CompareTarget::Lease(lease)))
 }
 
-pub(super) fn if_permanent(world: &World, key: &str) -> Result<bool, Refusal> {
+pub(super) fn if_permanent(world: &Driver, key: &str) -> Result<bool, Refusal> {
     keys::exists(world, key)?;
     choose(world, has(key, CompareTarget::Lease(0)))
 }
 
-pub(super) fn if_all(world: &World, versions: &[(String, u8)]) -> Result<bool, Refusal> {
+pub(super) fn if_all(world: &Driver, versions: &[(String, u8)]) -> Result<bool, Refusal> {
     let mut all = Vec::new();
     for (key, version) in versions {
         all.append(&mut has(key, CompareTarget::Version(u64::from(*version))));

@@ -1,9 +1,9 @@
 //! Starting and ending watches.
 
-use super::{Watch, World, keys};
+use super::{Driver, Watch, keys};
 use ex09::{RegistryConfig, RegistryError, WatchFilter, WatchOptions};
 use ex09_protocol::{Moment, Refusal, Resident, Slot, Wanted};
-use witness::patience::{LOOK, give_up, looks};
+use runner::polling::{LOOK, give_up, looks};
 
 fn refusal(error: RegistryError) -> Refusal {
     if let RegistryError::TooManyWatchers(_) = error {
@@ -23,7 +23,7 @@ fn watch_options(prefix: bool, start_revision: Option<u64>) -> WatchOptions {
 }
 
 /// Starts a watch; `deletions` tells whether those arrive.
-fn start(world: &mut World, slot: Slot, key: &str, options: WatchOptions, deletions: bool) -> Result<(), Refusal> {
+fn start(world: &mut Driver, slot: Slot, key: &str, options: WatchOptions, deletions: bool) -> Result<(), Refusal> {
     for watch in &world.watches {
         if watch.slot == slot {
             return Err(Refusal::Other);
@@ -46,14 +46,14 @@ fn start(world: &mut World, slot: Slot, key: &str, options: WatchOptions, deleti
     }
 }
 
-pub(super) fn limit(world: &mut World, limit: u8) {
+pub(super) fn limit(world: &mut Driver, limit: u8) {
     world.restart(RegistryConfig {
         max_watchers_per_key: usize::from(limit.max(1)),
         ..RegistryConfig::default()
     });
 }
 
-pub(super) fn limit_buffer(world: &mut World, size: u8) {
+pub(super) fn limit_buffer(world: &mut Driver, size: u8) {
     world.restart(RegistryConfig {
         event_buffer_size: usize::from(size.max(1)),
         ..RegistryConfig::default()
@@ -61,17 +61,17 @@ pub(super) fn limit_buffer(world: &mut World, size: u8) {
 }
 
 /// Watches a key or a prefix from now on.
-pub(super) fn watch(world: &mut World, w: Slot, key: &str, prefix: bool) -> Result<(), Refusal> {
+pub(super) fn watch(world: &mut Driver, w: Slot, key: &str, prefix: bool) -> Result<(), Refusal> {
     start(world, w, key, watch_options(prefix, None), true)
 }
 
 /// The same from a moment on.
-pub(super) fn watch_from(world: &mut World, w: Slot, key: &str, prefix: bool, moment: Moment) -> Result<(), Refusal> {
+pub(super) fn watch_from(world: &mut Driver, w: Slot, key: &str, prefix: bool, moment: Moment) -> Result<(), Refusal> {
     let revision = world.notes.revision(moment);
     start(world, w, key, watch_options(prefix, revision), true)
 }
 
-pub(super) fn watch_compacted(world: &World, key: &str, moment: Moment) -> bool {
+pub(super) fn watch_compacted(world: &Driver, key: &str, moment: Moment) -> bool {
     let Some((asked, _)) = world.notes.forgotten(moment) else {
         return true;
     };
@@ -80,7 +80,7 @@ pub(super) fn watch_compacted(world: &World, key: &str, moment: Moment) -> bool 
     matches!(answer, Err(RegistryError::RevisionCompacted { .. }))
 }
 
-pub(super) fn watch_filtered(world: &mut World, w: Slot, prefix: &str, wanted: Wanted) -> Result<(), Refusal> {
+pub(super) fn watch_filtered(world: &mut Driver, w: Slot, prefix: &str, wanted: Wanted) -> Result<(), Refusal> {
     let filters = match wanted {
         Wanted::All => Vec::new(),
         Wanted::Puts => vec![WatchFilter::NoDelete],
@@ -93,7 +93,7 @@ pub(super) fn watch_filtered(world: &mut World, w: Slot, prefix: &str, wanted: W
     start(world, w, prefix, options, wanted != Wanted::Puts)
 }
 
-pub(super) fn watch_asking(world: &mut World, w: Slot, prefix: &str) -> Result<(), Refusal> {
+pub(super) fn watch_asking(world: &mut Driver, w: Slot, prefix: &str) -> Result<(), Refusal> {
     let options = WatchOptions {
         prev_kv: true,
         ..watch_options(true, None)
@@ -101,7 +101,7 @@ pub(super) fn watch_asking(world: &mut World, w: Slot, prefix: &str) -> Result<(
     start(world, w, prefix, options, true)
 }
 
-pub(super) fn watch_in_time(world: &mut World, w: Slot, key: &str) -> Result<(), Refusal> {
+pub(super) fn watch_in_time(world: &mut Driver, w: Slot, key: &str) -> Result<(), Refusal> {
     for _ in 0..looks() {
         let answer = watch(world, w, key, false);
         if answer != Err(Refusal::TooManyWatchers) {
@@ -114,7 +114,7 @@ pub(super) fn watch_in_time(world: &mut World, w: Slot, key: &str) -> Result<(),
     Err(Refusal::TooManyWatchers)
 }
 
-fn take(world: &mut World, w: Slot) -> Option<Watch> {
+fn take(world: &mut Driver, w: Slot) -> Option<Watch> {
     for at in 0..world.watches.len() {
         if world.watches[at].slot == w {
             return Some(world.watches.swap_remove(at));
@@ -123,12 +123,12 @@ fn take(world: &mut World, w: Slot) -> Option<Watch> {
     None
 }
 
-pub(super) fn cancel(world: &mut World, w: Slot) {
+pub(super) fn cancel(world: &mut Driver, w: Slot) {
     if let Some(watch) = take(world, w) {
         world.wait(async { watch.handle.leave().cancel() });
     }
 }
 
-pub(super) fn abandon(world: &mut World, w: Slot) {
+pub(super) fn abandon(world: &mut Driver, w: Slot) {
     drop(take(world, w));
 }

@@ -4,9 +4,9 @@
 //! searched for an explanation. A history that was explained says nothing of the next run, so a script that failed is
 //! told as it was recorded; candidates that are simpler are taken only if they fail again.
 
-use ex09_protocol::{Act, Answered, Reply, Script, Seen, Step, steps::*};
+use ex09_protocol::{Act, Answered, Reply, Response, Script, Step, steps::*};
 use judge::history::{LONGEST, Recorded, Sequential, linearizable};
-use judge::{Objection, Trial, Verdict};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// What the keys hold: `x` and `y` always something, `z` from time to time.
@@ -79,13 +79,13 @@ fn act() -> impl Strategy<Value = Act> {
 }
 
 /// R12: every history has an order of its operations that explains all answers and that no call after a return breaks.
-pub fn concurrent_operations_are_linearizable(trial: &mut Trial<Script>) -> Verdict {
+pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     let programs = (2..5_usize).prop_flat_map(|tasks| vec(vec(act(), 4..11), tasks));
-    trial
+    property
         .cases(160)
         .forall(programs.prop_map(|programs| vec![together(programs)]), |case| {
             for (at, _, seen) in case.steps() {
-                let Seen::together(calls) = seen else { continue };
+                let Response::together(calls) = seen else { continue };
                 let recorded = calls.iter().map(|call| {
                     let Answered { act, reply } = call.value.clone();
                     Recorded {
@@ -105,7 +105,7 @@ pub fn concurrent_operations_are_linearizable(trial: &mut Trial<Script>) -> Verd
                         "no order explains these answers: at most {} of {all} operations",
                         explained.len()
                     );
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             Ok(())
@@ -113,15 +113,15 @@ pub fn concurrent_operations_are_linearizable(trial: &mut Trial<Script>) -> Verd
 }
 
 /// R12: of increments that each are a read and a transaction, none is lost.
-pub fn no_increment_is_lost(trial: &mut Trial<Script>) -> Verdict {
+pub fn no_increment_is_lost(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (3..6_u8, 100..250_u8).prop_map(|(tasks, times)| vec![count_up(tasks, times)]);
     // A window of a few instructions is met once in some thousand increments.
-    trial.cases(70).forall(script, |case| {
+    property.cases(70).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::count_up { tasks, times }, Seen::count_up(count)) = (step, seen) {
+            if let (Step::count_up { tasks, times }, Response::count_up(count)) = (step, seen) {
                 let right = u64::from(*tasks) * u64::from(*times);
                 if *count != right {
-                    return Err(Objection::at(at, format!("{right} increments make {count}")));
+                    return Err(Violation::at(at, format!("{right} increments make {count}")));
                 }
             }
         }
@@ -130,23 +130,23 @@ pub fn no_increment_is_lost(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R8, R12: a watch delivers the commits of concurrent writers once each, in the order of revisions.
-pub fn concurrent_commits_are_delivered_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (3..6_u8, 100..250_u8).prop_map(|(tasks, times)| vec![storm(tasks, times)]);
-    trial.cases(80).forall(script, |case| {
+    property.cases(80).forall(script, |case| {
         for (at, _, seen) in case.steps() {
-            let Seen::storm((written, delivered)) = seen else {
+            let Response::storm((written, delivered)) = seen else {
                 continue;
             };
             if let Some(pair) = written.windows(2).find(|pair| pair[0] == pair[1]) {
-                return Err(Objection::at(at, format!("two writes have revision {}", pair[0])));
+                return Err(Violation::at(at, format!("two writes have revision {}", pair[0])));
             }
             if let Some(pair) = delivered.windows(2).find(|pair| pair[0] >= pair[1]) {
                 let text = format!("revision {} is delivered after revision {}", pair[1], pair[0]);
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
             if written != delivered {
                 let text = format!("{} writes were made and {} delivered", written.len(), delivered.len());
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())

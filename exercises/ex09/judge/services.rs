@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use ex09_protocol::{Knock, Script, Seen, Service, Slot, Status, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex09_protocol::{Knock, Response, Script, Service, Slot, Status, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{
     prelude::*,
     sample::{select, subsequence},
 };
 
-use crate::{all_is_well, script};
+use crate::judge::{all_is_well, script};
 
 /// Names and namespaces that begin alike.
 const NAMES: [&str; 2] = ["api", "api2"];
@@ -57,34 +57,37 @@ fn of_different_services(steps: impl Strategy<Value = Step>, longest: usize) -> 
 }
 
 /// R11: services are found by their name in their namespace, until they are removed from it.
-pub fn services_are_found_in_their_namespace(trial: &mut Trial<Script>) -> Verdict {
+pub fn services_are_found_in_their_namespace(property: &mut PropertyRunner<Script>) -> Verdict {
     let id = (name(), 0..6_u8).prop_map(|(name, number)| format!("{name}-{number}"));
     let steps = prop_oneof![
         3 => registering(),
         2 => (id, namespace()).prop_map(|(id, namespace)| deregister(id, namespace)),
         3 => (name(), namespace()).prop_map(|(name, namespace)| discover(name, namespace)),
     ];
-    trial.forall(of_different_services(steps, 20), same)
+    property.forall(of_different_services(steps, 20), matches_reference)
 }
 
 /// R11: a service is found as it was registered; registered again, it is replaced.
-pub fn services_are_found_as_registered(trial: &mut Trial<Script>) -> Verdict {
+pub fn services_are_found_as_registered(property: &mut PropertyRunner<Script>) -> Verdict {
     let asking = (name(), namespace()).prop_map(|(name, namespace)| instances(name, namespace));
-    trial.forall(script(prop_oneof![2 => registering(), 1 => asking], 12), same)
+    property.forall(
+        script(prop_oneof![2 => registering(), 1 => asking], 12),
+        matches_reference,
+    )
 }
 
 /// R11: a service is found by tags if it has all of them.
-pub fn tags_must_all_match(trial: &mut Trial<Script>) -> Verdict {
+pub fn tags_must_all_match(property: &mut PropertyRunner<Script>) -> Verdict {
     let asking =
         (name(), namespace(), tags()).prop_map(|(name, namespace, tags)| discover_tagged(name, namespace, tags));
-    trial.forall(
+    property.forall(
         of_different_services(prop_oneof![2 => registering(), 1 => asking], 16),
-        same,
+        matches_reference,
     )
 }
 
 /// R11: a service is found by status if it has that one.
-pub fn the_status_filter_is_exact(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_status_filter_is_exact(property: &mut PropertyRunner<Script>) -> Verdict {
     let status = select(vec![
         Status::Passing,
         Status::Warning,
@@ -95,12 +98,12 @@ pub fn the_status_filter_is_exact(trial: &mut Trial<Script>) -> Verdict {
         (name(), namespace(), status).prop_map(|(name, namespace, status)| discover_status(name, namespace, status));
     let finding = (name(), namespace()).prop_map(|(name, namespace)| discover(name, namespace));
     let steps = prop_oneof![3 => registering(), 3 => asking, 1 => finding];
-    trial.forall(of_different_services(steps, 16), |case| {
+    property.forall(of_different_services(steps, 16), |case| {
         // Which are found is for others to judge, but without any there is nothing to filter.
-        let nothing = Seen::discover(Vec::new());
+        let nothing = Response::discover(Vec::new());
         let mut seen = case.steps().zip(case.expected());
         if let Some(((at, ..), _)) = seen.find(|((_, _, seen), expected)| **seen == nothing && **expected != nothing) {
-            return Err(Objection::at(at, "no service is found, whatever its status"));
+            return Err(Violation::at(at, "no service is found, whatever its status"));
         }
         all_is_well(
             case,
@@ -110,13 +113,13 @@ pub fn the_status_filter_is_exact(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: a service is gone when the lease of its registration is revoked, and no other is.
-pub fn a_service_ends_with_its_lease(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_service_ends_with_its_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         3 => registering(),
         2 => (0..6_u8).prop_map(revoke),
         3 => (name(), namespace()).prop_map(|(name, namespace)| discover(name, namespace)),
     ];
-    trial.forall(of_different_services(steps, 20), same)
+    property.forall(of_different_services(steps, 20), matches_reference)
 }
 
 /// The doors that are open, and what each answers.
@@ -138,7 +141,7 @@ fn right(open: &Open, checks: &[Knock]) -> Option<Vec<Status>> {
 }
 
 /// The law of services with active checks: each comes to have the status that its checks give it.
-fn fares_as_its_checks(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn fares_as_its_checks(case: &Case<'_, Script>) -> Result<(), Violation> {
     let (mut open, mut services, mut probing) = (Open::new(), BTreeMap::new(), false);
     for (at, step, seen) in case.steps() {
         match (step, seen) {
@@ -149,11 +152,11 @@ fn fares_as_its_checks(case: &Case<'_, Script>) -> Result<(), Objection> {
             (Step::open { d, status }, _) => drop(open.insert(*d, *status)),
             (Step::shut { d }, _) => drop(open.remove(d)),
             (Step::register_checked { l, checks }, _) if probing => drop(services.insert(*l, checks)),
-            (Step::becomes { l, wanted }, Seen::becomes(false)) => {
+            (Step::becomes { l, wanted }, Response::becomes(false)) => {
                 let right = services.get(l).and_then(|checks| right(&open, checks));
                 if right.is_some_and(|right| right.iter().all(|status| wanted.contains(status))) {
                     let text = format!("service-{l} never becomes {wanted:?}, however long the doors stay as they are");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             _ => {}
@@ -163,7 +166,7 @@ fn fares_as_its_checks(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R14: a service is passing when all of its checks pass, and critical when one of them reaches nobody.
-pub fn active_checks_give_the_status(trial: &mut Trial<Script>) -> Verdict {
+pub fn active_checks_give_the_status(property: &mut PropertyRunner<Script>) -> Verdict {
     use Knock::{Http, Tcp};
     // Door 2 stays shut.
     let doors: Open = [(0, 200), (1, 204)].into();
@@ -179,11 +182,11 @@ pub fn active_checks_give_the_status(trial: &mut Trial<Script>) -> Verdict {
     let numbered = || (0..).zip(&services);
     script.extend(numbered().map(|(l, checks)| register_checked(l, checks.clone())));
     script.extend(numbered().filter_map(|(l, checks)| Some(becomes(l, right(&doors, checks)?))));
-    trial.once(script, fares_as_its_checks)
+    property.once(script, fares_as_its_checks)
 }
 
 /// R14: a service that goes away becomes critical, and one that comes back passing.
-pub fn active_checks_go_on(trial: &mut Trial<Script>) -> Verdict {
+pub fn active_checks_go_on(property: &mut PropertyRunner<Script>) -> Verdict {
     let (passing, critical) = (|| vec![Status::Passing], || vec![Status::Critical]);
     let script = vec![
         probe_each_second(),
@@ -197,5 +200,5 @@ pub fn active_checks_go_on(trial: &mut Trial<Script>) -> Verdict {
         becomes(0, critical()),
         becomes(1, passing()),
     ];
-    trial.once(script, fares_as_its_checks)
+    property.once(script, fares_as_its_checks)
 }

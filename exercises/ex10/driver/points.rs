@@ -1,13 +1,13 @@
 //! Failpoints.
 
-use super::{World, millis};
+use super::{Driver, millis};
 use ex10::{Failpoint, FailpointAction, FailpointCondition, FailpointError, FailpointRegistry};
 use ex10_protocol::{Action, Condition, Outcome, Window};
+use runner::aio::{Flavor, Runtime};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
-use witness::aio::{Flavor, Runtime};
 
 pub(super) fn action(calls: &Arc<AtomicU64>, action: Action) -> FailpointAction {
     let inner = |inner: Box<Action>| Box::new(self::action(calls, *inner));
@@ -77,7 +77,7 @@ pub(super) fn outcome(answer: Result<(), FailpointError>) -> Outcome {
     }
 }
 
-pub(super) fn register(world: &World, name: String, what: Action, when: Option<Condition>, count: Option<u8>) {
+pub(super) fn register(world: &Driver, name: String, what: Action, when: Option<Condition>, count: Option<u8>) {
     let failpoint = Failpoint {
         name,
         action: action(&world.calls, what),
@@ -87,7 +87,7 @@ pub(super) fn register(world: &World, name: String, what: Action, when: Option<C
     world.runtime.block_on(world.registry.register(failpoint));
 }
 
-pub(super) fn time_check(world: &World, name: &str, most: u32) -> Option<u64> {
+pub(super) fn time_check(world: &Driver, name: &str, most: u32) -> Option<u64> {
     world.runtime.block_on(async {
         let started = tokio::time::Instant::now();
         let most = Duration::from_millis(u64::from(most));
@@ -96,7 +96,7 @@ pub(super) fn time_check(world: &World, name: &str, most: u32) -> Option<u64> {
     })
 }
 
-pub(super) fn check_beside(world: &World, sleeper: String, name: &str) -> Option<Outcome> {
+pub(super) fn check_beside(world: &Driver, sleeper: String, name: &str) -> Option<Outcome> {
     let registry = Arc::clone(&world.registry);
     world.runtime.block_on(async {
         let asleep = tokio::spawn(async move { registry.check(&sleeper).await.is_ok() });
@@ -107,7 +107,7 @@ pub(super) fn check_beside(world: &World, sleeper: String, name: &str) -> Option
     })
 }
 
-pub(super) fn failures(world: &World, name: &str, times: u16) -> u32 {
+pub(super) fn failures(world: &Driver, name: &str, times: u16) -> u32 {
     world.runtime.block_on(async {
         let mut failures = 0;
         for _ in 0..times {

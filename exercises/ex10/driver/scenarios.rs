@@ -1,6 +1,6 @@
 //! Invariants and runs.
 
-use super::{World, faults, millis};
+use super::{Driver, faults, millis};
 use ex10::{ChaosEvent, ChaosEventType, ChaosScenario, ChaosStep, Invariant, InvariantViolation, ScenarioBuilder};
 use ex10_protocol::{Event, Plan, Report, Tale};
 use std::collections::HashMap;
@@ -63,7 +63,7 @@ fn is_there() {
     let _ = violation("", String::new());
 }
 
-pub(super) fn invariant(world: &World, name: String, answers: Vec<bool>) {
+pub(super) fn invariant(world: &Driver, name: String, answers: Vec<bool>) {
     is_there();
     let scripted = Scripted {
         name: name.clone(),
@@ -75,7 +75,7 @@ pub(super) fn invariant(world: &World, name: String, answers: Vec<bool>) {
         .block_on(world.runner().register_invariant(&name, scripted));
 }
 
-pub(super) fn blocking_invariant(world: &World, name: String, holds: bool) {
+pub(super) fn blocking_invariant(world: &Driver, name: String, holds: bool) {
     is_there();
     let blocking = Blocking {
         name: name.clone(),
@@ -105,7 +105,7 @@ fn is_action(details: &str) -> bool {
     details.len() == 4 && details.starts_with("act")
 }
 
-pub(super) fn run(world: &World, name: String, plan: Vec<Plan>) -> Option<Report> {
+pub(super) fn run(world: &Driver, name: String, plan: Vec<Plan>) -> Option<Report> {
     let steps = faults::steps(plan);
     let scenario = ChaosScenario { name, steps };
     let report = world.runtime.block_on(world.runner().run(scenario)).ok()?;
@@ -123,7 +123,7 @@ pub(super) fn run(world: &World, name: String, plan: Vec<Plan>) -> Option<Report
     })
 }
 
-pub(super) fn log(world: &World) -> Vec<Event> {
+pub(super) fn log(world: &Driver) -> Vec<Event> {
     let events = world.runtime.block_on(world.runner().event_log());
     events.iter().filter_map(told).collect()
 }

@@ -1,6 +1,6 @@
 //! The network.
 
-use super::World;
+use super::Driver;
 use ex10::{
     DropRule, LatencyConfig, LatencyRule, NetworkConfig, NetworkError, NetworkPartition, NetworkSimulator,
     PartitionType,
@@ -54,7 +54,7 @@ pub(super) fn partition(a: Vec<Node>, b: Vec<Node>, cut: Kind, life: Life) -> Ne
     }
 }
 
-pub(super) fn reach(world: &World) -> Vec<(Node, Node)> {
+pub(super) fn reach(world: &Driver) -> Vec<(Node, Node)> {
     world.runtime.block_on(async {
         let mut pairs = Vec::new();
         for (from, to) in (0..5).flat_map(|from| (0..5).map(move |to| (from, to))) {
@@ -81,7 +81,7 @@ pub(super) fn latency(delay: Delay) -> LatencyConfig {
     }
 }
 
-pub(super) fn delay(world: &World, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
+pub(super) fn delay(world: &Driver, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
     let rule = LatencyRule {
         from: from.map(name),
         to: to.map(name),
@@ -91,7 +91,7 @@ pub(super) fn delay(world: &World, from: Option<Node>, to: Option<Node>, delay: 
     world.runtime.block_on(world.network.add_latency(rule));
 }
 
-pub(super) fn lose(world: &World, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
+pub(super) fn lose(world: &Driver, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
     let rule = DropRule {
         from: from.map(name),
         to: to.map(name),
@@ -101,7 +101,7 @@ pub(super) fn lose(world: &World, from: Option<Node>, to: Option<Node>, dropped:
     world.runtime.block_on(world.network.add_drop_rule(rule));
 }
 
-pub(super) fn latencies(world: &World, from: Node, to: Node, times: u16) -> Vec<u64> {
+pub(super) fn latencies(world: &Driver, from: Node, to: Node, times: u16) -> Vec<u64> {
     let (from, to) = (name(from), name(to));
     world.runtime.block_on(async {
         let mut all = Vec::new();
@@ -112,7 +112,7 @@ pub(super) fn latencies(world: &World, from: Node, to: Node, times: u16) -> Vec<
     })
 }
 
-pub(super) fn traffic(world: &World, from: Node, to: Node, times: u16) -> Vec<Sent> {
+pub(super) fn traffic(world: &Driver, from: Node, to: Node, times: u16) -> Vec<Sent> {
     let (from, to) = (name(from), name(to));
     world.runtime.block_on(async {
         let mut all = Vec::new();

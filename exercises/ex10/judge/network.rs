@@ -1,8 +1,8 @@
 //! The network.
 
-use crate::believable;
-use ex10_protocol::{Delay, Kind, Life, Node, Script, Seen, Sent, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::believable;
+use ex10_protocol::{Delay, Kind, Life, Node, Response, Script, Sent, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 
 /// Draws of one case: enough to tell a rate from another that is off by a tenth.
@@ -26,28 +26,28 @@ fn cut(life: impl Strategy<Value = Life>) -> impl Strategy<Value = Step> {
 }
 
 /// R4: partitions cut the directions of their type between their groups, until they are healed.
-pub fn partitions_cut_what_they_say(trial: &mut Trial<Script>) -> Verdict {
+pub fn partitions_cut_what_they_say(property: &mut PropertyRunner<Script>) -> Verdict {
     let life = select(vec![Life::Forever, Life::Long]);
     let steps = prop_oneof![3 => cut(life), 3 => Just(reach()), 1 => Just(heal_all()), 1 => Just(heal_expired())];
-    trial.cases(96).forall(vec(steps, 1..10), same)
+    property.cases(96).forall(vec(steps, 1..10), matches_reference)
 }
 
 /// R4: a partition that has expired cuts nothing, and healing the expired ones leaves the others.
-pub fn expired_partitions_cut_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn expired_partitions_cut_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let life = select(vec![Life::Forever, Life::Long, Life::Over]);
     let steps = prop_oneof![3 => cut(life), 3 => Just(reach()), 1 => Just(heal_expired())];
-    trial.cases(96).forall(vec(steps, 1..10), same)
+    property.cases(96).forall(vec(steps, 1..10), matches_reference)
 }
 
 /// R4, R6: a message over a partition is refused with its two nodes, others arrive unchanged.
-pub fn messages_stop_at_partitions(trial: &mut Trial<Script>) -> Verdict {
+pub fn messages_stop_at_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     let life = select(vec![Life::Forever, Life::Over]);
     let steps = prop_oneof![
         2 => cut(life),
         1 => Just(heal_all()),
         4 => (0..5_u8, 1..5_u8).prop_map(|(from, off)| traffic(from, (from + off) % 5, 3)),
     ];
-    trial.cases(96).forall(vec(steps, 1..12), same)
+    property.cases(96).forall(vec(steps, 1..12), matches_reference)
 }
 
 fn end() -> impl Strategy<Value = Option<Node>> {
@@ -55,7 +55,7 @@ fn end() -> impl Strategy<Value = Option<Node>> {
 }
 
 /// R5: the latencies of the rules that concern a message are added to the base.
-pub fn latency_rules_add_up(trial: &mut Trial<Script>) -> Verdict {
+pub fn latency_rules_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let rule = (end(), end(), 0..100_000_u32, select(vec![0, 100_u8]));
     let steps = prop_oneof![
         1 => rule.prop_map(|(from, to, time, percent)| delay(from, to, Delay::Fixed(time), percent)),
@@ -66,14 +66,14 @@ pub fn latency_rules_add_up(trial: &mut Trial<Script>) -> Verdict {
         script.extend(steps);
         script
     });
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// R5: without rules, a latency is off the base by no more than the jitter, and varies.
-pub fn jitter_stays_in_bounds(trial: &mut Trial<Script>) -> Verdict {
+pub fn jitter_stays_in_bounds(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<u32>(), 1000..5000_u32, 100..900_u32)
         .prop_map(|(seed, base, jitter)| vec![network(seed, 0, base, jitter), latencies(0, 1, 200)]);
-    trial.cases(16).forall(script, |case: &Case<'_, Script>| {
+    property.cases(16).forall(script, |case: &Case<'_, Script>| {
         let (mut low, mut high, mut varies) = (0, 0, false);
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -85,12 +85,12 @@ pub fn jitter_stays_in_bounds(trial: &mut Trial<Script>) -> Verdict {
                         *jitter >= 100,
                     );
                 }
-                (Step::latencies { times, .. }, Seen::latencies(all)) => {
+                (Step::latencies { times, .. }, Response::latencies(all)) => {
                     if all.iter().any(|one| *one < low || *one > high) {
-                        return Err(Objection::at(at, "a latency is farther from the base than the jitter"));
+                        return Err(Violation::at(at, "a latency is farther from the base than the jitter"));
                     }
                     if varies && *times >= 100 && all.iter().all(|one| *one == all[0]) {
-                        return Err(Objection::at(at, "there is jitter, and all latencies are the same"));
+                        return Err(Violation::at(at, "there is jitter, and all latencies are the same"));
                     }
                 }
                 _ => {}
@@ -117,7 +117,7 @@ fn quantiles(delay: Delay) -> Vec<(f64, f64)> {
 }
 
 /// R5: latencies have the distribution of their rule, in as many cases as it says.
-pub fn latencies_follow_their_distribution(trial: &mut Trial<Script>) -> Verdict {
+pub fn latencies_follow_their_distribution(property: &mut PropertyRunner<Script>) -> Verdict {
     let delays = prop_oneof![
         (0..50_000_u32, 50_000..100_000_u32).prop_map(|(min, width)| Delay::Uniform(min, min + width)),
         (80_000..100_000_u32, 8000..15_000_u32).prop_map(|(mean, deviation)| Delay::Normal(mean, deviation)),
@@ -130,7 +130,7 @@ pub fn latencies_follow_their_distribution(trial: &mut Trial<Script>) -> Verdict
             latencies(0, 1, DRAWS),
         ]
     });
-    trial.cases(12).forall(script, |case: &Case<'_, Script>| {
+    property.cases(12).forall(script, |case: &Case<'_, Script>| {
         let mut rules = Vec::new();
         let mut plain = false;
         for (at, step, seen) in case.steps() {
@@ -140,7 +140,7 @@ pub fn latencies_follow_their_distribution(trial: &mut Trial<Script>) -> Verdict
                     plain = *latency == 0 && *jitter == 0;
                 }
                 (Step::delay { delay, percent, .. }, _) => rules.push((*delay, *percent)),
-                (Step::latencies { .. }, Seen::latencies(all)) => {
+                (Step::latencies { .. }, Response::latencies(all)) => {
                     let [(delay, percent)] = rules[..] else { continue };
                     if !plain || all.is_empty() {
                         continue;
@@ -153,13 +153,13 @@ pub fn latencies_follow_their_distribution(trial: &mut Trial<Script>) -> Verdict
                         let count = all.iter().filter(|one| (**one as f64) < bound).count();
                         if !believable(count, all.len(), expected) {
                             let text = format!("{count} of {} latencies are below {bound} µs", all.len());
-                            return Err(Objection::at(at, text));
+                            return Err(Violation::at(at, text));
                         }
                     }
                     if let Delay::Uniform(min, max) = delay {
                         let low = |one: u64| one + 1 < u64::from(min) && (percent == 100 || one > 0);
                         if all.iter().any(|one| *one > u64::from(max) || low(*one)) {
-                            return Err(Objection::at(at, "a uniform latency is out of its bounds"));
+                            return Err(Violation::at(at, "a uniform latency is out of its bounds"));
                         }
                     }
                 }
@@ -171,7 +171,7 @@ pub fn latencies_follow_their_distribution(trial: &mut Trial<Script>) -> Verdict
 }
 
 /// R6: losses are independent draws: first the base, then for each rule the loss, then the corruption.
-pub fn losses_follow_their_rates(trial: &mut Trial<Script>) -> Verdict {
+pub fn losses_follow_their_rates(property: &mut PropertyRunner<Script>) -> Verdict {
     let rate = || select(vec![0, 15, 40, 100_u8]);
     let script =
         (any::<u32>(), select(vec![0, 20, 50_u8]), vec((rate(), rate()), 0..3)).prop_map(|(seed, base, rules)| {
@@ -184,7 +184,7 @@ pub fn losses_follow_their_rates(trial: &mut Trial<Script>) -> Verdict {
             script.push(traffic(0, 1, DRAWS));
             script
         });
-    trial.cases(14).forall(script, |case: &Case<'_, Script>| {
+    property.cases(14).forall(script, |case: &Case<'_, Script>| {
         let mut arrives = 1.0;
         let mut one_rule = Vec::new();
         for (at, step, seen) in case.steps() {
@@ -198,11 +198,11 @@ pub fn losses_follow_their_rates(trial: &mut Trial<Script>) -> Verdict {
                     arrives *= (1.0 - f64::from(*dropped) / 100.0) * (1.0 - f64::from(*corrupted) / 100.0);
                     one_rule.push((*dropped, *corrupted));
                 }
-                (_, Seen::traffic(all)) => {
+                (_, Response::traffic(all)) => {
                     let count = |kind| all.iter().filter(|sent| **sent == kind).count();
                     let arrived = count(Sent::Arrived);
                     if !believable(arrived, all.len(), arrives) || (arrives == 0.0 && arrived > 0) {
-                        return Err(Objection::at(
+                        return Err(Violation::at(
                             at,
                             format!("{arrived} of {} messages arrived", all.len()),
                         ));
@@ -214,12 +214,12 @@ pub fn losses_follow_their_rates(trial: &mut Trial<Script>) -> Verdict {
                         if !believable(count(Sent::Dropped), all.len(), lost)
                             || !believable(count(Sent::Corrupted), all.len(), spoilt)
                         {
-                            return Err(Objection::at(at, "losses and corruptions are not as the rule says"));
+                            return Err(Violation::at(at, "losses and corruptions are not as the rule says"));
                         }
                     }
                     let losses = count(Sent::Dropped) + count(Sent::Corrupted);
                     if losses + arrived != all.len() {
-                        return Err(Objection::at(
+                        return Err(Violation::at(
                             at,
                             "a message is neither lost nor corrupted nor as it was sent",
                         ));
@@ -233,23 +233,23 @@ pub fn losses_follow_their_rates(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6: a rule concerns the messages of its sender to its receiver.
-pub fn rules_concern_their_messages(trial: &mut Trial<Script>) -> Verdict {
+pub fn rules_concern_their_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let certain = select(vec![(100, 0), (0, 100), (0, 0_u8)]);
     let steps = prop_oneof![
         1 => (end(), end(), certain).prop_map(|(from, to, (dropped, corrupted))| lose(from, to, dropped, corrupted)),
         3 => (0..3_u8, 0..3_u8).prop_map(|(from, to)| traffic(from, to, 2)),
     ];
     // A message that two rules lose in different ways may be told either way.
-    let arrived = |seen: &Seen| match seen {
-        Seen::traffic(all) => all.iter().map(|sent| *sent == Sent::Arrived).collect(),
+    let arrived = |seen: &Response| match seen {
+        Response::traffic(all) => all.iter().map(|sent| *sent == Sent::Arrived).collect(),
         _ => Vec::new(),
     };
-    trial
+    property
         .cases(96)
         .forall(vec(steps, 1..10), move |case: &Case<'_, Script>| {
             for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
                 if arrived(seen) != arrived(expected) {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         "a rule is applied to others' messages, or not to those it concerns",
                     ));
@@ -260,7 +260,7 @@ pub fn rules_concern_their_messages(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R7: the same seed gives the same losses and latencies, another seed others.
-pub fn the_seed_decides(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_seed_decides(property: &mut PropertyRunner<Script>) -> Verdict {
     let once = |seed: u32| {
         vec![
             network(seed, 50, 5000, 4000),
@@ -270,9 +270,9 @@ pub fn the_seed_decides(trial: &mut Trial<Script>) -> Verdict {
         ]
     };
     let script = any::<u32>().prop_map(move |seed| [once(seed), once(seed), once(seed ^ 1)].concat());
-    trial.cases(12).forall(script, |case: &Case<'_, Script>| {
+    property.cases(12).forall(script, |case: &Case<'_, Script>| {
         // What was asked of each network, and what it answered.
-        let mut runs: Vec<(Vec<&Step>, Vec<&Seen>)> = Vec::new();
+        let mut runs: Vec<(Vec<&Step>, Vec<&Response>)> = Vec::new();
         for (at, step, seen) in case.steps() {
             if matches!(step, Step::network { .. }) {
                 runs.push((Vec::new(), Vec::new()));
@@ -281,9 +281,9 @@ pub fn the_seed_decides(trial: &mut Trial<Script>) -> Verdict {
             last.0.push(step);
             last.1.push(seen);
             if before.iter().any(|run| run.0 == last.0 && run.1 != last.1) {
-                return Err(Objection::at(at, "the same seed and the same calls gave another answer before"));
+                return Err(Violation::at(at, "the same seed and the same calls gave another answer before"));
             }
-            let other = |run: &(Vec<&Step>, Vec<&Seen>)| {
+            let other = |run: &(Vec<&Step>, Vec<&Response>)| {
                 matches!((run.0[0], last.0[0]), (Step::network { seed: one, .. }, Step::network { seed: other, .. }) if one != other)
                     && run.0.len() == 4
                     && run.0[1..] == last.0[1..]
@@ -293,7 +293,7 @@ pub fn the_seed_decides(trial: &mut Trial<Script>) -> Verdict {
                 && matches!(last.0[0], Step::network { loss: 50, jitter: 4000, .. })
                 && before.iter().any(other)
             {
-                return Err(Objection::at(at, "another seed gave the same answers"));
+                return Err(Violation::at(at, "another seed gave the same answers"));
             }
             runs.push(last);
         }

@@ -1,8 +1,8 @@
 //! Failpoints.
 
-use crate::{believable, named};
-use ex10_protocol::{Action, Condition, Script, Seen, Step, Window, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::{believable, named};
+use ex10_protocol::{Action, Condition, Response, Script, Step, Window, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use std::collections::BTreeSet;
 
@@ -36,7 +36,7 @@ fn hit() -> impl Strategy<Value = Step> {
 }
 
 /// R1: a failpoint does the action that was registered or set last, and nothing once it is disabled.
-pub fn a_failpoint_does_what_it_is_told(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_failpoint_does_what_it_is_told(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => (point(), simple()).prop_map(|(name, action)| register(name, action, None, None)),
         1 => (point(), simple()).prop_map(|(name, action)| set(name, action)),
@@ -44,17 +44,17 @@ pub fn a_failpoint_does_what_it_is_told(trial: &mut Trial<Script>) -> Verdict {
         6 => hit(),
         1 => Just(calls()),
     ];
-    trial.cases(96).forall(vec(steps, 1..16), same)
+    property.cases(96).forall(vec(steps, 1..16), matches_reference)
 }
 
 /// R2: `Probability` of 0 and 100 %, `CountedAction` and `Sequence` do as they say, also within each other.
-pub fn actions_compose(trial: &mut Trial<Script>) -> Verdict {
+pub fn actions_compose(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         1 => (point(), composed()).prop_map(|(name, action)| register(name, action, None, None)),
         5 => hit(),
         1 => Just(calls()),
     ];
-    trial.cases(128).forall(vec(steps, 1..16), same)
+    property.cases(128).forall(vec(steps, 1..16), matches_reference)
 }
 
 fn condition() -> impl Strategy<Value = Condition> {
@@ -69,7 +69,7 @@ fn condition() -> impl Strategy<Value = Condition> {
 }
 
 /// R3: a failpoint acts when its condition holds.
-pub fn conditions_decide(trial: &mut Trial<Script>) -> Verdict {
+pub fn conditions_decide(property: &mut PropertyRunner<Script>) -> Verdict {
     let error = || Action::Return("e".to_owned());
     let steps = prop_oneof![
         1 => (point(), condition()).prop_map(move |(name, when)| register(name, error(), Some(when), None)),
@@ -108,11 +108,11 @@ pub fn conditions_decide(trial: &mut Trial<Script>) -> Verdict {
         known.extend(steps.into_iter().filter(|step| !matches!(step, Step::register { .. })));
         known
     });
-    trial.cases(160).forall(script, same)
+    property.cases(160).forall(script, matches_reference)
 }
 
 /// R3: with a count, a failpoint acts so many times.
-pub fn a_count_runs_out(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_count_runs_out(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (option::of(0..6_u8), vec(hit(), 1..12)).prop_map(|(count, hits)| {
         let mut script = vec![register(
             "disk::write".to_owned(),
@@ -123,11 +123,11 @@ pub fn a_count_runs_out(trial: &mut Trial<Script>) -> Verdict {
         script.extend(hits);
         script
     });
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R3: every call on a registered failpoint is a hit, whether it acts or not, until the counts are reset.
-pub fn every_call_is_a_hit(trial: &mut Trial<Script>) -> Verdict {
+pub fn every_call_is_a_hit(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![4 => hit(), 2 => point().prop_map(hits), 1 => Just(reset())];
     let script = (condition(), vec(steps, 1..16)).prop_map(|(when, steps)| {
         let mut script = vec![
@@ -151,16 +151,16 @@ pub fn every_call_is_a_hit(trial: &mut Trial<Script>) -> Verdict {
             _ => true,
         };
         if case.steps().all(|(_, step, _)| is_determined(step)) {
-            same(case)
+            matches_reference(case)
         } else {
             Ok(())
         }
     };
-    trial.cases(96).forall(script, law)
+    property.cases(96).forall(script, law)
 }
 
 /// R2, R3: `Probability` and `WithProbability` let a failpoint act in as many cases as they say.
-pub fn probabilities_are_kept(trial: &mut Trial<Script>) -> Verdict {
+pub fn probabilities_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<bool>(), select(vec![20, 50, 80_u8])).prop_map(|(of_action, percent)| {
         let error = Action::Return("e".to_owned());
         let registered = if of_action {
@@ -175,7 +175,7 @@ pub fn probabilities_are_kept(trial: &mut Trial<Script>) -> Verdict {
         };
         vec![registered, failures("p".to_owned(), 1500)]
     });
-    trial.cases(8).forall(script, |case: &Case<'_, Script>| {
+    property.cases(8).forall(script, |case: &Case<'_, Script>| {
         let mut percent = 0;
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -187,10 +187,10 @@ pub fn probabilities_are_kept(trial: &mut Trial<Script>) -> Verdict {
                         _ => return Ok(()),
                     }
                 }
-                (Step::failures { times, .. }, Seen::failures(count))
+                (Step::failures { times, .. }, Response::failures(count))
                     if !believable(*count as usize, usize::from(*times), f64::from(percent) / 100.0) =>
                 {
-                    return Err(Objection::at(at, format!("{count} errors of {times}, at {percent} %")));
+                    return Err(Violation::at(at, format!("{count} errors of {times}, at {percent} %")));
                 }
                 _ => {}
             }
@@ -200,7 +200,7 @@ pub fn probabilities_are_kept(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R1, R13: a failpoint that sleeps delays its caller so long, and nobody else.
-pub fn a_sleeper_delays_only_its_caller(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_sleeper_delays_only_its_caller(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..100_u32).prop_map(|tens| {
         vec![
             register("sleeper".to_owned(), Action::Sleep(tens * 10), None, None),
@@ -210,15 +210,15 @@ pub fn a_sleeper_delays_only_its_caller(trial: &mut Trial<Script>) -> Verdict {
             check_beside("sleeper".to_owned(), "other".to_owned()),
         ]
     });
-    trial.cases(8).forall(script, |case: &Case<'_, Script>| {
+    property.cases(8).forall(script, |case: &Case<'_, Script>| {
         let close = |seen: u64, expected: u64| seen >= expected && seen <= expected + 5;
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             let well = match (seen, expected) {
-                (Seen::time_check(Some(seen)), Seen::time_check(Some(expected))) => close(*seen, *expected),
+                (Response::time_check(Some(seen)), Response::time_check(Some(expected))) => close(*seen, *expected),
                 _ => seen == expected,
             };
             if !well {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     "the delay is not the caller's, or not as long as ordered",
                 ));
@@ -229,7 +229,7 @@ pub fn a_sleeper_delays_only_its_caller(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R13: concurrent hits are all counted, and a count allows exactly so many actions.
-pub fn concurrent_hits_are_all_counted(trial: &mut Trial<Script>) -> Verdict {
+pub fn concurrent_hits_are_all_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..5_u8, 20..60_u8, 1..80_u8).prop_map(|(tasks, times, allowed)| vec![storm(tasks, times, allowed)]);
-    trial.cases(24).forall(script, same)
+    property.cases(24).forall(script, matches_reference)
 }

@@ -1,8 +1,8 @@
 //! Scenarios, faults and invariants.
 
-use crate::{named, node};
-use ex10_protocol::{Event, Fault, Kind, Plan, Report, Script, Seen, Step, Tale, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::{named, node};
+use ex10_protocol::{Event, Fault, Kind, Plan, Report, Response, Script, Step, Tale, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,14 +26,14 @@ fn running(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Step
 }
 
 /// R9, R10: steps run in order, loops as often as they say, and waiting moves the clock.
-pub fn steps_run_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn steps_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => running(plan_of(quiet())), 1 => Just(now())];
-    trial.cases(96).forall(vec(steps, 1..4), same)
+    property.cases(96).forall(vec(steps, 1..4), matches_reference)
 }
 
 fn reports<'a>(case: &Case<'a, Script>) -> impl Iterator<Item = (usize, &'a [Plan], &'a Option<Report>)> {
     case.steps().filter_map(|(at, step, seen)| match (step, seen) {
-        (Step::run { plan, .. }, Seen::run(report)) => Some((at, plan.as_slice(), report)),
+        (Step::run { plan, .. }, Response::run(report)) => Some((at, plan.as_slice(), report)),
         _ => None,
     })
 }
@@ -44,7 +44,7 @@ fn acted(events: &[Event]) -> Vec<&str> {
 }
 
 /// R9: all branches are carried out, each in its order, before what follows them.
-pub fn branches_all_run(trial: &mut Trial<Script>) -> Verdict {
+pub fn branches_all_run(property: &mut PropertyRunner<Script>) -> Verdict {
     // Each branch has actions of its own: act0, act1, .. belong to the first.
     let branches = (2..4_u8, 1..4_u8).prop_map(|(branches, length)| {
         let branch = |branch| {
@@ -55,18 +55,18 @@ pub fn branches_all_run(trial: &mut Trial<Script>) -> Verdict {
         let parallel = Plan::Parallel((0..branches).map(branch).collect());
         vec![Plan::Act("acta".to_owned()), parallel, Plan::Act("actz".to_owned())]
     });
-    trial
+    property
         .cases(48)
         .forall(running(branches).prop_map(|step| vec![step]), |case| {
             for (at, plan, report) in reports(case) {
                 let Some(report) = report else {
-                    return Err(Objection::at(at, "the run is refused"));
+                    return Err(Violation::at(at, "the run is refused"));
                 };
                 let mut left = acted(&report.events).into_iter();
                 for step in plan {
                     match step {
                         Plan::Act(name) if left.next() != Some(name) => {
-                            return Err(Objection::at(at, "an action is missing, or not where it belongs"));
+                            return Err(Violation::at(at, "an action is missing, or not where it belongs"));
                         }
                         Plan::Parallel(branches) => {
                             let all: usize = branches.iter().map(Vec::len).sum();
@@ -75,7 +75,7 @@ pub fn branches_all_run(trial: &mut Trial<Script>) -> Verdict {
                                 let own: Vec<&str> = branch.iter().filter_map(name_of).collect();
                                 let told: Vec<&str> = seen.iter().copied().filter(|name| own.contains(name)).collect();
                                 if own != told {
-                                    return Err(Objection::at(at, "a branch is not carried out in its order"));
+                                    return Err(Violation::at(at, "a branch is not carried out in its order"));
                                 }
                             }
                         }
@@ -95,7 +95,7 @@ fn name_of(plan: &Plan) -> Option<&str> {
 }
 
 /// R9: a condition is an invariant: `then` if it is registered and holds, `else_` otherwise.
-pub fn conditions_choose_the_way(trial: &mut Trial<Script>) -> Verdict {
+pub fn conditions_choose_the_way(property: &mut PropertyRunner<Script>) -> Verdict {
     let way = || vec(act(), 0..3);
     let plan = (named(&["holds", "fails", "nobody"]), way(), way())
         .prop_map(|(name, then, other)| Plan::If(name, then, other));
@@ -107,14 +107,14 @@ pub fn conditions_choose_the_way(trial: &mut Trial<Script>) -> Verdict {
         ]
     });
     // What the log says of the looks at a condition is open, and so is the message of a later look.
-    trial.cases(64).forall(script, |case: &Case<'_, Script>| {
+    property.cases(64).forall(script, |case: &Case<'_, Script>| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-            let acts = |seen: &Seen| match seen {
-                Seen::run(Some(report)) => Some(acted(&report.events).join(" ")),
+            let acts = |seen: &Response| match seen {
+                Response::run(Some(report)) => Some(acted(&report.events).join(" ")),
                 _ => None,
             };
             if acts(seen) != acts(expected) {
-                return Err(Objection::at(at, "the other way is taken"));
+                return Err(Violation::at(at, "the other way is taken"));
             }
         }
         Ok(())
@@ -126,7 +126,7 @@ fn answers() -> impl Strategy<Value = Vec<bool>> {
 }
 
 /// R11: each `CheckInvariant` is an event, each violation is in the report, and with one the run is no success.
-pub fn violations_are_reported(trial: &mut Trial<Script>) -> Verdict {
+pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict {
     let looks = prop_oneof![2 => named(&["one", "two"]).prop_map(Plan::Check), 1 => act()];
     let script = (answers(), answers(), plan_of(looks)).prop_map(|(one, two, plan)| {
         vec![
@@ -135,20 +135,20 @@ pub fn violations_are_reported(trial: &mut Trial<Script>) -> Verdict {
             run("scenario".to_owned(), plan),
         ]
     });
-    trial.cases(96).forall(script, same_but_for_strangers)
+    property.cases(96).forall(script, same_but_for_strangers)
 }
 
 /// Compares as long as only registered invariants are looked at: a look at another one is open.
-fn same_but_for_strangers(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn same_but_for_strangers(case: &Case<'_, Script>) -> Result<(), Violation> {
     let count = case
         .steps()
         .filter(|(_, step, _)| matches!(step, Step::invariant { .. }))
         .count();
-    if count < 2 { Ok(()) } else { same(case) }
+    if count < 2 { Ok(()) } else { matches_reference(case) }
 }
 
 /// R11: `check_all_invariants` tells of one that does not hold, if there is one.
-pub fn all_invariants_can_be_checked(trial: &mut Trial<Script>) -> Verdict {
+pub fn all_invariants_can_be_checked(property: &mut PropertyRunner<Script>) -> Verdict {
     let names = named(&["a", "b", "c"]);
     let steps = prop_oneof![
         2 => (names, any::<bool>()).prop_map(|(name, holds)| blocking_invariant(name, holds)),
@@ -163,22 +163,22 @@ pub fn all_invariants_can_be_checked(trial: &mut Trial<Script>) -> Verdict {
         });
         steps
     });
-    trial.cases(48).forall(script, |case: &Case<'_, Script>| {
+    property.cases(48).forall(script, |case: &Case<'_, Script>| {
         let mut holding = BTreeMap::new();
         for (at, step, seen) in case.steps() {
             if let Step::blocking_invariant { name, holds } = step {
                 holding.insert(name.clone(), *holds);
             }
-            let Seen::check_all(violated) = seen else { continue };
+            let Response::check_all(violated) = seen else { continue };
             match violated {
                 None if holding.values().any(|holds| !holds) => {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         "an invariant does not hold, and no violation is returned",
                     ));
                 }
                 Some((name, message)) if holding.get(name) != Some(&false) || message != "blocked" => {
-                    return Err(Objection::at(at, "no invariant gave this violation"));
+                    return Err(Violation::at(at, "no invariant gave this violation"));
                 }
                 _ => {}
             }
@@ -188,7 +188,7 @@ pub fn all_invariants_can_be_checked(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: an invariant may block its thread.
-pub fn invariants_may_block(trial: &mut Trial<Script>) -> Verdict {
+pub fn invariants_may_block(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<bool>(), 0..3_u8).prop_map(|(holds, times)| {
         vec![
             blocking_invariant("locked".to_owned(), holds),
@@ -203,9 +203,9 @@ pub fn invariants_may_block(trial: &mut Trial<Script>) -> Verdict {
         let known = case
             .steps()
             .any(|(_, step, _)| matches!(step, Step::blocking_invariant { .. }));
-        if known { same(case) } else { Ok(()) }
+        if known { matches_reference(case) } else { Ok(()) }
     };
-    trial.cases(12).forall(script, law)
+    property.cases(12).forall(script, law)
 }
 
 fn kind() -> impl Strategy<Value = Kind> {
@@ -272,8 +272,8 @@ fn broken(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Vec<S
 /// A law of faults that come for certain, one for each id. Scripts are made so; when a failing one is cut down it has to
 /// stay so, or its answer is open.
 fn certainly(
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Objection>,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case: &Case<'_, Script>| {
         let mut ids = BTreeSet::new();
         let mut certain = |step: &Plan| match step {
@@ -289,7 +289,7 @@ fn certainly(
 }
 
 /// R12: partitions, latencies, losses and skews hold from their injection to their removal, also after the run.
-pub fn network_faults_take_effect(trial: &mut Trial<Script>) -> Verdict {
+pub fn network_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
     let skew = (-9000..90_000_i32, node()).prop_map(|(time, node)| Fault::Skew(time, node));
     // Two skews of one node at a time are left open: only one id skews.
     let plan = (breaking(wide(), Just(None)), option::of(skew), any::<bool>()).prop_map(|(mut plan, skew, removed)| {
@@ -299,11 +299,11 @@ pub fn network_faults_take_effect(trial: &mut Trial<Script>) -> Verdict {
         }
         plan
     });
-    trial.cases(64).forall(broken(plan), certainly(same))
+    property.cases(64).forall(broken(plan), certainly(matches_reference))
 }
 
 /// R12: the faults of one machine arm the failpoint of their id.
-pub fn local_faults_take_effect(trial: &mut Trial<Script>) -> Verdict {
+pub fn local_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
     let local = select(vec![Fault::Crash, Fault::Pause, Fault::DiskFull, Fault::Memory]);
     let slow = (1..50_u32).prop_map(|tens| {
         let inject = Plan::Inject("slow".to_owned(), Fault::DiskSlow(tens * 10), None, 100);
@@ -316,20 +316,22 @@ pub fn local_faults_take_effect(trial: &mut Trial<Script>) -> Verdict {
     let law = |case: &Case<'_, Script>| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             let well = match (seen, expected) {
-                (Seen::time_check(Some(seen)), Seen::time_check(Some(expected))) => seen.abs_diff(*expected) <= 5,
+                (Response::time_check(Some(seen)), Response::time_check(Some(expected))) => {
+                    seen.abs_diff(*expected) <= 5
+                }
                 _ => seen == expected,
             };
             if !well {
-                return Err(Objection::at(at, "this differs from what the contract determines"));
+                return Err(Violation::at(at, "this differs from what the contract determines"));
             }
         }
         Ok(())
     };
-    trial.cases(48).forall(script, certainly(law))
+    property.cases(48).forall(script, certainly(law))
 }
 
 /// R12: a fault with a duration ends by itself on the simulated clock.
-pub fn faults_expire(trial: &mut Trial<Script>) -> Verdict {
+pub fn faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
     let life = option::of((1..6_u32).prop_map(|seconds| seconds * 1000 + 1));
     // Half of the plans end while faults last; the last step makes sure that what is over has been removed.
     let ended = (breaking(wide(), life), any::<bool>()).prop_map(|(mut plan, all)| {
@@ -340,8 +342,8 @@ pub fn faults_expire(trial: &mut Trial<Script>) -> Verdict {
     // When exactly the end is told is open, and with it the order of what ends and what happens at the same time.
     let law = |case: &Case<'_, Script>| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-            let sorted = |seen: &Seen| match seen {
-                Seen::run(Some(report)) => {
+            let sorted = |seen: &Response| match seen {
+                Response::run(Some(report)) => {
                     let faults = report
                         .events
                         .iter()
@@ -353,11 +355,11 @@ pub fn faults_expire(trial: &mut Trial<Script>) -> Verdict {
                 _ => None,
             };
             let well = match seen {
-                Seen::run(_) => sorted(seen) == sorted(expected),
+                Response::run(_) => sorted(seen) == sorted(expected),
                 _ => seen == expected,
             };
             if !well {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     "a fault ends too early, too late, or its end is not told once",
                 ));
@@ -365,11 +367,11 @@ pub fn faults_expire(trial: &mut Trial<Script>) -> Verdict {
         }
         Ok(())
     };
-    trial.cases(64).forall(broken(ended), certainly(law))
+    property.cases(64).forall(broken(ended), certainly(law))
 }
 
 /// R12: a fault of probability 0 is never injected, the others as often as their probability says.
-pub fn injection_follows_its_probability(trial: &mut Trial<Script>) -> Verdict {
+pub fn injection_follows_its_probability(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<u32>(), select(vec![0, 30, 70, 100_u8])).prop_map(|(seed, percent)| {
         let inject = Plan::Inject("f0".to_owned(), Fault::Crash, None, percent);
         vec![run_seeded(
@@ -377,9 +379,9 @@ pub fn injection_follows_its_probability(trial: &mut Trial<Script>) -> Verdict {
             vec![Plan::Loop(200, vec![inject, Plan::Remove("f0".to_owned())])],
         )]
     });
-    trial.cases(8).forall(script, |case: &Case<'_, Script>| {
+    property.cases(8).forall(script, |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
-            let (Step::run_seeded { plan, .. }, Seen::run_seeded(Some(report))) = (step, seen) else {
+            let (Step::run_seeded { plan, .. }, Response::run_seeded(Some(report))) = (step, seen) else {
                 continue;
             };
             let [Plan::Loop(times, inner)] = plan.as_slice() else {
@@ -393,14 +395,14 @@ pub fn injection_follows_its_probability(trial: &mut Trial<Script>) -> Verdict {
             let certain = share == 0.0 || share == 1.0;
             let injected = count(Tale::Injected);
             let exact = injected == (f64::from(*times) * share) as usize;
-            if !crate::believable(injected, usize::from(*times), share) || (certain && !exact) {
-                return Err(Objection::at(
+            if !crate::judge::believable(injected, usize::from(*times), share) || (certain && !exact) {
+                return Err(Violation::at(
                     at,
                     format!("injected {injected} times of {times}, at {percent} %"),
                 ));
             }
             if count(Tale::Removed) != injected {
-                return Err(Objection::at(at, "not as many faults are removed as were injected"));
+                return Err(Violation::at(at, "not as many faults are removed as were injected"));
             }
         }
         Ok(())
@@ -408,16 +410,16 @@ pub fn injection_follows_its_probability(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: a simulated wait moves the clock and holds up nobody.
-pub fn simulated_waits_take_no_time(trial: &mut Trial<Script>) -> Verdict {
+pub fn simulated_waits_take_no_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let waits = vec((1_000..100_000_u32).prop_map(Plan::Wait), 1..4);
-    trial
+    property
         .cases(16)
         .forall(waits.prop_map(|plan| vec![time_run(plan)]), |case| {
             for (at, _, seen) in case.steps() {
-                if let Seen::time_run(Some(waited)) = seen
+                if let Response::time_run(Some(waited)) = seen
                     && *waited > 0
                 {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("the runner is simulated, and waits {waited} ms"),
                     ));
@@ -428,7 +430,7 @@ pub fn simulated_waits_take_no_time(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R7: the same seed gives the same run, and the report tells the seed.
-pub fn runs_can_be_repeated(trial: &mut Trial<Script>) -> Verdict {
+pub fn runs_can_be_repeated(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = any::<u32>().prop_map(|seed| {
         let inject = |id: &str| Plan::Inject(id.to_owned(), Fault::Crash, None, 50);
         let plan = vec![Plan::Loop(
@@ -442,14 +444,14 @@ pub fn runs_can_be_repeated(trial: &mut Trial<Script>) -> Verdict {
         )];
         vec![run_seeded(seed, plan.clone()), run_seeded(seed, plan)]
     });
-    trial.cases(16).forall(script, |case: &Case<'_, Script>| {
+    property.cases(16).forall(script, |case: &Case<'_, Script>| {
         let mut before = Vec::new();
         for (at, step, seen) in case.steps() {
-            let (Step::run_seeded { seed, plan }, Seen::run_seeded(Some(report))) = (step, seen) else {
+            let (Step::run_seeded { seed, plan }, Response::run_seeded(Some(report))) = (step, seen) else {
                 continue;
             };
             if report.seed != u64::from(*seed) {
-                return Err(Objection::at(at, format!("the report tells of seed {}", report.seed)));
+                return Err(Violation::at(at, format!("the report tells of seed {}", report.seed)));
             }
             let told: Vec<_> = report
                 .events
@@ -458,7 +460,7 @@ pub fn runs_can_be_repeated(trial: &mut Trial<Script>) -> Verdict {
                 .collect();
             let other = |run: &(&u32, &Vec<Plan>, Vec<_>)| run.0 == seed && run.1 == plan && run.2 != told;
             if before.iter().any(other) {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     "the same scenario with the same seed ran another way before",
                 ));
@@ -470,7 +472,7 @@ pub fn runs_can_be_repeated(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: the log has the events of all runs in order, and time never steps back in it.
-pub fn the_log_has_it_all(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_log_has_it_all(property: &mut PropertyRunner<Script>) -> Verdict {
     let plan = plan_of(prop_oneof![
         2 => quiet(),
         1 => Just(Plan::Inject("f0".to_owned(), Fault::DiskFull, None, 100)),
@@ -486,16 +488,16 @@ pub fn the_log_has_it_all(trial: &mut Trial<Script>) -> Verdict {
         plan
     });
     let steps = prop_oneof![2 => running(once), 1 => Just(log()), 1 => (0..5000_u32).prop_map(advance)];
-    trial.cases(64).forall(vec(steps, 1..6), |case: &Case<'_, Script>| {
+    property.cases(64).forall(vec(steps, 1..6), |case: &Case<'_, Script>| {
         let mut all: Vec<Event> = Vec::new();
         for (at, _, seen) in case.steps() {
             match seen {
-                Seen::run(Some(report)) => all.extend(report.events.iter().cloned()),
-                Seen::log(log) if *log != all => {
-                    return Err(Objection::at(at, "the log is not the events of the reports"));
+                Response::run(Some(report)) => all.extend(report.events.iter().cloned()),
+                Response::log(log) if *log != all => {
+                    return Err(Violation::at(at, "the log is not the events of the reports"));
                 }
-                Seen::log(log) if !log.is_sorted_by_key(|(_, _, time)| *time) => {
-                    return Err(Objection::at(at, "time steps back"));
+                Response::log(log) if !log.is_sorted_by_key(|(_, _, time)| *time) => {
+                    return Err(Violation::at(at, "time steps back"));
                 }
                 _ => {}
             }
@@ -505,7 +507,7 @@ pub fn the_log_has_it_all(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: the builder makes the steps it was told, in order.
-pub fn the_builder_writes_it_down(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_builder_writes_it_down(property: &mut PropertyRunner<Script>) -> Verdict {
     let leaf = prop_oneof![
         quiet(),
         named(&["one", "two"]).prop_map(Plan::Check),
@@ -513,7 +515,7 @@ pub fn the_builder_writes_it_down(trial: &mut Trial<Script>) -> Verdict {
         (wide(), option::of(0..5000_u32)).prop_map(|(fault, life)| Plan::Inject("f0".to_owned(), fault, life, 100)),
         vec(vec(act(), 1..3), 1..3).prop_map(Plan::Parallel),
     ];
-    trial
+    property
         .cases(96)
-        .forall(plan_of(leaf).prop_map(|plan| vec![build(plan)]), same)
+        .forall(plan_of(leaf).prop_map(|plan| vec![build(plan)]), matches_reference)
 }

@@ -1,10 +1,10 @@
 //! Sessions: a client that moves about, and what it may rely on.
 
-use ex11_protocol::{Kind, Level, Script, Seen, Step, steps::*};
-use judge::{Objection, Trial, Verdict, same};
+use ex11_protocol::{Kind, Level, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::{Case, LEVELS, fitted, key, network, system, writes};
+use crate::judge::{Case, LEVELS, fitted, key, network, system, writes};
 
 /// Whether each guarantee is wanted: own writes, monotonic reads, monotonic writes.
 type Wanted = BoxedStrategy<(bool, bool, bool)>;
@@ -33,40 +33,40 @@ fn answering(wanted: Wanted) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R9: a session never reads less than it wrote.
-pub fn sessions_read_their_own_writes(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(answering(Just((true, false, false)).boxed()), same)
+pub fn sessions_read_their_own_writes(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(answering(Just((true, false, false)).boxed()), matches_reference)
 }
 
 /// R9: a session never reads less than it read before.
-pub fn session_reads_are_monotonic(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(answering(Just((false, true, false)).boxed()), same)
+pub fn session_reads_are_monotonic(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(answering(Just((false, true, false)).boxed()), matches_reference)
 }
 
 /// R9: a session writes only where its earlier writes are known.
-pub fn session_writes_are_monotonic(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(answering(Just((false, false, true)).boxed()), same)
+pub fn session_writes_are_monotonic(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(answering(Just((false, false, true)).boxed()), matches_reference)
 }
 
 /// R9: a guarantee that was not asked for refuses nothing, and those that were hold together.
-pub fn guarantees_are_independent(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(answering(some()), same)
+pub fn guarantees_are_independent(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(answering(some()), matches_reference)
 }
 
 /// R4, R5, R9: a session on a CP system refuses what the system refuses and what a guarantee forbids, and a refused write binds it
 /// to nothing.
-pub fn sessions_refuse_no_more_than_a_cp_system(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(clients(Kind::CP, some(), &LEVELS), refused_alike)
+pub fn sessions_refuse_no_more_than_a_cp_system(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(clients(Kind::CP, some(), &LEVELS), refused_alike)
 }
 
 /// Where a quorum is missing and a guarantee too, either may be named.
-fn refused_alike(case: &Case<'_>) -> Result<(), Objection> {
+fn refused_alike(case: &Case<'_>) -> Result<(), Violation> {
     for ((at, _, seen), right) in case.steps().zip(case.expected()) {
         let agrees = match (seen, right) {
-            (Seen::session_write(Err(_)), Seen::session_write(Err(_))) => true,
+            (Response::session_write(Err(_)), Response::session_write(Err(_))) => true,
             (seen, right) => seen == right,
         };
         if !agrees {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 "the answer differs, and not only in how a write is refused",
             ));

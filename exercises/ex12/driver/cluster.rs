@@ -5,7 +5,7 @@
 use super::words::{number, reply, value, vote, word};
 use ex12::{Acceptor, Learner, Phase1Message, Phase2Message, ProposalNumber, Proposer, Value};
 use ex12_protocol::{Events, Happening, LEARNERS, PROPOSERS, Place, Reach, Vote, Word};
-use witness::LiteMap;
+use runner::LiteMap;
 
 /// How often a proposer tries that is alone.
 const ATTEMPTS: usize = 2;

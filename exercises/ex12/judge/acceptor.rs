@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex12_protocol::{Number, Reply, Script, Seen, Slot, Step, Vote, Word, steps::*, word_of};
-use judge::{Case, Objection, Trial, Verdict};
+use ex12_protocol::{Number, Reply, Response, Script, Slot, Step, Vote, Word, steps::*, word_of};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{number, slot};
+use crate::judge::{number, slot};
 
 /// What an acceptor has to remember.
 #[derive(Default)]
@@ -16,8 +16,8 @@ struct Memory {
 }
 
 /// R2: a number above all that were promised is promised, and a lower one is refused.
-pub fn a_higher_number_is_promised(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(prepares(), |case| {
+pub fn a_higher_number_is_promised(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(prepares(), |case| {
         remember(case, |step| match step {
             Answer::Reply(memory, asked, reply) => kind(memory, asked, reply),
             Answer::Vote(..) => Ok(()),
@@ -26,8 +26,8 @@ pub fn a_higher_number_is_promised(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R2: a refusal names the number that was asked about, and the one that was promised.
-pub fn a_nack_names_the_promise(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(prepares(), |case| {
+pub fn a_nack_names_the_promise(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(prepares(), |case| {
         remember(case, |step| match step {
             Answer::Reply(memory, asked, Reply::Nack { number, seen }) => {
                 let right = number == asked && Some(seen) == memory.promised;
@@ -48,14 +48,14 @@ pub fn a_nack_names_the_promise(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3: what is offered under a number not below the promise is accepted, under that number, and the rest is rejected.
-pub fn an_acceptor_keeps_to_its_promise(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_acceptor_keeps_to_its_promise(property: &mut PropertyRunner<Script>) -> Verdict {
     // Offers that were prepared are as frequent as others.
     let step = (slot(), number(), 0..4_u8).prop_map(|(a, number, kind)| match kind {
         0 => vec![receive_prepare(a, number)],
         1 | 2 => vec![receive_accept(a, number)],
         _ => vec![receive_prepare(a, number), receive_accept(a, number)],
     });
-    trial.forall(vec(step, 1..10).prop_map(|steps| steps.concat()), |case| {
+    property.forall(vec(step, 1..10).prop_map(|steps| steps.concat()), |case| {
         remember(case, |step| match step {
             Answer::Vote(memory, offered, vote) => ballot(memory, offered, vote),
             Answer::Reply(..) => Ok(()),
@@ -64,7 +64,7 @@ pub fn an_acceptor_keeps_to_its_promise(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3: to accept is to promise: an acceptor takes part in nothing below what it has accepted, though it never promised that.
-pub fn an_acceptance_is_a_promise(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_acceptance_is_a_promise(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = slot().prop_flat_map(|a| {
         let offers = vec(number().prop_map(move |number| receive_accept(a, number)), 1..5);
         let question = prop_oneof![
@@ -73,7 +73,7 @@ pub fn an_acceptance_is_a_promise(trial: &mut Trial<Script>) -> Verdict {
         ];
         (offers, question).prop_map(|(offers, question)| [offers, vec![question]].concat())
     });
-    trial.forall(script, |case| {
+    property.forall(script, |case| {
         remember(case, |step| match step {
             Answer::Reply(memory, asked, reply) => kind(memory, asked, reply),
             Answer::Vote(memory, offered, vote) => ballot(memory, offered, vote),
@@ -82,7 +82,7 @@ pub fn an_acceptance_is_a_promise(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: a promise tells of what was accepted last and under which number, and of nothing if nothing was.
-pub fn a_promise_tells_what_was_accepted(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_promise_tells_what_was_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (slot(), number(), any::<bool>()).prop_map(|(a, number, is_prepare)| match is_prepare {
         true => receive_prepare(a, number),
         false => receive_accept(a, number),
@@ -91,7 +91,7 @@ pub fn a_promise_tells_what_was_accepted(trial: &mut Trial<Script>) -> Verdict {
     let last = Number { round: 9, proposer: 0 };
     let script =
         (vec(step, 1..12), slot()).prop_map(move |(steps, a)| [steps, vec![receive_prepare(a, last)]].concat());
-    trial.forall(script, |case| {
+    property.forall(script, |case| {
         remember(case, |step| match step {
             Answer::Reply(memory, _, Reply::Promise { accepted, .. }) if accepted != memory.accepted => Err(format!(
                 "it has accepted {:?} last, and tells of {accepted:?}",
@@ -148,17 +148,17 @@ fn ballot(memory: &Memory, offered: Number, vote: Vote) -> Result<(), String> {
 }
 
 /// Walks through the answers, with what the acceptors have to remember by the contract, until a law objects.
-fn remember(case: &Case<'_, Script>, law: impl Fn(Answer<'_>) -> Result<(), String>) -> Result<(), Objection> {
+fn remember(case: &Case<'_, Script>, law: impl Fn(Answer<'_>) -> Result<(), String>) -> Result<(), Violation> {
     let mut memories = BTreeMap::<Slot, Memory>::new();
     for (at, step, seen) in case.steps() {
-        let objection = match (step, seen) {
-            (Step::receive_prepare { a, number }, Seen::receive_prepare(reply)) => {
+        let violation = match (step, seen) {
+            (Step::receive_prepare { a, number }, Response::receive_prepare(reply)) => {
                 let memory = memories.entry(*a).or_default();
                 let said = law(Answer::Reply(memory, *number, *reply));
                 memory.promised = memory.promised.max(Some(*number));
                 said
             }
-            (Step::receive_accept { a, number }, Seen::receive_accept(vote)) => {
+            (Step::receive_accept { a, number }, Response::receive_accept(vote)) => {
                 let memory = memories.entry(*a).or_default();
                 let said = law(Answer::Vote(memory, *number, *vote));
                 if memory.promised <= Some(*number) {
@@ -169,7 +169,7 @@ fn remember(case: &Case<'_, Script>, law: impl Fn(Answer<'_>) -> Result<(), Stri
             }
             _ => Ok(()),
         };
-        objection.map_err(|text| Objection::at(at, text))?;
+        violation.map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }

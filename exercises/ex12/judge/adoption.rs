@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use ex12_protocol::{Happening, Number, Place, Reply, Script, Word};
-use judge::{Trial, Verdict};
+use judge::{PropertyRunner, Verdict};
 
-use crate::cluster::{MANY_SCHEDULES, SCHEDULES, always, follow};
-use crate::is_majority;
-use crate::silence::{About, unless_silent};
+use crate::judge::cluster::{MANY_SCHEDULES, SCHEDULES, always, follow};
+use crate::judge::is_majority;
+use crate::judge::silence::{About, unless_silent};
 
 /// R1, R9: no two proposals have the same number, those of a proposer grow, and each exceeds all refusals it has heard.
-pub fn numbers_are_unique_and_grow(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, SCHEDULES, |case| {
+pub fn numbers_are_unique_and_grow(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, SCHEDULES, |case| {
         let mut owners = BTreeMap::<Number, Place>::new();
         let mut limits = BTreeMap::<Place, Number>::new();
         follow(case, |_, happening| match happening {
@@ -81,8 +81,8 @@ impl Ears {
 }
 
 /// R5, R7, R9: an offer is under the current number, which a majority has promised to the proposer.
-pub fn offers_need_a_majority(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, MANY_SCHEDULES, |case| {
+pub fn offers_need_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, MANY_SCHEDULES, |case| {
         let mut ears = Ears::default();
         follow(case, |total, happening| {
             let Some((heard, number, word, _)) = ears.note(happening) else {
@@ -100,13 +100,13 @@ pub fn offers_need_a_majority(trial: &mut Trial<Script>) -> Verdict {
                 .ok_or_else(|| format!("{word} is offered on {count} promises of {total} acceptors"))
         })
     });
-    unless_silent(trial, About::Offers, verdict)
+    unless_silent(property, About::Offers, verdict)
 }
 
 /// R7, R9: the first offer under a number is the value of the highest number that its promises told of, and the proposer's
 /// own only if they told of none.
-pub fn offers_repeat_the_highest_value(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, MANY_SCHEDULES, |case| {
+pub fn offers_repeat_the_highest_value(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, MANY_SCHEDULES, |case| {
         let mut ears = Ears::default();
         follow(case, |_, happening| {
             let Some((heard, number, word, own)) = ears.note(happening) else {
@@ -122,12 +122,12 @@ pub fn offers_repeat_the_highest_value(trial: &mut Trial<Script>) -> Verdict {
                 .ok_or_else(|| format!("told of {told:?}, {right} has to be offered under {number:?}, not {word}"))
         })
     });
-    unless_silent(trial, About::Offers, verdict)
+    unless_silent(property, About::Offers, verdict)
 }
 
 /// R7, R9: no number ever goes with two values.
-pub fn a_number_has_one_value(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, SCHEDULES, |case| {
+pub fn a_number_has_one_value(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, SCHEDULES, |case| {
         let mut values = BTreeMap::<Number, Word>::new();
         follow(case, |_, happening| {
             let Happening::Offered(_, _, Some((number, word))) = happening else {
@@ -139,5 +139,5 @@ pub fn a_number_has_one_value(trial: &mut Trial<Script>) -> Verdict {
                 .ok_or_else(|| format!("{first} was offered under {number:?}, and now {word} is"))
         })
     });
-    unless_silent(trial, About::Offers, verdict)
+    unless_silent(property, About::Offers, verdict)
 }

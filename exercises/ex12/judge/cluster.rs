@@ -1,7 +1,7 @@
 //! Schedules of a cluster, and how laws walk through what happened.
 
-use ex12_protocol::{Happening, PROPOSERS, Place, Reach, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex12_protocol::{Happening, PROPOSERS, Place, Reach, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{
     collection::vec,
     prelude::*,
@@ -23,40 +23,40 @@ pub fn size(acceptors: u8) -> usize {
 
 /// Runs schedules of clusters of three, four and five acceptors.
 pub fn always(
-    trial: &mut Trial<Script>,
+    property: &mut PropertyRunner<Script>,
     schedules: u32,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Objection>,
+    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    trial.cases(schedules).forall(schedule(select(vec![3, 4, 5])), law)
+    property.cases(schedules).forall(schedule(select(vec![3, 4, 5])), law)
 }
 
 /// Walks through what happened in the cluster, with the number of its acceptors, until a law objects.
 pub fn follow(
     case: &Case<'_, Script>,
     mut law: impl FnMut(usize, &Happening) -> Result<(), String>,
-) -> Result<(), Objection> {
+) -> Result<(), Violation> {
     let mut total = DEFAULT;
     for (at, step, seen) in case.steps() {
         if let Step::cluster { acceptors } = step {
             total = size(*acceptors);
         }
         for happening in events(seen) {
-            law(total, happening).map_err(|text| Objection::at(at, text))?;
+            law(total, happening).map_err(|text| Violation::at(at, text))?;
         }
     }
     Ok(())
 }
 
 /// What happened in a step.
-pub fn events(seen: &Seen) -> &[Happening] {
+pub fn events(seen: &Response) -> &[Happening] {
     match seen {
-        Seen::campaign(events)
-        | Seen::prepares_arrive(events)
-        | Seen::replies_arrive(events)
-        | Seen::offer(events)
-        | Seen::offers_arrive(events)
-        | Seen::tell(events)
-        | Seen::settle(events) => events,
+        Response::campaign(events)
+        | Response::prepares_arrive(events)
+        | Response::replies_arrive(events)
+        | Response::offer(events)
+        | Response::offers_arrive(events)
+        | Response::tell(events)
+        | Response::settle(events) => events,
         _ => &[],
     }
 }

@@ -2,24 +2,24 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Decision, Script, Seen, Slot, Step, Word, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex12_protocol::{Decision, Response, Script, Slot, Step, Word, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::silence::{About, unless_silent};
-use crate::{is_majority, slot};
+use crate::judge::silence::{About, unless_silent};
+use crate::judge::{is_majority, slot};
 
 /// R11: as long as a majority of the acceptors runs, a value is chosen: the one that is proposed first.
-pub fn a_majority_decides(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_majority_decides(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 0..4_u8, 1..=7_u8, any::<Word>()).prop_flat_map(|(i, proposer, acceptors, word)| {
         stopped(i, acceptors, 0, (acceptors - 1) / 2)
             .prop_map(move |stopped| [vec![instance(i, proposer, acceptors)], stopped, vec![decide(i, word)]].concat())
     });
-    trial.cases(96).forall(script, decides)
+    property.cases(96).forall(script, decides)
 }
 
 /// R11: an instance decides once: who proposes again gets the first value, while a majority runs.
-pub fn the_first_value_stays(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_first_value_stays(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 3..=5_u8).prop_flat_map(|(i, acceptors)| {
         let stopped = stopped(i, acceptors, 0, (acceptors - 1) / 2);
         (stopped, vec(1..9_u64, 2..5)).prop_map(move |(stopped, words)| {
@@ -31,23 +31,23 @@ pub fn the_first_value_stays(trial: &mut Trial<Script>) -> Verdict {
             [vec![instance(i, 0, acceptors)], proposals].concat()
         })
     });
-    trial.cases(96).forall(script, decides)
+    property.cases(96).forall(script, decides)
 }
 
 /// R11: without a majority nothing is chosen; half of an even number is none.
-pub fn no_majority_no_decision(trial: &mut Trial<Script>) -> Verdict {
+pub fn no_majority_no_decision(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=7_u8).prop_flat_map(|(i, acceptors)| {
         stopped(i, acceptors, acceptors.div_ceil(2), acceptors).prop_map(move |stopped| {
             let proposals = vec![decide(i, 1), decide(i, 2)];
             [vec![instance(i, 0, acceptors)], stopped, proposals].concat()
         })
     });
-    let verdict = trial.cases(96).forall(script, decides);
-    unless_silent(trial, About::Decisions, verdict)
+    let verdict = property.cases(96).forall(script, decides);
+    unless_silent(property, About::Decisions, verdict)
 }
 
 /// R11: to stop an acceptor again, or one that does not exist, changes nothing.
-pub fn a_failure_counts_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_failure_counts_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8).prop_flat_map(|(i, acceptors)| {
         let strangers = vec(
             (acceptors..acceptors + 3).prop_map(move |stranger| fail(i, stranger)),
@@ -60,7 +60,7 @@ pub fn a_failure_counts_once(trial: &mut Trial<Script>) -> Verdict {
             [vec![instance(i, 0, acceptors)], strangers, again, proposals].concat()
         })
     });
-    trial.cases(96).forall(script, decides)
+    property.cases(96).forall(script, decides)
 }
 
 /// Some acceptors stop, from so many to so many.
@@ -103,7 +103,7 @@ impl Known {
     }
 }
 
-fn decides(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn decides(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut instances = BTreeMap::<Slot, Known>::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
@@ -118,13 +118,13 @@ fn decides(case: &Case<'_, Script>) -> Result<(), Objection> {
                     known.stopped.insert(*acceptor);
                 }
             }
-            (Step::decide { i, word }, Seen::decide(decision)) => {
+            (Step::decide { i, word }, Response::decide(decision)) => {
                 let known = instances.entry(*i).or_insert_with(|| Known::new(5));
                 if !known.permits(*word, *decision) {
                     let (running, chosen) = (usize::from(known.acceptors) - known.stopped.len(), known.chosen);
                     let before = chosen.map_or("nothing chosen".to_owned(), |chosen| format!("{chosen} chosen"));
                     let text = format!("{running} of {} acceptors run, {before}: {decision:?}", known.acceptors);
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             _ => {}

@@ -2,34 +2,34 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Decision, Script, Seen, Slot, Step, Word, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex12_protocol::{Decision, Response, Script, Slot, Step, Word, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::silence::{About, unless_silent};
-use crate::{is_majority, slot};
+use crate::judge::silence::{About, unless_silent};
+use crate::judge::{is_majority, slot};
 
 /// R12: what a leader appends is chosen, and is the end of the log.
-pub fn a_log_takes_what_is_appended(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_log_takes_what_is_appended(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=7_u8, 0..4_u8).prop_flat_map(|(m, acceptors, leader)| {
         let event = prop_oneof![3 => Just(append(m, leader)), 1 => Just(log(m))];
         vec(event, 1..10).prop_map(move |events| [vec![new_log(m, acceptors)], events, vec![log(m)]].concat())
     });
-    trial
+    property
         .cases(96)
         .forall(script, |case| keep(case, &[Topic::Decisions, Topic::Entries]))
 }
 
 /// R9, R12: no entry is changed, moved or lost, whoever leads and whatever stops; none is there twice or unasked.
-pub fn entries_never_change(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial
+pub fn entries_never_change(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
         .cases(192)
         .forall(troubled(|m| vec![log(m)]), |case| keep(case, &[Topic::Entries]));
-    unless_silent(trial, About::Entries, verdict)
+    unless_silent(property, About::Entries, verdict)
 }
 
 /// R12: without a majority nothing is appended, and the answer says so.
-pub fn no_majority_no_entry(trial: &mut Trial<Script>) -> Verdict {
+pub fn no_majority_no_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=6_u8, 0..3_usize).prop_flat_map(|(m, acceptors, before)| {
         let all: Vec<u8> = (0..acceptors).collect();
         let stopped = subsequence(all, usize::from(acceptors.div_ceil(2))..=usize::from(acceptors)).prop_shuffle();
@@ -39,20 +39,20 @@ pub fn no_majority_no_entry(trial: &mut Trial<Script>) -> Verdict {
             [begin, stopped, vec![append(m, 1), log(m), append(m, 1), log(m)]].concat()
         })
     });
-    trial
+    property
         .cases(96)
         .forall(script, |case| keep(case, &[Topic::Decisions, Topic::Entries]))
 }
 
 /// R10, R12: when a majority runs, `append` succeeds: at once, or after one `Conflict` if others have tried since one led.
-pub fn a_log_goes_on_after_recovery(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn a_log_goes_on_after_recovery(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(192)
         .forall(troubled(|_| Vec::new()), |case| keep(case, &[Topic::Decisions]))
 }
 
 /// R13: a leader runs phase 1 for its first entry, and not for those that follow.
-pub fn a_leader_prepares_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_leader_prepares_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8, 0..3_u8, vec(1..4_usize, 1..4)).prop_flat_map(|(m, acceptors, leader, runs)| {
         let stopped = subsequence(
             (0..acceptors).collect::<Vec<u8>>(),
@@ -70,23 +70,23 @@ pub fn a_leader_prepares_once(trial: &mut Trial<Script>) -> Verdict {
             steps
         })
     });
-    let verdict = trial.cases(96).forall(script, |case| keep(case, &[Topic::Prepares]));
-    unless_silent(trial, About::Leaders, verdict)
+    let verdict = property.cases(96).forall(script, |case| keep(case, &[Topic::Prepares]));
+    unless_silent(property, About::Leaders, verdict)
 }
 
 /// R13: who takes over runs phase 1.
-pub fn a_new_leader_prepares(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_leader_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8, vec(0..4_u8, 1..7)).prop_map(|(m, acceptors, leaders)| {
         let appended = leaders.into_iter().flat_map(|leader| [append(m, leader), prepares(m)]);
         [vec![new_log(m, acceptors), prepares(m)], appended.collect()].concat()
     });
-    let verdict = trial.cases(96).forall(script, |case| keep(case, &[Topic::Prepares]));
-    unless_silent(trial, About::Leaders, verdict)
+    let verdict = property.cases(96).forall(script, |case| keep(case, &[Topic::Prepares]));
+    unless_silent(property, About::Leaders, verdict)
 }
 
 /// R12, R13: a leader that was replaced is told of its rival, and appends nothing; it takes over again the next time.
 /// Acceptors that stopped and went on since have kept their promises.
-pub fn a_deposed_leader_is_told(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_deposed_leader_is_told(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8).prop_flat_map(|(m, acceptors)| {
         let restart = (0..acceptors).flat_map(|acceptor| [stop(m, acceptor), recover(m, acceptor)]);
         let event = prop_oneof![
@@ -95,7 +95,7 @@ pub fn a_deposed_leader_is_told(trial: &mut Trial<Script>) -> Verdict {
         ];
         vec(event, 2..14).prop_map(move |events| [vec![new_log(m, acceptors)], events.concat(), vec![log(m)]].concat())
     });
-    trial.forall(script, |case| keep(case, &[Topic::Decisions, Topic::Entries]))
+    property.forall(script, |case| keep(case, &[Topic::Decisions, Topic::Entries]))
 }
 
 /// Up to three leaders append, and acceptors stop and go on; some questions after each.
@@ -300,7 +300,7 @@ fn is_rival(decision: Decision, leader: u8) -> bool {
 }
 
 /// Walks through what was done with logs, and compares what the law is about with what the contract permits.
-fn keep(case: &Case<'_, Script>, topics: &[Topic]) -> Result<(), Objection> {
+fn keep(case: &Case<'_, Script>, topics: &[Topic]) -> Result<(), Violation> {
     let mut logs = BTreeMap::<Slot, Known>::new();
     for (at, step, seen) in case.steps() {
         let m = match step {
@@ -319,14 +319,14 @@ fn keep(case: &Case<'_, Script>, topics: &[Topic]) -> Result<(), Objection> {
         };
         let known = logs.entry(*m).or_insert_with(|| Known::new(5));
         let (topic, said) = match (step, seen) {
-            (Step::append { leader, .. }, Seen::append(decision)) => {
+            (Step::append { leader, .. }, Response::append(decision)) => {
                 known.appended += 1;
                 let said = known.permits(*leader, *decision);
                 known.append(*leader, *decision);
                 (Topic::Decisions, said)
             }
-            (_, Seen::log(log)) => (Topic::Entries, known.shows(log)),
-            (_, Seen::prepares(count)) => (Topic::Prepares, known.prepared(*count)),
+            (_, Response::log(log)) => (Topic::Entries, known.shows(log)),
+            (_, Response::prepares(count)) => (Topic::Prepares, known.prepared(*count)),
             (Step::stop { acceptor, .. }, _) => {
                 if *acceptor < known.acceptors {
                     known.stopped.insert(*acceptor);
@@ -342,7 +342,7 @@ fn keep(case: &Case<'_, Script>, topics: &[Topic]) -> Result<(), Objection> {
             _ => continue,
         };
         if topics.contains(&topic) {
-            said.map_err(|text| Objection::at(at, text))?;
+            said.map_err(|text| Violation::at(at, text))?;
         }
     }
     Ok(())

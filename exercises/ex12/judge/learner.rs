@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Number, Script, Seen, Slot, Step, Word, steps::*, word_of};
-use judge::{Case, Objection, Trial, Verdict};
+use ex12_protocol::{Number, Response, Script, Slot, Step, Word, steps::*, word_of};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{is_majority, number, slot};
+use crate::judge::{is_majority, number, slot};
 
 /// R8: a value is learned when more than half of the acceptors have accepted it, and no sooner.
-pub fn a_majority_of_acceptors_is_needed(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_majority_of_acceptors_is_needed(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), number(), 1..=7_u8).prop_flat_map(|(l, number, total)| {
         let acceptors = Just((0..total).collect::<Vec<u8>>()).prop_shuffle();
         acceptors.prop_map(move |acceptors| {
@@ -17,29 +17,29 @@ pub fn a_majority_of_acceptors_is_needed(trial: &mut Trial<Script>) -> Verdict {
             [vec![learned(l, total)], acceptors.into_iter().flat_map(heard).collect()].concat()
         })
     });
-    trial.cases(96).forall(script, knows)
+    property.cases(96).forall(script, knows)
 }
 
 /// R8: an acceptor that is heard of again counts once.
-pub fn a_repeated_message_counts_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_repeated_message_counts_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), number(), 2..=5_u8).prop_flat_map(|(l, number, total)| {
         let heard = (0..total).prop_map(move |from| [learn(l, number, word_of(number), from), learned(l, total)]);
         vec(heard, 1..8).prop_map(|heard| heard.concat())
     });
-    trial.forall(script, knows)
+    property.forall(script, knows)
 }
 
 /// R8: acceptances under different numbers do not add up, also if they are of the same value.
-pub fn numbers_are_counted_apart(trial: &mut Trial<Script>) -> Verdict {
+pub fn numbers_are_counted_apart(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 3..=5_u8).prop_flat_map(|(l, total)| {
         let heard = (0..total, number()).prop_map(move |(from, number)| [learn(l, number, 7, from), learned(l, total)]);
         vec(heard, 1..10).prop_map(|heard| heard.concat())
     });
-    trial.forall(script, knows)
+    property.forall(script, knows)
 }
 
 /// R8: the order of the messages does not matter: an acceptance counts, whatever its acceptor has accepted since.
-pub fn what_was_accepted_before_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_was_accepted_before_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     // Some have accepted a value before that nobody else did: so only the last one was ever chosen.
     let script = (slot(), 3..=5_u8, vec(0..5_u8, 1..6)).prop_flat_map(|(l, total, older)| {
         let last = Number { round: 3, proposer: 1 };
@@ -59,7 +59,7 @@ pub fn what_was_accepted_before_counts(trial: &mut Trial<Script>) -> Verdict {
                 .collect::<Vec<_>>()
         })
     });
-    trial.forall(script, knows)
+    property.forall(script, knows)
 }
 
 /// What a learner heard: by number, the value and who accepted it.
@@ -88,7 +88,7 @@ impl News {
 }
 
 /// Each learner knows what it heard, no more and no less. A script that no run of Paxos could bring about proves nothing.
-fn knows(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn knows(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut news = BTreeMap::<Slot, News>::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
@@ -98,7 +98,7 @@ fn knows(case: &Case<'_, Script>) -> Result<(), Objection> {
                     return Ok(());
                 }
             }
-            (Step::learned { l, total }, Seen::learned(known)) => {
+            (Step::learned { l, total }, Response::learned(known)) => {
                 let news = news.entry(*l).or_default();
                 let chosen = news.chosen(usize::from(*total));
                 if chosen.len() > 1 || news.last() >= *total {
@@ -107,7 +107,7 @@ fn knows(case: &Case<'_, Script>) -> Result<(), Objection> {
                 let right = chosen.first().copied();
                 if *known != right {
                     let text = format!("by what it heard, it knows {right:?}; it says {known:?}");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             _ => {}

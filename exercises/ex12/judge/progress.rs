@@ -3,29 +3,29 @@
 use std::collections::BTreeMap;
 
 use ex12_protocol::{Happening, Place, Reach, Script, Step, Vote, Word, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::cluster::{DEFAULT, events, schedule, size};
-use crate::is_majority;
-use crate::learner::News;
+use crate::judge::cluster::{DEFAULT, events, schedule, size};
+use crate::judge::is_majority;
+use crate::judge::learner::News;
 
 /// R10: after any schedule, a proposer that is alone with a majority has a value chosen and learned in two attempts.
-pub fn a_majority_decides_in_a_cluster(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn a_majority_decides_in_a_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(128)
         .forall_then(schedule(Just(3)), &[settle(0, 0b110)], settled)
 }
 
 /// R9, R10: a proposer that is alone with three of five acceptors has a value chosen: the same one, if one was chosen before.
-pub fn a_decision_is_found_again(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn a_decision_is_found_again(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(192)
         .forall_then(schedule(Just(5)), &[settle(1, 0b1_0110)], settled)
 }
 
 /// After the last step all learners know the same, which is what was chosen before, if anything was.
-fn settled(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn settled(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut votes = News::default();
     let mut total = DEFAULT;
     for (at, step, seen) in case.steps() {
@@ -35,7 +35,7 @@ fn settled(case: &Case<'_, Script>) -> Result<(), Objection> {
             Step::settle { reach, .. } if !is_majority(within(*reach, total), total) => return Ok(()),
             Step::settle { .. } => {
                 let before = votes.chosen(total).first().copied();
-                return outcome(events(seen), before).map_err(|text| Objection::at(at, text));
+                return outcome(events(seen), before).map_err(|text| Violation::at(at, text));
             }
             _ => {}
         }

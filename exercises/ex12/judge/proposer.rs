@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Number, Order, Script, Seen, Slot, Step, Word, steps::*, word_of};
-use judge::{Case, Objection, Trial, Verdict};
+use ex12_protocol::{Number, Order, Response, Script, Slot, Step, Word, steps::*, word_of};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, option, prelude::*};
 
-use crate::{is_majority, number, slot};
+use crate::judge::{is_majority, number, slot};
 
 /// The first of the values that proposers want; those told of are smaller.
 const OWN: Word = 9000;
@@ -15,21 +15,21 @@ const OWN: Word = 9000;
 const EARLIER: usize = 5;
 
 /// R1: numbers compare by round, and within a round by proposer.
-pub fn numbers_compare_by_round_first(trial: &mut Trial<Script>) -> Verdict {
+pub fn numbers_compare_by_round_first(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(
         (number(), number()).prop_map(|(left, right)| compare(left, right)),
         1..6,
     );
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::compare { left, right }, Seen::compare(order)) = (step, seen) {
+            if let (Step::compare { left, right }, Response::compare(order)) = (step, seen) {
                 let truth = match left.cmp(right) {
                     std::cmp::Ordering::Less => Order::Less,
                     std::cmp::Ordering::Equal => Order::Equal,
                     std::cmp::Ordering::Greater => Order::Greater,
                 };
                 if *order != truth {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("by round, then by proposer, it is {truth:?}"),
                     ));
@@ -41,13 +41,13 @@ pub fn numbers_compare_by_round_first(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R1: the numbers of a proposer carry its name, and each is higher than the one before.
-pub fn a_proposal_has_a_number_of_its_own(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_proposal_has_a_number_of_its_own(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(slot().prop_map(prepare), 1..10);
-    trial.cases(64).forall(script, |case| believe(case, Aspect::Numbers))
+    property.cases(64).forall(script, |case| believe(case, Aspect::Numbers))
 }
 
 /// R6: after a refusal, also of an older proposal, the next number exceeds its `highest_seen`.
-pub fn a_refusal_is_outbid(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_refusal_is_outbid(property: &mut PropertyRunner<Script>) -> Verdict {
     let seen = (0..40_u64, 0..6_u64).prop_map(|(round, proposer)| Number { round, proposer });
     let script = slot().prop_flat_map(move |p| {
         let refusal = (0..5_u8, 0..2_u8, seen.clone());
@@ -55,20 +55,20 @@ pub fn a_refusal_is_outbid(trial: &mut Trial<Script>) -> Verdict {
         let attempt = vec(refusal, 0..4).prop_map(move |refusals| [vec![prepare(p)], refusals].concat());
         vec(attempt, 2..5).prop_map(|attempts| attempts.concat())
     });
-    trial.forall(script, |case| believe(case, Aspect::Numbers))
+    property.forall(script, |case| believe(case, Aspect::Numbers))
 }
 
 /// R5: more than half of the acceptors, counted once each, are a quorum, and no fewer.
-pub fn promises_are_counted_by_acceptor(trial: &mut Trial<Script>) -> Verdict {
+pub fn promises_are_counted_by_acceptor(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=7_u8).prop_flat_map(|(p, total)| {
         let promised = (0..total).prop_map(move |from| vec![promise(p, from, 0, None), quorum(p, total)]);
         vec(promised, 1..12).prop_map(move |steps| [vec![quorum(p, total), prepare(p)], steps.concat()].concat())
     });
-    trial.forall(script, |case| believe(case, Aspect::Quorum))
+    property.forall(script, |case| believe(case, Aspect::Quorum))
 }
 
 /// R5: refusals are no promises, nor is a message of another kind; and they take no promise away.
-pub fn refusals_do_not_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn refusals_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 2..=5_u8).prop_flat_map(|(p, total)| {
         let answer = (0..total, 0..4_u8, 9..13_u64).prop_map(move |(from, kind, round)| match kind {
             0 | 1 => promise(p, from, 0, None),
@@ -78,11 +78,11 @@ pub fn refusals_do_not_count(trial: &mut Trial<Script>) -> Verdict {
         vec(answer.prop_map(move |answer| vec![answer, quorum(p, total)]), 1..10)
             .prop_map(move |steps| [vec![prepare(p)], steps.concat()].concat())
     });
-    trial.forall(script, |case| believe(case, Aspect::Quorum))
+    property.forall(script, |case| believe(case, Aspect::Quorum))
 }
 
 /// R5: promises of an older proposal do not count, whenever they arrive.
-pub fn older_promises_do_not_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn older_promises_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8).prop_flat_map(|(p, total)| {
         let event = prop_oneof![
             1 => Just(prepare(p)),
@@ -91,11 +91,11 @@ pub fn older_promises_do_not_count(trial: &mut Trial<Script>) -> Verdict {
         vec(event.prop_map(move |event| vec![event, quorum(p, total)]), 1..14)
             .prop_map(move |steps| [vec![prepare(p), prepare(p)], steps.concat()].concat())
     });
-    trial.forall(script, |case| believe(case, Aspect::Quorum))
+    property.forall(script, |case| believe(case, Aspect::Quorum))
 }
 
 /// R7: an offer needs the promises of a majority, of the current proposal.
-pub fn nothing_is_offered_without_a_majority(trial: &mut Trial<Script>) -> Verdict {
+pub fn nothing_is_offered_without_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8).prop_flat_map(|(p, total)| {
         let event = prop_oneof![
             1 => Just(prepare(p)),
@@ -104,29 +104,29 @@ pub fn nothing_is_offered_without_a_majority(trial: &mut Trial<Script>) -> Verdi
         vec(event.prop_map(move |event| vec![event, accept(p, OWN, total)]), 1..8)
             .prop_map(move |steps| [vec![accept(p, OWN, total)], steps.concat()].concat())
     });
-    trial.forall(script, |case| believe(case, Aspect::Readiness))
+    property.forall(script, |case| believe(case, Aspect::Readiness))
 }
 
 /// R7: the value of the highest number told of is offered, whatever the proposer wants, in whichever order it was told.
-pub fn the_highest_value_told_of_is_offered(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_highest_value_told_of_is_offered(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=7_u8).prop_flat_map(|(p, total)| {
         promised(p, total, option::weighted(0.8, number()).boxed())
             .prop_map(move |steps| [begun(p), steps, vec![accept(p, OWN, total)]].concat())
     });
-    trial.forall(script, |case| believe(case, Aspect::Offer))
+    property.forall(script, |case| believe(case, Aspect::Offer))
 }
 
 /// R7: a proposer that is told of nothing offers its own value.
-pub fn its_own_value_if_told_of_none(trial: &mut Trial<Script>) -> Verdict {
+pub fn its_own_value_if_told_of_none(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8, OWN..OWN + 9).prop_flat_map(|(p, total, own)| {
         promised(p, total, Just(None).boxed())
             .prop_map(move |steps| [vec![prepare(p)], steps, vec![accept(p, own, total)]].concat())
     });
-    trial.cases(64).forall(script, |case| believe(case, Aspect::Offer))
+    property.cases(64).forall(script, |case| believe(case, Aspect::Offer))
 }
 
 /// R7: what was offered under a number is offered again, though the proposer wants something else or was told more since.
-pub fn an_offer_is_never_changed(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_offer_is_never_changed(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 2..=5_u8).prop_flat_map(|(p, total)| {
         let told = option::weighted(0.3, number()).boxed();
         let offers = promised(p, total, told).prop_map(move |steps| {
@@ -135,11 +135,11 @@ pub fn an_offer_is_never_changed(trial: &mut Trial<Script>) -> Verdict {
         });
         offers.prop_map(move |offers| [begun(p), offers].concat())
     });
-    trial.forall(script, |case| believe(case, Aspect::Offer))
+    property.forall(script, |case| believe(case, Aspect::Offer))
 }
 
 /// R5, R7: a new proposal begins without promises, and without what they told.
-pub fn a_new_proposal_begins_anew(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_proposal_begins_anew(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u8).prop_flat_map(|(p, total)| {
         // Who promises twice tells the same: no acceptor forgets what it has accepted.
         let told = vec(option::weighted(0.3, number()), usize::from(total));
@@ -149,7 +149,7 @@ pub fn a_new_proposal_begins_anew(trial: &mut Trial<Script>) -> Verdict {
             [begun(p), before, again, after, vec![accept(p, OWN + 2, total)]].concat()
         })
     });
-    trial.forall(script, |case| believe(case, Aspect::Offer))
+    property.forall(script, |case| believe(case, Aspect::Offer))
 }
 
 /// A proposal with an own number above all that is told of.
@@ -247,11 +247,11 @@ impl Belief {
 /// An acceptor that both promises and refuses the same proposal is one whose answers overtook each other. Whether it counts
 /// is open, so that such a script proves nothing. Nor does one that was cut down to what cannot happen: an acceptor that has
 /// accepted what is not below its promise, or is not one of all.
-fn believe(case: &Case<'_, Script>, aspect: Aspect) -> Result<(), Objection> {
+fn believe(case: &Case<'_, Script>, aspect: Aspect) -> Result<(), Violation> {
     let mut beliefs = BTreeMap::<Slot, Belief>::new();
     for (at, step, seen) in case.steps() {
-        let objection = match (step, seen) {
-            (Step::prepare { p }, Seen::prepare(number)) => {
+        let violation = match (step, seen) {
+            (Step::prepare { p }, Response::prepare(number)) => {
                 let said = beliefs.entry(*p).or_default().begin(*p, *number);
                 if aspect == Aspect::Numbers { said } else { Ok(()) }
             }
@@ -282,13 +282,13 @@ fn believe(case: &Case<'_, Script>, aspect: Aspect) -> Result<(), Objection> {
             {
                 return Ok(());
             }
-            (Step::quorum { p, total }, Seen::quorum(answer)) if aspect == Aspect::Quorum => {
+            (Step::quorum { p, total }, Response::quorum(answer)) if aspect == Aspect::Quorum => {
                 let belief = beliefs.entry(*p).or_default();
                 let count = belief.promises.len();
                 let text = || format!("{count} of {total} acceptors have promised the current proposal: {answer}");
                 (*answer == belief.is_ready(*total)).then_some(()).ok_or_else(text)
             }
-            (Step::accept { p, own, total }, Seen::accept(offer)) => {
+            (Step::accept { p, own, total }, Response::accept(offer)) => {
                 let belief = beliefs.entry(*p).or_default();
                 let right = belief.offer(*own, *total);
                 let is_right = match aspect {
@@ -302,7 +302,7 @@ fn believe(case: &Case<'_, Script>, aspect: Aspect) -> Result<(), Objection> {
             }
             _ => Ok(()),
         };
-        objection.map_err(|text| Objection::at(at, text))?;
+        violation.map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }

@@ -5,16 +5,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex12_protocol::{Happening, Number, Place, Reply, Script, Vote, Word};
-use judge::{Trial, Verdict};
+use judge::{PropertyRunner, Verdict};
 
-use crate::cluster::{MANY_SCHEDULES, SCHEDULES, always, follow};
-use crate::is_majority;
-use crate::learner::News;
-use crate::silence::{About, unless_silent};
+use crate::judge::cluster::{MANY_SCHEDULES, SCHEDULES, always, follow};
+use crate::judge::is_majority;
+use crate::judge::learner::News;
+use crate::judge::silence::{About, unless_silent};
 
 /// R9: acceptors never choose two values: once one has had a majority under a number, no other ever has, under any number.
-pub fn one_value_is_chosen(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, MANY_SCHEDULES, |case| {
+pub fn one_value_is_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, MANY_SCHEDULES, |case| {
         let mut votes = BTreeMap::<(Number, Word), BTreeSet<Place>>::new();
         let mut chosen: Option<(Number, Word)> = None;
         follow(case, |total, happening| {
@@ -35,12 +35,12 @@ pub fn one_value_is_chosen(trial: &mut Trial<Script>) -> Verdict {
             }
         })
     });
-    unless_silent(trial, About::Choices, verdict)
+    unless_silent(property, About::Choices, verdict)
 }
 
 /// R8, R9: a learner knows a value exactly when it has heard that a majority accepted it under one number.
-pub fn learners_know_what_was_chosen(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, SCHEDULES, |case| {
+pub fn learners_know_what_was_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, SCHEDULES, |case| {
         let mut news = BTreeMap::<Place, News>::new();
         follow(case, |total, happening| match happening {
             Happening::Told(learner, acceptor, number, word) => {
@@ -60,12 +60,12 @@ pub fn learners_know_what_was_chosen(trial: &mut Trial<Script>) -> Verdict {
             _ => Ok(()),
         })
     });
-    unless_silent(trial, About::Learning, verdict)
+    unless_silent(property, About::Learning, verdict)
 }
 
 /// R9: no two learners ever know different values, and none changes its mind.
-pub fn learners_never_disagree(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, MANY_SCHEDULES, |case| {
+pub fn learners_never_disagree(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, MANY_SCHEDULES, |case| {
         let mut known: Option<(Place, Word)> = None;
         let mut knowing = BTreeSet::new();
         follow(case, |_, happening| match happening {
@@ -85,12 +85,12 @@ pub fn learners_never_disagree(trial: &mut Trial<Script>) -> Verdict {
             _ => Ok(()),
         })
     });
-    unless_silent(trial, About::Learning, verdict)
+    unless_silent(property, About::Learning, verdict)
 }
 
 /// R9: what is offered was somebody's wish, and what is learned was offered.
-pub fn only_proposed_values_are_offered(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, SCHEDULES, |case| {
+pub fn only_proposed_values_are_offered(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, SCHEDULES, |case| {
         let (mut wishes, mut offers) = (BTreeSet::new(), BTreeSet::new());
         follow(case, |_, happening| match happening {
             Happening::Offered(_, own, offer) => {
@@ -104,12 +104,12 @@ pub fn only_proposed_values_are_offered(trial: &mut Trial<Script>) -> Verdict {
             _ => Ok(()),
         })
     });
-    unless_silent(trial, About::Offers, verdict)
+    unless_silent(property, About::Offers, verdict)
 }
 
 /// R2, R3, R9: no acceptor takes part in anything below a number that it has promised or accepted.
-pub fn acceptors_keep_their_promises(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, SCHEDULES, |case| {
+pub fn acceptors_keep_their_promises(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, SCHEDULES, |case| {
         let mut bound = BTreeMap::<Place, Number>::new();
         follow(case, |_, happening| {
             let (acceptor, number, verb) = match happening {
@@ -125,12 +125,12 @@ pub fn acceptors_keep_their_promises(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         })
     });
-    unless_silent(trial, About::Acceptances, verdict)
+    unless_silent(property, About::Acceptances, verdict)
 }
 
 /// R4, R9: every promise tells of what the acceptor accepted under the highest number.
-pub fn promises_tell_the_truth(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = always(trial, SCHEDULES, |case| {
+pub fn promises_tell_the_truth(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = always(property, SCHEDULES, |case| {
         let mut accepted = BTreeMap::<Place, (Number, Word)>::new();
         follow(case, |_, happening| match happening {
             Happening::Voted(acceptor, number, word, Vote::Accepted(_)) => {
@@ -149,5 +149,5 @@ pub fn promises_tell_the_truth(trial: &mut Trial<Script>) -> Verdict {
             _ => Ok(()),
         })
     });
-    unless_silent(trial, About::Promises, verdict)
+    unless_silent(property, About::Promises, verdict)
 }

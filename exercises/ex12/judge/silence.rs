@@ -1,9 +1,9 @@
 //! Roles that say nothing. Most laws compare what was said, so they hold for whoever promises, offers and learns nothing.
 
-use ex12_protocol::{Decision, Happening, Number, Reply, Script, Seen, Step, Vote, steps::*};
-use judge::{Trial, Verdict};
+use ex12_protocol::{Decision, Happening, Number, Reply, Response, Script, Step, Vote, steps::*};
+use judge::{PropertyRunner, Verdict};
 
-use crate::cluster::events;
+use crate::judge::cluster::events;
 
 /// What a law is about: what has to happen at least once for the law to say anything.
 #[derive(Clone, Copy)]
@@ -69,20 +69,20 @@ impl About {
 }
 
 /// The verdict on a law, unless it passed because there is nothing that it could be about.
-pub fn unless_silent(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Verdict {
+pub fn unless_silent(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let (script, text) = about.script();
-    trial.unless_idle(verdict, &script, text, is_something)
+    property.require_progress(verdict, &script, text, is_something)
 }
 
-fn is_something(seen: &Seen) -> bool {
+fn is_something(seen: &Response) -> bool {
     match seen {
-        Seen::receive_prepare(reply) => matches!(reply, Reply::Promise { .. }),
-        Seen::receive_accept(vote) => matches!(vote, Vote::Accepted(_)),
-        Seen::accept(offer) => offer.is_some(),
-        Seen::learned(word) => word.is_some(),
-        Seen::decide(decision) | Seen::append(decision) => matches!(decision, Decision::Chosen(_)),
-        Seen::log(entries) => !entries.is_empty(),
-        Seen::prepares(count) => *count > 0,
+        Response::receive_prepare(reply) => matches!(reply, Reply::Promise { .. }),
+        Response::receive_accept(vote) => matches!(vote, Vote::Accepted(_)),
+        Response::accept(offer) => offer.is_some(),
+        Response::learned(word) => word.is_some(),
+        Response::decide(decision) | Response::append(decision) => matches!(decision, Decision::Chosen(_)),
+        Response::log(entries) => !entries.is_empty(),
+        Response::prepares(count) => *count > 0,
         _ => events(seen)
             .iter()
             .any(|happening| matches!(happening, Happening::Voted(_, _, _, Vote::Accepted(_)))),

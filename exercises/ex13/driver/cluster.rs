@@ -5,10 +5,10 @@ use ex13::{MemStorage, RaftMetrics, RaftNode, RaftState, Request, Router};
 use ex13_protocol::{Look, Reply, Role, voters};
 use openraft::storage::RaftLogStorage;
 use openraft::{Config, SnapshotPolicy};
+use runner::{LiteMap, LiteSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
-use witness::{LiteMap, LiteSet};
 
 /// How often somebody who waits looks again, in virtual time.
 pub(super) const STEP: Duration = Duration::from_millis(10);

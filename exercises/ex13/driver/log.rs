@@ -1,6 +1,6 @@
 //! The log of one storage, by the course's methods and by the library's traits.
 
-use super::{PATIENCE, World};
+use super::{Driver, PATIENCE};
 use ex13::{Entry, EntryPayload, LogId, Request, TypeConfig};
 use ex13_protocol::{Ends, Place, Record};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
@@ -51,7 +51,7 @@ fn record(entry: openraft::Entry<TypeConfig>) -> Record {
     (place(entry.log_id), value)
 }
 
-pub(super) fn append_to_log(world: &mut World, term: u64, values: Vec<Vec<u8>>) -> bool {
+pub(super) fn append_to_log(world: &mut Driver, term: u64, values: Vec<Vec<u8>>) -> bool {
     let places = world.track.append(term, values.len());
     let entries = places.into_iter().zip(values).map(|(place, value)| Entry {
         log_id: local(place),
@@ -62,7 +62,7 @@ pub(super) fn append_to_log(world: &mut World, term: u64, values: Vec<Vec<u8>>) 
     entries.is_empty() || world.runtime.block_on(world.storage.append_to_log(entries)).is_ok()
 }
 
-pub(super) fn delete_conflict_logs(world: &mut World, count: u8) -> bool {
+pub(super) fn delete_conflict_logs(world: &mut Driver, count: u8) -> bool {
     match world.track.truncate(count) {
         Some(first) => world
             .runtime
@@ -72,7 +72,7 @@ pub(super) fn delete_conflict_logs(world: &mut World, count: u8) -> bool {
     }
 }
 
-pub(super) fn get_log_state(world: &mut World) -> Ends {
+pub(super) fn get_log_state(world: &mut Driver) -> Ends {
     let state = world.runtime.block_on(world.storage.get_log_state());
     let state = state.expect("`get_log_state` fails");
     Ends {
@@ -81,7 +81,7 @@ pub(super) fn get_log_state(world: &mut World) -> Ends {
     }
 }
 
-pub(super) fn try_get_log_entries(world: &mut World, from: u64, to: u64) -> Vec<Record> {
+pub(super) fn try_get_log_entries(world: &mut Driver, from: u64, to: u64) -> Vec<Record> {
     let entries = world
         .runtime
         .block_on(world.storage.try_get_log_entries(from..to.max(from)));
@@ -89,7 +89,7 @@ pub(super) fn try_get_log_entries(world: &mut World, from: u64, to: u64) -> Vec<
     entries.into_iter().map(local_record).collect()
 }
 
-pub(super) fn append(world: &mut World, term: u64, values: Vec<Vec<u8>>) -> bool {
+pub(super) fn append(world: &mut Driver, term: u64, values: Vec<Vec<u8>>) -> bool {
     let places = world.track.append(term, values.len());
     let entries = places.into_iter().zip(values).map(|(place, value)| openraft::Entry {
         log_id: id(place),
@@ -105,7 +105,7 @@ pub(super) fn append(world: &mut World, term: u64, values: Vec<Vec<u8>>) -> bool
     matches!(appended, Ok(Ok(())))
 }
 
-pub(super) fn truncate(world: &mut World, count: u8) -> bool {
+pub(super) fn truncate(world: &mut Driver, count: u8) -> bool {
     match world.track.truncate(count) {
         Some(first) => {
             let truncating = RaftLogStorage::truncate(&mut world.storage, id(first));
@@ -115,7 +115,7 @@ pub(super) fn truncate(world: &mut World, count: u8) -> bool {
     }
 }
 
-pub(super) fn purge(world: &mut World, count: u8) -> bool {
+pub(super) fn purge(world: &mut Driver, count: u8) -> bool {
     match world.track.purge(count) {
         Some(last) => {
             let purging = RaftLogStorage::purge(&mut world.storage, id(last));
@@ -125,7 +125,7 @@ pub(super) fn purge(world: &mut World, count: u8) -> bool {
     }
 }
 
-pub(super) fn ends(world: &mut World) -> Ends {
+pub(super) fn ends(world: &mut Driver) -> Ends {
     let state = world
         .runtime
         .block_on(RaftLogStorage::get_log_state(&mut world.storage));
@@ -136,13 +136,13 @@ pub(super) fn ends(world: &mut World) -> Ends {
     }
 }
 
-pub(super) fn read(world: &mut World, from: u64, to: u64) -> Vec<Record> {
+pub(super) fn read(world: &mut Driver, from: u64, to: u64) -> Vec<Record> {
     let reading = RaftLogReader::try_get_log_entries(&mut world.storage, from..=to.max(from));
     let entries = world.runtime.block_on(reading).expect("`try_get_log_entries` fails");
     entries.into_iter().map(record).collect()
 }
 
-pub(super) fn read_apart(world: &mut World, from: u64) -> Vec<Record> {
+pub(super) fn read_apart(world: &mut Driver, from: u64) -> Vec<Record> {
     let entries = world.runtime.block_on(async {
         let mut reader = RaftLogStorage::get_log_reader(&mut world.storage).await;
         RaftLogReader::try_get_log_entries(&mut reader, from..).await
@@ -151,7 +151,7 @@ pub(super) fn read_apart(world: &mut World, from: u64) -> Vec<Record> {
     entries.into_iter().map(record).collect()
 }
 
-pub(super) fn save_vote(world: &mut World, term: u64, node: u64, committed: bool) -> bool {
+pub(super) fn save_vote(world: &mut Driver, term: u64, node: u64, committed: bool) -> bool {
     let vote = if committed {
         Vote::new_committed(term, node)
     } else {
@@ -161,7 +161,7 @@ pub(super) fn save_vote(world: &mut World, term: u64, node: u64, committed: bool
     world.runtime.block_on(saving).is_ok()
 }
 
-pub(super) fn read_vote(world: &mut World) -> Option<(u64, u64, bool)> {
+pub(super) fn read_vote(world: &mut Driver) -> Option<(u64, u64, bool)> {
     let vote = world.runtime.block_on(RaftLogStorage::read_vote(&mut world.storage));
     let vote = vote.expect("`read_vote` fails")?;
     Some((vote.leader_id.term, vote.leader_id.node_id, vote.committed))

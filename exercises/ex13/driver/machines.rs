@@ -1,13 +1,13 @@
 //! State machines by slot, each with a storage of its own, and snapshots that go from one to another.
 
-use super::{World, answered, log};
+use super::{Driver, answered, log};
 use ex13::{KvStateMachine, MemStorage, NodeInfo, Request, TypeConfig};
 use ex13_protocol::{Op, Progress, Reply, Slot};
 use openraft::storage::{RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta};
 use openraft::{Entry, EntryPayload, Membership, StoredMembership};
+use runner::LiteMap;
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt};
-use witness::LiteMap;
 
 /// The machines of a script, and its snapshots.
 #[derive(Default)]
@@ -113,7 +113,7 @@ impl Machine {
     }
 }
 
-pub(super) fn apply(world: &mut World, m: Slot, ops: Vec<Op>) -> Vec<Reply> {
+pub(super) fn apply(world: &mut Driver, m: Slot, ops: Vec<Op>) -> Vec<Reply> {
     // The library never does that.
     if ops.is_empty() {
         return Vec::new();
@@ -127,19 +127,19 @@ pub(super) fn apply(world: &mut World, m: Slot, ops: Vec<Op>) -> Vec<Reply> {
     })
 }
 
-pub(super) fn value(world: &mut World, m: Slot, key: &str) -> Option<Vec<u8>> {
+pub(super) fn value(world: &mut Driver, m: Slot, key: &str) -> Option<Vec<u8>> {
     world
         .runtime
         .block_on(async { world.machines.at(m).await.machine.get(key).await })
 }
 
-pub(super) fn applied_state(world: &mut World, m: Slot) -> Progress {
+pub(super) fn applied_state(world: &mut Driver, m: Slot) -> Progress {
     world
         .runtime
         .block_on(async { world.machines.at(m).await.progress().await })
 }
 
-pub(super) fn build_snapshot(world: &mut World, m: Slot, s: Slot) -> Progress {
+pub(super) fn build_snapshot(world: &mut Driver, m: Slot, s: Slot) -> Progress {
     world.runtime.block_on(async {
         let machine = world.machines.at(m).await;
         let at = machine.at;
@@ -158,7 +158,7 @@ pub(super) fn build_snapshot(world: &mut World, m: Slot, s: Slot) -> Progress {
     })
 }
 
-pub(super) fn install_snapshot(world: &mut World, m: Slot, s: Slot) -> bool {
+pub(super) fn install_snapshot(world: &mut Driver, m: Slot, s: Slot) -> bool {
     world.runtime.block_on(async {
         let Some(sent) = world.machines.snapshots.remove(&s) else {
             return false;
@@ -179,7 +179,7 @@ pub(super) fn install_snapshot(world: &mut World, m: Slot, s: Slot) -> bool {
     })
 }
 
-pub(super) fn current_snapshot(world: &mut World, m: Slot) -> Option<Progress> {
+pub(super) fn current_snapshot(world: &mut Driver, m: Slot) -> Option<Progress> {
     world.runtime.block_on(async {
         let machine = &mut world.machines.at(m).await.machine;
         let snapshot = machine.get_current_snapshot().await;
@@ -188,7 +188,7 @@ pub(super) fn current_snapshot(world: &mut World, m: Slot) -> Option<Progress> {
     })
 }
 
-pub(super) fn reopen(world: &mut World, m: Slot) -> Progress {
+pub(super) fn reopen(world: &mut Driver, m: Slot) -> Progress {
     world.runtime.block_on(async {
         let machine = world.machines.at(m).await;
         machine.machine = open(&machine.storage).await;

@@ -2,16 +2,16 @@
 //!
 //! Whatever the network makes to reach a peer, the reference's `Connection` or another type, is only used by its trait.
 
-use super::{PATIENCE, World};
+use super::{Driver, PATIENCE};
 use ex13::{MemStorage, NodeInfo, RaftNode, Router};
 use ex13_protocol::Called;
 use openraft::error::RPCError;
 use openraft::network::{RPCOption, RaftNetwork, RaftNetworkFactory};
 use openraft::raft::VoteRequest;
 use openraft::{Config, Vote};
+use runner::{LiteMap, LiteSet};
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
-use witness::{LiteMap, LiteSet};
 
 /// Nodes 1 to 3, started when the first of them is needed.
 #[derive(Default)]
@@ -32,7 +32,7 @@ impl Peers {
     }
 }
 
-pub(super) fn call(world: &mut World, from: u8, to: u8, term: u64) -> Called {
+pub(super) fn call(world: &mut Driver, from: u8, to: u8, term: u64) -> Called {
     // Whether the network would carry it is open: nobody is there to call.
     if world.peers.stopped.contains(&from) {
         return Called::Lost;
@@ -61,15 +61,15 @@ pub(super) fn call(world: &mut World, from: u8, to: u8, term: u64) -> Called {
     })
 }
 
-pub(super) fn cut(world: &mut World, n: u8) {
+pub(super) fn cut(world: &mut Driver, n: u8) {
     world.peers.router.isolate(n.into());
 }
 
-pub(super) fn mend(world: &mut World, n: u8) {
+pub(super) fn mend(world: &mut Driver, n: u8) {
     world.peers.router.reconnect(n.into());
 }
 
-pub(super) fn halt(world: &mut World, n: u8) {
+pub(super) fn halt(world: &mut Driver, n: u8) {
     world.peers.stopped.insert(n);
     world.runtime.block_on(async {
         world.peers.begin().await;

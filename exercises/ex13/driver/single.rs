@@ -1,7 +1,7 @@
 //! Nodes on their own: one that is a cluster, one that belongs to none, one that has stopped.
 
 use super::cluster::{STEP, said, set_request};
-use super::{PATIENCE, World, answered, founded, outcome};
+use super::{Driver, PATIENCE, answered, founded, outcome};
 use ex13::{MemStorage, RaftNode, Router};
 use ex13_protocol::{Look, Nonsense, Reply};
 use openraft::Config;
@@ -18,7 +18,7 @@ async fn new(id: u64) -> RaftNode {
     node
 }
 
-pub(super) fn lone(world: &mut World, id: u64) -> Look {
+pub(super) fn lone(world: &mut Driver, id: u64) -> Look {
     world.runtime.block_on(async {
         let node = new(id).await;
         sleep(STEP).await;
@@ -26,7 +26,7 @@ pub(super) fn lone(world: &mut World, id: u64) -> Look {
     })
 }
 
-pub(super) fn lone_write(world: &mut World, key: &str, value: Vec<u8>) -> Vec<Reply> {
+pub(super) fn lone_write(world: &mut Driver, key: &str, value: Vec<u8>) -> Vec<Reply> {
     world.runtime.block_on(async {
         let (node, other) = (new(1).await, new(1).await);
         let written = outcome(node.client_write(set_request(key, value)), Some(1), answered).await;
@@ -36,7 +36,7 @@ pub(super) fn lone_write(world: &mut World, key: &str, value: Vec<u8>) -> Vec<Re
     })
 }
 
-pub(super) fn unborn(world: &mut World, id: u64) -> (Look, Reply) {
+pub(super) fn unborn(world: &mut Driver, id: u64) -> (Look, Reply) {
     world.runtime.block_on(async {
         let started = RaftNode::start(id, Config::default(), &Router::new(), MemStorage::new()).await;
         let node = started.expect("`start` fails");
@@ -47,7 +47,7 @@ pub(super) fn unborn(world: &mut World, id: u64) -> (Look, Reply) {
     })
 }
 
-pub(super) fn misconfigure(world: &mut World, how: Nonsense) -> bool {
+pub(super) fn misconfigure(world: &mut Driver, how: Nonsense) -> bool {
     let mut config = Config::default();
     match how {
         Nonsense::Election => config.election_timeout_min = config.election_timeout_max + 1,
@@ -61,7 +61,7 @@ pub(super) fn misconfigure(world: &mut World, how: Nonsense) -> bool {
     !matches!(made, Ok(Err(_)))
 }
 
-pub(super) fn ask_stopped(world: &mut World) -> Vec<Reply> {
+pub(super) fn ask_stopped(world: &mut Driver) -> Vec<Reply> {
     world.runtime.block_on(async {
         let node = new(1).await;
         let _ = node.shutdown().await;

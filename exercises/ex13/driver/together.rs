@@ -4,13 +4,13 @@
 //! silence may hide a write that was carried out, or will be.
 
 use super::cluster::{Cluster, set_request};
-use super::{World, answered};
+use super::{Driver, answered};
 use ex13::{RaftNode, Request};
 use ex13_protocol::{Act, Answered, Deed, Reply};
+use runner::aio::{Call, Operation as Task};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
-use witness::aio::{Call, Operation as Task};
 
 /// How long a client waits, in virtual time: less than a failover, so that it comes back in time.
 const ATTEMPT: Duration = Duration::from_millis(400);
@@ -79,7 +79,7 @@ async fn perform(shared: &Shared, act: Act) -> Answered {
     Answered { deed, reply }
 }
 
-pub(super) fn together(world: &mut World, programs: Vec<Vec<Act>>) -> Vec<Call<Answered>> {
+pub(super) fn together(world: &mut Driver, programs: Vec<Vec<Act>>) -> Vec<Call<Answered>> {
     let cluster = world.runtime.block_on(Cluster::found(3, 0));
     let shared = Arc::new(Shared {
         cluster,

@@ -1,11 +1,11 @@
 //! Several clients at once while the network is cut, judged by what they recorded.
 
-use ex13_protocol::{Act, Answered, Deed, Reply, Script, Seen, steps::*};
+use ex13_protocol::{Act, Answered, Deed, Reply, Response, Script, steps::*};
 use judge::history::{LONGEST, Recorded, Sequential, linearizable};
-use judge::{Objection, Trial, Verdict};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
+use runner::aio::Call;
 use std::collections::BTreeMap;
-use witness::aio::Call;
 
 /// What the store holds.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
@@ -74,14 +74,14 @@ fn nemesis() -> impl Strategy<Value = Vec<Act>> {
 }
 
 /// R3, R11: reads and writes of several clients, through leaders that come and go, have an order that explains all answers.
-pub fn concurrent_operations_are_linearizable(trial: &mut Trial<Script>) -> Verdict {
+pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (vec(client(), 2..5), nemesis()).prop_map(|(mut programs, nemesis)| {
         programs.push(nemesis);
         vec![together(programs)]
     });
-    trial.cases(40).forall(scripts, |case| {
+    property.cases(40).forall(scripts, |case| {
         for (at, _, seen) in case.steps() {
-            let Seen::together(calls) = seen else { continue };
+            let Response::together(calls) = seen else { continue };
             let history: Vec<_> = calls.iter().filter_map(recorded).collect();
             if history.len() > LONGEST {
                 continue;
@@ -92,7 +92,7 @@ pub fn concurrent_operations_are_linearizable(trial: &mut Trial<Script>) -> Verd
                     "no order explains these answers: at most {} of {all} operations",
                     explained.len()
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())

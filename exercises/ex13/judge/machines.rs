@@ -1,11 +1,11 @@
 //! The state machine and its snapshots, as the library uses them.
 
-use ex13_protocol::{Op, Reply, Script, Seen, Slot, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex13_protocol::{Op, Reply, Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
-use crate::{key, script, value};
+use crate::judge::{key, script, value};
 
 const CASES: u32 = 64;
 
@@ -54,28 +54,28 @@ fn look_everywhere() -> Vec<Step> {
 }
 
 /// R6: `Set` and `Delete` take effect in the order of the log, on the machine that applies them.
-pub fn entries_take_effect_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn entries_take_effect_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => applying(machine()), 2 => looking()];
-    trial.cases(CASES).forall(script(vec![], steps, 16, vec![]), |case| {
+    property.cases(CASES).forall(script(vec![], steps, 16, vec![]), |case| {
         let expected = case.expected();
-        let wrong = |at: &usize, seen: &Seen| matches!(seen, Seen::value(_)) && *seen != expected[*at];
+        let wrong = |at: &usize, seen: &Response| matches!(seen, Response::value(_)) && *seen != expected[*at];
         match case.steps().find(|(at, _, seen)| wrong(at, seen)) {
-            Some((at, _, _)) => Err(Objection::at(at, "the value is not what the entries made it")),
+            Some((at, _, _)) => Err(Violation::at(at, "the value is not what the entries made it")),
             None => Ok(()),
         }
     })
 }
 
 /// What each request is answered, as the statement says; what other entries are answered is open.
-fn responses(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn responses(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut states: BTreeMap<Slot, BTreeMap<String, Vec<u8>>> = BTreeMap::new();
     for (at, step, seen) in case.steps() {
-        let (Step::apply { m, ops }, Seen::apply(replies)) = (step, seen) else {
+        let (Step::apply { m, ops }, Response::apply(replies)) = (step, seen) else {
             continue;
         };
         if replies.len() != ops.len() {
             let text = format!("{} entries get {} responses", ops.len(), replies.len());
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
         let state = states.entry(*m).or_default();
         for (op, reply) in ops.iter().zip(replies) {
@@ -88,7 +88,7 @@ fn responses(case: &Case<'_, Script>) -> Result<(), Objection> {
                 Op::Blank | Op::Voters(_) => true,
             };
             if !right {
-                return Err(Objection::at(at, format!("{op:?} is not answered by {reply:?}")));
+                return Err(Violation::at(at, format!("{op:?} is not answered by {reply:?}")));
             }
         }
     }
@@ -96,18 +96,18 @@ fn responses(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R6: there is one response for each entry, in order: `Ok` for `Set`, and for `Delete` the value that it removed.
-pub fn each_entry_has_its_response(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn each_entry_has_its_response(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(CASES)
         .forall(script(vec![], applying_any(), 12, vec![]), responses)
 }
 
 /// Each step but `apply` returns what the reference returns.
-fn same_but_responses(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn same_but_responses(case: &Case<'_, Script>) -> Result<(), Violation> {
     let expected = case.expected();
-    let wrong = |at: &usize, seen: &Seen| !matches!(seen, Seen::apply(_)) && *seen != expected[*at];
+    let wrong = |at: &usize, seen: &Response| !matches!(seen, Response::apply(_)) && *seen != expected[*at];
     match case.steps().find(|(at, _, seen)| wrong(at, seen)) {
-        Some((at, _, _)) => Err(Objection::at(
+        Some((at, _, _)) => Err(Violation::at(
             at,
             "the answer differs from what the contract determines",
         )),
@@ -116,15 +116,15 @@ fn same_but_responses(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R6: the machine tells the last entry that it applied, of whatever kind, and the voters that it has heard of.
-pub fn progress_is_told(trial: &mut Trial<Script>) -> Verdict {
+pub fn progress_is_told(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => applying_any(), 1 => machine().prop_map(applied_state)];
-    trial
+    property
         .cases(CASES)
         .forall(script(vec![], steps, 12, vec![]), same_but_responses)
 }
 
 /// R7: a snapshot carries the whole map, the last entry and the voters to an empty machine.
-pub fn a_snapshot_carries_everything(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_snapshot_carries_everything(property: &mut PropertyRunner<Script>) -> Verdict {
     let growth = vec(any_op(), 1..12);
     let scripts = growth.prop_map(|ops| {
         let carried = [
@@ -135,7 +135,7 @@ pub fn a_snapshot_carries_everything(trial: &mut Trial<Script>) -> Verdict {
         ];
         [carried.to_vec(), look_everywhere()].concat()
     });
-    trial.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, same_but_responses)
 }
 
 /// Machines that apply entries, build snapshots and install each other's, with looks of some kind between.
@@ -159,19 +159,19 @@ fn exchanges(looking: impl Strategy<Value = Step>, ending: Vec<Step>) -> impl St
 }
 
 /// R7: an installed snapshot leaves nothing of what was there, and the machine goes on from it.
-pub fn an_installed_snapshot_replaces_everything(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_installed_snapshot_replaces_everything(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = exchanges(machine().prop_map(applied_state), look_everywhere());
-    trial.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, same_but_responses)
 }
 
 /// R7: the snapshot that was built or installed last is the current one.
-pub fn the_last_snapshot_is_found(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_snapshot_is_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = exchanges(machine().prop_map(current_snapshot), vec![]);
-    trial.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, same_but_responses)
 }
 
 /// R7, R8: a machine that is opened on its storage begins with its last snapshot, so the log before it is not needed.
-pub fn a_machine_is_opened_at_its_snapshot(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_machine_is_opened_at_its_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = exchanges(machine().prop_map(reopen), look_everywhere());
-    trial.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, same_but_responses)
 }

@@ -1,15 +1,15 @@
 //! What nodes say of themselves.
 
-use ex13_protocol::{Look, Role, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex13_protocol::{Look, Response, Role, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{each, operation, script};
+use crate::judge::{each, operation, script};
 
 /// The looks of a case and where they were taken.
 fn looks<'c>(case: &'c Case<'_, Script>) -> impl Iterator<Item = (usize, &'c Vec<Look>)> {
     case.steps().filter_map(|(at, _, seen)| match seen {
-        Seen::look(looks) => Some((at, looks)),
+        Response::look(looks) => Some((at, looks)),
         _ => None,
     })
 }
@@ -42,40 +42,42 @@ fn contradiction(looks: &[Look], voters: &[u64]) -> Option<&'static str> {
 }
 
 /// R12: in a quiet cluster all nodes agree on leader, term, members and log, and each tells its own part.
-pub fn all_nodes_tell_the_same_story(trial: &mut Trial<Script>) -> Verdict {
+pub fn all_nodes_tell_the_same_story(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => operation(),
         1 => vec(0..5_u8, 1..5).prop_map(change),
         2 => Just(look()),
     ];
-    trial.cases(8).forall(script(vec![], steps, 8, vec![look()]), |case| {
-        let mut voters = vec![1, 2, 3];
-        for (at, step, seen) in case.steps() {
-            match (step, seen) {
-                (Step::change { named }, _) => voters = ex13_protocol::voters(named),
-                (_, Seen::look(looks)) => {
-                    let ids: Vec<u64> = looks.iter().map(|look| look.id).collect();
-                    if ids != voters {
-                        return Err(Objection::at(at, "a node does not tell its own id"));
+    property
+        .cases(8)
+        .forall(script(vec![], steps, 8, vec![look()]), |case| {
+            let mut voters = vec![1, 2, 3];
+            for (at, step, seen) in case.steps() {
+                match (step, seen) {
+                    (Step::change { named }, _) => voters = ex13_protocol::voters(named),
+                    (_, Response::look(looks)) => {
+                        let ids: Vec<u64> = looks.iter().map(|look| look.id).collect();
+                        if ids != voters {
+                            return Err(Violation::at(at, "a node does not tell its own id"));
+                        }
+                        if let Some(text) = contradiction(looks, &voters) {
+                            return Err(Violation::at(at, text));
+                        }
                     }
-                    if let Some(text) = contradiction(looks, &voters) {
-                        return Err(Objection::at(at, text));
-                    }
+                    _ => {}
                 }
-                _ => {}
             }
-        }
-        Ok(())
-    })
+            Ok(())
+        })
 }
 
 /// R12: another leader is one of a later term, and the nodes say so.
-pub fn terms_rise_with_each_election(trial: &mut Trial<Script>) -> Verdict {
+pub fn terms_rise_with_each_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..4_usize).prop_map(|times| {
         let rounds = (0..times).flat_map(|_| [look(), stop(0)]);
         rounds.chain([look()]).collect::<Vec<_>>()
     });
-    trial.cases(6).forall(scripts, |case| {
+    property.cases(6).forall(scripts, |case| {
         let mut before: Option<(u64, Option<u64>)> = None;
         for (at, looks) in looks(case) {
             let now = looks.first().map(|look| (look.term, look.leader));
@@ -83,7 +85,7 @@ pub fn terms_rise_with_each_election(trial: &mut Trial<Script>) -> Verdict {
                 && (term < old || (term == old && leads != led))
             {
                 let text = format!("the leader of term {old} was {led:?}; now term {term} is led by {leads:?}");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
             before = now;
         }
@@ -92,23 +94,23 @@ pub fn terms_rise_with_each_election(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R12: each write makes the log longer, and is applied.
-pub fn writes_are_counted(trial: &mut Trial<Script>) -> Verdict {
+pub fn writes_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(1..20_u8, 1..4).prop_map(|counts| {
         let rounds = counts.into_iter().flat_map(|count| [fill(count), look()]);
         [look()].into_iter().chain(rounds).collect::<Vec<_>>()
     });
-    trial.cases(6).forall(scripts, |case| {
+    property.cases(6).forall(scripts, |case| {
         let (mut least, mut written) = (None, 0);
         for (at, _, seen) in case.steps() {
             match seen {
-                Seen::fill(count) => written += u64::from(*count),
-                Seen::look(looks) => {
+                Response::fill(count) => written += u64::from(*count),
+                Response::look(looks) => {
                     let end = looks.iter().map(|look| look.last_log.min(look.last_applied)).min();
                     if let (Some(least), Some(end)) = (least, end)
                         && end < least + written
                     {
                         let text = format!("{written} writes brought the log from index {least} to {end}");
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                     (least, written) = (end, 0);
                 }
@@ -120,10 +122,11 @@ pub fn writes_are_counted(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R12: a node that was cut off asks for votes before long, and says so; only one that led may think that it still does.
-pub fn a_node_that_hears_nobody_is_a_candidate(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_node_that_hears_nobody_is_a_candidate(property: &mut PropertyRunner<Script>) -> Verdict {
     // Whichever of them leads.
     let scripts = (1..4).map(|n| vec![isolate(n), look_isolated()]).collect();
-    let is_right = |seen: &Seen| !matches!(seen, Seen::look_isolated(Some(look)) if look.role == Role::Follower);
+    let is_right =
+        |seen: &Response| !matches!(seen, Response::look_isolated(Some(look)) if look.role == Role::Follower);
     let fault = "it has heard of no leader for many election timeouts: it is a candidate";
-    trial.every(scripts, each(is_right, fault))
+    property.every(scripts, each(is_right, fault))
 }

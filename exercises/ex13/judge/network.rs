@@ -1,10 +1,10 @@
 //! Calls from node to node.
 
-use ex13_protocol::{Called, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex13_protocol::{Called, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::prelude::*;
 
-use crate::script;
+use crate::judge::script;
 
 fn node() -> impl Strategy<Value = u8> {
     1..4_u8
@@ -21,38 +21,40 @@ fn calling() -> impl Strategy<Value = Step> {
 /// Calls come to what they come to in the reference, and who cannot be reached is left alone for a while.
 ///
 /// Otherwise the library does nothing but try again: virtual time stands still, and clusters only show that as silence.
-fn same_without_haste(case: &Case<'_, Script>) -> Result<(), Objection> {
-    let hasty = |seen: &Seen| *seen == Seen::call(Called::LostAtOnce);
+fn same_without_haste(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let hasty = |seen: &Response| *seen == Response::call(Called::LostAtOnce);
     match case.steps().find(|(_, _, seen)| hasty(seen)) {
         Some((at, _, _)) => {
             let text = "after this error openraft tries again at once, for ever: `RPCError::Unreachable` makes it wait";
-            Err(Objection::at(at, text))
+            Err(Violation::at(at, text))
         }
-        None => same(case),
+        None => matches_reference(case),
     }
 }
 
 /// R9: a call reaches the node that it names, and its answer comes back.
-pub fn calls_reach_the_node_they_name(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(24).forall(script(vec![], calling(), 16, vec![]), same)
+pub fn calls_reach_the_node_they_name(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(24)
+        .forall(script(vec![], calling(), 16, vec![]), matches_reference)
 }
 
 /// R9: nothing leaves an isolated node and nothing reaches it, until it is reconnected.
-pub fn an_isolated_node_is_alone(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_isolated_node_is_alone(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![4 => calling(), 1 => node().prop_map(cut), 1 => node().prop_map(mend)];
-    trial
+    property
         .cases(24)
         .forall(script(vec![], steps, 16, vec![]), same_without_haste)
 }
 
 /// R9: a node that was stopped, or that never was, is not answered for.
-pub fn nobody_answers_for_an_absent_node(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_answers_for_an_absent_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         4 => calling(),
         1 => node().prop_map(halt),
         1 => (node(), 1..9_u64).prop_map(|(from, term)| call(from, 9, term)),
     ];
-    trial
+    property
         .cases(24)
         .forall(script(vec![], steps, 12, vec![]), same_without_haste)
 }

@@ -1,11 +1,11 @@
 //! Lookups and joining.
 
-use ex14_protocol::{Found, Id, Message, Refusal, Script, Seen, Step, distance, node_id, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex14_protocol::{Found, Id, Message, Refusal, Response, Script, Step, distance, node_id, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
-use crate::{K, is_near, ranked, size, some_id};
+use crate::judge::{K, is_near, ranked, size, some_id};
 
 /// A network, then lookups in it.
 fn looking(size: u16) -> impl Strategy<Value = Vec<Step>> {
@@ -17,21 +17,21 @@ fn looking(size: u16) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Every lookup in the network that the script begins with.
-fn each(case: &Case<'_, Script>, law: impl Fn(u16, u16, &Id, &Found) -> Result<(), String>) -> Result<(), Objection> {
+fn each(case: &Case<'_, Script>, law: impl Fn(u16, u16, &Id, &Found) -> Result<(), String>) -> Result<(), Violation> {
     let Some(size) = size(case) else { return Ok(()) };
     for (at, step, seen) in case.steps() {
-        if let (Step::find { n, target }, Seen::find(found)) = (step, seen)
+        if let (Step::find { n, target }, Response::find(found)) = (step, seen)
             && *n < size
         {
-            law(size, *n, target, found).map_err(|text| Objection::at(at, text))?;
+            law(size, *n, target, found).map_err(|text| Violation::at(at, text))?;
         }
     }
     Ok(())
 }
 
 /// R7: a lookup gives the 20 nodes of the network that are closest to the target, closest first.
-pub fn a_lookup_finds_the_true_closest(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(12).forall(
+pub fn a_lookup_finds_the_true_closest(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(12).forall(
         prop_oneof![looking(64), looking(128), looking(15)],
         |case: &Case<'_, Script>| {
             each(case, |size, n, target, found| {
@@ -57,8 +57,8 @@ pub fn a_lookup_finds_the_true_closest(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R8: a lookup asks at most 60 nodes of a network of 128 or 256.
-pub fn a_lookup_is_short(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn a_lookup_is_short(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(4)
         .forall(prop_oneof![looking(128), looking(256)], |case: &Case<'_, Script>| {
             each(case, |size, _, _, found| {
@@ -77,8 +77,8 @@ pub fn a_lookup_is_short(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R8: a lookup asks each node at most once, and never the node itself.
-pub fn a_lookup_asks_nobody_twice(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(8).forall(looking(64), |case: &Case<'_, Script>| {
+pub fn a_lookup_asks_nobody_twice(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(8).forall(looking(64), |case: &Case<'_, Script>| {
         each(case, |_, n, _, found| {
             let mut asked = BTreeSet::from([node_id(n)]);
             match found.asked.iter().find(|id| !asked.insert(**id)) {
@@ -90,8 +90,8 @@ pub fn a_lookup_asks_nobody_twice(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R8: a lookup has two or three requests under way at a time, never more.
-pub fn a_lookup_keeps_up_to_three_requests_under_way(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(8).forall(looking(64), |case: &Case<'_, Script>| {
+pub fn a_lookup_keeps_up_to_three_requests_under_way(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(8).forall(looking(64), |case: &Case<'_, Script>| {
         each(case, |size, _, _, found| match found.at_once {
             2 | 3 => Ok(()),
             _ if usize::from(size) <= K => Ok(()),
@@ -101,7 +101,7 @@ pub fn a_lookup_keeps_up_to_three_requests_under_way(trial: &mut Trial<Script>) 
 }
 
 /// R9: nodes that do not answer are not in the result, and those behind them are found.
-pub fn the_dead_are_passed_over(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_dead_are_passed_over(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (vec(0..64_u16, 1..9), vec((0..64_u16, some_id()), 2..6)).prop_map(|(dead, finds)| {
         let finds: Vec<_> = finds.into_iter().filter(|(n, _)| !dead.contains(n)).collect();
         let kills = dead.into_iter().map(kill);
@@ -112,7 +112,7 @@ pub fn the_dead_are_passed_over(trial: &mut Trial<Script>) -> Verdict {
             .chain(finds)
             .collect::<Vec<Step>>()
     });
-    trial.cases(12).forall(script, |case: &Case<'_, Script>| {
+    property.cases(12).forall(script, |case: &Case<'_, Script>| {
         let kills = case.steps().filter_map(|(_, step, _)| match step {
             Step::kill { n } => Some(node_id(*n)),
             _ => None,
@@ -137,7 +137,7 @@ pub fn the_dead_are_passed_over(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: after `bootstrap`, a node knows the others and they know it.
-pub fn newcomers_know_and_are_known(trial: &mut Trial<Script>) -> Verdict {
+pub fn newcomers_know_and_are_known(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (vec(any::<u16>(), 2..16), some_id()).prop_map(|(friends, target)| {
         let members = friends.len() as u16;
         let joins = friends
@@ -148,29 +148,29 @@ pub fn newcomers_know_and_are_known(trial: &mut Trial<Script>) -> Verdict {
         let finds = (0..=members).map(|n| find(n, target));
         joins.chain(asks).chain(finds).collect::<Vec<Step>>()
     });
-    trial.cases(12).forall(script, |case: &Case<'_, Script>| {
+    property.cases(12).forall(script, |case: &Case<'_, Script>| {
         let mut members = BTreeSet::from([0]);
         for (at, step, seen) in case.steps() {
             match (step, seen) {
-                (Step::join { n, through }, Seen::join(done)) => {
+                (Step::join { n, through }, Response::join(done)) => {
                     if !members.contains(through) || !members.insert(*n) || members.len() >= K {
                         return Ok(());
                     }
                     if let Err(error) = done {
-                        return Err(Objection::at(at, format!("{error:?}, but that node is alive")));
+                        return Err(Violation::at(at, format!("{error:?}, but that node is alive")));
                     }
                 }
-                (Step::handle { n, .. }, Seen::handle(Some(Message::NodesFound(known)))) if members.contains(n) => {
+                (Step::handle { n, .. }, Response::handle(Some(Message::NodesFound(known)))) if members.contains(n) => {
                     let mut others = members.iter().filter(|other| *other != n);
                     if let Some(other) = others.find(|other| !known.contains(&node_id(**other))) {
-                        return Err(Objection::at(at, format!("n{n} does not know n{other}")));
+                        return Err(Violation::at(at, format!("n{n} does not know n{other}")));
                     }
                 }
-                (Step::find { n, .. }, Seen::find(found)) if members.contains(n) => {
+                (Step::find { n, .. }, Response::find(found)) if members.contains(n) => {
                     let others = members.iter().filter(|other| *other != n).map(|other| node_id(*other));
                     let missed = others.filter(|id| !found.nodes.contains(id)).count();
                     if missed > 0 {
-                        return Err(Objection::at(
+                        return Err(Violation::at(
                             at,
                             format!("{missed} of the {} others are missed", members.len() - 1),
                         ));
@@ -184,19 +184,19 @@ pub fn newcomers_know_and_are_known(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: `bootstrap` through a node that does not answer is `BootstrapFailed`.
-pub fn a_dead_friend_is_no_way_in(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_dead_friend_is_no_way_in(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..9_u16).prop_map(|n| vec![kill(0), join(n, 0)]);
-    trial.cases(8).forall(script, |case: &Case<'_, Script>| {
+    property.cases(8).forall(script, |case: &Case<'_, Script>| {
         let mut dead = BTreeSet::new();
         for (at, step, seen) in case.steps() {
             match (step, seen) {
                 (Step::kill { n }, _) => {
                     dead.insert(*n);
                 }
-                (Step::join { n, through }, Seen::join(done))
+                (Step::join { n, through }, Response::join(done))
                     if dead.contains(through) && !dead.contains(n) && *done != Err(Refusal::BootstrapFailed) =>
                 {
-                    return Err(Objection::at(at, format!("expected BootstrapFailed, got {done:?}")));
+                    return Err(Violation::at(at, format!("expected BootstrapFailed, got {done:?}")));
                 }
                 _ => {}
             }

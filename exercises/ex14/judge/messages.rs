@@ -1,11 +1,11 @@
 //! A node that is asked.
 
-use ex14_protocol::{Id, Message, Script, Seen, Step, distance, node_id, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex14_protocol::{Id, Message, Response, Script, Step, distance, node_id, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
-use crate::{K, some_id};
+use crate::judge::{K, some_id};
 
 /// Who asks.
 const ASKER: u16 = 200;
@@ -15,14 +15,14 @@ fn says(from: u16, message: Message) -> Step {
 }
 
 /// R5: `Ping` is answered with `Pong`, `Store` with `StoreAck`.
-pub fn requests_are_answered(trial: &mut Trial<Script>) -> Verdict {
+pub fn requests_are_answered(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (some_id(), vec(any::<u8>(), 0..9))
         .prop_map(|(key, value)| vec![says(1, Message::Ping), says(2, Message::Store(key, value))]);
-    trial.cases(32).forall(script, same)
+    property.cases(32).forall(script, matches_reference)
 }
 
 /// R5: what is an answer itself is not answered.
-pub fn answers_are_not_answered(trial: &mut Trial<Script>) -> Verdict {
+pub fn answers_are_not_answered(property: &mut PropertyRunner<Script>) -> Verdict {
     let message = prop_oneof![
         Just(Message::Pong),
         Just(Message::StoreAck),
@@ -30,9 +30,9 @@ pub fn answers_are_not_answered(trial: &mut Trial<Script>) -> Verdict {
         Just(Message::ValueFound(vec![1])),
         Just(Message::ValueNotFound(vec![node_id(7)])),
     ];
-    trial.cases(32).forall(
+    property.cases(32).forall(
         vec(message, 1..6).prop_map(|said| said.into_iter().map(|said| says(1, said)).collect()),
-        same,
+        matches_reference,
     )
 }
 
@@ -46,7 +46,7 @@ fn asked(question: fn(Id) -> Message) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// The answer names up to 20 of the closest contacts; it may or may not name the asker.
-fn names_the_closest(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn names_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut known = BTreeSet::new();
     for (at, step, seen) in case.steps() {
         let Step::handle { n, from, message } = step else {
@@ -55,14 +55,14 @@ fn names_the_closest(case: &Case<'_, Script>) -> Result<(), Objection> {
         let own = node_id(*n);
         known.insert((*n, *from));
         let (target, named) = match (message, seen) {
-            (Message::FindNode(target), Seen::handle(Some(Message::NodesFound(named)))) => (target, named),
-            (Message::FindValue(target), Seen::handle(Some(Message::ValueNotFound(named)))) => (target, named),
-            (Message::FindNode(_), _) => return Err(Objection::at(at, "expected NodesFound")),
-            (Message::FindValue(_), _) => return Err(Objection::at(at, "expected ValueNotFound")),
+            (Message::FindNode(target), Response::handle(Some(Message::NodesFound(named)))) => (target, named),
+            (Message::FindValue(target), Response::handle(Some(Message::ValueNotFound(named)))) => (target, named),
+            (Message::FindNode(_), _) => return Err(Violation::at(at, "expected NodesFound")),
+            (Message::FindValue(_), _) => return Err(Violation::at(at, "expected ValueNotFound")),
             _ => continue,
         };
         if named.contains(&own) {
-            return Err(Objection::at(at, "it names itself"));
+            return Err(Violation::at(at, "it names itself"));
         }
         let with_asker = usize::from(named.contains(from));
         let mut others: Vec<Id> = known
@@ -77,30 +77,30 @@ fn names_the_closest(case: &Case<'_, Script>) -> Result<(), Objection> {
         let room = K - with_asker;
         let fits = got.len() == room.min(others.len()) || (got.len() + 1 == K && others.len() >= K);
         if !fits || named.len() != got.len() + with_asker {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 format!("{} of {} contacts are named", named.len(), others.len()),
             ));
         }
         if got != others[..got.len()] {
-            return Err(Objection::at(at, "closer contacts are known than those named"));
+            return Err(Violation::at(at, "closer contacts are known than those named"));
         }
     }
     Ok(())
 }
 
 /// R5, R6: `FindNode` is answered with the 20 closest contacts; whoever sent a message is one.
-pub fn the_closest_contacts_are_named(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(96).forall(asked(Message::FindNode), names_the_closest)
+pub fn the_closest_contacts_are_named(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(96).forall(asked(Message::FindNode), names_the_closest)
 }
 
 /// R5, R6: `FindValue` is answered like `FindNode` if the value is not there.
-pub fn a_missing_value_names_closer_nodes(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(96).forall(asked(Message::FindValue), names_the_closest)
+pub fn a_missing_value_names_closer_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(96).forall(asked(Message::FindValue), names_the_closest)
 }
 
 /// R5: `FindValue` is answered with the value stored last under that key.
-pub fn a_stored_value_is_handed_out(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_stored_value_is_handed_out(property: &mut PropertyRunner<Script>) -> Verdict {
     let storing = vec((0..3_u64, vec(any::<u8>(), 0..5)), 1..8);
     let script = storing.prop_map(|storing| {
         let key = ex14_protocol::spread;
@@ -113,7 +113,7 @@ pub fn a_stored_value_is_handed_out(trial: &mut Trial<Script>) -> Verdict {
             .map(|(number, _)| says(2, Message::FindValue(key(number))));
         stores.chain(asks).collect::<Vec<Step>>()
     });
-    trial.cases(64).forall(script, |case: &Case<'_, Script>| {
+    property.cases(64).forall(script, |case: &Case<'_, Script>| {
         let mut kept = std::collections::BTreeMap::new();
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -133,11 +133,11 @@ pub fn a_stored_value_is_handed_out(trial: &mut Trial<Script>) -> Verdict {
                         message: Message::FindValue(key),
                         ..
                     },
-                    Seen::handle(answer),
+                    Response::handle(answer),
                 ) => {
                     let expected = kept.get(&(*n, *key)).map(|value| Message::ValueFound((*value).clone()));
                     if expected.is_some() && *answer != expected {
-                        return Err(Objection::at(at, format!("expected {expected:?}, got {answer:?}")));
+                        return Err(Violation::at(at, format!("expected {expected:?}, got {answer:?}")));
                     }
                 }
                 _ => {}

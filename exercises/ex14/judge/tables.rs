@@ -1,11 +1,11 @@
 //! The routing table alone.
 
-use ex14_protocol::{Id, Script, Seen, Step, prefix, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex14_protocol::{Id, Response, Script, Step, prefix, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{branching, some_id};
+use crate::judge::{branching, some_id};
 
 const LOCAL: Id = Id([0x5A; 32]);
 
@@ -16,7 +16,7 @@ fn contact() -> impl Strategy<Value = Id> {
 }
 
 /// R4: `closest` gives the nearest of all contacts, nearest first, and all if there are fewer.
-pub fn the_closest_contacts_come_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_closest_contacts_come_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     // 20 contacts at most: no bucket overflows.
     let targets = vec((prop_oneof![some_id(), contact()], 0..24_u8), 1..4);
     let script = (vec(contact(), 0..20), targets).prop_map(|(contacts, targets)| {
@@ -28,11 +28,11 @@ pub fn the_closest_contacts_come_in_order(trial: &mut Trial<Script>) -> Verdict 
             .chain(asking)
             .collect::<Vec<Step>>()
     });
-    trial.cases(160).forall(script, same)
+    property.cases(160).forall(script, matches_reference)
 }
 
 /// R4: the local node is never a contact, even if it is added.
-pub fn the_local_node_is_no_contact(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_local_node_is_no_contact(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(contact(), 0..4).prop_map(|contacts| {
         let adding = contacts.into_iter().map(|id| table_add(id, 1));
         let own = [table_add(LOCAL, 1), table_all(), table_closest(LOCAL, 20)];
@@ -42,22 +42,22 @@ pub fn the_local_node_is_no_contact(trial: &mut Trial<Script>) -> Verdict {
             .chain(own)
             .collect::<Vec<Step>>()
     });
-    trial.cases(64).forall(script, |case: &Case<'_, Script>| {
+    property.cases(64).forall(script, |case: &Case<'_, Script>| {
         // A story has to say who the local node is.
         match case.steps().next() {
-            Some((_, Step::table { .. }, _)) => same(case),
+            Some((_, Step::table { .. }, _)) => matches_reference(case),
             _ => Ok(()),
         }
     })
 }
 
 /// R4: identifiers have the same bucket if and only if they share equally many leading bits with the local one.
-pub fn each_prefix_length_has_a_bucket(trial: &mut Trial<Script>) -> Verdict {
+pub fn each_prefix_length_has_a_bucket(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(contact(), 2..12).prop_map(|ids| {
         let asking = ids.into_iter().map(table_bucket);
         [table(LOCAL, 20)].into_iter().chain(asking).collect::<Vec<Step>>()
     });
-    trial.cases(96).forall(script, |case: &Case<'_, Script>| {
+    property.cases(96).forall(script, |case: &Case<'_, Script>| {
         // A story has to say who the local node is. Any numbers do, such as the length of the distance, up to 256.
         let Some((_, Step::table { .. }, _)) = case.steps().next() else {
             return Ok(());
@@ -66,7 +66,7 @@ pub fn each_prefix_length_has_a_bucket(trial: &mut Trial<Script>) -> Verdict {
         for (at, step, seen) in case.steps() {
             match (step, seen) {
                 (Step::table { local: id, .. }, _) => (local, known) = (*id, BTreeMap::new()),
-                (Step::table_bucket { id }, Seen::table_bucket(bucket)) if *id != local => {
+                (Step::table_bucket { id }, Response::table_bucket(bucket)) if *id != local => {
                     let bits = prefix(&local, id);
                     let clash = known
                         .iter()
@@ -75,7 +75,7 @@ pub fn each_prefix_length_has_a_bucket(trial: &mut Trial<Script>) -> Verdict {
                         let text = format!(
                             "{bits} common leading bits give bucket {bucket}, and {other} gave bucket {number}"
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                     known.insert(bits, *bucket);
                 }
@@ -87,7 +87,7 @@ pub fn each_prefix_length_has_a_bucket(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3, R4: each bucket holds up to `k` of the contacts of its prefix length, whatever happens to the others.
-pub fn a_full_bucket_leaves_the_others_alone(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_full_bucket_leaves_the_others_alone(property: &mut PropertyRunner<Script>) -> Verdict {
     let contact = (0..4_usize, 0..1000_u64).prop_map(|(bits, seed)| branching(LOCAL, bits, seed));
     let script = (1..6_u8, vec(contact, 1..40)).prop_map(|(k, contacts)| {
         let adding = contacts.into_iter().map(|id| table_add(id, 1));
@@ -97,7 +97,7 @@ pub fn a_full_bucket_leaves_the_others_alone(trial: &mut Trial<Script>) -> Verdi
             .chain([table_all()])
             .collect::<Vec<Step>>()
     });
-    trial.cases(96).forall(script, |case: &Case<'_, Script>| {
+    property.cases(96).forall(script, |case: &Case<'_, Script>| {
         let (mut local, mut k, mut added) = (Id([0; 32]), 20, BTreeSet::new());
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -107,10 +107,10 @@ pub fn a_full_bucket_leaves_the_others_alone(trial: &mut Trial<Script>) -> Verdi
                 (Step::table_add { id, .. }, _) if *id != local => {
                     added.insert(*id);
                 }
-                (_, Seen::table_all(nodes)) => {
+                (_, Response::table_all(nodes)) => {
                     let held: BTreeSet<Id> = nodes.iter().map(|(id, _)| *id).collect();
                     if held.len() < nodes.len() || !held.is_subset(&added) {
-                        return Err(Objection::at(at, "a contact is there twice, or was never added"));
+                        return Err(Violation::at(at, "a contact is there twice, or was never added"));
                     }
                     for bits in 0..256 {
                         let of = |ids: &BTreeSet<Id>| ids.iter().filter(|id| prefix(&local, id) == bits).count();
@@ -120,7 +120,7 @@ pub fn a_full_bucket_leaves_the_others_alone(trial: &mut Trial<Script>) -> Verdi
                                 "{} contacts share {bits} leading bits with the local node, not {expected}",
                                 of(&held)
                             );
-                            return Err(Objection::at(at, text));
+                            return Err(Violation::at(at, text));
                         }
                     }
                 }
@@ -132,7 +132,7 @@ pub fn a_full_bucket_leaves_the_others_alone(trial: &mut Trial<Script>) -> Verdi
 }
 
 /// R3, R4: adding a contact again replaces its addresses.
-pub fn a_table_keeps_the_last_addresses(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_table_keeps_the_last_addresses(property: &mut PropertyRunner<Script>) -> Verdict {
     let adding = vec(((0..4_usize, 0..3_u64), 1..9_u8), 1..20);
     let script = adding.prop_map(|adding| {
         let adding = adding.into_iter();
@@ -143,5 +143,5 @@ pub fn a_table_keeps_the_last_addresses(trial: &mut Trial<Script>) -> Verdict {
             .chain([table_all()])
             .collect::<Vec<Step>>()
     });
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }

@@ -6,8 +6,8 @@
 use super::words::{elector, ids};
 use ex15::{ElectionMessage, LeaderElection, NodeId};
 use ex15_protocol::{Algorithm, Outcome};
+use runner::LiteMap;
 use std::collections::VecDeque;
-use witness::LiteMap;
 
 /// How many messages are carried in an election before it counts as endless.
 const MOST: usize = 2000;

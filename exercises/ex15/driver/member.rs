@@ -3,13 +3,13 @@
 use super::words::algorithm;
 use ex15::{ClusterConfig, ClusterManager, NodeId, NodeState};
 use ex15_protocol::{Algorithm, Look, Slot, State};
+use runner::LiteMap;
+use runner::aio::{Flavor, Runtime};
 use std::any::Any;
 use std::net::TcpListener;
 use std::thread;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
-use witness::LiteMap;
-use witness::aio::{Flavor, Runtime};
 
 /// How long ago a script's clock began.
 const PAST: Duration = Duration::from_secs(300);

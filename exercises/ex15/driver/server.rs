@@ -116,7 +116,7 @@ fn node(addr: SocketAddr) -> NodeInfo {
 fn ask(addr: SocketAddr, interval: Duration) -> HealthProbes {
     let checker = HealthChecker::new(interval);
     let checker = checker.with_liveness("/live").with_readiness("/ready");
-    witness::aio::block_on(checker.check(&node(addr)))
+    runner::aio::block_on(checker.check(&node(addr)))
 }
 
 fn health(probes: &HealthProbes) -> Health {

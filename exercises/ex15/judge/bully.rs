@@ -1,10 +1,10 @@
 //! A bully on its own, in situations that the statement settles: the reference answers as it says.
 
 use ex15_protocol::{Algorithm, Script, Step, Word, steps::*};
-use judge::{Trial, Verdict};
+use judge::{PropertyRunner, Verdict};
 use proptest::{prelude::*, sample::subsequence};
 
-use crate::settled::settled;
+use crate::judge::settled::settled;
 
 /// A node, those below it and those above it.
 fn neighbours() -> impl Strategy<Value = (u64, Vec<u64>, Vec<u64>)> {
@@ -18,21 +18,21 @@ fn bully(id: u64, lower: &[u64], higher: &[u64]) -> Step {
     node(0, id, Algorithm::Bully, [higher, lower].concat())
 }
 
-fn about(trial: &mut Trial<Script>, script: impl Fn(u64, Vec<u64>, Vec<u64>) -> Vec<Step>) -> Verdict {
+fn about(property: &mut PropertyRunner<Script>, script: impl Fn(u64, Vec<u64>, Vec<u64>) -> Vec<Step>) -> Verdict {
     let scripts = neighbours().prop_map(move |(id, lower, higher)| script(id, lower, higher));
-    trial.cases(48).forall(scripts, settled)
+    property.cases(48).forall(scripts, settled)
 }
 
 /// R3: `start_election` sends `Election` to each higher peer, and nothing to a lower one.
-pub fn the_higher_are_asked_and_no_others(trial: &mut Trial<Script>) -> Verdict {
-    about(trial, |id, lower, higher| {
+pub fn the_higher_are_asked_and_no_others(property: &mut PropertyRunner<Script>) -> Verdict {
+    about(property, |id, lower, higher| {
         vec![bully(id, &lower, &higher), start(0), is_leader(0)]
     })
 }
 
 /// R3: a node without a higher peer is the leader at once, and tells everybody.
-pub fn the_highest_announces_itself(trial: &mut Trial<Script>) -> Verdict {
-    about(trial, |id, lower, _| {
+pub fn the_highest_announces_itself(property: &mut PropertyRunner<Script>) -> Verdict {
+    about(property, |id, lower, _| {
         vec![
             bully(id, &lower, &[]),
             start(0),
@@ -46,8 +46,8 @@ pub fn the_highest_announces_itself(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3: an `Election` of a lower node is answered by `Ok`, and by an election of its own if none is under way.
-pub fn the_lower_are_answered(trial: &mut Trial<Script>) -> Verdict {
-    about(trial, |id, lower, higher| {
+pub fn the_lower_are_answered(property: &mut PropertyRunner<Script>) -> Verdict {
+    about(property, |id, lower, higher| {
         let mut script = vec![bully(id, &lower, &higher)];
         script.extend(lower.iter().map(|low| hear(0, *low, Word::Election(*low))));
         script.extend([
@@ -60,8 +60,8 @@ pub fn the_lower_are_answered(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3: who is answered by a higher node does not lead, but follows who is announced, or stands again when time is over.
-pub fn who_is_answered_waits(trial: &mut Trial<Script>) -> Verdict {
-    about(trial, |id, lower, higher| {
+pub fn who_is_answered_waits(property: &mut PropertyRunner<Script>) -> Verdict {
+    about(property, |id, lower, higher| {
         let answered = [
             bully(id, &lower, &higher),
             start(0),
@@ -81,16 +81,16 @@ pub fn who_is_answered_waits(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3: who stood leads when time is over and no higher node has answered, and tells everybody; who did not stand does nothing.
-pub fn who_is_not_answered_wins(trial: &mut Trial<Script>) -> Verdict {
-    about(trial, |id, lower, higher| {
+pub fn who_is_not_answered_wins(property: &mut PropertyRunner<Script>) -> Verdict {
+    about(property, |id, lower, higher| {
         let idle = [bully(id, &lower, &higher), timeout(0), leader(0)];
         [idle.as_slice(), &[start(0), timeout(0), leader(0), is_leader(0)]].concat()
     })
 }
 
 /// R3: a `Coordinator` that is lower is not followed: a new election begins.
-pub fn a_lower_coordinator_is_contested(trial: &mut Trial<Script>) -> Verdict {
-    about(trial, |id, lower, higher| {
+pub fn a_lower_coordinator_is_contested(property: &mut PropertyRunner<Script>) -> Verdict {
+    about(property, |id, lower, higher| {
         vec![
             bully(id, &lower, &higher),
             hear(0, lower[0], Word::Coordinator(lower[0])),
@@ -100,8 +100,8 @@ pub fn a_lower_coordinator_is_contested(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3: a leader that `set_peers` names no longer is forgotten; one that it still names is not.
-pub fn a_leader_that_is_gone_is_forgotten(trial: &mut Trial<Script>) -> Verdict {
-    about(trial, |id, lower, higher| {
+pub fn a_leader_that_is_gone_is_forgotten(property: &mut PropertyRunner<Script>) -> Verdict {
+    about(property, |id, lower, higher| {
         let follows = [
             bully(id, &lower, &higher),
             hear(0, higher[0], Word::Coordinator(higher[0])),

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ex15_protocol::{Algorithm, Outcome, Script, Seen, Step, Word, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex15_protocol::{Algorithm, Outcome, Response, Script, Step, Word, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
-use crate::settled::settled;
+use crate::judge::settled::settled;
 
 /// What may happen before an election.
 #[derive(Debug, Clone, Copy)]
@@ -88,7 +88,7 @@ pub fn elections(case: &Case<'_, Script>) -> Vec<Vote> {
             }
             _ => {}
         }
-        if let Seen::elect(outcome) | Seen::expire(outcome) = seen {
+        if let Response::elect(outcome) | Response::expire(outcome) = seen {
             all.push(Vote {
                 at,
                 live: live.clone(),
@@ -102,12 +102,12 @@ pub fn elections(case: &Case<'_, Script>) -> Vec<Vote> {
 }
 
 /// The highest leads, by its own account and that of all others, and nobody else ever did.
-fn highest(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn highest(case: &Case<'_, Script>) -> Result<(), Violation> {
     for vote in elections(case) {
         let Some(highest) = vote.live.last().copied().filter(|_| !vote.starters.is_empty()) else {
             continue;
         };
-        let object = |text: String| Err(Objection::at(vote.at, text));
+        let object = |text: String| Err(Violation::at(vote.at, text));
         if !vote.outcome.is_quiet {
             return object("the nodes never stop sending messages".to_owned());
         }
@@ -127,37 +127,37 @@ fn highest(case: &Case<'_, Script>) -> Result<(), Objection> {
     Ok(())
 }
 
-fn check(trial: &mut Trial<Script>, way: Algorithm, trouble: Trouble) -> Verdict {
-    trial.cases(96).forall(scripts(way, trouble), highest)
+fn check(property: &mut PropertyRunner<Script>, way: Algorithm, trouble: Trouble) -> Verdict {
+    property.cases(96).forall(scripts(way, trouble), highest)
 }
 
 /// R4: bullies elect the highest, however many of them start at once.
-pub fn the_highest_bully_leads(trial: &mut Trial<Script>) -> Verdict {
-    check(trial, Algorithm::Bully, Trouble::None)
+pub fn the_highest_bully_leads(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, Algorithm::Bully, Trouble::None)
 }
 
 /// R4: bullies elect the highest again after nodes crashed and came back.
-pub fn crashed_bullies_are_replaced(trial: &mut Trial<Script>) -> Verdict {
-    check(trial, Algorithm::Bully, Trouble::Noticed)
+pub fn crashed_bullies_are_replaced(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, Algorithm::Bully, Trouble::Noticed)
 }
 
 /// R4: bullies replace nodes that crashed unnoticed, when time is over.
-pub fn silent_bullies_are_replaced(trial: &mut Trial<Script>) -> Verdict {
-    check(trial, Algorithm::Bully, Trouble::Silent)
+pub fn silent_bullies_are_replaced(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, Algorithm::Bully, Trouble::Silent)
 }
 
 /// R5: a ring elects the highest, however many tokens go round, and comes to rest.
-pub fn the_highest_on_the_ring_leads(trial: &mut Trial<Script>) -> Verdict {
-    check(trial, Algorithm::Ring, Trouble::None)
+pub fn the_highest_on_the_ring_leads(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, Algorithm::Ring, Trouble::None)
 }
 
 /// R5: a ring elects the highest again after nodes crashed and came back.
-pub fn crashed_ring_leaders_are_replaced(trial: &mut Trial<Script>) -> Verdict {
-    check(trial, Algorithm::Ring, Trouble::Noticed)
+pub fn crashed_ring_leaders_are_replaced(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, Algorithm::Ring, Trouble::Noticed)
 }
 
 /// R5: a token begins with its starter, goes to the next higher node or round to the lowest, and each node adds itself.
-pub fn a_token_collects_and_goes_on(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_token_collects_and_goes_on(property: &mut PropertyRunner<Script>) -> Verdict {
     let ids = subsequence((1..30_u64).collect::<Vec<_>>(), 3..7);
     let scripts = (ids, any::<proptest::sample::Index>(), any::<bool>()).prop_map(|(ids, index, starts)| {
         let at = index.index(ids.len());
@@ -170,5 +170,5 @@ pub fn a_token_collects_and_goes_on(trial: &mut Trial<Script>) -> Verdict {
         };
         vec![node(0, id, Algorithm::Ring, peers), step, is_leader(0)]
     });
-    trial.cases(64).forall(scripts, settled)
+    property.cases(64).forall(scripts, settled)
 }

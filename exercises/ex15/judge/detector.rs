@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use ex15_protocol::{Script, Seen, Slot, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex15_protocol::{Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::silence::{About, unless_still};
+use crate::judge::silence::{About, unless_still};
 
 /// What a detector was told.
 #[derive(Clone)]
@@ -56,7 +56,7 @@ struct Level {
 }
 
 /// Follows a script, and tells all levels.
-fn levels(case: &Case<'_, Script>) -> Result<Vec<Level>, Objection> {
+fn levels(case: &Case<'_, Script>) -> Result<Vec<Level>, Violation> {
     let mut told = BTreeMap::<Slot, Told>::new();
     let mut levels = Vec::new();
     for (at, step, seen) in case.steps() {
@@ -72,14 +72,14 @@ fn levels(case: &Case<'_, Script>) -> Result<Vec<Level>, Objection> {
                 told.insert(*d, new);
             }
             (Step::beats { d, millis }, _) => told.entry(*d).or_default().intervals.extend(millis),
-            (Step::phi { d, millis }, Seen::phi(phi)) => {
+            (Step::phi { d, millis }, Response::phi(phi)) => {
                 let phi = phi.filter(|phi| *phi >= 0.0);
                 levels.push(Level {
                     at,
                     detector: *d,
                     told: told.entry(*d).or_default().clone(),
                     silence: *millis,
-                    phi: phi.ok_or_else(|| Objection::at(at, "phi is not a number from 0 up"))?,
+                    phi: phi.ok_or_else(|| Violation::at(at, "phi is not a number from 0 up"))?,
                 });
             }
             _ => {}
@@ -88,13 +88,13 @@ fn levels(case: &Case<'_, Script>) -> Result<Vec<Level>, Objection> {
     Ok(levels)
 }
 
-fn law(fine: impl Fn(&Level, &Level) -> Result<(), String>) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+fn law(fine: impl Fn(&Level, &Level) -> Result<(), String>) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let levels = levels(case)?;
         for (now, later) in levels.iter().enumerate() {
             for earlier in &levels[..=now] {
-                fine(earlier, later).map_err(|text| Objection::at(later.at, text))?;
-                fine(later, earlier).map_err(|text| Objection::at(later.at, text))?;
+                fine(earlier, later).map_err(|text| Violation::at(later.at, text))?;
+                fine(later, earlier).map_err(|text| Violation::at(later.at, text))?;
             }
         }
         Ok(())
@@ -106,7 +106,7 @@ fn rhythm(times: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>> {
 }
 
 /// R1: phi is at least 0 and never NaN, with no interval, with intervals of zero, and before the last heartbeat.
-pub fn phi_is_a_number(trial: &mut Trial<Script>) -> Verdict {
+pub fn phi_is_a_number(property: &mut PropertyRunner<Script>) -> Verdict {
     let interval = prop_oneof![Just(0), 0..3_u32, 500..2000_u32];
     let silence = prop_oneof![Just(0), 0..3000_u32, Just(1_000_000)];
     let scripts = (3..8_u8, vec(interval, 0..8), silence, any::<bool>()).prop_map(|(samples, all, silence, heard)| {
@@ -115,15 +115,15 @@ pub fn phi_is_a_number(trial: &mut Trial<Script>) -> Verdict {
         script.extend([phi(0, silence), phi(0, 0), phi_before(0, 500)]);
         script
     });
-    let verdict = trial.cases(96).forall(scripts, |case| {
+    let verdict = property.cases(96).forall(scripts, |case| {
         let levels = levels(case)?;
         for (at, _, seen) in case.steps() {
-            let Seen::phi_before(phi) = seen else { continue };
+            let Response::phi_before(phi) = seen else { continue };
             let zero = levels.iter().find(|level| level.silence == 0);
             match phi.filter(|phi| *phi >= 0.0) {
-                None => return Err(Objection::at(at, "phi is not a number from 0 up")),
+                None => return Err(Violation::at(at, "phi is not a number from 0 up")),
                 Some(phi) if zero.is_some_and(|zero| phi > zero.phi + 1e-6) => {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         "a moment before the last heartbeat is no silence: phi is higher than after none",
                     ));
@@ -133,17 +133,17 @@ pub fn phi_is_a_number(trial: &mut Trial<Script>) -> Verdict {
         }
         Ok(())
     });
-    unless_still(trial, About::Phi, verdict)
+    unless_still(property, About::Phi, verdict)
 }
 
 /// R1: phi never falls while a node is silent.
-pub fn phi_rises_with_silence(trial: &mut Trial<Script>) -> Verdict {
+pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u8, rhythm(1..14), vec(0..20_000_u32, 2..8)).prop_map(|(samples, all, silences)| {
         let mut script = vec![detector(0, 80, samples), beats(0, all)];
         script.extend(silences.into_iter().map(|silence| phi(0, silence)));
         script
     });
-    let verdict = trial.cases(96).forall(
+    let verdict = property.cases(96).forall(
         scripts,
         law(|one, other| {
             let is_same = one.told.intervals == other.told.intervals;
@@ -157,14 +157,14 @@ pub fn phi_rises_with_silence(trial: &mut Trial<Script>) -> Verdict {
             if falls { Err(text()) } else { Ok(()) }
         }),
     );
-    unless_still(trial, About::Phi, verdict)
+    unless_still(property, About::Phi, verdict)
 }
 
 /// A silence of hundreds of intervals, in milliseconds.
 const LONG: u32 = 1_000_000;
 
 /// R1: a silence of hundreds of intervals is beyond every threshold.
-pub fn a_long_silence_is_suspicious(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_long_silence_is_suspicious(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (10..120_u16, 3..8_u8, rhythm(3..14)).prop_map(|(tenths, samples, all)| {
         vec![
             detector(0, tenths, samples),
@@ -173,30 +173,30 @@ pub fn a_long_silence_is_suspicious(trial: &mut Trial<Script>) -> Verdict {
             suspects(0, LONG),
         ]
     });
-    trial.cases(64).forall(scripts, |case| {
+    property.cases(64).forall(scripts, |case| {
         let levels = levels(case)?;
         if let Some(low) = levels
             .iter()
             .find(|level| level.told.intervals.len() > 2 && level.silence == LONG && level.phi < 20.0)
         {
             let text = "after 1000 s of silence of a node that was heard every second or two, phi should be over 20";
-            return Err(Objection::at(low.at, text));
+            return Err(Violation::at(low.at, text));
         }
         let heard = case
             .steps()
             .any(|(_, step, _)| matches!(step, Step::beats { millis, .. } if millis.len() > 2));
         let calm = case.steps().find(|(_, step, seen)| {
-            matches!(step, Step::suspects { millis: LONG, .. }) && **seen == Seen::suspects(false)
+            matches!(step, Step::suspects { millis: LONG, .. }) && **seen == Response::suspects(false)
         });
         match calm {
-            Some((at, _, _)) if heard => Err(Objection::at(at, "1000 s of silence should be suspicious")),
+            Some((at, _, _)) if heard => Err(Violation::at(at, "1000 s of silence should be suspicious")),
             _ => Ok(()),
         }
     })
 }
 
 /// R1: a silence no longer than each of the last intervals leaves phi below 1.
-pub fn the_usual_rhythm_is_not_suspicious(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_usual_rhythm_is_not_suspicious(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u8, rhythm(11..16), 0..2000_u32).prop_map(|(samples, all, silence)| {
         vec![
             detector(0, 80, samples),
@@ -206,7 +206,7 @@ pub fn the_usual_rhythm_is_not_suspicious(trial: &mut Trial<Script>) -> Verdict 
             phi(0, 500),
         ]
     });
-    let verdict = trial.cases(96).forall(
+    let verdict = property.cases(96).forall(
         scripts,
         law(|level, _| {
             let least = level.told.window().and_then(|window| window.iter().min());
@@ -219,11 +219,11 @@ pub fn the_usual_rhythm_is_not_suspicious(trial: &mut Trial<Script>) -> Verdict 
             }
         }),
     );
-    unless_still(trial, About::Phi, verdict)
+    unless_still(property, About::Phi, verdict)
 }
 
 /// R1: `is_suspected` says whether phi reaches the threshold.
-pub fn the_threshold_decides(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_threshold_decides(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (5..120_u16, 3..8_u8, rhythm(1..12), 0..6000_u32).prop_map(|(tenths, samples, all, silence)| {
         vec![
             detector(0, tenths, samples),
@@ -232,17 +232,17 @@ pub fn the_threshold_decides(trial: &mut Trial<Script>) -> Verdict {
             suspects(0, silence),
         ]
     });
-    let verdict = trial.cases(128).forall(scripts, |case| {
+    let verdict = property.cases(128).forall(scripts, |case| {
         let levels = levels(case)?;
         let Some(level) = levels.last() else { return Ok(()) };
         let threshold = level.told.threshold;
         for (at, step, seen) in case.steps() {
-            let (Step::suspects { millis, .. }, Seen::suspects(suspects)) = (step, seen) else {
+            let (Step::suspects { millis, .. }, Response::suspects(suspects)) = (step, seen) else {
                 continue;
             };
             let is_near = (level.phi - threshold).abs() < 1e-6;
             if at > level.at && *millis == level.silence && !is_near && *suspects != (level.phi > threshold) {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("compare phi with the threshold, {threshold:.1}"),
                 ));
@@ -250,11 +250,11 @@ pub fn the_threshold_decides(trial: &mut Trial<Script>) -> Verdict {
         }
         Ok(())
     });
-    unless_still(trial, About::Phi, verdict)
+    unless_still(property, About::Phi, verdict)
 }
 
 /// R2: of two regular rhythms, the slower one is allowed a longer silence.
-pub fn a_slower_rhythm_is_allowed_more(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_slower_rhythm_is_allowed_more(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u8, 500..1500_u32, 3..6_u32).prop_map(|(samples, beat, times)| {
         let (quick, slow) = (vec![beat; 12], vec![beat * times; 12]);
         let make = [
@@ -265,7 +265,7 @@ pub fn a_slower_rhythm_is_allowed_more(trial: &mut Trial<Script>) -> Verdict {
         ];
         [make.to_vec(), vec![phi(0, 2 * beat), phi(1, 2 * beat)]].concat()
     });
-    trial.cases(64).forall(
+    property.cases(64).forall(
         scripts,
         law(|quick, slow| {
             let (Some(a), Some(b)) = (quick.told.beat(), slow.told.beat()) else { return Ok(()) };
@@ -282,7 +282,7 @@ pub fn a_slower_rhythm_is_allowed_more(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R2: of two rhythms with the same mean, the irregular one is allowed a longer silence.
-pub fn an_irregular_rhythm_is_allowed_more(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_irregular_rhythm_is_allowed_more(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (2..5_u8, 10..20_u32).prop_map(|(pairs, tenths)| {
         let beat = 100 * tenths;
         let (even, odd) = (vec![beat; 14], [beat / 2, beat * 3 / 2].repeat(7));
@@ -294,7 +294,7 @@ pub fn an_irregular_rhythm_is_allowed_more(trial: &mut Trial<Script>) -> Verdict
         ];
         [make.to_vec(), vec![phi(0, 5 * beat / 2), phi(1, 5 * beat / 2)]].concat()
     });
-    trial.cases(48).forall(
+    property.cases(48).forall(
         scripts,
         law(|even, odd| {
             let (Some(beat), Some(window)) = (even.told.beat(), odd.told.window()) else { return Ok(()) };
@@ -313,7 +313,7 @@ pub fn an_irregular_rhythm_is_allowed_more(trial: &mut Trial<Script>) -> Verdict
 }
 
 /// R2: what was before the last `max_samples` intervals is forgotten.
-pub fn only_the_last_intervals_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_the_last_intervals_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u8, rhythm(11..13), 8000..20_000_u32, 1..9_usize, 500..3000_u32).prop_map(
         |(samples, last, slow, times, silence)| {
             vec![
@@ -327,7 +327,7 @@ pub fn only_the_last_intervals_count(trial: &mut Trial<Script>) -> Verdict {
             ]
         },
     );
-    let verdict = trial.cases(64).forall(
+    let verdict = property.cases(64).forall(
         scripts,
         law(|one, other| {
             let (Some(a), Some(b)) = (one.told.window(), other.told.window()) else {
@@ -343,11 +343,11 @@ pub fn only_the_last_intervals_count(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         }),
     );
-    unless_still(trial, About::Phi, verdict)
+    unless_still(property, About::Phi, verdict)
 }
 
 /// R2: the oldest of the last `max_samples` intervals still counts: one that was long makes silence less suspicious.
-pub fn all_of_the_last_intervals_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn all_of_the_last_intervals_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u8).prop_map(|samples| {
         let quick = |times: u8| vec![1000; usize::from(times)];
         let counts = [quick(5), vec![10_000], quick(samples - 1)].concat();
@@ -360,7 +360,7 @@ pub fn all_of_the_last_intervals_count(trial: &mut Trial<Script>) -> Verdict {
         ];
         [make.to_vec(), vec![phi(0, 2500), phi(1, 2500)]].concat()
     });
-    trial.cases(16).forall(
+    property.cases(16).forall(
         scripts,
         law(|one, other| {
             let (Some(window), Some(1000)) = (one.told.window(), other.told.beat()) else {

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use ex15_protocol::{Algorithm, Script, Seen, State, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex15_protocol::{Algorithm, Response, Script, State, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
-use crate::model::Model;
-use crate::silence::{About, unless_still};
+use crate::judge::model::Model;
+use crate::judge::silence::{About, unless_still};
 
 /// The manager's node; others are lower and higher.
 const LOCAL: u64 = 5;
@@ -29,8 +29,8 @@ type Fault = Result<(), String>;
 
 /// Follows a script with the model, as long as something is certain; `fine` gets each step, and whom a check must find.
 fn certain(
-    fine: impl Fn(&mut Model, &Step, &Seen, Option<Vec<u64>>) -> Fault,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+    fine: impl Fn(&mut Model, &Step, &Response, Option<Vec<u64>>) -> Fault,
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let mut model = Model::new(LOCAL, 16, Algorithm::Bully);
         for (at, step, seen) in case.steps() {
@@ -38,7 +38,7 @@ fn certain(
             if model.is_lost {
                 return Ok(());
             }
-            fine(&mut model, step, seen, silent).map_err(|text| Objection::at(at, text))?;
+            fine(&mut model, step, seen, silent).map_err(|text| Violation::at(at, text))?;
         }
         Ok(())
     }
@@ -49,12 +49,12 @@ fn demand(is_fine: bool, text: impl FnOnce() -> String) -> Fault {
 }
 
 /// What `members` must tell of the others, and of the manager's own node.
-fn states(model: &mut Model, _: &Step, seen: &Seen, silent: Option<Vec<u64>>) -> Fault {
+fn states(model: &mut Model, _: &Step, seen: &Response, silent: Option<Vec<u64>>) -> Fault {
     match (seen, silent) {
-        (Seen::check(found) | Seen::check_now(found), Some(silent)) => {
+        (Response::check(found) | Response::check_now(found), Some(silent)) => {
             demand(*found == silent, || format!("the silent members are {silent:?}"))
         }
-        (Seen::members(members), _) => {
+        (Response::members(members), _) => {
             let (own, others): (Vec<_>, Vec<_>) = members.iter().partition(|(id, _)| *id == model.id);
             let expected: Vec<(u64, State)> = model.others.iter().map(|(id, heard)| (*id, heard.state)).collect();
             demand(others == expected, || {
@@ -72,13 +72,13 @@ fn states(model: &mut Model, _: &Step, seen: &Seen, silent: Option<Vec<u64>>) ->
                 None => Ok(()),
             }
         }
-        (Seen::join(false), _) => Err("the seed takes connections: the node can join".to_owned()),
+        (Response::join(false), _) => Err("the seed takes connections: the node can join".to_owned()),
         _ => Ok(()),
     }
 }
 
 /// R9: a node that is heard is a healthy member from then on, last heard at that time.
-pub fn who_is_heard_is_a_member(trial: &mut Trial<Script>) -> Verdict {
+pub fn who_is_heard_is_a_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => (6..10_u64).prop_map(beat),
         1 => (1..5_u64).prop_map(beat),
@@ -90,10 +90,10 @@ pub fn who_is_heard_is_a_member(trial: &mut Trial<Script>) -> Verdict {
         script.push(members());
         script
     });
-    trial.cases(64).forall(
+    property.cases(64).forall(
         scripts,
         certain(|model, step, seen, silent| match (step, seen) {
-            (Step::heard { id }, Seen::heard(last)) => {
+            (Step::heard { id }, Response::heard(last)) => {
                 let expected = model.others.get(id).map(|heard| heard.last);
                 demand(last.map(u64::from) == expected, || match expected {
                     Some(millis) => format!("{id} was heard {millis} ms after the clock began"),
@@ -106,7 +106,7 @@ pub fn who_is_heard_is_a_member(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: a node that joined is a healthy member, one that left is not, and may come back.
-pub fn join_and_leave(trial: &mut Trial<Script>) -> Verdict {
+pub fn join_and_leave(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (others(0), 1..3_usize).prop_map(|(ids, times)| {
         let mut script = vec![bullies()];
         script.extend(ids.into_iter().map(beat));
@@ -116,10 +116,10 @@ pub fn join_and_leave(trial: &mut Trial<Script>) -> Verdict {
         script.extend([join(), members(), look(0)]);
         script
     });
-    trial.cases(24).forall(
+    property.cases(24).forall(
         scripts,
         certain(|model, step, seen, silent| match (seen, model.is_in) {
-            (Seen::look(look), Some(is_in)) => demand(look.members.contains(&model.id) == is_in, || match is_in {
+            (Response::look(look), Some(is_in)) => demand(look.members.contains(&model.id) == is_in, || match is_in {
                 true => format!("{} has joined: subscribers see it", model.id),
                 false => format!("{} has left: subscribers do not see it", model.id),
             }),
@@ -148,21 +148,21 @@ fn silences() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R10: a check finds the silent members, which are suspected; the next one makes them unreachable.
-pub fn the_silent_are_suspected_and_then_unreachable(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(48).forall(silences(), certain(states))
+pub fn the_silent_are_suspected_and_then_unreachable(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(48).forall(silences(), certain(states))
 }
 
 /// R10: a heartbeat makes a suspected or unreachable member healthy, and no check finds it then.
-pub fn a_heartbeat_restores(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_heartbeat_restores(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (silences(), 1..10_u64).prop_map(|(mut script, id)| {
         script.extend([beat(if id == LOCAL { 1 } else { id }), members(), check(), members()]);
         script
     });
-    trial.cases(48).forall(scripts, certain(states))
+    property.cases(48).forall(scripts, certain(states))
 }
 
 /// R10: a member is judged by its own heartbeats: a slow one beside a quick one is not silent, a silent one beside it is.
-pub fn each_member_has_its_own_rhythm(trial: &mut Trial<Script>) -> Verdict {
+pub fn each_member_has_its_own_rhythm(property: &mut PropertyRunner<Script>) -> Verdict {
     let slow = (10..25_u8, any::<bool>()).prop_map(|(pause, checks)| {
         let mut script = vec![bullies(), beat(1)];
         for _ in 0..6 {
@@ -181,16 +181,16 @@ pub fn each_member_has_its_own_rhythm(trial: &mut Trial<Script>) -> Verdict {
             members(),
         ]
     });
-    trial.cases(24).forall(prop_oneof![slow, silent], certain(states))
+    property.cases(24).forall(prop_oneof![slow, silent], certain(states))
 }
 
 /// R10: `phi_threshold` decides how long a member may be silent.
-pub fn the_configured_threshold_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_configured_threshold_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (LOW, HIGH).prop_map(|(low, high)| vec![patience(low), patience(high)]);
-    trial.cases(8).forall(scripts, |case| {
+    property.cases(8).forall(scripts, |case| {
         let mut strict = None;
         for (at, step, seen) in case.steps() {
-            let (Step::patience { tenths }, Seen::patience(silence)) = (step, seen) else {
+            let (Step::patience { tenths }, Response::patience(silence)) = (step, seen) else {
                 continue;
             };
             // A node that is never found was allowed more than any other.
@@ -200,7 +200,7 @@ pub fn the_configured_threshold_counts(trial: &mut Trial<Script>) -> Verdict {
             }
             if HIGH.contains(tenths) && strict.is_some_and(|strict| silence <= strict) {
                 let text = "a higher `phi_threshold` should allow a longer silence";
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -208,7 +208,7 @@ pub fn the_configured_threshold_counts(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: `check_members` looks at the real clock: who was heard minutes ago, every second until then, is silent.
-pub fn the_real_clock_is_looked_at(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_real_clock_is_looked_at(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = others(1).prop_map(|ids| {
         vec![
             bullies(),
@@ -219,7 +219,7 @@ pub fn the_real_clock_is_looked_at(trial: &mut Trial<Script>) -> Verdict {
             members(),
         ]
     });
-    trial.cases(8).forall(scripts, certain(states))
+    property.cases(8).forall(scripts, certain(states))
 }
 
 /// Members that come, go and come back, and subscribers that look.
@@ -246,10 +246,10 @@ fn watching() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Follows what subscribers look at.
-fn looking(model: &mut Model, step: &Step, seen: &Seen, wants_silence: bool) -> Fault {
+fn looking(model: &mut Model, step: &Step, seen: &Response, wants_silence: bool) -> Fault {
     let (w, look) = match (step, seen) {
         (Step::subscribe { w }, _) => (*w, None),
-        (Step::look { w }, Seen::look(look)) => (*w, Some(look)),
+        (Step::look { w }, Response::look(look)) => (*w, Some(look)),
         _ => return Ok(()),
     };
     let (present, changes) = ((model.is_in, model.present()), model.changes);
@@ -285,16 +285,16 @@ fn looking(model: &mut Model, step: &Step, seen: &Seen, wants_silence: bool) -> 
 }
 
 /// R11: each subscriber, however late, sees the members that are there, and learns of each change.
-pub fn subscribers_see_each_change(trial: &mut Trial<Script>) -> Verdict {
+pub fn subscribers_see_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = certain(|model, step, seen, _| looking(model, step, seen, false));
-    trial.cases(64).forall(watching(), law)
+    property.cases(64).forall(watching(), law)
 }
 
 /// R11: a heartbeat or a check that changes nothing announces nothing.
-pub fn nothing_is_announced_without_a_change(trial: &mut Trial<Script>) -> Verdict {
+pub fn nothing_is_announced_without_a_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = certain(|model, step, seen, _| looking(model, step, seen, true));
-    let verdict = trial.cases(64).forall(watching(), law);
-    unless_still(trial, About::Announcements, verdict)
+    let verdict = property.cases(64).forall(watching(), law);
+    unless_still(property, About::Announcements, verdict)
 }
 
 /// Members that come and go, and a look at the shards after each event.
@@ -323,9 +323,9 @@ fn is_fair(held: usize, shards: u8, holders: usize) -> bool {
 }
 
 /// R12: the members that are there hold all shards, each of them once, and as many as the others but for one.
-pub fn members_hold_all_shards(trial: &mut Trial<Script>) -> Verdict {
+pub fn members_hold_all_shards(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = certain(|model, _, seen, _| {
-        let (Seen::spread(spread), Some(is_in)) = (seen, model.is_in) else {
+        let (Response::spread(spread), Some(is_in)) = (seen, model.is_in) else {
             return Ok(());
         };
         let mut there: BTreeSet<u64> = model.present().into_iter().collect();
@@ -353,13 +353,13 @@ pub fn members_hold_all_shards(trial: &mut Trial<Script>) -> Verdict {
             format!("{} shards over {} members: {unfair:?}", model.shards, there.len())
         })
     });
-    trial.cases(48).forall(spreading(spread()), law)
+    property.cases(48).forall(spreading(spread()), law)
 }
 
 /// R12: `my_shards` is the fair part of a node that is there, and nothing of one that is not.
-pub fn a_node_knows_its_own_shards(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_node_knows_its_own_shards(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = certain(|model, _, seen, _| {
-        let (Seen::my_shards(own), Some(is_in)) = (seen, model.is_in) else {
+        let (Response::my_shards(own), Some(is_in)) = (seen, model.is_in) else {
             return Ok(());
         };
         let holders = model.present().len() + 1;
@@ -375,11 +375,11 @@ pub fn a_node_knows_its_own_shards(trial: &mut Trial<Script>) -> Verdict {
             false => demand(own.is_empty(), || format!("{} has left, and holds shards", model.id)),
         }
     });
-    trial.cases(48).forall(spreading(my_shards()), law)
+    property.cases(48).forall(spreading(my_shards()), law)
 }
 
 /// R13: the manager's node wins if it is alone, or the highest bully that is there; not if there is a higher one.
-pub fn the_node_stands_for_election(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_node_stands_for_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let way = select(vec![Algorithm::Bully, Algorithm::Ring, Algorithm::RaftBased]);
     let alone = way.prop_map(|way| vec![manager(LOCAL, 16, way), join(), trigger(), head()]);
     let many = (others(1), any::<bool>()).prop_map(|(ids, goes)| {
@@ -391,7 +391,7 @@ pub fn the_node_stands_for_election(trial: &mut Trial<Script>) -> Verdict {
         script
     });
     let law = certain(|model, _, seen, _| {
-        let (Seen::head(head), Some(true)) = (seen, model.is_in) else {
+        let (Response::head(head), Some(true)) = (seen, model.is_in) else {
             return Ok(());
         };
         let there = model.present();
@@ -413,11 +413,11 @@ pub fn the_node_stands_for_election(trial: &mut Trial<Script>) -> Verdict {
         true => law(case),
         false => Ok(()),
     };
-    trial.cases(48).forall(scripts, law)
+    property.cases(48).forall(scripts, law)
 }
 
 /// R9, R11: heartbeats of several threads at once are all heard, announced, and given shards.
-pub fn threads_share_a_manager(trial: &mut Trial<Script>) -> Verdict {
+pub fn threads_share_a_manager(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = others(2).prop_map(|ids| {
         let more: Vec<u64> = (20..26).chain(ids).collect();
         vec![
@@ -431,8 +431,8 @@ pub fn threads_share_a_manager(trial: &mut Trial<Script>) -> Verdict {
         ]
     });
     let law = certain(|model, step, seen, silent| match (seen, model.is_in) {
-        (Seen::look(_), _) => looking(model, step, seen, false),
-        (Seen::spread(spread), Some(true)) => {
+        (Response::look(_), _) => looking(model, step, seen, false),
+        (Response::spread(spread), Some(true)) => {
             let all: usize = spread.iter().map(|(_, shards)| shards.len()).sum();
             let shards = usize::from(model.shards);
             demand(all == shards, || {
@@ -441,5 +441,5 @@ pub fn threads_share_a_manager(trial: &mut Trial<Script>) -> Verdict {
         }
         _ => states(model, step, seen, silent),
     });
-    trial.cases(16).tries(2).forall(scripts, law)
+    property.cases(16).tries(2).forall(scripts, law)
 }

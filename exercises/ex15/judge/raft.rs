@@ -1,18 +1,18 @@
 //! Elections by majority, of nodes that have voted for nobody yet.
 
 use ex15_protocol::{Algorithm, Script, Step, Word, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{prelude::*, sample::select, sample::subsequence};
 
-use crate::clusters::{Vote, elections};
-use crate::settled::settled;
+use crate::judge::clusters::{Vote, elections};
+use crate::judge::settled::settled;
 
 fn voter(total: u64) -> Step {
     node(0, 1, Algorithm::RaftBased, (2..=total).collect())
 }
 
 /// R6: a node says `Ok` to the first candidate, and to no other, until time is over; a candidate to none.
-pub fn a_voice_is_given_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_voice_is_given_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let candidate = || 2..6_u64;
     let scripts = (candidate(), candidate(), any::<bool>()).prop_map(|(one, other, stands)| {
         let other = if other == one { 6 } else { other };
@@ -27,11 +27,11 @@ pub fn a_voice_is_given_once(trial: &mut Trial<Script>) -> Verdict {
         }
         script
     });
-    trial.cases(48).forall(scripts, settled)
+    property.cases(48).forall(scripts, settled)
 }
 
 /// R6: a candidate leads with the voices of more than half of all nodes, its own included, and not before.
-pub fn a_majority_is_needed(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_majority_is_needed(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..8_u64).prop_map(|total| {
         let mut script = vec![voter(total), start(0), is_leader(0)];
         // As many voices as it takes, and none after that.
@@ -40,20 +40,20 @@ pub fn a_majority_is_needed(trial: &mut Trial<Script>) -> Verdict {
         }
         script
     });
-    trial.cases(32).forall(scripts, settled)
+    property.cases(32).forall(scripts, settled)
 }
 
 /// R6: a voice that comes twice counts once.
-pub fn voices_are_counted_by_node(trial: &mut Trial<Script>) -> Verdict {
+pub fn voices_are_counted_by_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (5..9_u64, 2..5_u64).prop_map(|(total, from)| {
         let again = || hear(0, from, Word::Ok(from));
         vec![voter(total), start(0), again(), again(), again(), again(), is_leader(0)]
     });
-    trial.cases(24).forall(scripts, settled)
+    property.cases(24).forall(scripts, settled)
 }
 
 /// R6: a voice that comes when somebody else has won counts for nothing.
-pub fn a_late_voice_counts_for_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_late_voice_counts_for_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (5..9_u64, 2..5_u64).prop_map(|(total, winner)| {
         let mut script = vec![voter(total), start(0), hear(0, winner, Word::Coordinator(winner))];
         script.extend(
@@ -64,11 +64,11 @@ pub fn a_late_voice_counts_for_nothing(trial: &mut Trial<Script>) -> Verdict {
         script.extend([leader(0), is_leader(0)]);
         script
     });
-    trial.cases(24).forall(scripts, settled)
+    property.cases(24).forall(scripts, settled)
 }
 
 /// R6: of candidates that stand at once one wins at most; one that stands alone wins if more than half of the nodes run.
-pub fn at_most_one_candidate_wins(trial: &mut Trial<Script>) -> Verdict {
+pub fn at_most_one_candidate_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     let ids = subsequence((1..9_u64).collect::<Vec<_>>(), 2..8);
     let scripts = ids.prop_flat_map(|ids| {
         let starters = prop_oneof![
@@ -83,10 +83,10 @@ pub fn at_most_one_candidate_wins(trial: &mut Trial<Script>) -> Verdict {
             script
         })
     });
-    trial.cases(128).forall(scripts, one_winner)
+    property.cases(128).forall(scripts, one_winner)
 }
 
-fn one_winner(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn one_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
     let total = case.steps().find_map(|(_, step, _)| match step {
         Step::cluster {
             way: Algorithm::RaftBased,
@@ -103,7 +103,7 @@ fn one_winner(case: &Case<'_, Script>) -> Result<(), Objection> {
         ..
     } in elections(case)
     {
-        let object = |text: String| Err(Objection::at(at, text));
+        let object = |text: String| Err(Violation::at(at, text));
         if !outcome.is_quiet {
             return object("the nodes never stop sending messages".to_owned());
         }

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex15_protocol::{Algorithm, Script, Slot, Step, Word};
-use judge::{Case, Objection, same};
+use judge::{Case, Violation, matches_reference};
 
 /// What a node was told.
 struct Node {
@@ -59,8 +59,8 @@ impl Node {
     }
 }
 
-/// As `same`, if the statement settles every answer.
-pub fn settled(case: &Case<'_, Script>) -> Result<(), Objection> {
+/// As `matches_reference`, if the statement settles every answer.
+pub fn settled(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut nodes = BTreeMap::<Slot, Node>::new();
     for (_, step, _) in case.steps() {
         let (Step::node { e, .. }
@@ -93,5 +93,5 @@ pub fn settled(case: &Case<'_, Script>) -> Result<(), Objection> {
             return Ok(());
         }
     }
-    same(case)
+    matches_reference(case)
 }

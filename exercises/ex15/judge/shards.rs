@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex15_protocol::{Move, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex15_protocol::{Move, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::silence::{About, unless_still};
+use crate::judge::silence::{About, unless_still};
 
 type Owners = Vec<Option<u64>>;
 
@@ -57,7 +57,7 @@ fn unbalanced(owners: &Owners, nodes: &[u64]) -> Option<String> {
 }
 
 /// The law that after each assignment, or each rebalance, shards are balanced.
-fn balance(wants_rebalance: bool) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+fn balance(wants_rebalance: bool) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let mut nodes: Option<&Vec<u64>> = None;
         for (at, step, seen) in case.steps() {
@@ -67,9 +67,9 @@ fn balance(wants_rebalance: bool) -> impl Fn(&Case<'_, Script>) -> Result<(), Ob
                 }
                 (Step::rebalance { ids, .. }, _) => nodes = Some(ids).filter(|ids| wants_rebalance && is_settled(ids)),
                 (Step::shards { .. }, _) => nodes = None,
-                (_, Seen::owners(owners)) => {
+                (_, Response::owners(owners)) => {
                     if let Some(text) = nodes.and_then(|nodes| unbalanced(owners, nodes)) {
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
                 _ => {}
@@ -80,16 +80,16 @@ fn balance(wants_rebalance: bool) -> impl Fn(&Case<'_, Script>) -> Result<(), Ob
 }
 
 /// R7: each shard is held by one of the nodes, and loads differ by one at most.
-pub fn assigned_shards_are_balanced(trial: &mut Trial<Script>) -> Verdict {
+pub fn assigned_shards_are_balanced(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (0..60_u8, vec(some_nodes(), 1..3)).prop_map(|(count, all)| {
         let rounds = all.into_iter().flat_map(|nodes| [assign(0, nodes), owners(0)]);
         std::iter::once(shards(0, count)).chain(rounds).collect()
     });
-    trial.cases(96).forall(scripts, balance(false))
+    property.cases(96).forall(scripts, balance(false))
 }
 
 /// R7: without nodes, and before anything was assigned, no shard is held.
-pub fn no_node_no_owner(trial: &mut Trial<Script>) -> Verdict {
+pub fn no_node_no_owner(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..20_u8, some_nodes()).prop_map(|(count, nodes)| {
         vec![
             shards(0, count),
@@ -99,26 +99,26 @@ pub fn no_node_no_owner(trial: &mut Trial<Script>) -> Verdict {
             owners(0),
         ]
     });
-    let verdict = trial.cases(24).forall(scripts, |case| {
+    let verdict = property.cases(24).forall(scripts, |case| {
         let mut is_empty = false;
         for (at, step, seen) in case.steps() {
             match (step, seen) {
                 (Step::shards { .. }, _) => is_empty = true,
                 (Step::assign { ids, .. }, _) => is_empty = ids.is_empty(),
-                (_, Seen::owners(owners)) if is_empty && owners.iter().any(Option::is_some) => {
-                    return Err(Objection::at(at, "no node was given any shard, and one has an owner"));
+                (_, Response::owners(owners)) if is_empty && owners.iter().any(Option::is_some) => {
+                    return Err(Violation::at(at, "no node was given any shard, and one has an owner"));
                 }
                 _ => {}
             }
         }
         Ok(())
     });
-    unless_still(trial, About::Owners, verdict)
+    unless_still(property, About::Owners, verdict)
 }
 
 /// R8: after a rebalance each shard is held by one of the nodes, and loads differ by one at most.
-pub fn a_rebalance_balances(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(96).forall(changes(), balance(true))
+pub fn a_rebalance_balances(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(96).forall(changes(), balance(true))
 }
 
 /// A rebalance, with who held what before and after.
@@ -135,13 +135,13 @@ fn is_settled(nodes: &[u64]) -> bool {
     !nodes.is_empty() && nodes.iter().collect::<BTreeSet<_>>().len() == nodes.len()
 }
 
-fn each_change(case: &Case<'_, Script>, fine: impl Fn(&Change<'_>) -> Result<(), String>) -> Result<(), Objection> {
+fn each_change(case: &Case<'_, Script>, fine: impl Fn(&Change<'_>) -> Result<(), String>) -> Result<(), Violation> {
     let steps: Vec<_> = case.steps().collect();
     for three in steps.windows(3) {
         let [
-            (_, _, Seen::owners(before)),
-            (at, Step::rebalance { ids, .. }, Seen::rebalance(moves)),
-            (_, _, Seen::owners(after)),
+            (_, _, Response::owners(before)),
+            (at, Step::rebalance { ids, .. }, Response::rebalance(moves)),
+            (_, _, Response::owners(after)),
         ] = three
         else {
             continue;
@@ -154,7 +154,7 @@ fn each_change(case: &Case<'_, Script>, fine: impl Fn(&Change<'_>) -> Result<(),
             after,
         };
         if is_settled(change.nodes) {
-            fine(&change).map_err(|text| Objection::at(change.at, text))?;
+            fine(&change).map_err(|text| Violation::at(change.at, text))?;
         }
     }
     Ok(())
@@ -178,8 +178,8 @@ fn least(owners: &Owners, nodes: &[u64]) -> usize {
 }
 
 /// R8: a rebalance moves no more shards than it must.
-pub fn a_rebalance_moves_the_least(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial.cases(128).forall(changes(), |case| {
+pub fn a_rebalance_moves_the_least(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.cases(128).forall(changes(), |case| {
         each_change(case, |change| {
             let pairs = change.before.iter().zip(change.after);
             let moved = pairs
@@ -192,37 +192,39 @@ pub fn a_rebalance_moves_the_least(trial: &mut Trial<Script>) -> Verdict {
             }
         })
     });
-    unless_still(trial, About::Moves, verdict)
+    unless_still(property, About::Moves, verdict)
 }
 
 /// R8: the moves say which shards changed hands, from whom and to whom; who had no owner did not move.
-pub fn moves_tell_what_moved(trial: &mut Trial<Script>) -> Verdict {
+pub fn moves_tell_what_moved(property: &mut PropertyRunner<Script>) -> Verdict {
     let fresh = (1..20_u8, some_nodes())
         .prop_map(|(count, nodes)| vec![shards(0, count), owners(0), rebalance(0, nodes), owners(0)]);
-    let verdict = trial.cases(96).forall(prop_oneof![4 => changes(), 1 => fresh], |case| {
-        each_change(case, |change| {
-            let pairs = (0..).zip(change.before.iter().zip(change.after));
-            let moved: Vec<Move> = pairs
-                .filter_map(|(shard, (before, after))| match (before, after) {
-                    (Some(from), Some(to)) if from != to => Some(Move {
-                        shard,
-                        from: *from,
-                        to: *to,
-                    }),
-                    _ => None,
-                })
-                .collect();
-            match moved == change.moves {
-                true => Ok(()),
-                false => Err("the moves are not those by which the owners before and after differ".to_owned()),
-            }
-        })
-    });
-    unless_still(trial, About::Moves, verdict)
+    let verdict = property
+        .cases(96)
+        .forall(prop_oneof![4 => changes(), 1 => fresh], |case| {
+            each_change(case, |change| {
+                let pairs = (0..).zip(change.before.iter().zip(change.after));
+                let moved: Vec<Move> = pairs
+                    .filter_map(|(shard, (before, after))| match (before, after) {
+                        (Some(from), Some(to)) if from != to => Some(Move {
+                            shard,
+                            from: *from,
+                            to: *to,
+                        }),
+                        _ => None,
+                    })
+                    .collect();
+                match moved == change.moves {
+                    true => Ok(()),
+                    false => Err("the moves are not those by which the owners before and after differ".to_owned()),
+                }
+            })
+        });
+    unless_still(property, About::Moves, verdict)
 }
 
 /// R8: with the same nodes, in whatever order, nothing moves.
-pub fn nothing_moves_without_a_change(trial: &mut Trial<Script>) -> Verdict {
+pub fn nothing_moves_without_a_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..50_u8, some_nodes(), some_nodes(), any::<bool>()).prop_map(|(count, first, next, is_later)| {
         let mut script = vec![shards(0, count), assign(0, first.clone())];
         let nodes = if is_later { next } else { first };
@@ -233,7 +235,7 @@ pub fn nothing_moves_without_a_change(trial: &mut Trial<Script>) -> Verdict {
         script.extend([owners(0), rebalance(0, again), owners(0)]);
         script
     });
-    let verdict = trial.cases(64).forall(scripts, |case| {
+    let verdict = property.cases(64).forall(scripts, |case| {
         each_change(case, |change| {
             let is_balanced = unbalanced(change.before, change.nodes).is_none();
             match is_balanced && (!change.moves.is_empty() || change.before != change.after) {
@@ -242,5 +244,5 @@ pub fn nothing_moves_without_a_change(trial: &mut Trial<Script>) -> Verdict {
             }
         })
     });
-    unless_still(trial, About::Moves, verdict)
+    unless_still(property, About::Moves, verdict)
 }

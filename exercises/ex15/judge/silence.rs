@@ -3,8 +3,8 @@
 
 use std::mem::discriminant;
 
-use ex15_protocol::{Algorithm, Script, Seen, Step, steps::*};
-use judge::{Objection, Trial, Verdict};
+use ex15_protocol::{Algorithm, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 
 /// What a law is about: a mistake in one says nothing of the others.
 #[derive(Clone, Copy)]
@@ -63,17 +63,17 @@ impl About {
 }
 
 /// The verdict on a law, unless it passed because there is nothing that it could be about.
-pub fn unless_still(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Verdict {
+pub fn unless_still(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
     }
     let (script, text) = about.script();
-    trial.scene(&script, |case| {
+    property.scene(&script, |case| {
         let seen: Vec<_> = case.steps().map(|(_, _, seen)| seen).collect();
-        let differ = |one, other| discriminant::<Seen>(one) == discriminant(other) && one != other;
+        let differ = |one, other| discriminant::<Response>(one) == discriminant(other) && one != other;
         let happens = seen.iter().any(|one| seen.iter().any(|other| differ(*one, *other)));
         happens
             .then_some(())
-            .ok_or_else(|| Objection::at(script.len() - 1, text))
+            .ok_or_else(|| Violation::at(script.len() - 1, text))
     })
 }

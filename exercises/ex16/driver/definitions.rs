@@ -1,6 +1,6 @@
 //! Codes, statuses, and definitions of services.
 
-use super::World;
+use super::Driver;
 use ex16::{Code, Status, build};
 use ex16_protocol::{Method, Named};
 use std::error::Error;
@@ -67,7 +67,7 @@ pub(super) fn parse(source: &str) -> Option<Vec<Method>> {
 }
 
 /// The file is in the directory for temporary ones, the only one that the process may write to.
-pub(super) fn compile(world: &World, source: &str) -> bool {
+pub(super) fn compile(world: &Driver, source: &str) -> bool {
     let name = format!("ex16-{}-{}.proto", std::process::id(), world.host);
     let path = std::env::temp_dir().join(name);
     std::fs::write(&path, source).expect("a temporary file can be written");

@@ -1,6 +1,6 @@
 //! Messages in their envelopes, and metadata.
 
-use super::World;
+use super::Driver;
 use ex16::{MetadataMap, Request, Response};
 
 pub(super) fn request(text: String) -> (String, String) {
@@ -27,6 +27,6 @@ pub(super) fn response_metadata(key: &str, value: &str) -> (Option<String>, Opti
     (before, response.metadata().get(key).cloned())
 }
 
-pub(super) fn map(world: &mut World) -> &mut MetadataMap {
+pub(super) fn map(world: &mut Driver) -> &mut MetadataMap {
     world.metadata.get_or_insert_with(MetadataMap::new)
 }

@@ -4,7 +4,7 @@
 //! though it is free. A task that has used up all but three of these lets a creation wait successfully three times, and
 //! interrupts it at the fourth `.await`. That needs neither threads nor luck. A creation that waits for nothing is not interrupted.
 
-use super::World;
+use super::Driver;
 use super::people::{created, creation, service};
 use ex16::UserService;
 use ex16_protocol::{Answer, Slot};
@@ -38,7 +38,7 @@ async fn turn<T>(mut future: Pin<&mut (dyn Future<Output = T> + Send + '_)>) -> 
     .await
 }
 
-pub(super) fn create(world: &mut World, waits: u8, first: (Slot, Slot), second: (Slot, Slot)) -> (Answer, Answer) {
+pub(super) fn create(world: &mut Driver, waits: u8, first: (Slot, Slot), second: (Slot, Slot)) -> (Answer, Answer) {
     let service = service(world);
     let (one, other) = world.runtime.block_on(async {
         let mut one = Box::pin(service.create_user(creation(first.0, first.1)));

@@ -1,14 +1,14 @@
 //! The service, asked directly.
 
-use super::World;
+use super::Driver;
 use ex16::{
     Code, CreateUserRequest, CreateUserResponse, GetUserRequest, GetUserResponse, Request, Response, Status, User,
     UserService, UserServiceServer,
 };
 use ex16_protocol::{Answer, Person, Refusal, Slot, email, name};
+use runner::aio::{Flavor, Operation, Runtime};
 use std::collections::HashSet;
 use std::sync::Arc;
-use witness::aio::{Flavor, Operation, Runtime};
 
 pub(super) fn refusal(status: &Status) -> Refusal {
     match status.code() {
@@ -41,7 +41,7 @@ pub(super) fn question(user_id: String) -> Request<GetUserRequest> {
 }
 
 /// The id that an e-mail got at a place, or one that nobody has.
-pub(super) fn id(world: &World, place: Option<Slot>, e: Slot) -> String {
+pub(super) fn id(world: &Driver, place: Option<Slot>, e: Slot) -> String {
     let id = world.ids.get(&(place, e));
     id.map_or_else(|| "nobody".to_owned(), Clone::clone)
 }
@@ -56,7 +56,7 @@ fn person(user: &User, id: &str) -> Person {
 
 /// What a creation says; the id is remembered.
 pub(super) fn created(
-    world: &mut World,
+    world: &mut Driver,
     place: Option<Slot>,
     e: Slot,
     answer: Result<Response<CreateUserResponse>, Status>,
@@ -77,36 +77,36 @@ pub(super) fn new_service(runtime: &Runtime) -> UserServiceServer {
     runtime.block_on(async { UserServiceServer::new() })
 }
 
-pub(super) fn service(world: &mut World) -> Arc<UserServiceServer> {
+pub(super) fn service(world: &mut Driver) -> Arc<UserServiceServer> {
     let runtime = &world.runtime;
     let service = world.service.get_or_insert_with(|| Arc::new(new_service(runtime)));
     Arc::clone(service)
 }
 
-pub(super) fn create(world: &mut World, n: Slot, e: Slot) -> Answer {
+pub(super) fn create(world: &mut Driver, n: Slot, e: Slot) -> Answer {
     let service = service(world);
     let answer = world.runtime.block_on(service.create_user(creation(n, e)));
     created(world, None, e, answer)
 }
 
-pub(super) fn get(world: &mut World, e: Slot) -> Answer {
+pub(super) fn get(world: &mut Driver, e: Slot) -> Answer {
     let id = id(world, None, e);
     get_id(world, id)
 }
 
-pub(super) fn get_id(world: &mut World, id: String) -> Answer {
+pub(super) fn get_id(world: &mut Driver, id: String) -> Answer {
     let service = service(world);
     let answer = world.runtime.block_on(service.get_user(question(id.clone())));
     found(&id, answer)
 }
 
-pub(super) fn get_elsewhere(world: &mut World, e: Slot) -> Answer {
+pub(super) fn get_elsewhere(world: &mut Driver, e: Slot) -> Answer {
     let (id, elsewhere) = (id(world, None, e), new_service(&world.runtime));
     let answer = world.runtime.block_on(elsewhere.get_user(question(id.clone())));
     found(&id, answer)
 }
 
-pub(super) fn ids(world: &mut World, users: u16) -> usize {
+pub(super) fn ids(world: &mut Driver, users: u16) -> usize {
     let service = service(world);
     world.runtime.block_on(async {
         let mut ids = HashSet::new();
@@ -132,7 +132,7 @@ pub(super) fn create_from_threads(users: u8) -> usize {
     calls.into_iter().filter(|call| call.value).count()
 }
 
-pub(super) fn correlate(world: &mut World, e: Slot, id: &str) -> Vec<Option<String>> {
+pub(super) fn correlate(world: &mut Driver, e: Slot, id: &str) -> Vec<Option<String>> {
     const KEY: &str = "x-request-id";
     let service = service(world);
     world.runtime.block_on(async {

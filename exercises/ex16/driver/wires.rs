@@ -1,6 +1,6 @@
 //! Servers at addresses, and clients that know only these.
 
-use super::World;
+use super::Driver;
 use super::people::{another, created, creation, found, id, new_service, question, refusal};
 use ex16::{Server, Status, UserService, UserServiceClient, UserServiceServer};
 use ex16_protocol::{Answer, Refusal, Slot};
@@ -21,19 +21,19 @@ pub(super) fn new_host() -> String {
     format!("127.{high}.{middle}.{low}")
 }
 
-fn address(world: &World, a: Slot) -> String {
+fn address(world: &Driver, a: Slot) -> String {
     format!("{}:{}", world.host, 50050 + u16::from(a))
 }
 
 /// What a call ends with. One that never ends is no refusal, and must not look like one.
-fn wait<T>(world: &World, call: impl Future<Output = Result<T, Status>>) -> Result<T, Refusal> {
+fn wait<T>(world: &Driver, call: impl Future<Output = Result<T, Status>>) -> Result<T, Refusal> {
     let waited = world.runtime.block_on(async { timeout(PATIENCE, call).await });
     let answer = waited.unwrap_or_else(|_| panic!("this call does not end: what does it wait for?"));
     answer.map_err(|status| refusal(&status))
 }
 
 /// A service with these people, and the ids that they got.
-fn service(world: &World, people: &[Slot]) -> (UserServiceServer, Vec<(Slot, String)>) {
+fn service(world: &Driver, people: &[Slot]) -> (UserServiceServer, Vec<(Slot, String)>) {
     let (service, mut ids) = (new_service(&world.runtime), Vec::new());
     for person in people {
         let answer = world.runtime.block_on(service.create_user(creation(*person, *person)));
@@ -45,12 +45,12 @@ fn service(world: &World, people: &[Slot]) -> (UserServiceServer, Vec<(Slot, Str
 }
 
 /// Remembers the ids of those who are served now.
-fn remember(world: &mut World, a: Slot, ids: Vec<(Slot, String)>) {
+fn remember(world: &mut Driver, a: Slot, ids: Vec<(Slot, String)>) {
     let ids = ids.into_iter().map(|(person, id)| ((Some(a), person), id));
     world.ids.extend(ids);
 }
 
-pub(super) fn serve(world: &mut World, a: Slot, people: &[Slot]) -> bool {
+pub(super) fn serve(world: &mut Driver, a: Slot, people: &[Slot]) -> bool {
     let (service, ids) = service(world, people);
     let server = Server::builder().add_service(service);
     let served = wait(world, server.serve(&address(world, a))).is_ok();
@@ -60,7 +60,7 @@ pub(super) fn serve(world: &mut World, a: Slot, people: &[Slot]) -> bool {
     served
 }
 
-pub(super) fn serve_among_others(world: &mut World, a: Slot, people: &[Slot]) -> bool {
+pub(super) fn serve_among_others(world: &mut Driver, a: Slot, people: &[Slot]) -> bool {
     let (service, ids) = service(world, people);
     let server = Server::builder()
         .add_service(1_u8)
@@ -73,16 +73,16 @@ pub(super) fn serve_among_others(world: &mut World, a: Slot, people: &[Slot]) ->
     served
 }
 
-pub(super) fn serve_others(world: &World, a: Slot) -> bool {
+pub(super) fn serve_others(world: &Driver, a: Slot) -> bool {
     let server = Server::builder().add_service(1_u8);
     wait(world, server.serve(&address(world, a))).is_ok()
 }
 
-pub(super) fn serve_at(world: &World, address: &str) -> Option<Refusal> {
+pub(super) fn serve_at(world: &Driver, address: &str) -> Option<Refusal> {
     wait(world, Server::builder().serve(address)).err()
 }
 
-pub(super) fn connect(world: &mut World, a: Slot) -> bool {
+pub(super) fn connect(world: &mut Driver, a: Slot) -> bool {
     let endpoint = format!("http://{}", address(world, a));
     let Ok(client) = wait(world, UserServiceClient::connect(&endpoint)) else {
         return false;
@@ -91,19 +91,19 @@ pub(super) fn connect(world: &mut World, a: Slot) -> bool {
     true
 }
 
-pub(super) fn connect_to(world: &World, endpoint: &str) -> Option<Refusal> {
+pub(super) fn connect_to(world: &Driver, endpoint: &str) -> Option<Refusal> {
     wait(world, UserServiceClient::connect(endpoint)).err()
 }
 
 /// The client of an address, made when it is first needed.
-fn client(world: &mut World, a: Slot) -> Result<Arc<UserServiceClient>, Refusal> {
+fn client(world: &mut Driver, a: Slot) -> Result<Arc<UserServiceClient>, Refusal> {
     if !world.clients.contains_key(&a) {
         connect(world, a);
     }
     world.clients.get(&a).map(Arc::clone).ok_or(Refusal::Other)
 }
 
-pub(super) fn by_name(world: &World, host: &str) -> Answer {
+pub(super) fn by_name(world: &Driver, host: &str) -> Answer {
     let address = format!("{host}-{}.test:50051", world.host.replace('.', "-"));
     let (service, ids) = service(world, &[1]);
     let id = ids.into_iter().next().map_or_else(String::new, |(_, id)| id);
@@ -113,19 +113,19 @@ pub(super) fn by_name(world: &World, host: &str) -> Answer {
     found(&id, Ok(answer))
 }
 
-pub(super) fn ask(world: &mut World, a: Slot, e: Slot) -> Answer {
+pub(super) fn ask(world: &mut Driver, a: Slot, e: Slot) -> Answer {
     let (client, id) = (client(world, a)?, id(world, Some(a), e));
     let answer = wait(world, client.get_user(question(id.clone())))?;
     found(&id, Ok(answer))
 }
 
-pub(super) fn tell(world: &mut World, a: Slot, n: Slot, e: Slot) -> Answer {
+pub(super) fn tell(world: &mut Driver, a: Slot, n: Slot, e: Slot) -> Answer {
     let client = client(world, a)?;
     let answer = wait(world, client.create_user(creation(n, e)))?;
     created(world, Some(a), e, Ok(answer))
 }
 
-pub(super) fn ask_with_id(world: &mut World, a: Slot, e: Slot, request_id: &str) -> Option<Option<String>> {
+pub(super) fn ask_with_id(world: &mut Driver, a: Slot, e: Slot, request_id: &str) -> Option<Option<String>> {
     const KEY: &str = "x-request-id";
     let client = client(world, a).ok()?;
     let mut question = question(id(world, Some(a), e));
@@ -134,7 +134,7 @@ pub(super) fn ask_with_id(world: &mut World, a: Slot, e: Slot, request_id: &str)
     Some(answer.metadata().get(KEY).cloned())
 }
 
-pub(super) fn tell_from_tasks(world: &mut World, a: Slot, tasks: u8) -> usize {
+pub(super) fn tell_from_tasks(world: &mut Driver, a: Slot, tasks: u8) -> usize {
     let Ok(client) = client(world, a) else {
         return 0;
     };

@@ -1,7 +1,7 @@
 //! The replicas of a script, by number.
 
 use ex17_protocol::Slot;
-use witness::{LiteMap, LiteSet};
+use runner::{LiteMap, LiteSet};
 
 /// The replicas of one type.
 pub(super) struct Slots<T> {

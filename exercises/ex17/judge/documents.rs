@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use ex17_protocol::{Datum, Script, Seen, Slot, Step, steps::*};
+use ex17_protocol::{Datum, Response, Script, Slot, Step, steps::*};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, Objection, Trial, Verdict, same};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::btree_map, collection::vec, prelude::*, sample::select};
 
 const KEYS: [&str; 2] = ["x", "y"];
@@ -24,15 +24,19 @@ fn commits() -> impl Strategy<Value = Step> {
 }
 
 /// R16: `put` succeeds, and `get` gives what was put last, with and without a named actor.
-pub fn an_auto_commit_has_the_last_value(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_auto_commit_has_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (0..3_u8, key()).prop_map(|(c, key)| commit_get(c, key));
-    trial.cases(96).forall(some(prop_oneof![commits(), question]), same)
+    property
+        .cases(96)
+        .forall(some(prop_oneof![commits(), question]), matches_reference)
 }
 
 /// R16: `keys` gives the keys that were put, each once.
-pub fn an_auto_commit_lists_its_keys(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_auto_commit_lists_its_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (0..3_u8).prop_map(commit_keys);
-    trial.cases(64).forall(some(prop_oneof![commits(), question]), same)
+    property
+        .cases(64)
+        .forall(some(prop_oneof![commits(), question]), matches_reference)
 }
 
 /// A value that holds no other.
@@ -60,7 +64,7 @@ fn datum() -> impl Strategy<Value = Datum> {
 }
 
 /// R16, R17: every kind of value comes out as it was put in, and after a merge too.
-pub fn documents_hold_every_kind_of_value(trial: &mut Trial<Script>) -> Verdict {
+pub fn documents_hold_every_kind_of_value(property: &mut PropertyRunner<Script>) -> Verdict {
     // A value that is no list and no map is seldom drawn by chance.
     let value = prop_oneof![datum(), leaf()];
     let script = (0..2_u8, key(), value, any::<bool>()).prop_map(|(c, key, value, is_sent)| {
@@ -74,7 +78,7 @@ pub fn documents_hold_every_kind_of_value(trial: &mut Trial<Script>) -> Verdict 
             vec![commit_hold(c, key, value)]
         }
     });
-    trial.cases(128).forall(script, same)
+    property.cases(128).forall(script, matches_reference)
 }
 
 fn writing(documents: Range<Slot>) -> impl Strategy<Value = Step> {
@@ -102,24 +106,24 @@ fn growth(documents: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R17: a key has the value that was put last; others have none.
-pub fn a_document_has_the_last_value(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_document_has_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = numbered(some(prop_oneof![writing(0..2), reading(0..2_u8)]));
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// R17: for each key some order of its writes, the same for all replicas, explains every value that is read: a write comes
 /// after those that its document had heard of.
-pub fn one_order_of_writes_explains_every_document(trial: &mut Trial<Script>) -> Verdict {
+pub fn one_order_of_writes_explains_every_document(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => DOCUMENT.among(REPLICAS, writing(REPLICAS)),
         1 => reading(prop_oneof![3 => REPLICAS, 1 => MESSAGES]),
     ];
     let look = |c| document_get(c, KEYS[0].to_owned());
     let script = numbered(some_meetings(step, DOCUMENT.meeting(REPLICAS, look)));
-    trial.cases(256).forall(script, explained_by_one_order)
+    property.cases(256).forall(script, explained_by_one_order)
 }
 
-fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     let written = |step: &Step| match step {
         Step::document_put { c, .. } => Some((*c, false)),
         Step::document_copy { copy, .. } => Some((*copy, true)),
@@ -139,7 +143,7 @@ fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Objection> {
             }
             (Step::document_merge { c, other }, _) => writes.merge(*c, *other),
             (Step::document_copy { c, copy }, _) => writes.copy(*c, *copy),
-            (Step::document_get { c, key }, Seen::document_get(shown)) => writes.read(at, *c, key, *shown)?,
+            (Step::document_get { c, key }, Response::document_get(shown)) => writes.read(at, *c, key, *shown)?,
             _ => {}
         }
     }
@@ -147,7 +151,7 @@ fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R17: of two concurrent writes one wins on both sides, whatever is written.
-pub fn concurrent_values_of_every_kind_have_one_winner(trial: &mut Trial<Script>) -> Verdict {
+pub fn concurrent_values_of_every_kind_have_one_winner(property: &mut PropertyRunner<Script>) -> Verdict {
     // Two lists or two maps are seldom drawn by chance.
     let script = prop_oneof![
         4 => (datum(), datum()),
@@ -165,14 +169,14 @@ pub fn concurrent_values_of_every_kind_have_one_winner(trial: &mut Trial<Script>
         document_held(0, x()),
         document_held(1, x()),
     ];
-    trial.cases(256).forall_then(script, &ending, |case| {
+    property.cases(256).forall_then(script, &ending, |case| {
         let (mut written, mut shown) = (Vec::new(), None);
         for (at, step, seen) in case.steps() {
             match (step, seen) {
                 (Step::document_hold { value, .. }, _) => written.push(value),
-                (Step::document_held { .. }, Seen::document_held(value)) => {
+                (Step::document_held { .. }, Response::document_held(value)) => {
                     if shown.is_some_and(|shown| shown != value) {
-                        return Err(Objection::at(
+                        return Err(Violation::at(
                             at,
                             "both have heard of the same writes, and read different values",
                         ));
@@ -181,7 +185,7 @@ pub fn concurrent_values_of_every_kind_have_one_winner(trial: &mut Trial<Script>
                         .as_ref()
                         .map_or(!written.is_empty(), |value| !written.contains(&value))
                     {
-                        return Err(Objection::at(at, "this is none of the values that were written"));
+                        return Err(Violation::at(at, "this is none of the values that were written"));
                     }
                     shown = Some(value);
                 }
@@ -193,18 +197,18 @@ pub fn concurrent_values_of_every_kind_have_one_winner(trial: &mut Trial<Script>
 }
 
 /// R17: writes that follow each other faster than a clock ticks stay in order, of two documents in turn.
-pub fn writes_in_turn_stay_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn writes_in_turn_stay_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..400_u16).prop_map(|rounds| vec![document_relay(rounds)]);
-    trial.cases(24).forall(script, |case| {
+    property.cases(24).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::document_relay { rounds }, Seen::document_relay(seen)) = (step, seen)
+            if let (Step::document_relay { rounds }, Response::document_relay(seen)) = (step, seen)
                 && seen < rounds
             {
                 let missed = rounds.saturating_sub(*seen);
                 let text = format!(
                     "in {missed} of {rounds} rounds the document that merged did not get what was written last"
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -212,11 +216,11 @@ pub fn writes_in_turn_stay_in_order(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R18: the merge of two `Automerge` is commutative, associative and idempotent.
-pub fn document_merge_obeys_the_laws(trial: &mut Trial<Script>) -> Verdict {
-    replicas::laws(trial.cases(32), &DOCUMENT, growth(REPLICAS))
+pub fn document_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
+    replicas::laws(property.cases(32), &DOCUMENT, growth(REPLICAS))
 }
 
 /// R18: `Automerge` replicas that have heard of each other's writes have the same values.
-pub fn documents_converge(trial: &mut Trial<Script>) -> Verdict {
-    replicas::converges(trial.cases(32), &DOCUMENT, |count| growth(0..count))
+pub fn documents_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    replicas::converges(property.cases(32), &DOCUMENT, |count| growth(0..count))
 }

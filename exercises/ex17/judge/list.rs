@@ -5,10 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use ex17_protocol::{Script, Seen, Slot, Step, steps::*};
+use ex17_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, plays_by_the_rules, some};
 use judge::replicas::{self, Knowledge, Replicas};
-use judge::{Case, Objection, Trial, Verdict, same};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 const LIST: Replicas<Script> = Replicas {
@@ -67,18 +67,22 @@ fn alone(question: fn(Slot) -> Step) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R12: `insert` and `delete` take the index of what can be seen: deleted values have none.
-pub fn indices_count_what_can_be_seen(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(192).forall(alone(list_values).prop_map(within), same)
+pub fn indices_count_what_can_be_seen(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(192)
+        .forall(alone(list_values).prop_map(within), matches_reference)
 }
 
 /// R12: beyond the end, `insert` appends, and `delete` does nothing.
-pub fn indices_may_be_beyond_the_end(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(128).forall(alone(list_values), same)
+pub fn indices_may_be_beyond_the_end(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(128).forall(alone(list_values), matches_reference)
 }
 
 /// R12: `len` is the number of values that can be seen.
-pub fn deleted_values_are_not_counted(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(96).forall(alone(list_len).prop_map(within), same)
+pub fn deleted_values_are_not_counted(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(96)
+        .forall(alone(list_len).prop_map(within), matches_reference)
 }
 
 /// Writes and merges, and a look wherever the history alone does not say what can be seen.
@@ -104,16 +108,16 @@ fn edited() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R13: a merged list has, once each, the values of which an insertion was heard of, and no deletion.
-pub fn lists_hold_what_was_inserted_and_not_deleted(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn lists_hold_what_was_inserted_and_not_deleted(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(192)
         .forall(edited(), |case| History::default().replay(case, Extent::Values))
 }
 
 /// R13: one order of all elements, the same for all replicas, explains every list that is seen: each was inserted where the
 /// index says, and two elements never change places.
-pub fn one_order_of_elements_explains_every_list(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn one_order_of_elements_explains_every_list(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(384)
         .forall(edited(), |case| History::default().replay(case, Extent::Order))
 }
@@ -140,8 +144,8 @@ struct History {
 }
 
 impl History {
-    /// Gives up, without an objection, where the script is no history of the contract or hides what it deletes.
-    fn replay(&mut self, case: &Case<'_, Script>, extent: Extent) -> Result<(), Objection> {
+    /// Gives up, without a violation, where the script is no history of the contract or hides what it deletes.
+    fn replay(&mut self, case: &Case<'_, Script>, extent: Extent) -> Result<(), Violation> {
         let written = |step: &Step| match step {
             Step::list_insert { c, .. } | Step::list_delete { c, .. } => Some((*c, false)),
             Step::list_copy { copy, .. } => Some((*copy, true)),
@@ -177,7 +181,7 @@ impl History {
                     let list = self.visible(*c).clone();
                     self.visible.insert(*copy, list);
                 }
-                (Step::list_values { c }, Seen::list_values(list)) => self.look(at, *c, list, extent)?,
+                (Step::list_values { c }, Response::list_values(list)) => self.look(at, *c, list, extent)?,
                 _ => {}
             }
         }
@@ -188,7 +192,7 @@ impl History {
         self.visible.entry(c).or_insert_with(|| Some(Vec::new()))
     }
 
-    fn insert(&mut self, at: usize, c: Slot, index: usize, value: u32, extent: Extent) -> Result<(), Objection> {
+    fn insert(&mut self, at: usize, c: Slot, index: usize, value: u32, extent: Extent) -> Result<(), Violation> {
         self.knowledge.write(c, at);
         self.inserted.insert(at, value);
         if extent == Extent::Values {
@@ -203,7 +207,7 @@ impl History {
         self.follows(at, &list)
     }
 
-    fn look(&mut self, at: usize, c: Slot, list: &[u32], extent: Extent) -> Result<(), Objection> {
+    fn look(&mut self, at: usize, c: Slot, list: &[u32], extent: Extent) -> Result<(), Violation> {
         let heard = self.knowledge.heard_by(c);
         let of = |writes: &BTreeMap<usize, u32>| -> BTreeSet<u32> {
             heard.iter().filter_map(|write| writes.get(write).copied()).collect()
@@ -216,14 +220,14 @@ impl History {
             let text = format!(
                 "by the insertions and deletions that this list has heard of, its values are {there:?}, in some order"
             );
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
         if extent == Extent::Order {
             if let Some(known) = self.visible(c)
                 && known != list
             {
                 let text = format!("nothing was merged since, and these values are seen: {known:?}");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
             self.follows(at, list)?;
         }
@@ -232,14 +236,14 @@ impl History {
     }
 
     /// Notes the order of a list, if it agrees with what is known of the order.
-    fn follows(&mut self, at: usize, list: &[u32]) -> Result<(), Objection> {
+    fn follows(&mut self, at: usize, list: &[u32]) -> Result<(), Violation> {
         for pair in list.windows(2) {
             let [first, second] = [pair[0], pair[1]];
             if self.is_behind(first, second) {
                 let text = format!(
                     "by where values were inserted and in which order they were seen before, {second} comes before {first}"
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
             self.behind.entry(first).or_default().insert(second);
         }
@@ -267,11 +271,11 @@ fn growth(lists: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R18: the merge of two `CrdtList` is commutative, associative and idempotent.
-pub fn list_merge_obeys_the_laws(trial: &mut Trial<Script>) -> Verdict {
-    replicas::laws(trial.cases(40), &LIST, growth(REPLICAS))
+pub fn list_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
+    replicas::laws(property.cases(40), &LIST, growth(REPLICAS))
 }
 
 /// R18: `CrdtList` replicas that have heard of each other's changes show the same values in the same order.
-pub fn lists_converge(trial: &mut Trial<Script>) -> Verdict {
-    replicas::converges(trial.cases(40), &LIST, |count| growth(0..count))
+pub fn lists_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    replicas::converges(property.cases(40), &LIST, |count| growth(0..count))
 }

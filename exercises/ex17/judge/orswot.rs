@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use ex17_protocol::{Script, Seen, Slot, Step, steps::*};
+use ex17_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Presence, Replicas};
-use judge::{Case, Objection, Trial, Verdict, same};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{prelude::*, sample::select};
 
 const ORSWOT: Replicas<Script> = Replicas {
@@ -43,48 +43,52 @@ fn looked_at() -> impl Strategy<Value = Slot> {
 }
 
 /// R6: a value that was added, and not removed since, is there; no other one is.
-pub fn an_orswot_contains_what_was_added_and_not_removed(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_orswot_contains_what_was_added_and_not_removed(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (0..2_u8, value()).prop_map(|(c, value)| orswot_contains(c, value));
-    trial
+    property
         .cases(128)
-        .forall(some(prop_oneof![writing(0..2), question]), same)
+        .forall(some(prop_oneof![writing(0..2), question]), matches_reference)
 }
 
 /// R6: `iter` gives each value once, however often it was added.
-pub fn an_orswot_lists_each_value_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_orswot_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (0..2_u8).prop_map(orswot_values);
-    trial.cases(96).forall(some(prop_oneof![writing(0..2), question]), same)
+    property
+        .cases(96)
+        .forall(some(prop_oneof![writing(0..2), question]), matches_reference)
 }
 
 /// R7: a removal from an `Orswot` removes the additions that its replica had heard of, everywhere, and no others: of a
 /// concurrent addition and removal the addition wins.
-pub fn additions_survive_removals_that_did_not_see_them(trial: &mut Trial<Script>) -> Verdict {
+pub fn additions_survive_removals_that_did_not_see_them(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => writing(REPLICAS), 2 => ORSWOT.merging(REPLICAS), 1 => REPLICAS.prop_map(asking)];
     let script = some_meetings(step, ORSWOT.meeting(REPLICAS, asking));
-    trial.cases(256).forall(script, observed_remove)
+    property.cases(256).forall(script, observed_remove)
 }
 
 /// R7: what was removed from an `Orswot` stays removed when an old state arrives once more, also at a replica that learnt of
 /// the removal from somebody else.
-pub fn old_states_bring_nothing_back(trial: &mut Trial<Script>) -> Verdict {
+pub fn old_states_bring_nothing_back(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         4 => ORSWOT.among(REPLICAS, writing(REPLICAS)),
         1 => ORSWOT.messages(REPLICAS),
         1 => looked_at().prop_map(asking),
     ];
     let meetings = prop_oneof![ORSWOT.meeting(REPLICAS, asking), news_from_two()];
-    trial.cases(384).forall(some_meetings(step, meetings), observed_remove)
+    property
+        .cases(384)
+        .forall(some_meetings(step, meetings), observed_remove)
 }
 
 /// R7: after merges too, `Orswot::iter` gives the values that are there.
-pub fn values_agree_after_merges(trial: &mut Trial<Script>) -> Verdict {
+pub fn values_agree_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![4 => ORSWOT.among(REPLICAS, writing(REPLICAS)), 1 => looked_at().prop_map(orswot_values)];
     let script = some_meetings(step, ORSWOT.meeting(REPLICAS, orswot_values));
-    trial.cases(256).forall(script, observed_remove)
+    property.cases(256).forall(script, observed_remove)
 }
 
 /// Replays the script on additions and removals, and compares the answers with what they leave.
-fn observed_remove(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
     let written = |step: &Step| match step {
         Step::orswot_add { c, .. } | Step::orswot_remove { c, .. } => Some((*c, false)),
         Step::orswot_copy { copy, .. } => Some((*copy, true)),
@@ -100,10 +104,10 @@ fn observed_remove(case: &Case<'_, Script>) -> Result<(), Objection> {
             (Step::orswot_remove { c, value }, _) => sets.remove(at, *c, value),
             (Step::orswot_merge { c, other }, _) => sets.merge(*c, *other),
             (Step::orswot_copy { c, copy }, _) => sets.copy(*c, *copy),
-            (Step::orswot_contains { c, value }, Seen::orswot_contains(answer)) => {
+            (Step::orswot_contains { c, value }, Response::orswot_contains(answer)) => {
                 sets.contains(at, *c, value, *answer)?;
             }
-            (Step::orswot_values { c }, Seen::orswot_values(values)) => {
+            (Step::orswot_values { c }, Response::orswot_values(values)) => {
                 sets.all(at, *c, |there| values.iter().eq(there.iter()))?;
             }
             _ => {}
@@ -113,17 +117,17 @@ fn observed_remove(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R18: the merge of two `Orswot` is commutative, associative and idempotent.
-pub fn orswot_merge_obeys_the_laws(trial: &mut Trial<Script>) -> Verdict {
+pub fn orswot_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
     replicas::laws(
-        trial.cases(40),
+        property.cases(40),
         &ORSWOT,
         some(ORSWOT.among(REPLICAS, writing(REPLICAS))),
     )
 }
 
 /// R18: `Orswot` replicas that have heard of each other's changes have the same values.
-pub fn orswots_converge(trial: &mut Trial<Script>) -> Verdict {
-    replicas::converges(trial.cases(40), &ORSWOT, |count| {
+pub fn orswots_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    replicas::converges(property.cases(40), &ORSWOT, |count| {
         some(ORSWOT.among(0..count, writing(0..count)))
     })
 }

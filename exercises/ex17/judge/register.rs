@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex17_protocol::{Script, Seen, Slot, Step, actor, counts_of, steps::*, written};
+use ex17_protocol::{Response, Script, Slot, Step, actor, counts_of, steps::*, written};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use judge::replicas::{self, Replicas};
-use judge::{Case, Objection, Trial, Verdict};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::Index};
 
 const REGISTER: Replicas<Script> = Replicas {
@@ -67,7 +67,7 @@ fn is_history(writes: &BTreeSet<Counts>) -> bool {
 }
 
 /// Replays the script on sets of writes: a register shows those that it has heard of, and that no other one of them has seen.
-fn latest(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn latest(case: &Case<'_, Script>) -> Result<(), Violation> {
     let writes = case.steps().filter_map(|(_, step, _)| match step {
         Step::mvreg_set { counts, .. } => Some(counts_of(counts)),
         _ => None,
@@ -89,7 +89,7 @@ fn latest(case: &Case<'_, Script>) -> Result<(), Objection> {
                 let state = heard.get(c).cloned().unwrap_or_default();
                 heard.insert(*copy, state);
             }
-            (Step::mvreg_read { c }, Seen::mvreg_read(shown)) => {
+            (Step::mvreg_read { c }, Response::mvreg_read(shown)) => {
                 shows_the_latest(at, heard.get(c).unwrap_or(&BTreeSet::new()), shown)?;
             }
             _ => {}
@@ -98,7 +98,7 @@ fn latest(case: &Case<'_, Script>) -> Result<(), Objection> {
     Ok(())
 }
 
-fn shows_the_latest(at: usize, heard: &BTreeSet<Counts>, shown: &[String]) -> Result<(), Objection> {
+fn shows_the_latest(at: usize, heard: &BTreeSet<Counts>, shown: &[String]) -> Result<(), Violation> {
     let is_latest = |write: &&Counts| !heard.iter().any(|other| other != *write && is_seen_by(write, other));
     let latest = heard.iter().filter(is_latest);
     let mut values: Vec<String> = latest
@@ -109,27 +109,27 @@ fn shows_the_latest(at: usize, heard: &BTreeSet<Counts>, shown: &[String]) -> Re
         return Ok(());
     }
     let text = format!("of the writes that this register has heard of, no other one has seen these: {values:?}");
-    Err(Objection::at(at, text))
+    Err(Violation::at(at, text))
 }
 
 /// R9: a write takes the place of those that it has seen, entries of other actors included, and of no others.
-pub fn a_register_shows_the_latest_writes(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = history().prop_map(|writes| {
         let looks = writes.into_iter().map(|counts| [mvreg_set(0, counts), mvreg_read(0)]);
         looks.flatten().collect::<Vec<Step>>()
     });
-    trial.cases(192).forall(script, latest)
+    property.cases(192).forall(script, latest)
 }
 
 /// R9: a write that an `MVReg` hears of late, or twice, changes nothing.
-pub fn late_writes_change_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn late_writes_change_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (history(), vec(any::<Index>(), 2..12)).prop_map(|(writes, deliveries)| {
         let looks = deliveries
             .iter()
             .map(|at| [mvreg_set(0, at.get(&writes).clone()), mvreg_read(0)]);
         looks.flatten().collect::<Vec<Step>>()
     });
-    trial.cases(192).forall(script, latest)
+    property.cases(192).forall(script, latest)
 }
 
 /// What happens between two writes: merges, and messages that are written or arrive.
@@ -153,20 +153,20 @@ fn growth(replicas: Slot) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R10: after merges a register shows the latest of the writes that both have heard of, each once.
-pub fn merged_registers_show_the_latest_writes(trial: &mut Trial<Script>) -> Verdict {
+pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let meeting = pairs(REPLICAS).prop_map(|(c, other)| vec![mvreg_merge(c, other), mvreg_read(c), mvreg_read(other)]);
     let message = MESSAGES.prop_map(|c| vec![mvreg_read(c)]);
     let script = (growth(REPLICAS.end), vec(prop_oneof![4 => meeting, 1 => message], 1..6))
         .prop_map(|(growth, meetings)| [growth, meetings.concat()].concat());
-    trial.cases(256).forall(script, latest)
+    property.cases(256).forall(script, latest)
 }
 
 /// R18: the merge of two `MVReg` is commutative, associative and idempotent.
-pub fn register_merge_obeys_the_laws(trial: &mut Trial<Script>) -> Verdict {
-    replicas::laws(trial.cases(40), &REGISTER, growth(REPLICAS.end))
+pub fn register_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
+    replicas::laws(property.cases(40), &REGISTER, growth(REPLICAS.end))
 }
 
 /// R18: `MVReg` replicas that have heard of the same writes show the same values.
-pub fn registers_converge(trial: &mut Trial<Script>) -> Verdict {
-    replicas::converges(trial.cases(40), &REGISTER, growth)
+pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    replicas::converges(property.cases(40), &REGISTER, growth)
 }

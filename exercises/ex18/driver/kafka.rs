@@ -1,12 +1,12 @@
 //! The producer and its consumers.
 
-use super::{PATIENCE, World, text};
+use super::{Driver, PATIENCE, text};
 use ex18::{FutureProducer, KafkaConfig, Message, StreamConsumer};
 use ex18_protocol::{Letter, Record, Reset, Slot, Waited, name};
+use runner::{LiteMap, LiteSet};
 use std::time::Duration;
 use tokio::task::coop::consume_budget;
 use tokio::time::{Instant, sleep};
-use witness::{LiteMap, LiteSet};
 
 const SERVERS: &str = "localhost:9092";
 
@@ -20,14 +20,14 @@ pub struct Kafka {
 }
 
 /// Makes the producer, the first time.
-fn connect(world: &mut World) {
+fn connect(world: &mut Driver) {
     if world.kafka.producer.is_none() {
         let made = async { FutureProducer::new(KafkaConfig::new(SERVERS)) };
         world.kafka.producer = Some(world.runtime.block_on(made));
     }
 }
 
-pub(super) fn create(world: &mut World, t: Slot, partitions: u8) -> bool {
+pub(super) fn create(world: &mut Driver, t: Slot, partitions: u8) -> bool {
     connect(world);
     let Some(producer) = &world.kafka.producer else {
         return false;
@@ -42,7 +42,7 @@ pub(super) fn create(world: &mut World, t: Slot, partitions: u8) -> bool {
 }
 
 /// Sends, and says where it is: partition and offset.
-fn put(world: &mut World, t: Slot, key: Option<&str>, payload: &[u8]) -> Option<(i64, i64)> {
+fn put(world: &mut Driver, t: Slot, key: Option<&str>, payload: &[u8]) -> Option<(i64, i64)> {
     connect(world);
     world.kafka.known.insert(t);
     let producer = world.kafka.producer.as_ref()?;
@@ -52,7 +52,7 @@ fn put(world: &mut World, t: Slot, key: Option<&str>, payload: &[u8]) -> Option<
     Some((i64::from(partition), offset))
 }
 
-pub(super) fn send(world: &mut World, t: Slot, key: Option<u8>) -> Option<Record> {
+pub(super) fn send(world: &mut Driver, t: Slot, key: Option<u8>) -> Option<Record> {
     let message = world.next_message();
     let key = key.map(|key| format!("key{key}"));
     let (partition, offset) = put(world, t, key.as_deref(), message.as_bytes())?;
@@ -64,7 +64,7 @@ pub(super) fn send(world: &mut World, t: Slot, key: Option<u8>) -> Option<Record
     })
 }
 
-pub(super) fn spread(world: &mut World, t: Slot, keys: u16) -> Vec<i64> {
+pub(super) fn spread(world: &mut Driver, t: Slot, keys: u16) -> Vec<i64> {
     let mut reached = LiteSet::default();
     for number in 0..keys {
         let place = put(world, t, Some(&format!("user-{number}")), b"");
@@ -73,7 +73,7 @@ pub(super) fn spread(world: &mut World, t: Slot, keys: u16) -> Vec<i64> {
     reached.into_iter().collect()
 }
 
-pub(super) fn send_letter(world: &mut World, t: Slot, letter: Letter) -> bool {
+pub(super) fn send_letter(world: &mut Driver, t: Slot, letter: Letter) -> bool {
     put(world, t, letter.key.as_deref(), &letter.payload).is_some()
 }
 
@@ -87,12 +87,12 @@ fn record(message: Message) -> Record {
 }
 
 /// The next message of a consumer, if that comes soon.
-fn next(world: &mut World, c: Slot) -> Option<Message> {
+fn next(world: &mut Driver, c: Slot) -> Option<Message> {
     let consumer = world.kafka.consumers.get_mut(&c)?;
     world.runtime.block_on(consumer.poll(PATIENCE))
 }
 
-pub(super) fn poll_letter(world: &mut World, c: Slot) -> Option<Letter> {
+pub(super) fn poll_letter(world: &mut Driver, c: Slot) -> Option<Letter> {
     let message = next(world, c)?;
     Some(Letter {
         key: message.key,
@@ -112,7 +112,7 @@ fn config(group: Option<Slot>, reset: Reset) -> KafkaConfig {
 }
 
 pub(super) fn join(
-    world: &mut World,
+    world: &mut Driver,
     c: Slot,
     group: Option<Slot>,
     reset: Reset,
@@ -133,7 +133,7 @@ pub(super) fn join(
     if reset == Reset::Latest { poll(world, c) } else { None }
 }
 
-pub(super) fn subscribe(world: &mut World, c: Slot, topics: Vec<Slot>) {
+pub(super) fn subscribe(world: &mut Driver, c: Slot, topics: Vec<Slot>) {
     if let Some(consumer) = world.kafka.consumers.get_mut(&c) {
         let names: LiteSet<String> = topics.into_iter().map(|t| name('t', t)).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
@@ -141,11 +141,11 @@ pub(super) fn subscribe(world: &mut World, c: Slot, topics: Vec<Slot>) {
     }
 }
 
-pub(super) fn poll(world: &mut World, c: Slot) -> Option<Record> {
+pub(super) fn poll(world: &mut Driver, c: Slot) -> Option<Record> {
     next(world, c).map(record)
 }
 
-pub(super) fn poll_all(world: &mut World, c: Slot, most: u16) -> Vec<Record> {
+pub(super) fn poll_all(world: &mut Driver, c: Slot, most: u16) -> Vec<Record> {
     let mut records = Vec::new();
     while records.len() < usize::from(most) {
         let Some(message) = next(world, c) else {
@@ -156,13 +156,13 @@ pub(super) fn poll_all(world: &mut World, c: Slot, most: u16) -> Vec<Record> {
     records
 }
 
-pub(super) fn leave(world: &mut World, c: Slot) {
+pub(super) fn leave(world: &mut Driver, c: Slot) {
     if let Some(consumer) = world.kafka.consumers.remove(&c) {
         world.runtime.block_on(async { drop(consumer) });
     }
 }
 
-pub(super) fn poll_meanwhile(world: &mut World, c: Slot, t: Slot, after: u8, time: u16) -> Option<Waited> {
+pub(super) fn poll_meanwhile(world: &mut Driver, c: Slot, t: Slot, after: u8, time: u16) -> Option<Waited> {
     let message = world.next_message();
     connect(world);
     world.kafka.known.insert(t);
@@ -184,7 +184,7 @@ pub(super) fn poll_meanwhile(world: &mut World, c: Slot, t: Slot, after: u8, tim
     })
 }
 
-pub(super) fn poll_in_vain(world: &mut World, c: Slot, time: u8) -> Option<Waited> {
+pub(super) fn poll_in_vain(world: &mut Driver, c: Slot, time: u8) -> Option<Waited> {
     let consumer = world.kafka.consumers.get_mut(&c)?;
     world.runtime.block_on(async {
         let started = Instant::now();
@@ -211,7 +211,7 @@ async fn offsets(consumer: &mut StreamConsumer, messages: u16) -> Vec<u64> {
 
 /// Tokio interrupts a task that has taken a number of locks, and lets the other member go on: a poll that looks under one lock and moves
 /// on under the next shows each time, without threads.
-pub(super) fn share(world: &mut World, messages: u16) -> (usize, usize) {
+pub(super) fn share(world: &mut Driver, messages: u16) -> (usize, usize) {
     const TOPIC: &str = "shared";
     connect(world);
     let Some(producer) = &world.kafka.producer else {

@@ -1,8 +1,8 @@
 //! Messages on their own.
 
 use ex18::Message;
+use runner::LiteSet;
 use std::time::{SystemTime, UNIX_EPOCH};
-use witness::LiteSet;
 
 const HOUR: u64 = 3_600_000;
 

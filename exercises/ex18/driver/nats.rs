@@ -1,11 +1,11 @@
 //! The NATS client and its subscriptions.
 
-use super::{LONG, PATIENCE, World, text};
+use super::{Driver, LONG, PATIENCE, text};
 use ex18::{Message, NatsClient, NatsSubscription, nats_connect};
 use ex18_protocol::{Heard, Slot, name};
+use runner::LiteMap;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
-use witness::LiteMap;
 
 /// A client, its subscriptions, and whether it was dropped.
 #[derive(Default)]
@@ -16,14 +16,14 @@ pub struct Nats {
 }
 
 /// Connects, the first time.
-fn connect(world: &mut World) {
+fn connect(world: &mut Driver) {
     if world.nats.client.is_none() && !world.nats.gone {
         let client = world.runtime.block_on(nats_connect("nats://localhost:4222"));
         world.nats.client = client.ok();
     }
 }
 
-pub(super) fn listen(world: &mut World, l: Slot, s: Slot) -> bool {
+pub(super) fn listen(world: &mut Driver, l: Slot, s: Slot) -> bool {
     stop_listening(world, l);
     connect(world);
     let Some(client) = &world.nats.client else {
@@ -36,20 +36,20 @@ pub(super) fn listen(world: &mut World, l: Slot, s: Slot) -> bool {
     true
 }
 
-pub(super) fn stop_listening(world: &mut World, l: Slot) {
+pub(super) fn stop_listening(world: &mut Driver, l: Slot) {
     if let Some(subscription) = world.nats.subscriptions.remove(&l) {
         world.runtime.block_on(async { drop(subscription) });
     }
 }
 
-pub(super) fn publish(world: &mut World, s: Slot, messages: u16) -> bool {
+pub(super) fn publish(world: &mut Driver, s: Slot, messages: u16) -> bool {
     (0..messages).fold(true, |accepted, _| {
         let message = world.next_message();
         publish_letter(world, s, message.into_bytes()) && accepted
     })
 }
 
-pub(super) fn publish_letter(world: &mut World, s: Slot, payload: Vec<u8>) -> bool {
+pub(super) fn publish_letter(world: &mut Driver, s: Slot, payload: Vec<u8>) -> bool {
     connect(world);
     let Some(client) = &world.nats.client else {
         return false;
@@ -59,7 +59,7 @@ pub(super) fn publish_letter(world: &mut World, s: Slot, payload: Vec<u8>) -> bo
 }
 
 /// The next message, the end, or nothing in time.
-fn next(world: &mut World, l: Slot) -> Option<Result<Option<Message>, ()>> {
+fn next(world: &mut Driver, l: Slot) -> Option<Result<Option<Message>, ()>> {
     let subscription = world.nats.subscriptions.get_mut(&l)?;
     let next = async { timeout(PATIENCE, subscription.next()).await };
     Some(world.runtime.block_on(next).map_err(drop))
@@ -73,11 +73,11 @@ fn heard(next: Result<Option<Message>, ()>) -> Heard {
     }
 }
 
-pub(super) fn hear(world: &mut World, l: Slot) -> Option<Heard> {
+pub(super) fn hear(world: &mut Driver, l: Slot) -> Option<Heard> {
     next(world, l).map(heard)
 }
 
-pub(super) fn hear_all(world: &mut World, l: Slot) -> Option<(Vec<String>, Heard)> {
+pub(super) fn hear_all(world: &mut Driver, l: Slot) -> Option<(Vec<String>, Heard)> {
     let mut messages = Vec::new();
     loop {
         match hear(world, l)? {
@@ -87,12 +87,12 @@ pub(super) fn hear_all(world: &mut World, l: Slot) -> Option<(Vec<String>, Heard
     }
 }
 
-pub(super) fn hear_letter(world: &mut World, l: Slot) -> Option<(String, Vec<u8>)> {
+pub(super) fn hear_letter(world: &mut Driver, l: Slot) -> Option<(String, Vec<u8>)> {
     let message = next(world, l)?.ok()??;
     Some((message.topic, message.payload))
 }
 
-pub(super) fn hear_meanwhile(world: &mut World, l: Slot, s: Slot, after: u8) -> Option<Heard> {
+pub(super) fn hear_meanwhile(world: &mut Driver, l: Slot, s: Slot, after: u8) -> Option<Heard> {
     let message = world.next_message();
     connect(world);
     let client = world.nats.client.as_ref()?;
@@ -108,7 +108,7 @@ pub(super) fn hear_meanwhile(world: &mut World, l: Slot, s: Slot, after: u8) -> 
     })
 }
 
-pub(super) fn hang_up(world: &mut World) {
+pub(super) fn hang_up(world: &mut Driver) {
     connect(world);
     world.nats.gone = true;
     if let Some(client) = world.nats.client.take() {

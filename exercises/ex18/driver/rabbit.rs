@@ -1,11 +1,11 @@
 //! The connection to RabbitMQ, its queues and their consumers.
 
-use super::{LONG, PATIENCE, World, text};
+use super::{Driver, LONG, PATIENCE, text};
 use ex18::{Message, RabbitChannel, RabbitConnection, RabbitConsumer};
 use ex18_protocol::{Slot, name};
+use runner::LiteMap;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
-use witness::LiteMap;
 
 /// A connection, its channels, of which the last is used, and consumers. No channel is dropped before its consumers.
 #[derive(Default)]
@@ -24,7 +24,7 @@ struct Held {
 }
 
 /// Connects, the first time.
-fn connect(world: &mut World) {
+fn connect(world: &mut Driver) {
     if world.rabbit.connection.is_none() {
         let connection = RabbitConnection::connect("amqp://localhost:5672");
         world.rabbit.connection = world.runtime.block_on(connection).ok();
@@ -32,14 +32,14 @@ fn connect(world: &mut World) {
     }
 }
 
-pub(super) fn another_channel(world: &mut World) {
+pub(super) fn another_channel(world: &mut Driver) {
     if let Some(connection) = &world.rabbit.connection {
         let channel = world.runtime.block_on(async { connection.create_channel() });
         world.rabbit.channels.push(channel);
     }
 }
 
-pub(super) fn declare(world: &mut World, q: Slot) -> bool {
+pub(super) fn declare(world: &mut Driver, q: Slot) -> bool {
     connect(world);
     let Some(channel) = world.rabbit.channels.last() else {
         return false;
@@ -47,7 +47,7 @@ pub(super) fn declare(world: &mut World, q: Slot) -> bool {
     world.runtime.block_on(channel.queue_declare(&name('q', q))).is_ok()
 }
 
-fn publish(world: &mut World, exchange: &str, q: Slot, payload: &[u8]) -> bool {
+fn publish(world: &mut Driver, exchange: &str, q: Slot, payload: &[u8]) -> bool {
     connect(world);
     let Some(channel) = world.rabbit.channels.last() else {
         return false;
@@ -57,17 +57,17 @@ fn publish(world: &mut World, exchange: &str, q: Slot, payload: &[u8]) -> bool {
     world.runtime.block_on(published).is_ok()
 }
 
-pub(super) fn put(world: &mut World, q: Slot) -> bool {
+pub(super) fn put(world: &mut Driver, q: Slot) -> bool {
     let message = world.next_message();
     publish(world, "", q, message.as_bytes())
 }
 
-pub(super) fn put_nowhere(world: &mut World, q: Slot) -> bool {
+pub(super) fn put_nowhere(world: &mut Driver, q: Slot) -> bool {
     let message = world.next_message();
     publish(world, "nowhere", q, message.as_bytes())
 }
 
-pub(super) fn compete(world: &mut World, w: Slot, q: Slot) -> bool {
+pub(super) fn compete(world: &mut Driver, w: Slot, q: Slot) -> bool {
     retire(world, w);
     connect(world);
     let Some(channel) = world.rabbit.channels.last() else {
@@ -82,25 +82,25 @@ pub(super) fn compete(world: &mut World, w: Slot, q: Slot) -> bool {
 }
 
 /// What a consumer gets soon.
-fn next(world: &mut World, w: Slot) -> Option<Message> {
+fn next(world: &mut Driver, w: Slot) -> Option<Message> {
     let consumer = world.rabbit.consumers.get(&w)?;
     let next = async { timeout(PATIENCE, consumer.next()).await };
     world.runtime.block_on(next).ok()?
 }
 
 /// Notes that a consumer holds a message, and says what that says.
-fn hold(world: &mut World, w: Slot, message: Message) -> String {
+fn hold(world: &mut Driver, w: Slot, message: Message) -> String {
     let says = text(&message.payload);
     world.rabbit.held.entry(w).or_default().messages.push(message);
     says
 }
 
-pub(super) fn take(world: &mut World, w: Slot) -> Option<String> {
+pub(super) fn take(world: &mut Driver, w: Slot) -> Option<String> {
     let message = next(world, w)?;
     Some(hold(world, w, message))
 }
 
-pub(super) fn take_all(world: &mut World, w: Slot) -> Vec<String> {
+pub(super) fn take_all(world: &mut Driver, w: Slot) -> Vec<String> {
     let mut messages = Vec::new();
     while messages.len() < usize::from(u16::MAX) {
         let Some(message) = take(world, w) else {
@@ -111,7 +111,7 @@ pub(super) fn take_all(world: &mut World, w: Slot) -> Vec<String> {
     messages
 }
 
-pub(super) fn take_letter(world: &mut World, w: Slot, q: Slot, payload: Vec<u8>) -> Option<(String, Vec<u8>)> {
+pub(super) fn take_letter(world: &mut Driver, w: Slot, q: Slot, payload: Vec<u8>) -> Option<(String, Vec<u8>)> {
     publish(world, "", q, &payload);
     let message = next(world, w)?;
     let letter = (message.topic.clone(), message.payload.clone());
@@ -131,7 +131,7 @@ async fn patiently(consumer: &RabbitConsumer) -> Option<Message> {
     None
 }
 
-pub(super) fn take_meanwhile(world: &mut World, w: Slot, q: Slot, after: u8) -> Option<String> {
+pub(super) fn take_meanwhile(world: &mut Driver, w: Slot, q: Slot, after: u8) -> Option<String> {
     let says = world.next_message();
     let channel = world.rabbit.channels.last()?;
     let consumer = world.rabbit.consumers.get(&w)?;
@@ -147,7 +147,7 @@ pub(super) fn take_meanwhile(world: &mut World, w: Slot, q: Slot, after: u8) -> 
     Some(hold(world, w, message?))
 }
 
-pub(super) fn take_together(world: &mut World, w: Slot, other: Slot, q: Slot) -> Vec<String> {
+pub(super) fn take_together(world: &mut Driver, w: Slot, other: Slot, q: Slot) -> Vec<String> {
     let says = [world.next_message(), world.next_message()];
     let queue = name('q', q);
     let (Some(channel), Some(one), Some(two)) = (
@@ -178,12 +178,12 @@ pub(super) fn take_together(world: &mut World, w: Slot, other: Slot, q: Slot) ->
 }
 
 /// Has a consumer acknowledge a message.
-fn acknowledge(world: &World, w: Slot, message: &Message) -> Option<bool> {
+fn acknowledge(world: &Driver, w: Slot, message: &Message) -> Option<bool> {
     let consumer = world.rabbit.consumers.get(&w)?;
     Some(world.runtime.block_on(consumer.basic_ack(message)).is_ok())
 }
 
-pub(super) fn ack(world: &mut World, w: Slot, number: u8) -> Option<bool> {
+pub(super) fn ack(world: &mut Driver, w: Slot, number: u8) -> Option<bool> {
     let held = world.rabbit.held.get_mut(&w)?;
     let number = usize::from(number).checked_rem(held.messages.len())?;
     let message = held.messages.remove(number);
@@ -192,7 +192,7 @@ pub(super) fn ack(world: &mut World, w: Slot, number: u8) -> Option<bool> {
     accepted
 }
 
-pub(super) fn ack_for(world: &mut World, w: Slot, other: Slot) -> Option<bool> {
+pub(super) fn ack_for(world: &mut Driver, w: Slot, other: Slot) -> Option<bool> {
     if w == other {
         return None;
     }
@@ -200,12 +200,12 @@ pub(super) fn ack_for(world: &mut World, w: Slot, other: Slot) -> Option<bool> {
     acknowledge(world, w, &message)
 }
 
-pub(super) fn ack_again(world: &mut World, w: Slot) -> Option<bool> {
+pub(super) fn ack_again(world: &mut Driver, w: Slot) -> Option<bool> {
     let message = world.rabbit.held.get(&w)?.acknowledged.clone()?;
     acknowledge(world, w, &message)
 }
 
-pub(super) fn retire(world: &mut World, w: Slot) {
+pub(super) fn retire(world: &mut Driver, w: Slot) {
     world.rabbit.held.remove(&w);
     if let Some(consumer) = world.rabbit.consumers.remove(&w) {
         world.runtime.block_on(async { drop(consumer) });

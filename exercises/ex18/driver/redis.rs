@@ -1,11 +1,11 @@
 //! The streams of Redis and their groups.
 
-use super::{World, messages};
+use super::{Driver, messages};
 use ex18::{ConsumerGroup, RedisStreams, StreamEntry};
 use ex18_protocol::{Pending, Place, Slot, name};
+use runner::LiteMap;
 use std::collections::BTreeMap;
 use std::collections::HashMap;
-use witness::LiteMap;
 
 /// The streams, and the ids of the entries of each, as they were added.
 #[derive(Default)]
@@ -20,7 +20,7 @@ const NUMBER: &str = "number";
 const NEVER: &str = "1-1";
 
 /// Makes the streams, the first time.
-fn connect(world: &mut World) {
+fn connect(world: &mut Driver) {
     if world.redis.streams.is_none() {
         world.redis.streams = Some(world.runtime.block_on(async { RedisStreams::new() }));
     }
@@ -33,7 +33,7 @@ fn numbers(id: &str) -> Option<(u64, u64)> {
 }
 
 /// Adds an entry, and returns its id.
-fn add_entry(world: &mut World, x: Slot, fields: HashMap<String, String>) -> Option<String> {
+fn add_entry(world: &mut Driver, x: Slot, fields: HashMap<String, String>) -> Option<String> {
     connect(world);
     let streams = world.redis.streams.as_ref()?;
     let id: Result<String, _> = world.runtime.block_on(streams.xadd(&name('x', x), fields));
@@ -43,18 +43,18 @@ fn add_entry(world: &mut World, x: Slot, fields: HashMap<String, String>) -> Opt
 }
 
 /// Adds the next entry, and returns its id and the one before.
-fn add_next(world: &mut World, x: Slot) -> Option<(String, Option<String>)> {
+fn add_next(world: &mut Driver, x: Slot) -> Option<(String, Option<String>)> {
     let ids = world.redis.ids.entry(x).or_default();
     let (number, before) = (ids.len().to_string(), ids.last().cloned());
     let id = add_entry(world, x, HashMap::from([(NUMBER.to_owned(), number)]))?;
     Some((id, before))
 }
 
-pub(super) fn add(world: &mut World, x: Slot, entries: u16) -> bool {
+pub(super) fn add(world: &mut Driver, x: Slot, entries: u16) -> bool {
     (0..entries).fold(true, |accepted, _| add_next(world, x).is_some() && accepted)
 }
 
-pub(super) fn add_in_order(world: &mut World, x: Slot, entries: u16) -> bool {
+pub(super) fn add_in_order(world: &mut Driver, x: Slot, entries: u16) -> bool {
     (0..entries).fold(true, |good, _| {
         let Some((id, before)) = add_next(world, x) else {
             return false;
@@ -64,19 +64,19 @@ pub(super) fn add_in_order(world: &mut World, x: Slot, entries: u16) -> bool {
     })
 }
 
-pub(super) fn add_dated(world: &mut World, x: Slot) -> bool {
+pub(super) fn add_dated(world: &mut Driver, x: Slot) -> bool {
     let added = add_next(world, x);
     let id = added.and_then(|(id, _)| numbers(&id));
     id.is_some_and(|(ms, _)| messages::is_now(ms))
 }
 
-pub(super) fn add_fields(world: &mut World, x: Slot, fields: BTreeMap<String, String>) -> bool {
+pub(super) fn add_fields(world: &mut Driver, x: Slot, fields: BTreeMap<String, String>) -> bool {
     add_entry(world, x, fields.into_iter().collect()).is_some()
 }
 
 /// Reads, or is refused.
 fn xread(
-    world: &mut World,
+    world: &mut Driver,
     names: &[String],
     ids: &[String],
     count: Option<usize>,
@@ -89,14 +89,14 @@ fn xread(
     found.ok()
 }
 
-pub(super) fn read_fields(world: &mut World, x: Slot) -> Vec<BTreeMap<String, String>> {
+pub(super) fn read_fields(world: &mut Driver, x: Slot) -> Vec<BTreeMap<String, String>> {
     let found = xread(world, &[name('x', x)], &["0".to_owned()], None);
     let entries = found.into_iter().flatten().flat_map(|(_, entries)| entries);
     entries.map(|entry| entry.fields.into_iter().collect()).collect()
 }
 
 /// A place as text.
-fn id_of(world: &World, x: Slot, place: Place) -> String {
+fn id_of(world: &Driver, x: Slot, place: Place) -> String {
     let ids = world.redis.ids.get(&x);
     let entry = |number: u8| {
         let ids = ids?;
@@ -123,14 +123,14 @@ fn said(entries: Vec<StreamEntry>) -> Vec<u32> {
         .collect()
 }
 
-pub(super) fn read(world: &mut World, x: Slot, after: Place, count: Option<u8>) -> Option<Vec<u32>> {
+pub(super) fn read(world: &mut Driver, x: Slot, after: Place, count: Option<u8>) -> Option<Vec<u32>> {
     let id = id_of(world, x, after);
     let found = xread(world, &[name('x', x)], &[id], count.map(usize::from))?;
     Some(found.into_iter().flat_map(|(_, entries)| said(entries)).collect())
 }
 
 pub(super) fn read_several(
-    world: &mut World,
+    world: &mut Driver,
     mut streams: Vec<(Slot, Place)>,
     count: Option<u8>,
 ) -> Option<Vec<(String, Vec<u32>)>> {
@@ -144,16 +144,16 @@ pub(super) fn read_several(
     Some(read)
 }
 
-pub(super) fn read_nonsense(world: &mut World, x: Slot, id: String) -> bool {
+pub(super) fn read_nonsense(world: &mut Driver, x: Slot, id: String) -> bool {
     xread(world, &[name('x', x)], &[id], None).is_some()
 }
 
-pub(super) fn read_unbalanced(world: &mut World) -> bool {
+pub(super) fn read_unbalanced(world: &mut Driver) -> bool {
     let names = [name('x', 0), name('x', 1)];
     xread(world, &names, &["0".to_owned()], None).is_some()
 }
 
-fn create_group(world: &mut World, x: Slot, group: &str, start: &str) -> Option<bool> {
+fn create_group(world: &mut Driver, x: Slot, group: &str, start: &str) -> Option<bool> {
     world.redis.ids.get(&x).filter(|ids| !ids.is_empty())?;
     connect(world);
     let streams = world.redis.streams.as_ref()?;
@@ -166,16 +166,16 @@ fn create_group(world: &mut World, x: Slot, group: &str, start: &str) -> Option<
     )
 }
 
-pub(super) fn group(world: &mut World, x: Slot, g: Slot, start: Place) -> Option<bool> {
+pub(super) fn group(world: &mut Driver, x: Slot, g: Slot, start: Place) -> Option<bool> {
     let start = id_of(world, x, start);
     create_group(world, x, &name('g', g), &start)
 }
 
-pub(super) fn group_nonsense(world: &mut World, x: Slot, start: String) -> Option<bool> {
+pub(super) fn group_nonsense(world: &mut Driver, x: Slot, start: String) -> Option<bool> {
     create_group(world, x, "nonsense", &start)
 }
 
-pub(super) fn group_read(world: &mut World, x: Slot, g: Slot, consumer: Slot, count: Option<u8>) -> Option<Vec<u32>> {
+pub(super) fn group_read(world: &mut Driver, x: Slot, g: Slot, consumer: Slot, count: Option<u8>) -> Option<Vec<u32>> {
     connect(world);
     let streams = world.redis.streams.as_ref()?;
     let (stream, group, consumer) = (name('x', x), name('g', g), name('c', consumer));
@@ -184,14 +184,14 @@ pub(super) fn group_read(world: &mut World, x: Slot, g: Slot, consumer: Slot, co
 }
 
 /// The ids of entries, by their numbers.
-fn ids_of(world: &World, x: Slot, entries: &[u8]) -> Vec<String> {
+fn ids_of(world: &Driver, x: Slot, entries: &[u8]) -> Vec<String> {
     let ids = world.redis.ids.get(&x);
     let id = |number: &u8| ids.and_then(|ids| ids.get(usize::from(*number)));
     let ids = entries.iter().map(|number| id(number).map_or(NEVER, String::as_str));
     ids.map(str::to_owned).collect()
 }
 
-pub(super) fn group_ack(world: &mut World, x: Slot, g: Slot, entries: Vec<u8>) -> Option<usize> {
+pub(super) fn group_ack(world: &mut Driver, x: Slot, g: Slot, entries: Vec<u8>) -> Option<usize> {
     let ids = ids_of(world, x, &entries);
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
     connect(world);
@@ -202,7 +202,7 @@ pub(super) fn group_ack(world: &mut World, x: Slot, g: Slot, entries: Vec<u8>) -
 }
 
 pub(super) fn group_claim(
-    world: &mut World,
+    world: &mut Driver,
     x: Slot,
     g: Slot,
     consumer: Slot,
@@ -221,14 +221,14 @@ pub(super) fn group_claim(
     Some(claimed)
 }
 
-fn info(world: &mut World, x: Slot, g: Slot) -> Option<ConsumerGroup> {
+fn info(world: &mut Driver, x: Slot, g: Slot) -> Option<ConsumerGroup> {
     connect(world);
     let streams = world.redis.streams.as_ref()?;
     let (stream, group) = (name('x', x), name('g', g));
     world.runtime.block_on(streams.xinfo_group(&stream, &group)).ok()
 }
 
-pub(super) fn pending(world: &mut World, x: Slot, g: Slot) -> Option<Pending> {
+pub(super) fn pending(world: &mut Driver, x: Slot, g: Slot) -> Option<Pending> {
     let info = info(world, x, g)?;
     let ids = world.redis.ids.get(&x);
     let number = |id: &String| ids.and_then(|ids| ids.iter().position(|known| known == id));
@@ -246,7 +246,7 @@ pub(super) fn pending(world: &mut World, x: Slot, g: Slot) -> Option<Pending> {
     Some(pending)
 }
 
-pub(super) fn delivered(world: &mut World, x: Slot, g: Slot) -> Option<u32> {
+pub(super) fn delivered(world: &mut Driver, x: Slot, g: Slot) -> Option<u32> {
     let last = info(world, x, g)?.last_delivered;
     let last = numbers(&last).or_else(|| Some((last.parse().ok()?, 0)))?;
     let ids = world.redis.ids.get(&x)?;
@@ -254,7 +254,7 @@ pub(super) fn delivered(world: &mut World, x: Slot, g: Slot) -> Option<u32> {
     Some(up_to.count() as u32)
 }
 
-pub(super) fn described(world: &mut World, x: Slot, g: Slot) -> Option<(String, String)> {
+pub(super) fn described(world: &mut Driver, x: Slot, g: Slot) -> Option<(String, String)> {
     let info = info(world, x, g)?;
     Some((info.stream, info.name))
 }

@@ -5,12 +5,12 @@ use ex18_protocol::{
     Script, Step,
     steps::*,
 };
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::after;
-use crate::kafka::{everybody_polls, sending};
-use crate::ledger::follows_the_logs_to_the_end;
+use crate::judge::after;
+use crate::judge::kafka::{everybody_polls, sending};
+use crate::judge::ledger::follows_the_logs_to_the_end;
 
 fn consumer() -> impl Strategy<Value = u8> {
     0..3_u8
@@ -22,27 +22,27 @@ fn member(c: u8) -> Step {
 }
 
 /// R7: each message of a topic goes to one member of a group, and none is missing in the end.
-pub fn members_share_the_messages(trial: &mut Trial<Script>) -> Verdict {
+pub fn members_share_the_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => sending(1), 3 => consumer().prop_map(poll)];
     let beginning: Vec<Step> = (0..3).map(member).collect();
     let ending = everybody_polls();
-    trial
+    property
         .cases(128)
         .forall_then(after(beginning, steps, 24), &ending, follows_the_logs_to_the_end)
 }
 
 /// R4, R7: of a topic of several partitions, each is read in order, whoever of a group reads it, and none is missing.
-pub fn members_share_the_partitions(trial: &mut Trial<Script>) -> Verdict {
+pub fn members_share_the_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => sending(1), 3 => consumer().prop_map(poll)];
     let beginning = [create(0, 4)].into_iter().chain((0..3).map(member)).collect();
     let ending = everybody_polls();
-    trial
+    property
         .cases(128)
         .forall_then(after(beginning, steps, 24), &ending, follows_the_logs_to_the_end)
 }
 
 /// R7: each group reads everything at its own pace, and so does a consumer without a group.
-pub fn groups_read_independently(trial: &mut Trial<Script>) -> Verdict {
+pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => sending(1), 3 => consumer().prop_map(poll)];
     let beginning = vec![
         join(0, Some(0), Earliest, vec![0]),
@@ -50,13 +50,13 @@ pub fn groups_read_independently(trial: &mut Trial<Script>) -> Verdict {
         join(2, None, Earliest, vec![0]),
     ];
     let ending = everybody_polls();
-    trial
+    property
         .cases(96)
         .forall_then(after(beginning, steps, 24), &ending, follows_the_logs_to_the_end)
 }
 
 /// R7: when members come and go, the group goes on where it was: nothing twice, nothing lost.
-pub fn members_come_and_go(trial: &mut Trial<Script>) -> Verdict {
+pub fn members_come_and_go(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         4 => sending(1),
         1 => consumer().prop_map(member),
@@ -65,26 +65,26 @@ pub fn members_come_and_go(trial: &mut Trial<Script>) -> Verdict {
     ];
     let beginning = vec![member(0), member(1)];
     let ending = [vec![member(0)], everybody_polls()].concat();
-    trial
+    property
         .cases(128)
         .forall_then(after(beginning, steps, 30), &ending, follows_the_logs_to_the_end)
 }
 
 /// R8: with `latest`, a new group or a consumer without one begins behind what is there.
-pub fn latest_begins_at_the_end(trial: &mut Trial<Script>) -> Verdict {
+pub fn latest_begins_at_the_end(property: &mut PropertyRunner<Script>) -> Verdict {
     let group = || prop_oneof![Just(None), Just(Some(0_u8))];
     let script = (vec(sending(1), 1..6), group(), vec(sending(1), 0..6)).prop_map(|(before, group, afterwards)| {
         let joined = vec![join(0, group, Latest, vec![0])];
         [before, joined, afterwards].concat()
     });
     let ending = [poll_all(0, 200)];
-    trial
+    property
         .cases(64)
         .forall_then(script, &ending, follows_the_logs_to_the_end)
 }
 
 /// R8: a group that has a position goes on from there, whatever `auto_offset_reset` says.
-pub fn a_group_goes_on_where_it_was(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_group_goes_on_where_it_was(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..6_usize, 1..6_usize, 0..4_usize, any::<bool>()).prop_map(|(sent, polled, more, leaves)| {
         let first = vec![member(0)].into_iter().chain(vec![send(0, None); sent]);
         let read = vec![poll(0); polled.min(sent)]
@@ -96,12 +96,12 @@ pub fn a_group_goes_on_where_it_was(trial: &mut Trial<Script>) -> Verdict {
         first.chain(read).chain(second).collect::<Vec<Step>>()
     });
     let ending = everybody_polls();
-    trial
+    property
         .cases(64)
         .forall_then(script, &ending, follows_the_logs_to_the_end)
 }
 
 /// R7, R20: members of a group that poll at the same time share its messages: each goes to one of them, and none is lost.
-pub fn members_may_poll_at_once(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![share(600)], same)
+pub fn members_may_poll_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![share(600)], matches_reference)
 }

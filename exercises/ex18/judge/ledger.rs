@@ -5,22 +5,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex18_protocol::{Record, Reset, Seen, Slot, Step, name};
-use judge::Objection;
+use ex18_protocol::{Record, Reset, Response, Slot, Step, name};
+use judge::Violation;
 
-use crate::Case;
+use crate::judge::Case;
 
 /// Each answer is one of those that the contract allows.
-pub fn follows_the_logs(case: &Case<'_>) -> Result<(), Objection> {
+pub fn follows_the_logs(case: &Case<'_>) -> Result<(), Violation> {
     replay(case).map(drop)
 }
 
 /// The same, and in the end each group has got everything. For scripts that end with everybody polling all there is.
-pub fn follows_the_logs_to_the_end(case: &Case<'_>) -> Result<(), Objection> {
+pub fn follows_the_logs_to_the_end(case: &Case<'_>) -> Result<(), Violation> {
     let ledger = replay(case)?;
     let last = case.steps().count().saturating_sub(1);
     match ledger.consumers.values().find_map(|consumer| ledger.unread(consumer)) {
-        Some(text) => Err(Objection::at(
+        Some(text) => Err(Violation::at(
             last,
             format!("{text} and was delivered to no member of its group"),
         )),
@@ -28,10 +28,10 @@ pub fn follows_the_logs_to_the_end(case: &Case<'_>) -> Result<(), Objection> {
     }
 }
 
-fn replay(case: &Case<'_>) -> Result<Ledger, Objection> {
+fn replay(case: &Case<'_>) -> Result<Ledger, Violation> {
     let mut ledger = Ledger::default();
     for (at, step, seen) in case.steps() {
-        ledger.apply(step, seen).map_err(|text| Objection::at(at, text))?;
+        ledger.apply(step, seen).map_err(|text| Violation::at(at, text))?;
     }
     Ok(ledger)
 }
@@ -74,12 +74,12 @@ struct Ledger {
 }
 
 impl Ledger {
-    fn apply(&mut self, step: &Step, seen: &Seen) -> Result<(), String> {
+    fn apply(&mut self, step: &Step, seen: &Response) -> Result<(), String> {
         match (step, seen) {
-            (Step::create { t, partitions }, Seen::create(true)) => {
+            (Step::create { t, partitions }, Response::create(true)) => {
                 self.partitions.entry(*t).or_insert(i64::from(*partitions));
             }
-            (Step::send { t, .. }, Seen::send(sent)) => self.sent(*t, sent.as_ref())?,
+            (Step::send { t, .. }, Response::send(sent)) => self.sent(*t, sent.as_ref())?,
             (
                 Step::join {
                     c,
@@ -87,7 +87,7 @@ impl Ledger {
                     reset,
                     topics,
                 },
-                Seen::join(record),
+                Response::join(record),
             ) => {
                 self.made += 1;
                 let group = group.map_or(Group::Alone(self.made), Group::Named);
@@ -111,11 +111,11 @@ impl Ledger {
             (Step::leave { c }, _) => {
                 self.consumers.remove(c);
             }
-            (Step::poll { c }, Seen::poll(record)) => match record {
+            (Step::poll { c }, Response::poll(record)) => match record {
                 Some(record) => self.got(*c, record)?,
                 None => self.got_nothing(*c)?,
             },
-            (Step::poll_all { c, most }, Seen::poll_all(records)) => {
+            (Step::poll_all { c, most }, Response::poll_all(records)) => {
                 records.iter().try_for_each(|record| self.got(*c, record))?;
                 if records.len() < usize::from(*most) {
                     self.got_nothing(*c)?;

@@ -1,10 +1,10 @@
 //! RabbitMQ: queues, those who compete for them, and acknowledgements.
 
 use ex18_protocol::{Script, Step, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::after;
+use crate::judge::after;
 
 fn worker() -> impl Strategy<Value = u8> {
     0..3_u8
@@ -20,50 +20,54 @@ fn taking() -> impl Strategy<Value = Step> {
 }
 
 /// R11, R12: a queue gives its messages in the order in which they were published, and no others.
-pub fn queues_are_first_in_first_out(trial: &mut Trial<Script>) -> Verdict {
+pub fn queues_are_first_in_first_out(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => (0..2_u8).prop_map(put), 2 => (0..2_u8).prop_map(take)];
     let beginning = vec![declare(0), declare(1), compete(0, 0), compete(1, 1)];
-    trial.cases(96).forall(after(beginning, steps, 20), same)
+    property
+        .cases(96)
+        .forall(after(beginning, steps, 20), matches_reference)
 }
 
 /// R11: a message carries its routing key and its payload.
-pub fn messages_say_what_was_put(trial: &mut Trial<Script>) -> Verdict {
+pub fn messages_say_what_was_put(property: &mut PropertyRunner<Script>) -> Verdict {
     let letter = vec(any::<u8>(), 0..6).prop_map(|payload| take_letter(0, 0, payload));
-    trial
+    property
         .cases(32)
-        .forall(after(vec![declare(0), compete(0, 0)], letter, 4), same)
+        .forall(after(vec![declare(0), compete(0, 0)], letter, 4), matches_reference)
 }
 
 /// R12: consumers compete: each message goes to the one that asks first, and nothing is set aside for the others.
-pub fn each_message_goes_to_one_consumer(trial: &mut Trial<Script>) -> Verdict {
+pub fn each_message_goes_to_one_consumer(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = || vec(prop_oneof![1 => Just(put(0)), 1 => taking()], 1..14);
     let script = (steps(), steps()).prop_map(|(before, afterwards)| {
         let beginning = vec![declare(0), compete(0, 0), compete(1, 0)];
         // The third comes later, and there is something left for it.
         [beginning, before, vec![compete(2, 0)], afterwards].concat()
     });
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// R11: declaring a queue once more is allowed, and empties nothing.
-pub fn declaring_again_keeps_the_messages(trial: &mut Trial<Script>) -> Verdict {
+pub fn declaring_again_keeps_the_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => Just(put(0)), 2 => Just(declare(0)), 2 => Just(take(0))];
     let beginning = vec![declare(0), compete(0, 0)];
-    trial
+    property
         .cases(64)
-        .forall_then(after(beginning, steps, 12), &[take_all(0)], same)
+        .forall_then(after(beginning, steps, 12), &[take_all(0)], matches_reference)
 }
 
 /// R11: all channels of a connection see the same queues.
-pub fn channels_share_the_queues(trial: &mut Trial<Script>) -> Verdict {
+pub fn channels_share_the_queues(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => Just(put(0)), 2 => Just(another_channel()), 2 => taking()];
     let consumers = (0..3).flat_map(|w| [compete(w, 0), another_channel()]);
     let beginning = [declare(0)].into_iter().chain(consumers).collect();
-    trial.cases(64).forall(after(beginning, steps, 14), same)
+    property
+        .cases(64)
+        .forall(after(beginning, steps, 14), matches_reference)
 }
 
 /// R11: a queue that was not declared can neither be published to nor consumed from, and is not made by trying.
-pub fn unknown_queues_are_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn unknown_queues_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let q = || 0..3_u8;
     let steps = prop_oneof![
         2 => q().prop_map(put),
@@ -71,38 +75,42 @@ pub fn unknown_queues_are_refused(trial: &mut Trial<Script>) -> Verdict {
         1 => q().prop_map(declare),
     ];
     let ending: Vec<Step> = q_and_worker().flat_map(|(q, w)| [compete(w, q), take_all(w)]).collect();
-    trial.cases(96).forall_then(vec(steps, 1..14), &ending, same)
+    property
+        .cases(96)
+        .forall_then(vec(steps, 1..14), &ending, matches_reference)
 }
 
 /// R11: only the default exchange `""` exists; publishing on another is refused and reaches no queue.
-pub fn unknown_exchanges_are_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn unknown_exchanges_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => Just(put(0)), 2 => Just(put_nowhere(0)), 1 => Just(take(0))];
     let beginning = vec![declare(0), compete(0, 0)];
-    trial
+    property
         .cases(48)
-        .forall_then(after(beginning, steps, 10), &[take_all(0)], same)
+        .forall_then(after(beginning, steps, 10), &[take_all(0)], matches_reference)
 }
 
 /// R12: a consumer that found nothing gets what comes later.
-pub fn a_consumer_notices_new_messages(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_consumer_notices_new_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => (1..100_u8).prop_map(|after| take_meanwhile(0, 0, after)),
         1 => Just(take(0)),
         1 => Just(put(0)),
     ];
     let beginning = vec![declare(0), compete(0, 0)];
-    trial.cases(32).forall(after(beginning, steps, 6), same)
+    property.cases(32).forall(after(beginning, steps, 6), matches_reference)
 }
 
 /// R12: of two consumers that wait, each gets one of two messages.
-pub fn waiting_consumers_share_what_comes(trial: &mut Trial<Script>) -> Verdict {
+pub fn waiting_consumers_share_what_comes(property: &mut PropertyRunner<Script>) -> Verdict {
     let together = Just(take_together(0, 1, 0));
     let beginning = vec![declare(0), compete(0, 0), compete(1, 0)];
-    trial.cases(8).forall(after(beginning, together, 4), same)
+    property
+        .cases(8)
+        .forall(after(beginning, together, 4), matches_reference)
 }
 
 /// R13: what a consumer held when it was dropped is ready again, in front of what was published after it.
-pub fn what_a_consumer_held_comes_again_in_its_place(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_a_consumer_held_comes_again_in_its_place(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         4 => Just(put(0)),
         1 => worker().prop_map(|w| compete(w, 0)),
@@ -111,11 +119,13 @@ pub fn what_a_consumer_held_comes_again_in_its_place(trial: &mut Trial<Script>) 
     ];
     let beginning = vec![declare(0), compete(0, 0), compete(1, 0)];
     let ending = [retire(0), retire(1), retire(2), compete(0, 0), take_all(0)];
-    trial.cases(128).forall_then(after(beginning, steps, 24), &ending, same)
+    property
+        .cases(128)
+        .forall_then(after(beginning, steps, 24), &ending, matches_reference)
 }
 
 /// R13: what was acknowledged does not come again; what was not, does.
-pub fn acknowledged_messages_do_not_come_again(trial: &mut Trial<Script>) -> Verdict {
+pub fn acknowledged_messages_do_not_come_again(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         4 => Just(put(0)),
         4 => (0..2_u8).prop_map(take),
@@ -124,11 +134,13 @@ pub fn acknowledged_messages_do_not_come_again(trial: &mut Trial<Script>) -> Ver
     ];
     let beginning = vec![declare(0), compete(0, 0), compete(1, 0)];
     let ending = [retire(0), retire(1), compete(0, 0), take_all(0)];
-    trial.cases(128).forall_then(after(beginning, steps, 24), &ending, same)
+    property
+        .cases(128)
+        .forall_then(after(beginning, steps, 24), &ending, matches_reference)
 }
 
 /// R13: a message is acknowledged once, by who holds it; all else is refused and changes nothing.
-pub fn only_the_holder_acknowledges(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_the_holder_acknowledges(property: &mut PropertyRunner<Script>) -> Verdict {
     let w = || 0..2_u8;
     let steps = prop_oneof![
         3 => Just(put(0)),
@@ -139,5 +151,7 @@ pub fn only_the_holder_acknowledges(trial: &mut Trial<Script>) -> Verdict {
     ];
     let beginning = vec![declare(0), compete(0, 0), compete(1, 0)];
     let ending = [retire(0), retire(1), compete(0, 0), take_all(0)];
-    trial.cases(128).forall_then(after(beginning, steps, 20), &ending, same)
+    property
+        .cases(128)
+        .forall_then(after(beginning, steps, 20), &ending, matches_reference)
 }

@@ -1,6 +1,6 @@
 //! Providers, and exporters that keep what they get.
 
-use super::{World, join_all, spans};
+use super::{Driver, join_all, spans};
 use ex19::{ExportError, JaegerExporter, OtlpExporter, Span, SpanExporter, TracerProvider, setup_tracing};
 use ex19_protocol::{Record, name};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -70,7 +70,7 @@ fn sink(works: bool) -> Sink<String> {
     }
 }
 
-pub(super) fn provide(world: &mut World, exporters: &[bool]) {
+pub(super) fn provide(world: &mut Driver, exporters: &[bool]) {
     let mut builder = TracerProvider::builder();
     world.recorders.clear();
     for works in exporters {
@@ -82,7 +82,7 @@ pub(super) fn provide(world: &mut World, exporters: &[bool]) {
 }
 
 /// The provider of a script; one with one exporter, if none was asked for.
-pub(super) fn provider(world: &mut World) -> &TracerProvider {
+pub(super) fn provider(world: &mut Driver) -> &TracerProvider {
     if world.provider.is_none() {
         provide(world, &[true]);
     }

@@ -3,10 +3,10 @@
 use super::{bare, headers};
 use ex19::{Span, SpanContext, SpanGuard, SpanId, TraceId, TracerProvider, info_span};
 use ex19_protocol::{CALLER, Place, Relative, Slot, Turn, name};
+use runner::LiteMap;
 use std::collections::VecDeque;
 use std::panic::resume_unwind;
 use std::thread;
-use witness::LiteMap;
 
 /// The spans and guards of some turns.
 #[derive(Default)]

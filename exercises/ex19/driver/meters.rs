@@ -3,12 +3,12 @@
 use super::join_all;
 use ex19::{Counter, Histogram, Meter};
 use ex19_protocol::Slot;
+use runner::LiteMap;
+use runner::aio::{self, Flavor, Runtime};
 use std::sync::Barrier;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use tokio::task::coop::consume_budget;
-use witness::LiteMap;
-use witness::aio::{self, Flavor, Runtime};
 
 /// A meter whose name no other has: what the name is for is left open, so meters of one name may share their instruments.
 fn new_meter() -> Meter {

@@ -1,28 +1,28 @@
 //! What travels along with the identifiers: the decision to sample, and `tracestate`.
 
-use crate::{slot, span, trace};
+use crate::judge::{slot, span, trace};
 use ex19_protocol::{Script, Turn, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// R10: a new context is sampled and has an empty `trace_state`, and so has that of a root span.
-pub fn new_contexts_are_sampled(trial: &mut Trial<Script>) -> Verdict {
+pub fn new_contexts_are_sampled(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (trace(), span()).prop_map(|(trace, span)| vec![context(trace, span), decisions(vec![Turn::Open(0)])]);
-    trial.cases(16).forall(script, same)
+    property.cases(16).forall(script, matches_reference)
 }
 
 /// R10: a span of `start_with_context` passes on the flags and the `trace_state` of that context.
-pub fn the_decision_holds_for_the_span(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_decision_holds_for_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let turn = prop_oneof![
         2 => (slot(), any::<bool>()).prop_map(|(s, sampled)| Turn::Receive(s, sampled)),
         1 => slot().prop_map(Turn::Start),
     ];
     let script = vec(turn, 1..5).prop_map(|turns| vec![decisions(turns)]);
-    trial.cases(32).forall(script, same)
+    property.cases(32).forall(script, matches_reference)
 }
 
 /// R10: the children of a span of `start_with_context` pass on the flags and the `trace_state` too, whether it is their named parent or current.
-pub fn the_decision_holds_for_its_children(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_decision_holds_for_its_children(property: &mut PropertyRunner<Script>) -> Verdict {
     let child = prop_oneof![
         Just(Turn::Open(1)),
         Just(Turn::Start(1)),
@@ -33,5 +33,5 @@ pub fn the_decision_holds_for_its_children(trial: &mut Trial<Script>) -> Verdict
         let above = vec![Turn::Receive(0, sampled), Turn::Enter(0)];
         vec![decisions([above, children].concat())]
     });
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }

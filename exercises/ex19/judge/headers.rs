@@ -1,8 +1,8 @@
 //! The headers of W3C Trace Context, with the cases of the standard's own tests (w3c/trace-context, `test/test.py`) among others.
 
-use crate::{one_of, span, trace};
-use ex19_protocol::{CALLER, Context, Script, Seen, Step, steps::*};
-use judge::{Trial, Verdict, same};
+use crate::judge::{one_of, span, trace};
+use ex19_protocol::{CALLER, Context, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// Lists that are good in both levels of the standard, with nothing that a service may write in another way.
@@ -30,9 +30,9 @@ fn contexts() -> impl Strategy<Value = Context> {
 }
 
 /// R11: `inject` writes version 00, both identifiers and the flags, and `tracestate` if there is one; `extract` reads it back.
-pub fn inject_writes_the_standard_headers(trial: &mut Trial<Script>) -> Verdict {
+pub fn inject_writes_the_standard_headers(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = contexts().prop_map(|context| vec![inject(context.clone()), reread(context)]);
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// The four fields of a good header, with any flags.
@@ -46,31 +46,31 @@ fn read(header: String) -> Vec<Step> {
 }
 
 /// R12: a good header of version 00 is read, whatever its flags; the lowest bit of those is the sampled flag.
-pub fn extract_reads_good_headers(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn extract_reads_good_headers(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(96)
-        .forall(fields().prop_map(|fields| read(fields.join("-"))), same)
+        .forall(fields().prop_map(|fields| read(fields.join("-"))), matches_reference)
 }
 
 /// R12: a `tracestate` comes along with a good `traceparent`, and is nothing without one.
-pub fn tracestate_is_kept(trial: &mut Trial<Script>) -> Verdict {
+pub fn tracestate_is_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let parent = prop_oneof![
         4 => fields().prop_map(|fields| Some(fields.join("-"))),
         1 => Just(None),
         1 => Just(Some("garbage".to_owned())),
     ];
     let script = (parent, one_of(&STATES)).prop_map(|(parent, state)| vec![extract(parent, Some(state))]);
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }
 
 /// The verdict on a law about what is refused, unless it passed because everything is: of some good headers one has to be read.
-fn unless_deaf(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+fn unless_deaf(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let (trace, span) = CALLER;
     let good = ["00", "01"]
         .map(|flags| read(format!("00-{trace}-{span}-{flags}")))
         .concat();
     let text = "good headers are refused too: bad ones are not told from them yet";
-    trial.unless_idle(verdict, &good, text, |seen| matches!(seen, Seen::extract(Some(_))))
+    property.require_progress(verdict, &good, text, |seen| matches!(seen, Response::extract(Some(_))))
 }
 
 /// Fields that the standard refuses, in the place of a good one.
@@ -106,19 +106,19 @@ fn bad_field() -> impl Strategy<Value = (usize, String)> {
 }
 
 /// R12: a header with one bad field is refused: zero identifiers, version ff, wrong lengths, upper case, other characters.
-pub fn malformed_fields_are_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn malformed_fields_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let malformed =
         (fields(), bad_field(), one_of(&["00", "00", "cc"])).prop_map(|(mut fields, (at, bad), version)| {
             fields[0] = version;
             fields[at] = bad;
             read(fields.join("-"))
         });
-    let verdict = trial.cases(192).forall(malformed, same);
-    unless_deaf(trial, verdict)
+    let verdict = property.cases(192).forall(malformed, matches_reference);
+    unless_deaf(property, verdict)
 }
 
 /// R12: texts that have more or fewer fields than version 00 has, or none, are refused without a panic.
-pub fn broken_headers_are_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn broken_headers_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let without = (fields(), 0..4_usize).prop_map(|(fields, at)| {
         let mut fields = fields.to_vec();
         fields.remove(at);
@@ -130,12 +130,12 @@ pub fn broken_headers_are_refused(trial: &mut Trial<Script>) -> Verdict {
     // The lengths around 55 bytes are those where cutting by bytes goes wrong.
     let garbage = vec(one_of(&["a", "0", "é", "🦀", ".", "f"]), 0..60).prop_map(|parts| parts.concat());
     let texts = prop_oneof![without, beyond, cut, garbage];
-    let verdict = trial.cases(160).forall(texts.prop_map(read), same);
-    unless_deaf(trial, verdict)
+    let verdict = property.cases(160).forall(texts.prop_map(read), matches_reference);
+    unless_deaf(property, verdict)
 }
 
 /// R12: versions 01 to fe are read by their first four fields; more may follow, but only behind another dash.
-pub fn later_versions_are_understood(trial: &mut Trial<Script>) -> Verdict {
+pub fn later_versions_are_understood(property: &mut PropertyRunner<Script>) -> Verdict {
     let version = prop_oneof![
         one_of(&["01", "02", "12", "cc", "fe"]),
         (1..=254_u8).prop_map(|version| format!("{version:02x}"))
@@ -152,5 +152,5 @@ pub fn later_versions_are_understood(trial: &mut Trial<Script>) -> Verdict {
         fields[0] = version;
         read(fields.join("-") + &more)
     });
-    trial.cases(96).forall(later, same)
+    property.cases(96).forall(later, matches_reference)
 }

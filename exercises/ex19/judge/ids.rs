@@ -1,32 +1,32 @@
 //! Identifiers: how they are written, and how they are drawn.
 
-use ex19_protocol::{Script, Seen, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex19_protocol::{Response, Script, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use std::collections::BTreeSet;
 
 /// Identifiers that are drawn at once, by four threads.
 const SAMPLE: usize = 512;
 
 /// Asks for traces, then for spans, and judges each list, whose identifiers have so many digits.
-fn judged(trial: &mut Trial<Script>, law: fn(&[String], usize) -> Result<(), String>) -> Verdict {
+fn judged(property: &mut PropertyRunner<Script>, law: fn(&[String], usize) -> Result<(), String>) -> Verdict {
     let each = (SAMPLE / 4) as u16;
     let scripts = vec![vec![trace_ids(4, each)], vec![span_ids(4, each)]];
-    trial.every(scripts, |case: &Case<'_, Script>| {
+    property.every(scripts, |case: &Case<'_, Script>| {
         for (at, _, seen) in case.steps() {
             let judged = match seen {
-                Seen::trace_ids(ids) => law(ids, 32),
-                Seen::span_ids(ids) => law(ids, 16),
+                Response::trace_ids(ids) => law(ids, 32),
+                Response::span_ids(ids) => law(ids, 16),
                 _ => continue,
             };
-            judged.map_err(|text| Objection::at(at, text))?;
+            judged.map_err(|text| Violation::at(at, text))?;
         }
         Ok(())
     })
 }
 
 /// R1: identifiers are 32 and 16 hexadecimal digits in lower case, and never zero.
-pub fn ids_are_hexadecimal(trial: &mut Trial<Script>) -> Verdict {
-    judged(trial, |ids, digits| {
+pub fn ids_are_hexadecimal(property: &mut PropertyRunner<Script>) -> Verdict {
+    judged(property, |ids, digits| {
         let is_digit = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
         let is_id =
             |id: &&String| id.len() == digits && id.bytes().all(is_digit) && id.bytes().any(|digit| digit != b'0');
@@ -44,8 +44,8 @@ pub fn ids_are_hexadecimal(trial: &mut Trial<Script>) -> Verdict {
 ///
 /// A bit is one in 256 of 512 draws on average. That it strays by 128 has a probability below `2 exp(-2 * 128^2 / 512)`, or 4e-28 (Hoeffding),
 /// and that one of 192 bits does, below 1e-25. That 64 bits come twice among 512 has one below `512^2 / 2^65`, or 8e-15.
-pub fn ids_are_drawn_at_random(trial: &mut Trial<Script>) -> Verdict {
-    judged(trial, |ids, digits| {
+pub fn ids_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
+    judged(property, |ids, digits| {
         // How they are written is the other check's matter.
         let numbers: Vec<u128> = ids.iter().filter_map(|id| u128::from_str_radix(id, 16).ok()).collect();
         // What a step is shortened to says nothing about bits.

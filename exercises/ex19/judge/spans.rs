@@ -1,8 +1,8 @@
 //! What a span knows, and the root of a trace.
 
-use crate::{one_of, slot, span, trace};
+use crate::judge::{one_of, slot, span, trace};
 use ex19_protocol::{KEYS, Script, Status, Step, steps::*};
-use judge::{Objection, Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// A span in each slot, then some steps.
@@ -11,32 +11,32 @@ fn after_making(steps: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec
 }
 
 /// R2: `Span::new` keeps name, trace and parent.
-pub fn spans_are_what_they_are_given(trial: &mut Trial<Script>) -> Verdict {
+pub fn spans_are_what_they_are_given(property: &mut PropertyRunner<Script>) -> Verdict {
     let given = ("[a-z ]{0,8}", trace(), prop::option::of(span()))
         .prop_map(|(name, trace, parent)| vec![given(name, trace, parent)]);
-    trial.cases(32).forall(given, same)
+    property.cases(32).forall(given, matches_reference)
 }
 
 /// R2: of an attribute the last value counts, for the span that it was given to.
-pub fn attributes_keep_the_last_value(trial: &mut Trial<Script>) -> Verdict {
+pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => (slot(), one_of(&KEYS), "[a-z]{0,2}").prop_map(|(s, key, value)| set_attribute(s, key, value)),
         1 => slot().prop_map(attributes),
     ];
-    trial.cases(64).forall(after_making(step), same)
+    property.cases(64).forall(after_making(step), matches_reference)
 }
 
 /// R2: events are kept in order.
-pub fn events_are_kept_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => (slot(), "[a-c]").prop_map(|(s, event)| add_event(s, event)),
         1 => slot().prop_map(events),
     ];
-    trial.cases(64).forall(after_making(step), same)
+    property.cases(64).forall(after_making(step), matches_reference)
 }
 
 /// R2: a span has no status until it gets one, and then the last one.
-pub fn the_last_status_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_status_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let status = prop_oneof![
         Just(Status::Unset),
         Just(Status::Ok),
@@ -46,20 +46,21 @@ pub fn the_last_status_counts(trial: &mut Trial<Script>) -> Verdict {
         1 => (slot(), status).prop_map(|(s, status)| set_status(s, status)),
         1 => slot().prop_map(status_of),
     ];
-    trial.cases(48).forall(after_making(step), same)
+    property.cases(48).forall(after_making(step), matches_reference)
 }
 
 /// R2: start, events and end have the times at which they happen, and only the first end counts.
-pub fn times_are_those_of_the_span(trial: &mut Trial<Script>) -> Verdict {
+pub fn times_are_those_of_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![slot().prop_map(end), slot().prop_map(is_timed), Just(times())];
-    trial.cases(32).forall(after_making(step), same)
+    property.cases(32).forall(after_making(step), matches_reference)
 }
 
 /// R5: the root of a trace is the span without a parent, wherever it lies; a trace without one has none.
-pub fn the_root_is_found_wherever_it_lies(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_root_is_found_wherever_it_lies(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (0..5_u8)
         .flat_map(|spans| (0..=spans).map(move |orphan| vec![root(spans, (orphan < spans).then_some(orphan))]));
-    trial.every(scripts.collect(), |case| {
-        same(case).map_err(|objection| Objection::at(objection.step, "the root is the span without a parent"))
+    property.every(scripts.collect(), |case| {
+        matches_reference(case)
+            .map_err(|violation| Violation::at(violation.step, "the root is the span without a parent"))
     })
 }

@@ -1,6 +1,6 @@
 //! Operations that are retried.
 
-use super::World;
+use super::Driver;
 use super::wires::{self, millis};
 use ex20::PartialFailureHandler;
 use ex20_protocol::{Attempt, Fate, Tale, Tally};
@@ -67,7 +67,7 @@ fn tale(calls: &Calls, answer: Option<Result<u32, u32>>, begun: Instant) -> Tale
     }
 }
 
-pub(super) fn retry(world: &World, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
+pub(super) fn retry(world: &Driver, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
     let handler = handler(count, base);
     world.runtime.block_on(async {
         let (calls, begun) = (Calls::default(), Instant::now());
@@ -78,7 +78,7 @@ pub(super) fn retry(world: &World, count: u8, base: u64, attempts: Vec<Attempt>)
     })
 }
 
-pub(super) fn retry_in_a_task(world: &World, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
+pub(super) fn retry_in_a_task(world: &Driver, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
     let handler = handler(count, base);
     world.runtime.block_on(async {
         let (calls, begun) = (Calls::default(), Instant::now());
@@ -90,7 +90,7 @@ pub(super) fn retry_in_a_task(world: &World, count: u8, base: u64, attempts: Vec
     })
 }
 
-pub(super) fn retry_messages(world: &World, times: u16, count: u8) -> Tally {
+pub(super) fn retry_messages(world: &Driver, times: u16, count: u8) -> Tally {
     let network = Arc::new(wires::network(world.settings));
     let handler = handler(count, 1);
     world.runtime.block_on(async {

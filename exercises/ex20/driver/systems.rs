@@ -1,6 +1,6 @@
 //! Nodes and what happens to them.
 
-use super::{Settings, World, ideas, wires};
+use super::{Driver, Settings, ideas, wires};
 use ex20::{DistributedSystem, Node, NodeState};
 use ex20_protocol::{Failure, Fate, State};
 use tokio::time::Instant;
@@ -26,17 +26,17 @@ pub(super) fn system(settings: Settings, states: Vec<State>) -> DistributedSyste
 }
 
 /// The system, one without nodes if there is none yet.
-fn of(world: &mut World) -> &mut DistributedSystem {
+fn of(world: &mut Driver) -> &mut DistributedSystem {
     let settings = world.settings;
     world.system.get_or_insert_with(|| system(settings, Vec::new()))
 }
 
-pub(super) fn inject(world: &mut World, failure: Failure) {
+pub(super) fn inject(world: &mut Driver, failure: Failure) {
     of(world).inject(&ideas::failure(failure));
 }
 
 #[allow(unreachable_patterns, reason = "a submission may have more variants")]
-pub(super) fn nodes(world: &mut World) -> Vec<State> {
+pub(super) fn nodes(world: &mut Driver) -> Vec<State> {
     let state = |node: &Node| match &node.state {
         NodeState::Healthy => State::Healthy,
         NodeState::Degraded => State::Degraded,
@@ -47,7 +47,7 @@ pub(super) fn nodes(world: &mut World) -> Vec<State> {
     of(world).nodes.iter().map(state).collect()
 }
 
-pub(super) fn message(world: &mut World, from: u8, to: u8, number: u32) -> (Fate, u64) {
+pub(super) fn message(world: &mut Driver, from: u8, to: u8, number: u32) -> (Fate, u64) {
     of(world);
     let (runtime, system) = (&world.runtime, world.system.as_ref());
     let system = system.expect("it was made just now");

@@ -1,6 +1,6 @@
 //! The network.
 
-use super::{Settings, World};
+use super::{Driver, Settings};
 use ex20::{NetworkError, NetworkSimulator};
 use ex20_protocol::{Fate, Preset, Tally};
 use std::sync::Arc;
@@ -67,7 +67,7 @@ pub(super) fn count(tally: &mut Tally, number: u32, fate: Fate) {
     }
 }
 
-pub(super) fn traffic(world: &World, times: u16) -> Tally {
+pub(super) fn traffic(world: &Driver, times: u16) -> Tally {
     let network = network(world.settings);
     world.runtime.block_on(async {
         let mut tally = Tally::default();
@@ -78,7 +78,7 @@ pub(super) fn traffic(world: &World, times: u16) -> Tally {
     })
 }
 
-pub(super) fn latencies(world: &World, times: u16) -> Vec<u64> {
+pub(super) fn latencies(world: &Driver, times: u16) -> Vec<u64> {
     let network = network(world.settings);
     world.runtime.block_on(async {
         let mut all = Vec::new();
@@ -95,13 +95,13 @@ pub(super) fn latencies(world: &World, times: u16) -> Vec<u64> {
 /// What is carried need not be `Clone`, `Debug` or comparable.
 struct Parcel(String);
 
-pub(super) fn carry(world: &World, text: String) -> Option<String> {
+pub(super) fn carry(world: &Driver, text: String) -> Option<String> {
     let network = network(world.settings);
     let arrived = world.runtime.block_on(network.send_message(Parcel(text)));
     arrived.ok().map(|parcel| parcel.0)
 }
 
-pub(super) fn four_together(world: &World) -> (Vec<Fate>, u64) {
+pub(super) fn four_together(world: &Driver) -> (Vec<Fate>, u64) {
     let network = network(world.settings);
     world.runtime.block_on(async {
         let before = Instant::now();
@@ -116,7 +116,7 @@ pub(super) fn four_together(world: &World) -> (Vec<Fate>, u64) {
     })
 }
 
-pub(super) fn tasks(world: &World, messages: u8) -> (Tally, u64) {
+pub(super) fn tasks(world: &Driver, messages: u8) -> (Tally, u64) {
     let network = Arc::new(network(world.settings));
     world.runtime.block_on(async {
         let before = Instant::now();
@@ -133,7 +133,7 @@ pub(super) fn tasks(world: &World, messages: u8) -> (Tally, u64) {
     })
 }
 
-pub(super) fn within(world: &World, limit: u32) -> (Fate, u64) {
+pub(super) fn within(world: &Driver, limit: u32) -> (Fate, u64) {
     let network = network(world.settings);
     world.runtime.block_on(async {
         let before = Instant::now();

@@ -1,8 +1,8 @@
 //! The network: rates, latencies, limits.
 
-use crate::believable;
-use ex20_protocol::{Fate, Script, Seen, Step, Tally, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::believable;
+use ex20_protocol::{Fate, Response, Script, Step, Tally, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Draws of one case: enough to tell a rate from one that is off by a tenth.
@@ -27,7 +27,10 @@ impl Network {
 }
 
 /// Judges each step by the network that it happens on.
-fn each(case: &Case<'_, Script>, law: impl Fn(Network, &Step, &Seen) -> Result<(), String>) -> Result<(), Objection> {
+fn each(
+    case: &Case<'_, Script>,
+    law: impl Fn(Network, &Step, &Response) -> Result<(), String>,
+) -> Result<(), Violation> {
     let mut now = Network::default();
     for (at, step, seen) in case.steps() {
         if let Step::network { loss, cut, min, max } = step {
@@ -38,27 +41,27 @@ fn each(case: &Case<'_, Script>, law: impl Fn(Network, &Step, &Seen) -> Result<(
                 most: u64::from(*min.max(max)),
             };
         }
-        law(now, step, seen).map_err(|text| Objection::at(at, text))?;
+        law(now, step, seen).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }
 
 /// R4, R5: `reliable()` loses nothing and takes no time; `unreliable()` has the values of the statement.
-pub fn the_presets_are_those_of_the_statement(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![reliable(), unreliable()], same)
+pub fn the_presets_are_those_of_the_statement(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![reliable(), unreliable()], matches_reference)
 }
 
 /// R4: a loss or a partition never happens with probability 0, and always with probability 1.
-pub fn rates_of_zero_and_one_are_certain(trial: &mut Trial<Script>) -> Verdict {
+pub fn rates_of_zero_and_one_are_certain(property: &mut PropertyRunner<Script>) -> Verdict {
     let rates = select(vec![(0, 0), (100, 0), (0, 100_u8)]);
     let script = vec(rates, 1..4).prop_map(|all| {
         all.into_iter()
             .flat_map(|(loss, cut)| [network(loss, cut, 0, 0), traffic(100)])
             .collect::<Vec<_>>()
     });
-    trial.cases(16).forall(script, |case: &Case<'_, Script>| {
+    property.cases(16).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, step, seen| {
-            let (Step::traffic { times }, Seen::traffic(tally)) = (step, seen) else {
+            let (Step::traffic { times }, Response::traffic(tally)) = (step, seen) else {
                 return Ok(());
             };
             let all = u32::from(*times);
@@ -99,11 +102,11 @@ fn is_whole(tally: &Tally, sent: u16) -> Result<(), String> {
 }
 
 /// R4: without partitions, as many messages are lost as the rate says.
-pub fn losses_follow_their_rate(trial: &mut Trial<Script>) -> Verdict {
+pub fn losses_follow_their_rate(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..100_u8).prop_map(|loss| vec![network(loss, 0, 0, 0), traffic(DRAWS)]);
-    trial.cases(10).forall(script, |case: &Case<'_, Script>| {
+    property.cases(10).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, step, seen| {
-            let (Step::traffic { times }, Seen::traffic(tally)) = (step, seen) else {
+            let (Step::traffic { times }, Response::traffic(tally)) = (step, seen) else {
                 return Ok(());
             };
             is_whole(tally, *times)?;
@@ -118,11 +121,11 @@ pub fn losses_follow_their_rate(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: without losses, as many messages meet a partition as the probability says.
-pub fn partitions_follow_their_rate(trial: &mut Trial<Script>) -> Verdict {
+pub fn partitions_follow_their_rate(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..100_u8).prop_map(|cut| vec![network(0, cut, 0, 0), traffic(DRAWS)]);
-    trial.cases(10).forall(script, |case: &Case<'_, Script>| {
+    property.cases(10).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, step, seen| {
-            let (Step::traffic { times }, Seen::traffic(tally)) = (step, seen) else {
+            let (Step::traffic { times }, Response::traffic(tally)) = (step, seen) else {
                 return Ok(());
             };
             is_whole(tally, *times)?;
@@ -137,11 +140,11 @@ pub fn partitions_follow_their_rate(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: a message arrives if neither of two independent draws is against it.
-pub fn the_two_draws_are_independent(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_two_draws_are_independent(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (45..65_u8, 45..65_u8).prop_map(|(loss, cut)| vec![network(loss, cut, 0, 0), traffic(DRAWS)]);
-    trial.cases(8).forall(script, |case: &Case<'_, Script>| {
+    property.cases(8).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, step, seen| {
-            let (Step::traffic { times }, Seen::traffic(tally)) = (step, seen) else {
+            let (Step::traffic { times }, Response::traffic(tally)) = (step, seen) else {
                 return Ok(());
             };
             is_whole(tally, *times)?;
@@ -152,9 +155,9 @@ pub fn the_two_draws_are_independent(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// Every latency is between the bounds.
-fn within_bounds(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn within_bounds(case: &Case<'_, Script>) -> Result<(), Violation> {
     each(case, |network, step, seen| {
-        let (Step::latencies { times }, Seen::latencies(all)) = (step, seen) else {
+        let (Step::latencies { times }, Response::latencies(all)) = (step, seen) else {
             return Ok(());
         };
         let Network { least, most, .. } = network;
@@ -172,32 +175,32 @@ fn within_bounds(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R5: a message takes no less and no more than the bounds say, also when they are equal.
-pub fn latencies_stay_within_their_bounds(trial: &mut Trial<Script>) -> Verdict {
+pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec((0..400_u32, prop_oneof![1 => Just(0), 2 => 0..400_u32]), 1..4).prop_map(|all| {
         all.into_iter()
             .flat_map(|(least, width)| [network(0, 0, least, least + width), latencies(20)])
             .collect::<Vec<_>>()
     });
-    trial.cases(24).forall(script, within_bounds)
+    property.cases(24).forall(script, within_bounds)
 }
 
 /// R5: bounds of the latency that come in the other order mean the same.
-pub fn the_bounds_come_in_either_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_bounds_come_in_either_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec((0..400_u32, 1..400_u32), 1..4).prop_map(|all| {
         all.into_iter()
             .flat_map(|(least, width)| [network(0, 0, least + width, least), latencies(20)])
             .collect::<Vec<_>>()
     });
-    trial.cases(16).forall(script, within_bounds)
+    property.cases(16).forall(script, within_bounds)
 }
 
 /// R5: a quarter of the latencies is in the first quarter between the bounds, a half in the first half.
-pub fn latencies_are_uniform(trial: &mut Trial<Script>) -> Verdict {
+pub fn latencies_are_uniform(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..1000_u32, 1000..5000_u32)
         .prop_map(|(least, width)| vec![network(0, 0, least, least + width), latencies(DRAWS / 2)]);
-    trial.cases(5).forall(script, |case: &Case<'_, Script>| {
+    property.cases(5).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, _, seen| {
-            let Seen::latencies(all) = seen else {
+            let Response::latencies(all) = seen else {
                 return Ok(());
             };
             let width = network.most - network.least;
@@ -223,21 +226,21 @@ pub fn latencies_are_uniform(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: a message of any type arrives, and as it was sent.
-pub fn what_arrives_is_what_was_sent(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_arrives_is_what_was_sent(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = "[a-z]{0,12}".prop_map(carry);
-    trial.cases(32).forall(vec(step, 1..4), same)
+    property.cases(32).forall(vec(step, 1..4), matches_reference)
 }
 
 /// The verdict on a law about haste, unless nothing ever happens to a message. Here all should be lost, and cut off, and late: whoever
 /// has done one of the three has no less for the others.
-fn unless_idle(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
     }
     let script = [network(100, 100, 100, 300), latencies(20)];
-    trial.scene(&script, |case| {
+    property.scene(&script, |case| {
         each(case, |_, _, seen| match seen {
-            Seen::latencies(all) if all.len() == 20 && all.iter().all(|took| *took == 0) => {
+            Response::latencies(all) if all.len() == 20 && all.iter().all(|took| *took == 0) => {
                 Err("no message is ever lost, cut off or late: there is no network yet to be quick on".to_owned())
             }
             _ => Ok(()),
@@ -246,11 +249,11 @@ fn unless_idle(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
 }
 
 /// R6: messages that are sent at the same time do not wait for each other.
-pub fn messages_travel_at_the_same_time(trial: &mut Trial<Script>) -> Verdict {
+pub fn messages_travel_at_the_same_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (10..500_u32).prop_map(|latency| vec![network(0, 0, latency, latency), four_together()]);
-    let verdict = trial.cases(8).forall(script, |case: &Case<'_, Script>| {
+    let verdict = property.cases(8).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, _, seen| {
-            let Seen::four_together((fates, took)) = seen else {
+            let Response::four_together((fates, took)) = seen else {
                 return Ok(());
             };
             let all = [0, 1, 2, 3].map(Fate::Arrived);
@@ -266,15 +269,15 @@ pub fn messages_travel_at_the_same_time(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         })
     });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R6: the future of `send_message` can be given to `tokio::spawn`.
-pub fn messages_can_be_sent_from_tasks(trial: &mut Trial<Script>) -> Verdict {
+pub fn messages_can_be_sent_from_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..300_u32, 1..40_u8).prop_map(|(most, count)| vec![network(0, 0, 1, most), tasks(count)]);
-    let verdict = trial.cases(12).forall(script, |case: &Case<'_, Script>| {
+    let verdict = property.cases(12).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, step, seen| {
-            let (Step::tasks { count }, Seen::tasks((tally, took))) = (step, seen) else {
+            let (Step::tasks { count }, Response::tasks((tally, took))) = (step, seen) else {
                 return Ok(());
             };
             if network.loss == 0 && network.cut == 0 && tally.arrived != u32::from(*count) {
@@ -289,11 +292,11 @@ pub fn messages_can_be_sent_from_tasks(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         })
     });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R7: a message that takes longer than the limit is a `Timeout` at the limit, one that does not arrives at its time.
-pub fn late_messages_are_timeouts(trial: &mut Trial<Script>) -> Verdict {
+pub fn late_messages_are_timeouts(property: &mut PropertyRunner<Script>) -> Verdict {
     let pair = (0..1000_u32, 10..1000_u32, any::<bool>());
     let script = vec(pair, 1..4).prop_map(|all| {
         let each = |(shorter, more, late)| {
@@ -306,9 +309,9 @@ pub fn late_messages_are_timeouts(trial: &mut Trial<Script>) -> Verdict {
         };
         all.into_iter().flat_map(each).collect::<Vec<_>>()
     });
-    trial.cases(32).forall(script, |case: &Case<'_, Script>| {
+    property.cases(32).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, step, seen| {
-            let (Step::within { limit }, Seen::within((fate, took))) = (step, seen) else {
+            let (Step::within { limit }, Response::within((fate, took))) = (step, seen) else {
                 return Ok(());
             };
             let (limit, latency) = (u64::from(*limit), network.least);
@@ -338,12 +341,12 @@ pub fn late_messages_are_timeouts(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R7: a message that is lost or meets a partition is that error, not a `Timeout`.
-pub fn errors_come_before_the_timeout(trial: &mut Trial<Script>) -> Verdict {
+pub fn errors_come_before_the_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (select(vec![(100, 0), (0, 100_u8)]), 10..100_u32, 1000..2000_u32)
         .prop_map(|((loss, cut), latency, limit)| vec![network(loss, cut, latency, latency), within(limit)]);
-    trial.cases(8).forall(script, |case: &Case<'_, Script>| {
+    property.cases(8).forall(script, |case: &Case<'_, Script>| {
         each(case, |network, step, seen| {
-            let (Step::within { limit }, Seen::within((fate, _))) = (step, seen) else {
+            let (Step::within { limit }, Response::within((fate, _))) = (step, seen) else {
                 return Ok(());
             };
             // An error may take as long as an arrival.

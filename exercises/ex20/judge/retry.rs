@@ -1,8 +1,8 @@
 //! Retries. Time is virtual, so that every moment is exact to a tick.
 
-use crate::believable;
-use ex20_protocol::{Attempt, Script, Seen, Step, Tale, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::believable;
+use ex20_protocol::{Attempt, Response, Script, Step, Tale, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// A timer may be off by a tick at each end.
@@ -45,11 +45,11 @@ impl Plan<'_> {
 }
 
 /// Judges each retry of a script.
-fn each(case: &Case<'_, Script>, law: impl Fn(&Plan<'_>, &Tale) -> Result<(), String>) -> Result<(), Objection> {
+fn each(case: &Case<'_, Script>, law: impl Fn(&Plan<'_>, &Tale) -> Result<(), String>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
         let (
             Step::retry { count, base, attempts } | Step::retry_in_a_task { count, base, attempts },
-            Seen::retry(tale) | Seen::retry_in_a_task(tale),
+            Response::retry(tale) | Response::retry_in_a_task(tale),
         ) = (step, seen)
         else {
             continue;
@@ -59,7 +59,7 @@ fn each(case: &Case<'_, Script>, law: impl Fn(&Plan<'_>, &Tale) -> Result<(), St
             base: *base,
             attempts,
         };
-        law(&plan, tale).map_err(|text| Objection::at(at, text))?;
+        law(&plan, tale).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }
@@ -114,7 +114,7 @@ fn hopeful() -> impl Strategy<Value = Step> {
 
 /// The verdict on a law about retries, unless there are none: laws about what is between calls, behind the last one, or given
 /// by it hold for who never calls twice, too.
-fn unless_idle(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
+fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
     }
@@ -123,7 +123,7 @@ fn unless_idle(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
         answer: Err(1),
     };
     let script = [retry(3, 10, vec![fails])];
-    trial.scene(&script, |case| {
+    property.scene(&script, |case| {
         each(case, |_, tale| match tale.calls.len() {
             0 | 1 => Err("an operation that failed is never called again: there are no retries yet".to_owned()),
             _ => Ok(()),
@@ -132,13 +132,13 @@ fn unless_idle(trial: &mut Trial<Script>, verdict: Verdict) -> Verdict {
 }
 
 /// R9: `new` makes a handler that calls three times and waits 100 ms after the first.
-pub fn a_new_handler_is_that_of_the_statement(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![new_handler()], same)
+pub fn a_new_handler_is_that_of_the_statement(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![new_handler()], matches_reference)
 }
 
 /// R9: the first success is returned at once, and nothing is called after it.
-pub fn the_first_success_ends_it(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn the_first_success_ends_it(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(32)
         .forall(hopeful().prop_map(|step| vec![step]), |case: &Case<'_, Script>| {
             each(case, |plan, tale| {
@@ -166,7 +166,7 @@ pub fn the_first_success_ends_it(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// What is returned is what the last call gave.
-fn gives_the_last_answer(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn gives_the_last_answer(case: &Case<'_, Script>) -> Result<(), Violation> {
     each(case, |plan, tale| {
         match tale.calls.len().checked_sub(1).map(|last| plan.answer(last)) {
             Some(expected) if tale.answer == Some(expected) => Ok(()),
@@ -180,16 +180,16 @@ fn gives_the_last_answer(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R9: if all calls fail, the error of the last one is returned.
-pub fn the_last_error_is_returned(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial
+pub fn the_last_error_is_returned(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
         .cases(32)
         .forall(hopeless().prop_map(|step| vec![step]), gives_the_last_answer);
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R9: an operation that fails is called `retry_count` times.
-pub fn calls_are_limited(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn calls_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(32)
         .forall(hopeless().prop_map(|step| vec![step]), |case: &Case<'_, Script>| {
             each(case, |plan, tale| {
@@ -203,18 +203,18 @@ pub fn calls_are_limited(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: a retry calls the operation again only when the call before has ended.
-pub fn calls_follow_one_another(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial
+pub fn calls_follow_one_another(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
         .cases(24)
         .forall(hopeless().prop_map(|step| vec![step]), |case: &Case<'_, Script>| {
             each(case, |_, tale| waits(tale).map(drop))
         });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R10: the wait after the first failure is the base at least, and it doubles with each failure.
-pub fn waits_double(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial
+pub fn waits_double(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
         .cases(32)
         .forall(hopeless().prop_map(|step| vec![step]), |case: &Case<'_, Script>| {
             each(case, |plan, tale| {
@@ -230,12 +230,12 @@ pub fn waits_double(trial: &mut Trial<Script>) -> Verdict {
                 Ok(())
             })
         });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R10: the wait after a failure is at most one and a half times the base, doubled with each failure before.
-pub fn waits_are_not_much_longer(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial
+pub fn waits_are_not_much_longer(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
         .cases(32)
         .forall(hopeless().prop_map(|step| vec![step]), |case: &Case<'_, Script>| {
             each(case, |plan, tale| {
@@ -251,12 +251,12 @@ pub fn waits_are_not_much_longer(trial: &mut Trial<Script>) -> Verdict {
                 Ok(())
             })
         });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R10: after the last failure the error is returned at once.
-pub fn nothing_is_waited_for_after_the_last_call(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial
+pub fn nothing_is_waited_for_after_the_last_call(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
         .cases(32)
         .forall(hopeless().prop_map(|step| vec![step]), |case: &Case<'_, Script>| {
             each(case, |_, tale| match tale.calls.last() {
@@ -267,16 +267,16 @@ pub fn nothing_is_waited_for_after_the_last_call(trial: &mut Trial<Script>) -> V
                 _ => Ok(()),
             })
         });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R10: no wait is longer than a minute, but for the jitter, however many failures there were and however large the base is.
-pub fn waits_end_at_a_minute(trial: &mut Trial<Script>) -> Verdict {
+pub fn waits_end_at_a_minute(property: &mut PropertyRunner<Script>) -> Verdict {
     let many = (66..90_u8, 1..5_u64);
     let large = (2..6_u8, prop_oneof![100_000..1_000_000_u64, u64::MAX / 2..u64::MAX]);
     let script =
         (prop_oneof![many, large], failure()).prop_map(|((count, base), one)| vec![retry(count, base, vec![one])]);
-    let verdict = trial.cases(12).forall(script, |case: &Case<'_, Script>| {
+    let verdict = property.cases(12).forall(script, |case: &Case<'_, Script>| {
         each(case, |plan, tale| {
             for (number, wait) in waits(tale)? {
                 let (least, most) = (plan.wait(number), plan.wait(number) * 3 / 2);
@@ -296,14 +296,14 @@ pub fn waits_end_at_a_minute(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         })
     });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R9: with a `retry_count` of 0 the operation is called once all the same, and what it gives is returned.
-pub fn without_retries_there_is_one_call(trial: &mut Trial<Script>) -> Verdict {
+pub fn without_retries_there_is_one_call(property: &mut PropertyRunner<Script>) -> Verdict {
     let attempt = prop_oneof![failure(), success()];
     let script = (10..200_u64, attempt).prop_map(|(base, one)| vec![retry(0, base, vec![one])]);
-    let verdict = trial.cases(16).forall(script, |case: &Case<'_, Script>| {
+    let verdict = property.cases(16).forall(script, |case: &Case<'_, Script>| {
         each(case, |plan, tale| {
             let (calls, answer) = plan.outcome();
             if plan.count == 0 && (tale.calls.len() != calls || tale.answer != Some(answer)) {
@@ -312,23 +312,23 @@ pub fn without_retries_there_is_one_call(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         })
     });
-    unless_idle(trial, verdict)
+    require_progress(property, verdict)
 }
 
 /// R6, R9: the future of `with_retry` can be given to `tokio::spawn`, and returns there what the last call gave.
-pub fn a_retry_can_run_in_a_task(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_retry_can_run_in_a_task(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = prop_oneof![hopeless(), hopeful()].prop_map(|step| match step {
         Step::retry { count, base, attempts } => vec![retry_in_a_task(count, base, attempts)],
         other => vec![other],
     });
-    let verdict = trial.cases(16).forall(script, gives_the_last_answer);
-    unless_idle(trial, verdict)
+    let verdict = property.cases(16).forall(script, gives_the_last_answer);
+    require_progress(property, verdict)
 }
 
 /// R6, R9: messages that are retried arrive more often: only those fail of which every copy was lost.
-pub fn retries_hide_losses(trial: &mut Trial<Script>) -> Verdict {
+pub fn retries_hide_losses(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (58..70_u8).prop_map(|loss| vec![network(loss, 0, 0, 0), retry_messages(1500, 2)]);
-    trial.cases(3).forall(script, |case: &Case<'_, Script>| {
+    property.cases(3).forall(script, |case: &Case<'_, Script>| {
         let mut rate = 0.0;
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -336,12 +336,12 @@ pub fn retries_hide_losses(trial: &mut Trial<Script>) -> Verdict {
                 (Step::network { loss, cut, .. }, _) => {
                     rate = 1.0 - (1.0 - f64::from(*loss) / 100.0) * (1.0 - f64::from(*cut) / 100.0);
                 }
-                (Step::retry_messages { times, count }, Seen::retry_messages(tally)) => {
+                (Step::retry_messages { times, count }, Response::retry_messages(tally)) => {
                     let arrive = 1.0 - f64::powi(rate, i32::from(*count).max(1));
                     if !believable(tally.arrived, usize::from(*times), arrive) {
                         let (expected, arrived) = (f64::from(*times) * arrive, tally.arrived);
                         let text = format!("of {times} messages about {expected:.0} should arrive, not {arrived}");
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
                 _ => {}

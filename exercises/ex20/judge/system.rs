@@ -1,8 +1,8 @@
 //! The system: states of nodes, failures, and messages between nodes.
 
-use crate::ideas::any_failure;
-use ex20_protocol::{Failure, Fate, Node, Script, Seen, State, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::ideas::any_failure;
+use ex20_protocol::{Failure, Fate, Node, Response, Script, State, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// What a message between two nodes may come to, by their states alone; `None` if the network decides.
@@ -73,12 +73,12 @@ impl Model {
 }
 
 /// Each message comes to what the states and the network make of it, and takes the time that it should.
-fn delivered(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn delivered(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, seen) in case.steps() {
         let sent = match (step, seen) {
-            (Step::message { from, to, number }, Seen::message(fate)) => Some((*from, *to, *number, *fate, None)),
-            (Step::message_time { from, to }, Seen::message_time((fate, took))) => {
+            (Step::message { from, to, number }, Response::message(fate)) => Some((*from, *to, *number, *fate, None)),
+            (Step::message_time { from, to }, Response::message_time((fate, took))) => {
                 Some((*from, *to, 7, *fate, Some(*took)))
             }
             _ => None,
@@ -88,7 +88,7 @@ fn delivered(case: &Case<'_, Script>) -> Result<(), Objection> {
         {
             if !fates.contains(&fate) {
                 let (states, expected) = ([model.state(from), model.state(to)], &fates[0]);
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("the nodes are {states:?}: expected {expected:?}, got {fate:?}"),
                 ));
@@ -98,7 +98,7 @@ fn delivered(case: &Case<'_, Script>) -> Result<(), Objection> {
             if let (Some(took), Fate::Arrived(_)) = (took, fate)
                 && !(least..=most + 2).contains(&took)
             {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("the message took {took} ms, the network takes {least} to {most}"),
                 ));
@@ -124,7 +124,7 @@ fn messages(states: &'static [State]) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R12: a message from or to a failed node, or one that does not exist, is `ConnectionRefused`.
-pub fn failed_nodes_refuse(trial: &mut Trial<Script>) -> Verdict {
+pub fn failed_nodes_refuse(property: &mut PropertyRunner<Script>) -> Verdict {
     let unknown = (0..5_u8, 5..9_u8, any::<bool>(), any::<u32>());
     let unknown = unknown.prop_map(|(node, none, from, number)| match from {
         true => message(none, node, number),
@@ -134,18 +134,18 @@ pub fn failed_nodes_refuse(trial: &mut Trial<Script>) -> Verdict {
         script.extend(more);
         script
     });
-    trial.cases(32).forall(script, delivered)
+    property.cases(32).forall(script, delivered)
 }
 
 /// R12: a message from or to a node that is cut off is `Partitioned`, as long as it is.
-pub fn partitioned_nodes_cannot_be_reached(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn partitioned_nodes_cannot_be_reached(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(32)
         .forall(messages(&[State::Healthy, State::Partitioned]), delivered)
 }
 
 /// R12: messages between nodes that run go on, whatever happened to the others.
-pub fn the_others_go_on(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_others_go_on(property: &mut PropertyRunner<Script>) -> Verdict {
     let states = &[
         State::Healthy,
         State::Healthy,
@@ -159,11 +159,11 @@ pub fn the_others_go_on(trial: &mut Trial<Script>) -> Verdict {
         }
         script
     });
-    trial.cases(48).forall(script, delivered)
+    property.cases(48).forall(script, delivered)
 }
 
 /// R12: a message between nodes that run meets the losses, partitions and latency of `network`.
-pub fn the_network_carries_what_nodes_send(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_network_carries_what_nodes_send(property: &mut PropertyRunner<Script>) -> Verdict {
     let network = (
         select(vec![(0, 0), (0, 0), (100, 0), (0, 100_u8)]),
         10..500_u32,
@@ -177,11 +177,11 @@ pub fn the_network_carries_what_nodes_send(trial: &mut Trial<Script>) -> Verdict
         script.extend(messages);
         script
     });
-    trial.cases(24).forall(script, delivered)
+    property.cases(24).forall(script, delivered)
 }
 
 /// R11: `inject` changes the states of the nodes that it names, as the failure demands, and no others.
-pub fn failures_concern_whom_they_name(trial: &mut Trial<Script>) -> Verdict {
+pub fn failures_concern_whom_they_name(property: &mut PropertyRunner<Script>) -> Verdict {
     let states = vec(
         select(vec![
             State::Healthy,
@@ -199,5 +199,5 @@ pub fn failures_concern_whom_they_name(trial: &mut Trial<Script>) -> Verdict {
         script.push(nodes());
         script
     });
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }

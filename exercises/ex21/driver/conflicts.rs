@@ -3,7 +3,7 @@
 use chrono::DateTime;
 use ex21::{ConflictResolver, ConflictableValue, MultiLeaderCluster};
 use ex21_protocol::{Rival, Rule, Settled, name};
-use witness::LiteSet;
+use runner::LiteSet;
 
 /// All parts of both: `b+c` and `a+b` make `a+b+c`. It does not matter which comes first, or how often one comes.
 fn union(one: &str, other: &str) -> String {

@@ -1,10 +1,10 @@
 //! The cluster with several leaders.
 
-use super::{World, answer, conflicts};
+use super::{Driver, answer, conflicts};
 use chrono::Utc;
 use ex21::MultiLeaderCluster;
 use ex21_protocol::{Answer, Copies, Rule, Slot, name};
-use witness::LiteSet;
+use runner::LiteSet;
 
 /// A cluster and its leaders: none is added twice.
 #[derive(Default)]
@@ -23,7 +23,7 @@ fn tick() {
     }
 }
 
-pub(super) fn regions(world: &mut World, rule: Rule, leaders: u8) {
+pub(super) fn regions(world: &mut Driver, rule: Rule, leaders: u8) {
     world.multi.cluster = Some(world.run(async { conflicts::cluster(rule) }));
     world.multi.leaders.clear();
     for l in 0..leaders {
@@ -31,14 +31,14 @@ pub(super) fn regions(world: &mut World, rule: Rule, leaders: u8) {
     }
 }
 
-pub(super) fn join_region(world: &mut World, l: Slot) {
+pub(super) fn join_region(world: &mut Driver, l: Slot) {
     let is_new = world.multi.leaders.insert(l);
     if let Some(cluster) = world.multi.cluster.as_ref().filter(|_| is_new) {
         world.run(cluster.add_leader(&name('l', l), &format!("region{l}")));
     }
 }
 
-pub(super) fn map(world: &mut World) -> Vec<(String, String)> {
+pub(super) fn map(world: &mut Driver) -> Vec<(String, String)> {
     let Some(cluster) = &world.multi.cluster else {
         return Vec::new();
     };
@@ -48,7 +48,7 @@ pub(super) fn map(world: &mut World) -> Vec<(String, String)> {
     map
 }
 
-pub(super) fn put_at(world: &mut World, l: Slot, key: Slot) -> Option<Answer> {
+pub(super) fn put_at(world: &mut Driver, l: Slot, key: Slot) -> Option<Answer> {
     let value = world.next_value();
     let cluster = world.multi.cluster.as_ref()?;
     let written = world.run(cluster.write(&name('l', l), name('k', key), value));
@@ -56,7 +56,7 @@ pub(super) fn put_at(world: &mut World, l: Slot, key: Slot) -> Option<Answer> {
     Some(answer(written))
 }
 
-pub(super) fn views(world: &mut World, key: Slot) -> Copies {
+pub(super) fn views(world: &mut Driver, key: Slot) -> Copies {
     let Some(cluster) = &world.multi.cluster else {
         return Copies::new();
     };
@@ -72,7 +72,7 @@ pub(super) fn views(world: &mut World, key: Slot) -> Copies {
     })
 }
 
-pub(super) fn replicate(world: &mut World) {
+pub(super) fn replicate(world: &mut Driver) {
     if let Some(cluster) = &world.multi.cluster {
         world.run(cluster.replicate());
     }

@@ -1,12 +1,12 @@
 //! The cluster without a leader.
 
-use super::{World, answer};
+use super::{Driver, answer};
 use ex21::LeaderlessCluster;
 use ex21_protocol::{Answer, Copies, Hint, Slot, name};
+use runner::LiteMap;
+use runner::aio::BoxedSend;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use witness::LiteMap;
-use witness::aio::BoxedSend;
 
 /// A cluster and its nodes: whether each is there.
 #[derive(Default)]
@@ -16,16 +16,16 @@ pub struct Ring {
 }
 
 /// A cluster, unless making it panics.
-fn make(world: &World, n: u8, r: u8, w: u8) -> Option<LeaderlessCluster> {
+fn make(world: &Driver, n: u8, r: u8, w: u8) -> Option<LeaderlessCluster> {
     let make = || LeaderlessCluster::new(usize::from(n), usize::from(r), usize::from(w));
     world.run(async { catch_unwind(AssertUnwindSafe(make)).ok() })
 }
 
-pub(super) fn possible(world: &mut World, n: u8, r: u8, w: u8) -> bool {
+pub(super) fn possible(world: &mut Driver, n: u8, r: u8, w: u8) -> bool {
     make(world, n, r, w).is_some()
 }
 
-pub(super) fn ring(world: &mut World, n: u8, r: u8, w: u8, nodes: u8) {
+pub(super) fn ring(world: &mut Driver, n: u8, r: u8, w: u8, nodes: u8) {
     world.ring.nodes.clear();
     world.ring.cluster = None;
     // What becomes of other clusters the statement leaves open.
@@ -37,7 +37,7 @@ pub(super) fn ring(world: &mut World, n: u8, r: u8, w: u8, nodes: u8) {
     }
 }
 
-pub(super) fn join_ring(world: &mut World, node: Slot) {
+pub(super) fn join_ring(world: &mut Driver, node: Slot) {
     let Some(cluster) = &world.ring.cluster else {
         return;
     };
@@ -47,7 +47,7 @@ pub(super) fn join_ring(world: &mut World, node: Slot) {
     }
 }
 
-pub(super) fn set_available(world: &mut World, node: Slot, available: bool) {
+pub(super) fn set_available(world: &mut Driver, node: Slot, available: bool) {
     let (Some(cluster), Some(at)) = (
         &world.ring.cluster,
         world.ring.nodes.iter().position(|(known, _)| *known == node),
@@ -58,7 +58,7 @@ pub(super) fn set_available(world: &mut World, node: Slot, available: bool) {
     world.ring.nodes[at].1 = available;
 }
 
-pub(super) fn away(world: &mut World, nodes: Vec<Slot>) {
+pub(super) fn away(world: &mut Driver, nodes: Vec<Slot>) {
     for node in &nodes {
         set_available(world, *node, false);
     }
@@ -69,7 +69,7 @@ pub(super) fn away(world: &mut World, nodes: Vec<Slot>) {
     }
 }
 
-pub(super) fn present(world: &mut World) -> Vec<String> {
+pub(super) fn present(world: &mut Driver) -> Vec<String> {
     let Some(cluster) = &world.ring.cluster else {
         return Vec::new();
     };
@@ -80,18 +80,18 @@ pub(super) fn present(world: &mut World) -> Vec<String> {
     names
 }
 
-pub(super) fn store(world: &mut World, key: Slot) -> Option<Answer> {
+pub(super) fn store(world: &mut Driver, key: Slot) -> Option<Answer> {
     let value = world.next_value();
     let cluster = world.ring.cluster.as_ref()?;
     Some(answer(world.run(cluster.write(name('k', key), value))))
 }
 
-pub(super) fn load(world: &mut World, key: Slot) -> Option<String> {
+pub(super) fn load(world: &mut Driver, key: Slot) -> Option<String> {
     let cluster = world.ring.cluster.as_ref()?;
     world.run(cluster.read(&name('k', key)))
 }
 
-pub(super) fn held(world: &mut World, key: Slot) -> Copies {
+pub(super) fn held(world: &mut Driver, key: Slot) -> Copies {
     let Some(cluster) = &world.ring.cluster else {
         return Copies::new();
     };
@@ -107,7 +107,7 @@ pub(super) fn held(world: &mut World, key: Slot) -> Copies {
     })
 }
 
-pub(super) fn held_version(world: &mut World, key: Slot) -> Option<u64> {
+pub(super) fn held_version(world: &mut Driver, key: Slot) -> Option<u64> {
     let cluster = world.ring.cluster.as_ref()?;
     let key = name('k', key);
     world.run(async {
@@ -119,7 +119,7 @@ pub(super) fn held_version(world: &mut World, key: Slot) -> Option<u64> {
     })
 }
 
-pub(super) fn hints(world: &mut World) -> Vec<Hint> {
+pub(super) fn hints(world: &mut Driver) -> Vec<Hint> {
     let Some(cluster) = &world.ring.cluster else {
         return Vec::new();
     };
@@ -139,13 +139,13 @@ pub(super) fn hints(world: &mut World) -> Vec<Hint> {
     hints.collect()
 }
 
-pub(super) fn repair(world: &mut World) {
+pub(super) fn repair(world: &mut Driver) {
     if let Some(cluster) = &world.ring.cluster {
         world.run(cluster.anti_entropy());
     }
 }
 
-pub(super) fn repair_together(world: &mut World, tasks: u8, times: u8) {
+pub(super) fn repair_together(world: &mut Driver, tasks: u8, times: u8) {
     let Some(cluster) = &world.ring.cluster else {
         return;
     };
@@ -162,7 +162,7 @@ pub(super) fn repair_together(world: &mut World, tasks: u8, times: u8) {
     world.together((0..tasks).map(task).collect());
 }
 
-pub(super) fn store_together(world: &mut World, key: Slot, tasks: u8, times: u8) -> u32 {
+pub(super) fn store_together(world: &mut Driver, key: Slot, tasks: u8, times: u8) -> u32 {
     let values = world.next_values(tasks, times);
     let Some(cluster) = &world.ring.cluster else {
         return 0;

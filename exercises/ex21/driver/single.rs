@@ -1,12 +1,12 @@
 //! The cluster with one leader.
 
-use super::{World, answer};
+use super::{Driver, answer};
 use ex21::{ReplicationMode, SingleLeaderCluster};
 use ex21_protocol::{Answer, Copies, Mode, Slot, Written, name};
+use runner::LiteSet;
+use runner::aio::BoxedSend;
 use std::sync::Arc;
 use tokio::time::Instant;
-use witness::LiteSet;
-use witness::aio::BoxedSend;
 
 /// A cluster and its nodes: none is added twice, and none removed that is not there.
 #[derive(Default)]
@@ -15,7 +15,7 @@ pub struct Single {
     nodes: LiteSet<Slot>,
 }
 
-pub(super) fn lead_nobody(world: &mut World, mode: Mode) {
+pub(super) fn lead_nobody(world: &mut Driver, mode: Mode) {
     let mode = match mode {
         Mode::Synchronous => ReplicationMode::Synchronous,
         Mode::Asynchronous => ReplicationMode::Asynchronous,
@@ -28,7 +28,7 @@ pub(super) fn lead_nobody(world: &mut World, mode: Mode) {
     world.single.nodes.clear();
 }
 
-pub(super) fn lead(world: &mut World, mode: Mode, lags: Vec<u16>) {
+pub(super) fn lead(world: &mut Driver, mode: Mode, lags: Vec<u16>) {
     lead_nobody(world, mode);
     join(world, 0, 0);
     elect(world);
@@ -37,33 +37,33 @@ pub(super) fn lead(world: &mut World, mode: Mode, lags: Vec<u16>) {
     }
 }
 
-pub(super) fn join(world: &mut World, node: Slot, lag: u16) {
+pub(super) fn join(world: &mut Driver, node: Slot, lag: u16) {
     let is_new = world.single.nodes.insert(node);
     if let Some(cluster) = world.single.cluster.as_ref().filter(|_| is_new) {
         world.run(cluster.add_node(&name('n', node), u64::from(lag)));
     }
 }
 
-pub(super) fn lose(world: &mut World, node: Slot) {
+pub(super) fn lose(world: &mut Driver, node: Slot) {
     let was_there = world.single.nodes.remove(&node);
     if let Some(cluster) = world.single.cluster.as_ref().filter(|_| was_there) {
         world.run(cluster.remove_node(&name('n', node)));
     }
 }
 
-pub(super) fn set_lag(world: &mut World, node: Slot, lag: u16) {
+pub(super) fn set_lag(world: &mut Driver, node: Slot, lag: u16) {
     let is_there = world.single.nodes.contains(&node);
     if let Some(cluster) = world.single.cluster.as_ref().filter(|_| is_there) {
         world.run(cluster.set_lag(&name('n', node), u64::from(lag)));
     }
 }
 
-pub(super) fn elect(world: &mut World) -> Option<String> {
+pub(super) fn elect(world: &mut Driver) -> Option<String> {
     let cluster = world.single.cluster.as_ref()?;
     world.run(cluster.elect_leader())
 }
 
-pub(super) fn leaders(world: &mut World) -> Vec<String> {
+pub(super) fn leaders(world: &mut Driver) -> Vec<String> {
     let Some(cluster) = &world.single.cluster else {
         return Vec::new();
     };
@@ -74,7 +74,7 @@ pub(super) fn leaders(world: &mut World) -> Vec<String> {
     names
 }
 
-pub(super) fn lags(world: &mut World) -> Vec<(String, u64)> {
+pub(super) fn lags(world: &mut Driver) -> Vec<(String, u64)> {
     let Some(cluster) = &world.single.cluster else {
         return Vec::new();
     };
@@ -84,11 +84,11 @@ pub(super) fn lags(world: &mut World) -> Vec<(String, u64)> {
     lags
 }
 
-pub(super) fn put(world: &mut World, key: Slot) -> Option<Answer> {
+pub(super) fn put(world: &mut Driver, key: Slot) -> Option<Answer> {
     put_timed(world, key).map(|written| written.answer)
 }
 
-pub(super) fn put_timed(world: &mut World, key: Slot) -> Option<Written> {
+pub(super) fn put_timed(world: &mut Driver, key: Slot) -> Option<Written> {
     let value = world.next_value();
     let cluster = world.single.cluster.as_ref()?;
     Some(world.run(async {
@@ -99,12 +99,12 @@ pub(super) fn put_timed(world: &mut World, key: Slot) -> Option<Written> {
     }))
 }
 
-pub(super) fn get(world: &mut World, key: Slot) -> Option<String> {
+pub(super) fn get(world: &mut Driver, key: Slot) -> Option<String> {
     let cluster = world.single.cluster.as_ref()?;
     world.run(cluster.read_from_leader(&name('k', key)))
 }
 
-pub(super) fn copies(world: &mut World, key: Slot) -> Copies {
+pub(super) fn copies(world: &mut Driver, key: Slot) -> Copies {
     let Some(cluster) = &world.single.cluster else {
         return Copies::new();
     };
@@ -120,7 +120,7 @@ pub(super) fn copies(world: &mut World, key: Slot) -> Copies {
     })
 }
 
-pub(super) fn version(world: &mut World, key: Slot) -> Option<u64> {
+pub(super) fn version(world: &mut Driver, key: Slot) -> Option<u64> {
     let cluster = world.single.cluster.as_ref()?;
     let key = name('k', key);
     world.run(async {
@@ -132,7 +132,7 @@ pub(super) fn version(world: &mut World, key: Slot) -> Option<u64> {
     })
 }
 
-pub(super) fn elect_together(world: &mut World, tasks: u8, times: u8) {
+pub(super) fn elect_together(world: &mut Driver, tasks: u8, times: u8) {
     let Some(cluster) = &world.single.cluster else {
         return;
     };
@@ -149,7 +149,7 @@ pub(super) fn elect_together(world: &mut World, tasks: u8, times: u8) {
     world.together((0..tasks).map(task).collect());
 }
 
-pub(super) fn put_together(world: &mut World, key: Slot, tasks: u8, times: u8) -> u32 {
+pub(super) fn put_together(world: &mut Driver, key: Slot, tasks: u8, times: u8) -> u32 {
     let values = world.next_values(tasks, times);
     let Some(cluster) = &world.single.cluster else {
         return 0;

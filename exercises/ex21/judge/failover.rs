@@ -1,14 +1,14 @@
 //! When nodes go and others come.
 
 use ex21_protocol::{Mode, Script, Step, steps::*};
-use judge::{Objection, Trial, Verdict};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::modes::{acks, any_mode, same_if_enough, some_lags};
-use crate::{Case, LONG};
+use crate::judge::modes::{acks, any_mode, same_if_enough, some_lags};
+use crate::judge::{Case, LONG};
 
 /// Nothing is asked if so many nodes were lost that a confirmed write may have been lost with them.
-fn same_if_confirmed(case: &Case<'_>) -> Result<(), Objection> {
+fn same_if_confirmed(case: &Case<'_>) -> Result<(), Violation> {
     let (mut can_lose, mut lost) = (0, 0);
     for (_, step, _) in case.steps() {
         match step {
@@ -31,7 +31,7 @@ fn writes() -> impl Strategy<Value = Vec<Step>> {
 
 /// R9: the election takes a node that has all confirmed writes, if any has them: if as many nodes are lost as a write waited for
 /// followers, leader included, nothing is lost.
-pub fn an_election_keeps_confirmed_writes(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_election_keeps_confirmed_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let waited = prop_oneof![
         1 => Just((Mode::Synchronous, 3)),
         4 => (1..4_u8).prop_map(|acks| (Mode::SemiSynchronous(acks), usize::from(acks))),
@@ -43,24 +43,24 @@ pub fn an_election_keeps_confirmed_writes(trial: &mut Trial<Script>) -> Verdict 
             [vec![lead(mode, lags)], writes, vec![lose(0)], losses].concat()
         })
     });
-    trial
+    property
         .cases(64)
         .forall_then(script, &[elect(), get(0), get(1)], same_if_confirmed)
 }
 
 /// R7, R9: a new leader takes writes, and the others follow it.
-pub fn a_new_leader_goes_on(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_leader_goes_on(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any_mode(), uneven_lags(), writes(), writes()).prop_map(|(mode, lags, before, afterwards)| {
         let change = vec![retire(0), elect()];
         [vec![lead(mode, lags)], before, change, afterwards, vec![get(0), get(1)]].concat()
     });
-    trial
+    property
         .cases(64)
         .forall_then(script, &[wait(LONG), copies(0), copies(1)], same_if_confirmed)
 }
 
 /// R7: a node that is added when there is data gets it.
-pub fn nodes_that_join_later_catch_up(trial: &mut Trial<Script>) -> Verdict {
+pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any_mode(), some_lags(2..3), writes(), writes()).prop_map(|(mode, lags, before, afterwards)| {
         let few = afterwards.len() / 2;
         [
@@ -71,7 +71,7 @@ pub fn nodes_that_join_later_catch_up(trial: &mut Trial<Script>) -> Verdict {
         ]
         .concat()
     });
-    trial
+    property
         .cases(48)
         .forall_then(script, &[wait(LONG), copies(0), copies(1)], same_if_enough)
 }

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex21_protocol::{Answer, Mode, Script, Seen, Step, name, steps::*};
-use judge::{Objection, Trial, Verdict, same};
+use ex21_protocol::{Answer, Mode, Response, Script, Step, name, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{Case, LONG};
+use crate::judge::{Case, LONG};
 
 /// Lags that are never as long as some waits of fifty.
 pub fn some_lags(followers: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u16>> {
@@ -33,26 +33,26 @@ fn within(
 }
 
 /// R4: when a synchronous write returns, every node has it.
-pub fn synchronous_writes_are_everywhere(trial: &mut Trial<Script>) -> Verdict {
+pub fn synchronous_writes_are_everywhere(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = || 0..2_u8;
     let steps = prop_oneof![1 => key().prop_map(put), 2 => key().prop_map(copies)];
     let script = within(Just(Mode::Synchronous), some_lags(0..4), steps, 10);
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R5: an asynchronous write returns before any follower has it.
-pub fn asynchronous_writes_do_not_wait(trial: &mut Trial<Script>) -> Verdict {
+pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = within(Just(Mode::Asynchronous), some_lags(1..4), Just(put_timed(0)), 4);
-    trial.cases(16).forall(script, waits_for_no_more)
+    property.cases(16).forall(script, waits_for_no_more)
 }
 
 /// R6: a semi-synchronous write returns when `min_acks` followers have it, not when all have.
-pub fn semi_synchronous_writes_wait_for_no_more(trial: &mut Trial<Script>) -> Verdict {
+pub fn semi_synchronous_writes_wait_for_no_more(property: &mut PropertyRunner<Script>) -> Verdict {
     // Far apart: when exactly a write arrives after a lag is open, so a follower may be some hundred milliseconds late.
     let lags = Just(vec![25, 525, 1525, 4525]).prop_shuffle();
     let mode = (0..4_u8).prop_map(Mode::SemiSynchronous);
     let script = within(mode, lags, Just(put_timed(0)), 3);
-    trial.cases(32).forall(script, waits_for_no_more)
+    property.cases(32).forall(script, waits_for_no_more)
 }
 
 /// How many of so many followers have a write when it is confirmed.
@@ -91,7 +91,7 @@ pub fn are_enough(case: &Case<'_>) -> bool {
 }
 
 /// Where every write finds enough followers all is determined, but who is elected.
-pub fn same_if_enough(case: &Case<'_>) -> Result<(), Objection> {
+pub fn same_if_enough(case: &Case<'_>) -> Result<(), Violation> {
     if !are_enough(case) {
         return Ok(());
     }
@@ -99,7 +99,7 @@ pub fn same_if_enough(case: &Case<'_>) -> Result<(), Objection> {
     // Where several nodes have all writes any of them may lead.
     let mut steps = case.steps().filter(|(_, step, _)| !matches!(step, Step::elect {}));
     match steps.find(|(at, _, seen)| **seen != expected[*at]) {
-        Some((at, _, _)) => Err(Objection::at(
+        Some((at, _, _)) => Err(Violation::at(
             at,
             "the answer differs from what the contract determines",
         )),
@@ -108,7 +108,7 @@ pub fn same_if_enough(case: &Case<'_>) -> Result<(), Objection> {
 }
 
 /// A write is over before the next follower has it that it need not wait for; also if it waits for one after another.
-fn waits_for_no_more(case: &Case<'_>) -> Result<(), Objection> {
+fn waits_for_no_more(case: &Case<'_>) -> Result<(), Violation> {
     let mut limit = None;
     for (at, step, seen) in case.steps() {
         match (step, seen) {
@@ -118,15 +118,15 @@ fn waits_for_no_more(case: &Case<'_>) -> Result<(), Objection> {
                 let (waited, next) = lags.split_at(acks(*mode, lags.len()).min(lags.len()));
                 limit = next.first().copied().filter(|next| *next > waited.iter().sum());
             }
-            (Step::put_timed { .. }, Seen::put_timed(Some(written))) => {
+            (Step::put_timed { .. }, Response::put_timed(Some(written))) => {
                 let Some(limit) = limit else { continue };
                 if written.answer != Answer::Accepted {
-                    return Err(Objection::at(at, "there are enough followers"));
+                    return Err(Violation::at(at, "there are enough followers"));
                 }
                 if written.milliseconds >= limit {
                     let text =
                         format!("it must not wait for a follower with a lag of {limit} ms, when others are enough");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             _ => {}
@@ -136,12 +136,12 @@ fn waits_for_no_more(case: &Case<'_>) -> Result<(), Objection> {
 }
 
 /// R6: when a semi-synchronous write returns, at least `min_acks` followers have it.
-pub fn semi_synchronous_writes_reach_enough(trial: &mut Trial<Script>) -> Verdict {
+pub fn semi_synchronous_writes_reach_enough(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..4_u8, some_lags(3..5), 1..4_usize).prop_map(|(acks, lags, writes)| {
         let writes = vec![[put(0), copies(0)]; writes].concat();
         [vec![lead(Mode::SemiSynchronous(acks), lags)], writes].concat()
     });
-    trial.cases(48).forall(script, |case| {
+    property.cases(48).forall(script, |case| {
         let (mut needed, mut written, mut fresh) = (0, 0_u8, false);
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -152,11 +152,11 @@ pub fn semi_synchronous_writes_reach_enough(trial: &mut Trial<Script>) -> Verdic
                     },
                     _,
                 ) => needed = usize::from(*acks),
-                (Step::put { .. }, Seen::put(answer)) => {
+                (Step::put { .. }, Response::put(answer)) => {
                     written += 1;
                     fresh = *answer == Some(Answer::Accepted);
                 }
-                (Step::copies { .. }, Seen::copies(copies)) if fresh => {
+                (Step::copies { .. }, Response::copies(copies)) if fresh => {
                     let value = name('v', written);
                     let have = copies.values().filter(|copy| **copy == value).count();
                     if have < needed + 1 {
@@ -164,7 +164,7 @@ pub fn semi_synchronous_writes_reach_enough(trial: &mut Trial<Script>) -> Verdic
                         let text = format!(
                             "the leader and `min_acks` followers must have `{value}`: {least} nodes, not {have}"
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
                 _ => {}
@@ -175,7 +175,7 @@ pub fn semi_synchronous_writes_reach_enough(trial: &mut Trial<Script>) -> Verdic
 }
 
 /// R6: a semi-synchronous write is refused if there are fewer than `min_acks` followers.
-pub fn too_few_followers_refuse_a_write(trial: &mut Trial<Script>) -> Verdict {
+pub fn too_few_followers_refuse_a_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let follower = || 1..4_u8;
     let steps = prop_oneof![
         3 => Just(put(0)),
@@ -183,18 +183,20 @@ pub fn too_few_followers_refuse_a_write(trial: &mut Trial<Script>) -> Verdict {
         1 => follower().prop_map(|node| join(node, 25)),
     ];
     let mode = (1..4_u8).prop_map(Mode::SemiSynchronous);
-    trial.cases(64).forall(within(mode, some_lags(0..4), steps, 10), same)
+    property
+        .cases(64)
+        .forall(within(mode, some_lags(0..4), steps, 10), matches_reference)
 }
 
 /// R7: a follower has no write before its lag is over.
-pub fn nobody_is_ahead_of_its_lag(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_is_ahead_of_its_lag(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => Just(put(0)),
         2 => (1..4_u32).prop_map(|some| wait(50 * some)),
         3 => Just(copies(0)),
     ];
     let script = within(Just(Mode::Asynchronous), some_lags(1..4), steps, 14);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         let mut now = 0_u64;
         let mut delays: BTreeMap<String, u64> = BTreeMap::new();
         let mut written: BTreeMap<String, u64> = BTreeMap::new();
@@ -209,7 +211,7 @@ pub fn nobody_is_ahead_of_its_lag(trial: &mut Trial<Script>) -> Verdict {
                     let value = format!("v{}", written.len() + 1);
                     written.insert(value, now);
                 }
-                (Step::copies { .. }, Seen::copies(copies)) => {
+                (Step::copies { .. }, Response::copies(copies)) => {
                     let early = copies.iter().find(|(node, value)| {
                         let (delay, then) = (delays.get(*node), written.get(*value));
                         // The timer counts whole milliseconds: some are nothing.
@@ -217,7 +219,7 @@ pub fn nobody_is_ahead_of_its_lag(trial: &mut Trial<Script>) -> Verdict {
                     });
                     if let Some((node, value)) = early {
                         let text = format!("`{node}` has `{value}` before its lag of {} ms is over", delays[node]);
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
                 _ => {}
@@ -228,12 +230,12 @@ pub fn nobody_is_ahead_of_its_lag(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R7: every follower gets every write in the end, also one that the write did not wait for.
-pub fn followers_catch_up(trial: &mut Trial<Script>) -> Verdict {
+pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         3 => (0..2_u8).prop_map(put),
         1 => (1..4_u32).prop_map(|some| wait(50 * some)),
     ];
     let ending = [wait(LONG), copies(0), copies(1)];
     let script = within(any_mode(), some_lags(2..4), steps, 8);
-    trial.cases(64).forall_then(script, &ending, same_if_enough)
+    property.cases(64).forall_then(script, &ending, same_if_enough)
 }

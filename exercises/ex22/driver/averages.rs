@@ -3,9 +3,9 @@
 use super::members::name;
 use ex22::AggregateGossip;
 use ex22_protocol::Node;
+use runner::LiteMap;
+use runner::aio::BoxedSend;
 use std::sync::Arc;
-use witness::LiteMap;
-use witness::aio::BoxedSend;
 
 /// The nodes by number; one that was not mentioned before has the value 0.
 #[derive(Default)]

@@ -3,7 +3,7 @@
 use super::members::name;
 use ex22::{ChitchatCluster, NodeState};
 use ex22_protocol::Node;
-use witness::LiteMap;
+use runner::LiteMap;
 
 /// The nodes by number; one that was not mentioned before has written nothing.
 #[derive(Default)]

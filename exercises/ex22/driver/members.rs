@@ -1,12 +1,12 @@
 //! A node on its own, and what it knows of members.
 
-use super::{World, wait};
+use super::{Driver, wait};
 use ex22::{GossipMessage, GossipMode, GossipProtocol, MemberInfo, MemberState};
 use ex22_protocol::{Message, Mode, News, Node, Own, SELF, State};
+use runner::LiteMap;
+use runner::aio::{BoxedSend, Runtime};
 use std::collections::HashMap;
 use std::time::Duration;
-use witness::LiteMap;
-use witness::aio::{BoxedSend, Runtime};
 
 pub(super) fn name(node: Node) -> String {
     format!("n{node}")
@@ -84,7 +84,7 @@ fn message(message: &GossipMessage) -> Message {
     }
 }
 
-pub(super) fn new_node(world: &World, wanted: Mode) -> (u64, u32, Mode, u32) {
+pub(super) fn new_node(world: &Driver, wanted: Mode) -> (u64, u32, Mode, u32) {
     wait(&world.runtime, async {
         let node = GossipProtocol::new(name(SELF), mode(wanted));
         let mode = match &node.mode {
@@ -107,40 +107,40 @@ pub(super) fn node(runtime: &Runtime, wanted: Mode, fanout: u8) -> GossipProtoco
 }
 
 /// The node, a new one if there is none yet.
-fn of(world: &mut World) -> (&Runtime, &GossipProtocol) {
-    let World { runtime, node: own, .. } = world;
+fn of(world: &mut Driver) -> (&Runtime, &GossipProtocol) {
+    let Driver { runtime, node: own, .. } = world;
     let own = own.get_or_insert_with(|| node(runtime, Mode::PushPull, 3));
     (runtime, own)
 }
 
-pub(super) fn announce(world: &mut World, port: u16) {
+pub(super) fn announce(world: &mut Driver, port: u16) {
     let (runtime, node) = of(world);
     wait(runtime, node.announce(format!("127.0.0.1:{port}")));
 }
 
-pub(super) fn push(world: &mut World, news: Vec<News>) -> Message {
+pub(super) fn push(world: &mut Driver, news: Vec<News>) -> Message {
     let (runtime, node) = of(world);
     let news = news.into_iter().map(info).collect();
     message(&wait(runtime, node.handle_data(GossipMessage::Push(news))))
 }
 
-pub(super) fn pull(world: &mut World) -> Message {
+pub(super) fn pull(world: &mut Driver) -> Message {
     let (runtime, node) = of(world);
     message(&wait(runtime, node.handle_data(GossipMessage::Pull)))
 }
 
-pub(super) fn push_pull(world: &mut World, news: Vec<News>) -> Message {
+pub(super) fn push_pull(world: &mut Driver, news: Vec<News>) -> Message {
     let (runtime, node) = of(world);
     let news = news.into_iter().map(info).collect();
     message(&wait(runtime, node.handle_data(GossipMessage::PushPull(news))))
 }
 
-pub(super) fn members(world: &mut World) -> Vec<News> {
+pub(super) fn members(world: &mut Driver) -> Vec<News> {
     let (runtime, node) = of(world);
     others(&wait(runtime, node.members()))
 }
 
-pub(super) fn own(world: &mut World) -> Option<Own> {
+pub(super) fn own(world: &mut Driver) -> Option<Own> {
     let (runtime, node) = of(world);
     let members = wait(runtime, node.members());
     let own = members.iter().find(|info| info.id == name(SELF))?;
@@ -152,13 +152,13 @@ pub(super) fn own(world: &mut World) -> Option<Own> {
     })
 }
 
-pub(super) fn peers(world: &mut World) -> Vec<Node> {
+pub(super) fn peers(world: &mut Driver) -> Vec<Node> {
     let (runtime, node) = of(world);
     let peers = wait(runtime, node.select_peers());
     peers.iter().map(|peer| numbered(&peer.id)).collect()
 }
 
-pub(super) fn draws(world: &mut World, times: u16) -> Vec<(Node, u32)> {
+pub(super) fn draws(world: &mut Driver, times: u16) -> Vec<(Node, u32)> {
     let (runtime, node) = of(world);
     let mut counts: LiteMap<Node, u32> = LiteMap::new();
     wait(runtime, async {
@@ -193,7 +193,7 @@ fn told(before: Option<u64>, messages: &[GossipMessage]) -> (Vec<Message>, bool)
     (messages.iter().map(message).collect(), fresh)
 }
 
-pub(super) fn round(world: &mut World) -> (Vec<Message>, bool) {
+pub(super) fn round(world: &mut Driver) -> (Vec<Message>, bool) {
     let (runtime, node) = of(world);
     wait(runtime, async {
         let before = beat(&node.members().await);
@@ -201,9 +201,9 @@ pub(super) fn round(world: &mut World) -> (Vec<Message>, bool) {
     })
 }
 
-pub(super) fn round_in_a_task(world: &mut World) -> (Vec<Message>, bool) {
+pub(super) fn round_in_a_task(world: &mut Driver) -> (Vec<Message>, bool) {
     of(world);
-    let World { runtime, node, .. } = world;
+    let Driver { runtime, node, .. } = world;
     let own = node.take().expect("it was made just now");
     let (back, seen) = wait(runtime, async {
         let before = beat(&own.members().await);
@@ -218,7 +218,7 @@ pub(super) fn round_in_a_task(world: &mut World) -> (Vec<Message>, bool) {
     seen
 }
 
-pub(super) fn addressed_round(world: &mut World) -> (Vec<(Node, Message)>, bool) {
+pub(super) fn addressed_round(world: &mut Driver) -> (Vec<(Node, Message)>, bool) {
     let (runtime, node) = of(world);
     wait(runtime, async {
         let before = beat(&node.members().await);
@@ -230,7 +230,7 @@ pub(super) fn addressed_round(world: &mut World) -> (Vec<(Node, Message)>, bool)
     })
 }
 
-pub(super) fn last_seen(world: &mut World) -> Vec<(Node, u64)> {
+pub(super) fn last_seen(world: &mut Driver) -> Vec<(Node, u64)> {
     let (runtime, node) = of(world);
     let members = wait(runtime, node.members());
     let mut seen: Vec<(Node, u64)> = members
@@ -242,7 +242,7 @@ pub(super) fn last_seen(world: &mut World) -> Vec<(Node, u64)> {
     seen
 }
 
-pub(super) fn detect(world: &mut World, timeout: u32) {
+pub(super) fn detect(world: &mut Driver, timeout: u32) {
     let (runtime, node) = of(world);
     wait(runtime, node.detect_failures(Duration::from_millis(u64::from(timeout))));
 }

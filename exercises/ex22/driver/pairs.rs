@@ -4,8 +4,8 @@ use super::members::info;
 use super::wait;
 use ex22::{GossipMessage, GossipMode, GossipProtocol, MemberInfo, MemberState};
 use ex22_protocol::{Difference, News, Node, State};
+use runner::aio::Runtime;
 use std::time::Duration;
-use witness::aio::Runtime;
 
 fn member(node: Node) -> MemberInfo {
     info(News {

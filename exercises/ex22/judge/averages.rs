@@ -1,7 +1,7 @@
 //! Averages. Sums are compared with room for rounding.
 
-use ex22_protocol::{Node, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex22_protocol::{Node, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
@@ -51,14 +51,14 @@ fn are_close(one: f64, other: f64) -> bool {
 }
 
 /// Every average is that of the shares, exchanges being means.
-fn as_computed(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn as_computed(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, seen) in case.steps() {
-        if let (Step::average { n }, Seen::average(average)) = (step, seen)
+        if let (Step::average { n }, Response::average(average)) = (step, seen)
             && !are_close(model.average(*n), *average)
         {
             let text = format!("expected {}, got {average}", model.average(*n));
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
         model.after(step);
     }
@@ -80,56 +80,58 @@ fn exchange_of(nodes: Node) -> impl Strategy<Value = Step> {
 }
 
 /// R11: after an exchange both nodes have the mean of what they had.
-pub fn an_exchange_gives_both_the_mean(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_exchange_gives_both_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (number(), number()).prop_map(|(one, other)| {
         let mut script = with_values(&[one, other]);
         script.extend([average(0), exchange(0, 1), average(0), average(1)]);
         script
     });
-    trial.cases(32).forall(script, as_computed)
+    property.cases(32).forall(script, as_computed)
 }
 
 /// R11: whatever exchanges are made, what the nodes have together stays the same, and no two of them get further apart than all were.
-pub fn nothing_is_lost_on_the_way(trial: &mut Trial<Script>) -> Verdict {
+pub fn nothing_is_lost_on_the_way(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (vec(number(), 4), vec(exchange_of(4), 1..12)).prop_map(|(values, exchanges)| {
         let mut script = with_values(&values);
         script.extend(exchanges);
         script
     });
     let ending = [0, 1, 2, 3].map(average);
-    trial.cases(48).forall_then(script, &ending, |case: &Case<'_, Script>| {
-        let mut values = [0.0; 4];
-        for (_, step, _) in case.steps() {
-            if let Step::value { n, value } = step
-                && let Some(known) = values.get_mut(usize::from(*n))
-            {
-                *known = *value;
+    property
+        .cases(48)
+        .forall_then(script, &ending, |case: &Case<'_, Script>| {
+            let mut values = [0.0; 4];
+            for (_, step, _) in case.steps() {
+                if let Step::value { n, value } = step
+                    && let Some(known) = values.get_mut(usize::from(*n))
+                {
+                    *known = *value;
+                }
             }
-        }
-        let last = case.steps().count() - 1;
-        let averages: Vec<f64> = case.steps().filter_map(|(_, _, seen)| average_seen(seen)).collect();
-        let (before, after): (f64, f64) = (values.iter().sum(), averages.iter().sum());
-        if !are_close(before, after) {
-            let text = format!("the nodes had {before} together, now they have {after}");
-            return Err(Objection::at(last, text));
-        }
-        let squares = |values: &[f64]| values.iter().map(|value| value * value).sum::<f64>();
-        if squares(&averages) > squares(&values) + 1e-6 {
-            return Err(Objection::at(last, "the nodes are further apart than they were"));
-        }
-        Ok(())
-    })
+            let last = case.steps().count() - 1;
+            let averages: Vec<f64> = case.steps().filter_map(|(_, _, seen)| average_seen(seen)).collect();
+            let (before, after): (f64, f64) = (values.iter().sum(), averages.iter().sum());
+            if !are_close(before, after) {
+                let text = format!("the nodes had {before} together, now they have {after}");
+                return Err(Violation::at(last, text));
+            }
+            let squares = |values: &[f64]| values.iter().map(|value| value * value).sum::<f64>();
+            if squares(&averages) > squares(&values) + 1e-6 {
+                return Err(Violation::at(last, "the nodes are further apart than they were"));
+            }
+            Ok(())
+        })
 }
 
-fn average_seen(seen: &Seen) -> Option<f64> {
+fn average_seen(seen: &Response) -> Option<f64> {
     match seen {
-        Seen::average(average) => Some(*average),
+        Response::average(average) => Some(*average),
         _ => None,
     }
 }
 
 /// R11: when each of eight nodes has exchanged with the one four places away, then two, then one, all have the mean.
-pub fn everybody_ends_at_the_mean(trial: &mut Trial<Script>) -> Verdict {
+pub fn everybody_ends_at_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(number(), 8).prop_map(|values| {
         let mut script = with_values(&values);
         for distance in [4, 2, 1] {
@@ -139,11 +141,11 @@ pub fn everybody_ends_at_the_mean(trial: &mut Trial<Script>) -> Verdict {
         script.extend((0..8).map(average));
         script
     });
-    trial.cases(12).forall(script, as_computed)
+    property.cases(12).forall(script, as_computed)
 }
 
 /// R13: an average is `estimate / weight`; a node that has 0 of both has no part in it, but learns it.
-pub fn weights_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn weights_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let node = (number(), (0..5_u8).prop_map(f64::from));
     let exchanges = vec(
         prop_oneof![3 => exchange_of(3), 2 => (0..3_u8).prop_map(average)],
@@ -155,11 +157,11 @@ pub fn weights_count(trial: &mut Trial<Script>) -> Verdict {
         script.extend(exchanges);
         script
     });
-    trial.cases(48).forall(script, as_computed)
+    property.cases(48).forall(script, as_computed)
 }
 
 /// R13: a node that changes its value changes the average of all by its part, also when it has exchanged before.
-pub fn a_new_value_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_value_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let changing = (0..3_u8, number()).prop_map(|(n, value)| change(n, value));
     let step = prop_oneof![3 => exchange_of(3), 2 => changing, 2 => (0..3_u8).prop_map(average)];
     let script = (vec(number(), 3), vec(step, 1..10)).prop_map(|(values, steps)| {
@@ -167,23 +169,23 @@ pub fn a_new_value_counts(trial: &mut Trial<Script>) -> Verdict {
         script.extend(steps);
         script
     });
-    trial.cases(48).forall(script, as_computed)
+    property.cases(48).forall(script, as_computed)
 }
 
 /// R12: an exchange of a node with itself ends, and changes nothing.
-pub fn an_exchange_with_oneself_changes_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_exchange_with_oneself_changes_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = number().prop_map(|one| vec![value(0, one), exchange(0, 0), average(0)]);
-    trial.cases(4).forall(script, as_computed)
+    property.cases(4).forall(script, as_computed)
 }
 
 /// Exchanges at the same time end, and lose nothing.
-fn end_with_all(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn end_with_all(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut nodes = BTreeMap::new();
     let mut last = 0;
     for (at, step, seen) in case.steps() {
         match (step, seen) {
             (Step::value { n, value }, _) => drop(nodes.insert(*n, (*value, None))),
-            (Step::average { n }, Seen::average(average)) => {
+            (Step::average { n }, Response::average(average)) => {
                 last = at;
                 nodes.entry(*n).and_modify(|(_, seen)| *seen = Some(*average));
             }
@@ -196,25 +198,25 @@ fn end_with_all(case: &Case<'_, Script>) -> Result<(), Objection> {
     match after {
         Some(after) if !are_close(before, after) => {
             let text = format!("the nodes had {before} together, after exchanges at the same time they have {after}");
-            Err(Objection::at(last, text))
+            Err(Violation::at(last, text))
         }
         _ => Ok(()),
     }
 }
 
 /// R12: two nodes that start an exchange with each other at the same time both end it, wherever each is interrupted.
-pub fn two_can_begin_at_the_same_time(trial: &mut Trial<Script>) -> Verdict {
+pub fn two_can_begin_at_the_same_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let pauses = (0..9_u8).flat_map(|one| [0, 1, 2, 3, 5].map(|other| (one, other)));
     let scripts = pauses.map(|(one, other)| {
         let mut script = with_values(&[10.0, 20.0]);
         script.extend([together(vec![(0, 1, one), (1, 0, other)]), average(0), average(1)]);
         script
     });
-    trial.every(scripts.collect(), end_with_all)
+    property.every(scripts.collect(), end_with_all)
 }
 
 /// R12: three nodes of which each starts an exchange with the next at the same time all end it.
-pub fn a_ring_can_begin_at_the_same_time(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_ring_can_begin_at_the_same_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (0..9_u8).map(|pause| {
         let mut script = with_values(&[10.0, 20.0, 60.0]);
         let exchanges = vec![(0, 1, pause), (1, 2, pause), (2, 0, pause)];
@@ -222,5 +224,5 @@ pub fn a_ring_can_begin_at_the_same_time(trial: &mut Trial<Script>) -> Verdict {
         script.extend([0, 1, 2].map(average));
         script
     });
-    trial.every(scripts.collect(), end_with_all)
+    property.every(scripts.collect(), end_with_all)
 }

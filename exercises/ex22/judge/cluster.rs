@@ -1,8 +1,8 @@
 //! What a whole cluster achieves, within bounds. notes.md says how sure they are.
 
-use crate::silence::{About, unless_silent};
-use ex22_protocol::{INTERVAL, Mode, Node, Script, Seen, Step, farewell, rounds, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use crate::judge::silence::{About, unless_silent};
+use ex22_protocol::{INTERVAL, Mode, Node, Response, Script, Step, farewell, rounds, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{prelude::*, sample::Index, sample::select};
 
 /// How many nodes the cluster has, if the script has one in which everybody can be reached.
@@ -33,37 +33,37 @@ fn sizes(sizes: &[u8]) -> impl Strategy<Value = (u8, Node)> + use<> {
 }
 
 /// Whoever has to know, knows in time.
-fn in_time(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn in_time(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some(nodes) = size(case) else { return Ok(()) };
     for (at, _, seen) in case.steps() {
-        if let Seen::spread(None) | Seen::until_met(None) = seen {
+        if let Response::spread(None) | Response::until_met(None) = seen {
             let text = format!("after {} rounds not all of {nodes} nodes know it", rounds(nodes));
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
     }
     Ok(())
 }
 
 /// R10: with a fan-out of 3, a heartbeat reaches everybody within 4 log2 n + 4 rounds, in each of the three modes.
-pub fn news_reach_everybody(trial: &mut Trial<Script>) -> Verdict {
+pub fn news_reach_everybody(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (
         sizes(&[2, 5, 8, 16]),
         select(vec![Mode::Push, Mode::Pull, Mode::PushPull]),
     );
     let script = script.prop_map(|((nodes, node), mode)| vec![cluster(nodes, mode, 3), spread(node)]);
-    trial.cases(12).forall(script, in_time)
+    property.cases(12).forall(script, in_time)
 }
 
 /// R10: with `PushPull` and a fan-out of 1, a heartbeat reaches everybody within 4 log2 n + 4 rounds too.
-pub fn one_message_a_round_is_enough(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![cluster(40, Mode::PushPull, 1), spread(17)], in_time)
+pub fn one_message_a_round_is_enough(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![cluster(40, Mode::PushPull, 1), spread(17)], in_time)
 }
 
 /// R10: nodes that at first know only one of them all know each other within 4 log2 n + 4 rounds.
-pub fn newcomers_meet_everybody(trial: &mut Trial<Script>) -> Verdict {
+pub fn newcomers_meet_everybody(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (sizes(&[2, 5, 8, 16]), select(vec![Mode::Push, Mode::PushPull]));
     let script = script.prop_map(|((nodes, _), mode)| vec![seeded(nodes, mode), until_met()]);
-    trial.cases(8).forall(script, in_time)
+    property.cases(8).forall(script, in_time)
 }
 
 /// As long as news may take.
@@ -72,27 +72,27 @@ fn patience(nodes: u8) -> u32 {
 }
 
 /// R9, R10: as long as everybody gossips, nobody is suspected.
-pub fn nobody_is_suspected_without_loss(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_is_suspected_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = sizes(&[3, 5, 8]);
     let script = script.prop_map(|(nodes, _)| vec![cluster(nodes, Mode::PushPull, 3), watch(20, patience(nodes))]);
-    let verdict = trial.cases(3).forall(script, |case: &Case<'_, Script>| {
+    let verdict = property.cases(3).forall(script, |case: &Case<'_, Script>| {
         let Some(nodes) = size(case) else { return Ok(()) };
         for (at, step, seen) in case.steps() {
-            if let (Step::watch { timeout, .. }, Seen::watch(alarms)) = (step, seen)
+            if let (Step::watch { timeout, .. }, Response::watch(alarms)) = (step, seen)
                 && u64::from(*timeout) >= rounds(nodes) * INTERVAL
                 && *alarms > 0
             {
                 let text = "every node gossips, no message is lost, and some are taken for suspect or dead";
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
     });
-    unless_silent(trial, About::Cluster, verdict)
+    unless_silent(property, About::Cluster, verdict)
 }
 
 /// R9, R10: who stops is dead to all when its last news have arrived and twice the timeout has passed.
-pub fn who_stops_is_dead_to_all(trial: &mut Trial<Script>) -> Verdict {
+pub fn who_stops_is_dead_to_all(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = sizes(&[3, 5, 8]).prop_map(|(nodes, node)| {
         let mode = Mode::PushPull;
         let timeout = patience(nodes);
@@ -103,15 +103,15 @@ pub fn who_stops_is_dead_to_all(trial: &mut Trial<Script>) -> Verdict {
             until_dead(node, timeout),
         ]
     });
-    trial.cases(4).forall(script, |case: &Case<'_, Script>| {
+    property.cases(4).forall(script, |case: &Case<'_, Script>| {
         let Some(nodes) = size(case) else { return Ok(()) };
         for (at, step, seen) in case.steps() {
-            if let (Step::until_dead { node, timeout }, Seen::until_dead(None)) = (step, seen)
+            if let (Step::until_dead { node, timeout }, Response::until_dead(None)) = (step, seen)
                 && u64::from(*timeout) >= rounds(nodes) * INTERVAL
                 && case.steps().any(|(_, step, _)| *step == stop(*node))
             {
                 let allowed = farewell(nodes, *timeout);
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("n{node} has stopped, and after {allowed} rounds it is not dead to all"),
                 ));

@@ -1,18 +1,21 @@
 //! What a node believes of others, and of itself.
 
-use crate::silence::{About, unless_silent};
-use crate::{any_state, some_news};
-use ex22_protocol::{Difference, Mode, News, Own, SELF, Script, Seen, State, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::silence::{About, unless_silent};
+use crate::judge::{any_state, some_news};
+use ex22_protocol::{Difference, Mode, News, Own, Response, SELF, Script, State, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// R1: a new node knows nobody, gossips once a second with three others, in the mode that it is given.
-pub fn a_new_node_is_that_of_the_statement(trial: &mut Trial<Script>) -> Verdict {
-    trial.once([Mode::Push, Mode::Pull, Mode::PushPull].map(new_node).to_vec(), same)
+pub fn a_new_node_is_that_of_the_statement(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(
+        [Mode::Push, Mode::Pull, Mode::PushPull].map(new_node).to_vec(),
+        matches_reference,
+    )
 }
 
 /// R2: who announces itself again is at the new address, and after its next round has a later heartbeat than ever before.
-pub fn a_new_address_comes_with_a_later_heartbeat(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_address_comes_with_a_later_heartbeat(property: &mut PropertyRunner<Script>) -> Verdict {
     let life = prop_oneof![3 => Just(round()), 2 => Just(own())];
     let script = (1..9999_u16, vec(life, 1..8), 1..9999_u16).prop_map(|(first, life, then)| {
         let mut script = vec![announce(first)];
@@ -20,7 +23,7 @@ pub fn a_new_address_comes_with_a_later_heartbeat(trial: &mut Trial<Script>) -> 
         script.extend([own(), announce(then)]);
         script
     });
-    let verdict = trial
+    let verdict = property
         .cases(32)
         .forall_then(script, &[round(), own()], |case: &Case<'_, Script>| {
             let mut latest = None;
@@ -32,14 +35,14 @@ pub fn a_new_address_comes_with_a_later_heartbeat(trial: &mut Trial<Script>) -> 
                         moved = port.is_some();
                         port = Some(*now);
                     }
-                    (_, Seen::own(own)) => {
+                    (_, Response::own(own)) => {
                         let Some(own) = own else { continue };
                         if Some(own.port) != port {
-                            return Err(Objection::at(at, "the address is not the one announced last"));
+                            return Err(Violation::at(at, "the address is not the one announced last"));
                         }
                         if moved && latest.is_some_and(|latest| own.heartbeat <= latest) {
                             let text = "others have heard of a heartbeat that is as late: they ignore the new address";
-                            return Err(Objection::at(at, text));
+                            return Err(Violation::at(at, text));
                         }
                         moved = false;
                         latest = latest.max(Some(own.heartbeat));
@@ -49,20 +52,20 @@ pub fn a_new_address_comes_with_a_later_heartbeat(trial: &mut Trial<Script>) -> 
             }
             Ok(())
         });
-    unless_silent(trial, About::Oneself, verdict)
+    unless_silent(property, About::Oneself, verdict)
 }
 
 /// R3: of two stories about a member, that of the later heartbeat is believed, and a stranger is a member from then on.
-pub fn later_heartbeats_win(trial: &mut Trial<Script>) -> Verdict {
+pub fn later_heartbeats_win(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => some_news().prop_map(hear), 2 => Just(members())];
-    trial.cases(96).forall(vec(step, 1..10), same)
+    property.cases(96).forall(vec(step, 1..10), matches_reference)
 }
 
 /// R3: of two stories of the same heartbeat the worse one is believed, whatever comes first.
-pub fn of_equal_heartbeats_the_worse_story_wins(trial: &mut Trial<Script>) -> Verdict {
+pub fn of_equal_heartbeats_the_worse_story_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     let story = (1..3_u8, 3..5_u64, any_state()).prop_map(|(node, heartbeat, state)| News { node, heartbeat, state });
     let step = prop_oneof![3 => vec(story, 1..3).prop_map(hear), 2 => Just(members())];
-    trial.cases(96).forall(vec(step, 2..10), same)
+    property.cases(96).forall(vec(step, 2..10), matches_reference)
 }
 
 /// What others claim about the node itself, which lives on meanwhile.
@@ -86,15 +89,15 @@ fn at_the_end<'a>(case: &Case<'a, Script>) -> Option<(usize, &'a Option<Own>)> {
     let (_, first, _) = case.steps().find(|(_, step, _)| begins(step) || speaks(step))?;
     let (at, _, last) = case.steps().next_back()?;
     match last {
-        Seen::own(own) if begins(first) => Some((at, own)),
+        Response::own(own) if begins(first) => Some((at, own)),
         _ => None,
     }
 }
 
 /// R4: a node is alive, and where it has said, whatever others claim.
-pub fn nobody_else_decides_about_oneself(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_else_decides_about_oneself(property: &mut PropertyRunner<Script>) -> Verdict {
     let moving = (1..9999_u16).prop_map(announce);
-    trial.cases(64).forall_then(claims(moving), &[own()], |case| {
+    property.cases(64).forall_then(claims(moving), &[own()], |case| {
         let Some((at, own)) = at_the_end(case) else {
             return Ok(());
         };
@@ -108,7 +111,7 @@ pub fn nobody_else_decides_about_oneself(trial: &mut Trial<Script>) -> Verdict {
                 let text = format!(
                     "the node is alive and at 127.0.0.1:{port}, whatever others say (port 65535 is any other address)"
                 );
-                Err(Objection::at(at, text))
+                Err(Violation::at(at, text))
             }
             _ => Ok(()),
         }
@@ -116,8 +119,8 @@ pub fn nobody_else_decides_about_oneself(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: what others claim about a node, be it of an earlier life, is overtaken by its next round.
-pub fn what_others_claim_is_overtaken(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial
+pub fn what_others_claim_is_overtaken(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
         .cases(64)
         .forall_then(claims(Just(round())), &[round(), own()], |case| {
             let Some((at, own)) = at_the_end(case) else {
@@ -132,34 +135,34 @@ pub fn what_others_claim_is_overtaken(trial: &mut Trial<Script>) -> Verdict {
                 (Some(own), Some(highest)) if own.heartbeat <= highest => {
                     let text =
                         format!("others believe heartbeat {highest}; the node must get beyond it to be believed");
-                    Err(Objection::at(at, text))
+                    Err(Violation::at(at, text))
                 }
                 _ => Ok(()),
             }
         });
-    unless_silent(trial, About::Oneself, verdict)
+    unless_silent(property, About::Oneself, verdict)
 }
 
 /// R5: a `Pull` is answered with all that is known, and a `Push` with an `Ack`.
-pub fn a_question_is_answered_with_all(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_question_is_answered_with_all(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => some_news().prop_map(push), 2 => Just(pull())];
-    trial.cases(48).forall(vec(step, 1..6), same)
+    property.cases(48).forall(vec(step, 1..6), matches_reference)
 }
 
 /// R5: a `PushPull` is heard, and answered with all that is known then.
-pub fn an_exchange_goes_both_ways(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_exchange_goes_both_ways(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => some_news().prop_map(hear), 3 => some_news().prop_map(push_pull), 1 => Just(members())];
-    trial.cases(48).forall(vec(step, 1..6), same)
+    property.cases(48).forall(vec(step, 1..6), matches_reference)
 }
 
 /// R4, R8: after an exchange both know the same, themselves included: an echo of one's own words changes nothing.
-pub fn two_nodes_agree_after_an_exchange(trial: &mut Trial<Script>) -> Verdict {
+pub fn two_nodes_agree_after_an_exchange(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (some_news(), some_news()).prop_map(|(one, other)| vec![meet(one, other)]);
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }
 
 /// R8: two nodes agree if they know the same members in the same way, whenever each has heard of them.
-pub fn convergence_looks_at_everything_but_clocks(trial: &mut Trial<Script>) -> Verdict {
+pub fn convergence_looks_at_everything_but_clocks(property: &mut PropertyRunner<Script>) -> Verdict {
     let differences = [
         Difference::Nothing,
         Difference::LastSeen,
@@ -174,5 +177,5 @@ pub fn convergence_looks_at_everything_but_clocks(trial: &mut Trial<Script>) -> 
     let scripts = [0, 1, 4]
         .into_iter()
         .flat_map(|more| differences.map(|difference| vec![agree(more, difference)]));
-    trial.every(scripts.collect(), same)
+    property.every(scripts.collect(), matches_reference)
 }

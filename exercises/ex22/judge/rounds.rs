@@ -1,8 +1,8 @@
 //! Whom a node speaks to, and what it says.
 
-use crate::{alive, some_news};
-use ex22_protocol::{Mode, News, Node, SELF, Script, Seen, State, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::{alive, some_news};
+use ex22_protocol::{Mode, News, Node, Response, SELF, Script, State, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,7 +50,7 @@ impl Model {
 }
 
 /// R6: peers are different members that live, not the node itself, and as many as the fan-out says, if there are.
-pub fn peers_are_others_that_live(trial: &mut Trial<Script>) -> Verdict {
+pub fn peers_are_others_that_live(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => some_news().prop_map(hear), 3 => Just(peers())];
     let script = (0..6_u8, any::<bool>(), vec(step, 1..10)).prop_map(|(fanout, is_there, steps)| {
         let mut script = vec![node(Mode::PushPull, fanout)];
@@ -58,21 +58,21 @@ pub fn peers_are_others_that_live(trial: &mut Trial<Script>) -> Verdict {
         script.extend(steps);
         script
     });
-    trial.cases(64).forall(script, |case: &Case<'_, Script>| {
+    property.cases(64).forall(script, |case: &Case<'_, Script>| {
         let mut model = Model::default();
         for (at, step, seen) in case.steps() {
-            if let Seen::peers(peers) = seen {
+            if let Response::peers(peers) = seen {
                 let living = model.living();
                 let different: BTreeSet<Node> = peers.iter().copied().collect();
                 if different.len() < peers.len() || !different.is_subset(&living) {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("expected different nodes of those that live, {living:?}"),
                     ));
                 }
                 let count = model.fanout.min(living.len());
                 if peers.len() != count {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("expected {count} peers, there are {}", peers.len()),
                     ));
@@ -85,15 +85,15 @@ pub fn peers_are_others_that_live(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6: each member that lives has the same chance to be drawn.
-pub fn peers_are_drawn_at_random(trial: &mut Trial<Script>) -> Verdict {
+pub fn peers_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (4..9_u8, 1..4_u8).prop_map(|(others, fanout)| {
         let all = (1..=others).map(|node| alive(node, 1)).collect();
         vec![node(Mode::Push, fanout), hear(all), draws(600)]
     });
-    trial.cases(4).forall(script, |case: &Case<'_, Script>| {
+    property.cases(4).forall(script, |case: &Case<'_, Script>| {
         let mut model = Model::default();
         for (at, step, seen) in case.steps() {
-            if let (Step::draws { times }, Seen::draws(counts)) = (step, seen) {
+            if let (Step::draws { times }, Response::draws(counts)) = (step, seen) {
                 let living = model.living();
                 let chance = model.fanout.min(living.len()) as f64 / living.len().max(1) as f64;
                 // Hoeffding 1963: of n independent draws the count is further off its mean once in 10^12 times.
@@ -107,7 +107,7 @@ pub fn peers_are_drawn_at_random(trial: &mut Trial<Script>) -> Verdict {
                             "n{node} was drawn {count} times of {times}, it should be about {:.0}",
                             times * chance
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
             }
@@ -128,16 +128,20 @@ fn rounds(fanout: impl Strategy<Value = u8>, look: fn() -> Step) -> impl Strateg
 }
 
 /// R7: a round is a message of the node's mode for each peer, with all that it knows and a new heartbeat of its own.
-pub fn a_round_speaks_to_as_many_as_it_should(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(64).forall(rounds(0..6_u8, round), same)
+pub fn a_round_speaks_to_as_many_as_it_should(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(64).forall(rounds(0..6_u8, round), matches_reference)
 }
 
 /// R7: `gossip_to_peers` says for whom each message is; if the fan-out is large enough, everybody who lives gets one.
-pub fn messages_have_addressees(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(48).forall(rounds(5..9_u8, addressed_round), same)
+pub fn messages_have_addressees(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(48)
+        .forall(rounds(5..9_u8, addressed_round), matches_reference)
 }
 
 /// R14: the future of a round can be given to `tokio::spawn`.
-pub fn a_round_can_run_in_a_task(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(16).forall(rounds(0..6_u8, round_in_a_task), same)
+pub fn a_round_can_run_in_a_task(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(16)
+        .forall(rounds(0..6_u8, round_in_a_task), matches_reference)
 }

@@ -1,9 +1,9 @@
 //! Nodes that know nothing. Some laws look only at what a node says of members or keys, so they hold for whoever knows none.
 
-use ex22_protocol::{Mode, Script, Seen, Step, steps::*};
-use judge::{Trial, Verdict};
+use ex22_protocol::{Mode, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict};
 
-use crate::alive;
+use crate::judge::alive;
 
 /// What a law is about: what has to be known at least once for the law to say anything.
 #[derive(Clone, Copy)]
@@ -51,19 +51,19 @@ impl About {
 }
 
 /// The verdict on a law, unless it passed because there is nothing that it could be about.
-pub fn unless_silent(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Verdict {
+pub fn unless_silent(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let (script, text) = about.script();
-    trial.unless_idle(verdict, &script, text, is_something)
+    property.require_progress(verdict, &script, text, is_something)
 }
 
-fn is_something(seen: &Seen) -> bool {
+fn is_something(seen: &Response) -> bool {
     match seen {
-        Seen::own(own) => own.is_some(),
-        Seen::last_seen(times) => !times.is_empty(),
-        Seen::until_met(rounds) => rounds.is_some(),
-        Seen::watch(alarms) => *alarms > 0,
-        Seen::versions(versions) => !versions.is_empty(),
-        Seen::keys(keys) => !keys.is_empty(),
+        Response::own(own) => own.is_some(),
+        Response::last_seen(times) => !times.is_empty(),
+        Response::until_met(rounds) => rounds.is_some(),
+        Response::watch(alarms) => *alarms > 0,
+        Response::versions(versions) => !versions.is_empty(),
+        Response::keys(keys) => !keys.is_empty(),
         _ => false,
     }
 }

@@ -1,9 +1,9 @@
 //! What silence means. Time is virtual, so that every moment is exact to a millisecond or two.
 
-use crate::silence::{About, unless_silent};
-use crate::{alive, other, some_news};
-use ex22_protocol::{News, Node, Script, Seen, State, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use crate::judge::silence::{About, unless_silent};
+use crate::judge::{alive, other, some_news};
+use ex22_protocol::{News, Node, Response, Script, State, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
@@ -11,14 +11,14 @@ use std::collections::BTreeMap;
 const ROUNDING: u64 = 2;
 
 /// R9: `last_seen` is when the heartbeat grew, on the clock of who hears of it: what others write there means nothing.
-pub fn last_seen_is_on_ones_own_clock(trial: &mut Trial<Script>) -> Verdict {
+pub fn last_seen_is_on_ones_own_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let hearing = vec(
         (other(), 0..9_u64).prop_map(|(node, heartbeat)| alive(node, heartbeat)),
         1..4,
     )
     .prop_map(hear);
     let step = prop_oneof![3 => hearing, 3 => (100..9000_u32).prop_map(advance), 2 => Just(last_seen())];
-    let verdict = trial
+    let verdict = property
         .cases(64)
         .forall_then(vec(step, 2..10), &[last_seen()], |case: &Case<'_, Script>| {
             let mut now = 0;
@@ -34,13 +34,15 @@ pub fn last_seen_is_on_ones_own_clock(trial: &mut Trial<Script>) -> Verdict {
                             }
                         }
                     }
-                    (_, Seen::last_seen(times)) => times_fit(&heard, times).map_err(|text| Objection::at(at, text))?,
+                    (_, Response::last_seen(times)) => {
+                        times_fit(&heard, times).map_err(|text| Violation::at(at, text))?
+                    }
                     _ => {}
                 }
             }
             Ok(())
         });
-    unless_silent(trial, About::Others, verdict)
+    unless_silent(property, About::Others, verdict)
 }
 
 /// The differences between these times are those between the moments: where a clock begins is free.
@@ -71,7 +73,7 @@ fn passing() -> impl Strategy<Value = Step> {
 }
 
 /// R9: who is silent for the timeout is suspect, for twice that time dead; nobody becomes better by that, and nobody is forgotten.
-pub fn the_silent_are_suspected_then_dead(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_silent_are_suspected_then_dead(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (
         some_news().prop_map(hear),
         vec(prop_oneof![2 => passing(), 1 => looking(), 1 => Just(members())], 2..12),
@@ -81,34 +83,36 @@ pub fn the_silent_are_suspected_then_dead(trial: &mut Trial<Script>) -> Verdict 
         script.extend(steps);
         script
     });
-    trial.cases(96).forall_then(script, &[members()], same)
+    property.cases(96).forall_then(script, &[members()], matches_reference)
 }
 
 /// R9: a node is alive for itself, however long it has made no round.
-pub fn nobody_suspects_itself(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_suspects_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![announce(7000), advance(9000), detect(1000), own()];
-    let verdict = trial.once(script, |case: &Case<'_, Script>| {
+    let verdict = property.once(script, |case: &Case<'_, Script>| {
         for (at, _, seen) in case.steps() {
-            if let Seen::own(Some(own)) = seen
+            if let Response::own(Some(own)) = seen
                 && own.state != State::Alive
             {
-                return Err(Objection::at(at, "it takes itself for silent"));
+                return Err(Violation::at(at, "it takes itself for silent"));
             }
         }
         Ok(())
     });
-    unless_silent(trial, About::Oneself, verdict)
+    unless_silent(property, About::Oneself, verdict)
 }
 
 /// R3, R9: a later heartbeat brings back who was given up, and its silence begins anew.
-pub fn a_heartbeat_brings_back_to_life(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_heartbeat_brings_back_to_life(property: &mut PropertyRunner<Script>) -> Verdict {
     let beat = (1..3_u8, 3..9_u64).prop_map(|(node, heartbeat)| hear(vec![alive(node, heartbeat)]));
     let step = prop_oneof![3 => beat, 4 => passing(), 3 => looking(), 2 => Just(members())];
-    trial.cases(96).forall_then(vec(step, 3..16), &[members()], same)
+    property
+        .cases(96)
+        .forall_then(vec(step, 3..16), &[members()], matches_reference)
 }
 
 /// R9: a suspicion that brings no later heartbeat is no sign of life: the member's silence goes on.
-pub fn a_suspicion_is_no_sign_of_life(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_suspicion_is_no_sign_of_life(property: &mut PropertyRunner<Script>) -> Verdict {
     let script =
         (other(), 1..9_u64, passing(), passing(), looking()).prop_map(|(node, heartbeat, then, later, look)| {
             let state = State::Suspect;
@@ -121,5 +125,5 @@ pub fn a_suspicion_is_no_sign_of_life(trial: &mut Trial<Script>) -> Verdict {
                 look,
             ]
         });
-    trial.cases(64).forall_then(script, &[members()], same)
+    property.cases(64).forall_then(script, &[members()], matches_reference)
 }

@@ -1,7 +1,7 @@
 //! One question to many partitions, which answer in any order.
 
-use ex23_protocol::{Script, Seen, Step, distinct, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex23_protocol::{Response, Script, Step, distinct, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// A question to some partitions.
@@ -12,16 +12,16 @@ fn question() -> impl Strategy<Value = Step> {
     })
 }
 
-fn never_ends(at: usize) -> Objection {
-    Objection::at(at, "all partitions have answered, and `scatter` does not end")
+fn never_ends(at: usize) -> Violation {
+    Violation::at(at, "all partitions have answered, and `scatter` does not end")
 }
 
 /// R12: all partitions are asked before the first one has answered.
-pub fn partitions_are_asked_at_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn partitions_are_asked_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = question().prop_map(|question| vec![question]);
-    trial.cases(48).forall(script, |case: &Case<'_, Script>| {
+    property.cases(48).forall(script, |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
-            let (Step::scatter { partitions, .. }, Seen::scatter(asked)) = (step, seen) else {
+            let (Step::scatter { partitions, .. }, Response::scatter(asked)) = (step, seen) else {
                 continue;
             };
             let partitions = distinct(partitions).len();
@@ -29,7 +29,7 @@ pub fn partitions_are_asked_at_once(trial: &mut Trial<Script>) -> Verdict {
                 None => return Err(never_ends(at)),
                 Some(asked) if *asked as usize != partitions => {
                     let text = format!("{asked} of {partitions} partitions were asked before one had answered");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
                 Some(_) => {}
             }
@@ -39,24 +39,24 @@ pub fn partitions_are_asked_at_once(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R12: answers are given in the order of the partitions, whoever answered first; those of a second question come behind them.
-pub fn answers_come_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn answers_come_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(question(), 1..3).prop_map(|mut script| {
         script.push(gather());
         script
     });
-    trial.cases(48).forall(script, |case: &Case<'_, Script>| {
+    property.cases(48).forall(script, |case: &Case<'_, Script>| {
         let mut answers = Vec::new();
         for (at, step, seen) in case.steps() {
             match (step, seen) {
-                (_, Seen::scatter(None)) => return Err(never_ends(at)),
+                (_, Response::scatter(None)) => return Err(never_ends(at)),
                 (Step::scatter { partitions, .. }, _) => answers.extend(distinct(partitions)),
-                (_, Seen::gather(found)) if *found != answers => {
-                    return Err(Objection::at(
+                (_, Response::gather(found)) if *found != answers => {
+                    return Err(Violation::at(
                         at,
                         format!("the answers are {found:?}, they must be {answers:?}"),
                     ));
                 }
-                (_, Seen::gather(_)) => answers.clear(),
+                (_, Response::gather(_)) => answers.clear(),
                 _ => {}
             }
         }

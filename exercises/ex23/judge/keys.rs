@@ -1,7 +1,7 @@
 //! Keys and ranges, and the tables that are cut by them.
 
 use ex23_protocol::{Script, Step, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Numbers that are often the same or next to each other, and the ends of what there is.
@@ -18,30 +18,30 @@ fn boundaries() -> impl Strategy<Value = Vec<i64>> {
 }
 
 /// R1: each row is in the partition of its key, whole, and in no other.
-pub fn rows_go_with_their_keys(trial: &mut Trial<Script>) -> Verdict {
+pub fn rows_go_with_their_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (boundaries(), vec(number(), 0..12)).prop_map(|(boundaries, keys)| vec![rows(boundaries, keys)]);
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R1: each group of columns is a partition with all rows of these columns; a column may be in several groups.
-pub fn columns_stay_whole(trial: &mut Trial<Script>) -> Verdict {
+pub fn columns_stay_whole(property: &mut PropertyRunner<Script>) -> Verdict {
     let group = vec(0..4_u8, 1..4);
     let script = (1..5_u8, 0..4_u8, vec(group, 1..4));
     let script = script.prop_map(|(count, height, groups)| vec![columns(count, height, groups)]);
-    trial.cases(32).forall(script, same)
+    property.cases(32).forall(script, matches_reference)
 }
 
 /// R2: a boundary is the first key of the next partition, for negative numbers as for others.
-pub fn ranges_end_before_their_boundary(trial: &mut Trial<Script>) -> Verdict {
+pub fn ranges_end_before_their_boundary(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (boundaries(), vec(number(), 1..6)).prop_map(|(boundaries, keys)| {
         let asked = keys.into_iter().map(|key| range(boundaries.clone(), key));
         asked.collect::<Vec<Step>>()
     });
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// R2: a number that is written in fewer bytes is the same number; behind the eighth byte nothing counts.
-pub fn short_keys_keep_their_value(trial: &mut Trial<Script>) -> Verdict {
+pub fn short_keys_keep_their_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let short = |boundary: i64, value: i16| {
         let wide = i32::from(value).to_be_bytes().to_vec();
         let long = [i64::from(value).to_be_bytes().as_slice(), &[255, 1]].concat();
@@ -50,19 +50,19 @@ pub fn short_keys_keep_their_value(trial: &mut Trial<Script>) -> Verdict {
     };
     let numbers = prop_oneof![-3..=3_i16, any::<i16>()];
     let script = (-3..=3_i64, numbers).prop_map(move |(boundary, value)| short(boundary, value));
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R2: no number reaches `num_partitions`: if there are too many boundaries, the last partition has all the rest.
-pub fn the_last_partition_has_the_rest(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_partition_has_the_rest(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (vec(-5..=5_i64, 1..6), 1..8_u32, -6..=6_i64);
     let script = script.prop_map(|(boundaries, partitions, key)| vec![range_of(boundaries, partitions, key)]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         // No partitions at all are another check's business.
         let is_empty = |step: &Step| matches!(step, Step::range_of { partitions: 0, .. });
         if case.steps().any(|(_, step, _)| is_empty(step)) {
             return Ok(());
         }
-        same(case)
+        matches_reference(case)
     })
 }

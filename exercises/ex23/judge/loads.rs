@@ -1,7 +1,7 @@
 //! Hot spots, and partitions whose number is fixed.
 
-use ex23_protocol::{Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex23_protocol::{Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ fn accesses() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Compares with the definition: more than the ratio times the mean.
-fn exceed_the_mean(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn exceed_the_mean(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut detector = None;
     let mut counts = BTreeMap::<u32, u64>::new();
     for (at, step, seen) in case.steps() {
@@ -35,7 +35,7 @@ fn exceed_the_mean(case: &Case<'_, Script>) -> Result<(), Objection> {
             (Step::access { partition, times }, _) if *times > 0 => {
                 *counts.entry(u32::from(*partition)).or_default() += u64::from(*times);
             }
-            (Step::hot {}, Seen::hot(found)) => {
+            (Step::hot {}, Response::hot(found)) => {
                 // Without a detector nothing is counted.
                 let Some((halves, partitions)) = detector else { continue };
                 let is_stranger = |partition: &u32| u64::from(*partition) >= partitions;
@@ -56,11 +56,11 @@ fn exceed_the_mean(case: &Case<'_, Script>) -> Result<(), Objection> {
                         let text = format!(
                             "partition {partition} is {is}: it has {count} of {total} accesses, there are {known} partitions, the ratio is {ratio}"
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
                 if found.iter().any(|hot| !counts.contains_key(hot)) || found.windows(2).any(|two| two[0] == two[1]) {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         "a partition is named that nobody used, or one is named twice",
                     ));
@@ -73,26 +73,26 @@ fn exceed_the_mean(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R5: a partition is hot if it was used more than the ratio times the mean, and not at the limit.
-pub fn hot_partitions_exceed_the_mean(trial: &mut Trial<Script>) -> Verdict {
+pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     let script =
         (2..7_u8, accesses()).prop_map(|(halves, accesses)| [vec![watch(halves)], accesses, vec![hot()]].concat());
-    trial.cases(96).forall(script, exceed_the_mean)
+    property.cases(96).forall(script, exceed_the_mean)
 }
 
 /// R5: a detector that knows all partitions counts those that nobody uses.
-pub fn idle_partitions_lower_the_mean(trial: &mut Trial<Script>) -> Verdict {
+pub fn idle_partitions_lower_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..7_u8, 5..12_u8, accesses()).prop_map(|(halves, partitions, accesses)| {
         [vec![watch_all(halves, partitions)], accesses, vec![hot()]].concat()
     });
-    trial.cases(64).forall(script, exceed_the_mean)
+    property.cases(64).forall(script, exceed_the_mean)
 }
 
 /// R6: a fixed scheme knows the node of each of its partitions, and has no others.
-pub fn fixed_partitions_have_a_node(trial: &mut Trial<Script>) -> Verdict {
+pub fn fixed_partitions_have_a_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => (0..8_u8, 0..3_u8).prop_map(|(partition, n)| assign(partition, n)),
         3 => (0..8_u8).prop_map(assigned),
     ];
     let script = (1..8_u8, vec(step, 2..16)).prop_map(|(partitions, steps)| [vec![fixed(partitions)], steps].concat());
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }

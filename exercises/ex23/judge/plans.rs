@@ -1,7 +1,7 @@
 //! Plans for partitions that change nodes. Which ones move is free: a plan is carried out, and what comes of it is looked at.
 
-use ex23_protocol::{Aim, Move, Script, Seen, Step, distinct, node, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex23_protocol::{Aim, Move, Response, Script, Step, distinct, node, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 use std::collections::BTreeMap;
 
@@ -85,14 +85,14 @@ impl Task {
 fn plans(
     case: &Case<'_, Script>,
     law: impl Fn(&Task, &[Move], &Counts) -> Result<(), String>,
-) -> Result<(), Objection> {
+) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        let (Seen::plan(plan) | Seen::plan_by_capacity(plan) | Seen::plan_at_random(plan)) = seen else {
+        let (Response::plan(plan) | Response::plan_by_capacity(plan) | Response::plan_at_random(plan)) = seen else {
             continue;
         };
         let Some(task) = Task::of(step) else { continue };
         let judged = task.carry_out(plan).and_then(|counts| law(&task, plan, &counts));
-        judged.map_err(|text| Objection::at(at, text))?;
+        judged.map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }
@@ -109,7 +109,7 @@ fn crowded() -> impl Strategy<Value = Vec<Step>> {
 fn whole_plans(
     case: &Case<'_, Script>,
     law: impl Fn(&Task, &[Move], &Counts) -> Result<(), String>,
-) -> Result<(), Objection> {
+) -> Result<(), Violation> {
     plans(case, |task, plan, counts| match have_left(task, counts) {
         Ok(()) => law(task, plan, counts),
         Err(_) => Ok(()),
@@ -128,15 +128,15 @@ fn are_balanced(task: &Task, counts: &Counts) -> Result<(), String> {
 }
 
 /// R8: after a plan no two nodes differ by more than one partition, those that had none included, also if others have left.
-pub fn plans_balance_the_nodes(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(96).forall(crowded(), |case| {
+pub fn plans_balance_the_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(96).forall(crowded(), |case| {
         whole_plans(case, |task, _, counts| are_balanced(task, counts))
     })
 }
 
 /// R8: a plan has as few moves as a balance needs.
-pub fn plans_move_as_little_as_possible(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(96).forall(crowded(), |case| {
+pub fn plans_move_as_little_as_possible(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(96).forall(crowded(), |case| {
         whole_plans(case, |task, plan, _| match (plan.len(), task.fewest_moves()) {
             (moves, fewest) if moves != fewest => Err(format!("a balance needs {fewest} moves, these are {moves}")),
             _ => Ok(()),
@@ -154,23 +154,23 @@ fn have_left(task: &Task, counts: &Counts) -> Result<(), String> {
 }
 
 /// R8: a node that is not among the nodes keeps no partition. If there are no nodes, nothing moves.
-pub fn nodes_that_left_are_emptied(trial: &mut Trial<Script>) -> Verdict {
+pub fn nodes_that_left_are_emptied(property: &mut PropertyRunner<Script>) -> Verdict {
     let nodes = subsequence(vec![0_u8, 1, 2, 3], 0..4);
     let script =
         (vec(0..4_u8, 1..16), nodes).prop_map(|(current, nodes)| vec![plan(Aim::MinimumMovement, current, nodes)]);
-    trial
+    property
         .cases(96)
         .forall(script, |case| plans(case, |task, _, counts| have_left(task, counts)))
 }
 
 /// R9: each node gets its part by capacity, rounded up or down; without capacities all are equal.
-pub fn capacities_decide_who_gets_how_many(trial: &mut Trial<Script>) -> Verdict {
+pub fn capacities_decide_who_gets_how_many(property: &mut PropertyRunner<Script>) -> Verdict {
     let current = || vec(0..4_u8, 0..24);
     let some = (vec(1..6_u8, 1..5), current()).prop_map(|(capacities, current)| plan_by_capacity(capacities, current));
     let none = (1..5_u8, current())
         .prop_map(|(nodes, current)| plan(Aim::ProportionalCapacity, current, (0..nodes).collect()));
     let script = prop_oneof![4 => some, 1 => none].prop_map(|plan| vec![plan]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         plans(case, |task, _, counts| {
             let total: usize = task.capacities.iter().copied().map(usize::from).sum();
             if task.capacities.contains(&0) || total == 0 {
@@ -190,9 +190,9 @@ pub fn capacities_decide_who_gets_how_many(trial: &mut Trial<Script>) -> Verdict
 }
 
 /// R9: a random plan spreads many partitions about evenly over the nodes. If there are no nodes, nothing moves.
-pub fn random_plans_use_all_nodes(trial: &mut Trial<Script>) -> Verdict {
+pub fn random_plans_use_all_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [(900, 3), (600, 2), (5, 0)].map(|(partitions, nodes)| vec![plan_at_random(partitions, nodes)]);
-    trial.every(scripts.to_vec(), |case| {
+    property.every(scripts.to_vec(), |case| {
         plans(case, |task, _, counts| {
             let partitions = task.current.len().max(1) as f64;
             // By Hoeffding's inequality a share is outside less often than once in 10^11 plans.

@@ -3,8 +3,8 @@
 //! Free are the numbers of new partitions, where a range is cut, which half gets the new number, which neighbour absorbs a merge, and whether
 //! `range_end` is the last key of a partition or the one behind it. A partition is known by its first key.
 
-use ex23_protocol::{Part, Script, Seen, Step, THRESHOLDS, named, steps::*, thresholds};
-use judge::{Case, Objection, Trial, Verdict};
+use ex23_protocol::{Part, Response, Script, Step, THRESHOLDS, named, steps::*, thresholds};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// What a step did: the thresholds, the partitions before it and after it.
@@ -22,13 +22,13 @@ impl Change<'_> {
     }
 }
 
-fn parts(seen: &Seen) -> Option<&[Part]> {
+fn parts(seen: &Response) -> Option<&[Part]> {
     match seen {
-        Seen::dynamic(parts)
-        | Seen::resize(parts)
-        | Seen::split((_, parts))
-        | Seen::merge((_, parts))
-        | Seen::locate((_, parts)) => Some(parts),
+        Response::dynamic(parts)
+        | Response::resize(parts)
+        | Response::split((_, parts))
+        | Response::merge((_, parts))
+        | Response::locate((_, parts)) => Some(parts),
         _ => None,
     }
 }
@@ -36,8 +36,8 @@ fn parts(seen: &Seen) -> Option<&[Part]> {
 /// Judges each step whose partitions before it are known. There is one at least: without any, most laws would hold.
 fn changes(
     case: &Case<'_, Script>,
-    law: impl Fn(&Step, &Seen, &Change<'_>) -> Result<(), String>,
-) -> Result<(), Objection> {
+    law: impl Fn(&Step, &Response, &Change<'_>) -> Result<(), String>,
+) -> Result<(), Violation> {
     let mut limits = None;
     let mut before: Option<&[Part]> = None;
     for (at, step, seen) in case.steps() {
@@ -51,7 +51,7 @@ fn changes(
             continue;
         };
         if after.is_empty() {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 "there is no partition: from the beginning on, one has all keys",
             ));
@@ -62,7 +62,7 @@ fn changes(
             before: before.unwrap_or(after),
             after,
         };
-        law(step, seen, &change).map_err(|text| Objection::at(at, text))?;
+        law(step, seen, &change).map_err(|text| Violation::at(at, text))?;
         before = Some(after);
     }
     Ok(())
@@ -109,11 +109,11 @@ fn splits_at(key: i64) -> Vec<Step> {
 }
 
 /// R7: whatever splits and merges, every key is in exactly one range, the least and the greatest too.
-pub fn ranges_cover_every_key_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = |case: &Case<'_, Script>| {
         changes(case, |step, seen, change| {
             // A few keys more than two: who excludes the end of a range may not be able to cut the last two.
-            if let (Step::split { key }, Seen::split((None, _))) = (step, seen)
+            if let (Step::split { key }, Response::split((None, _))) = (step, seen)
                 && let Some(at) = change.place(*key)
                 && u64::from(change.before[at].size) >= change.split_from
                 && width(change.before, at) >= 4
@@ -124,7 +124,7 @@ pub fn ranges_cover_every_key_once(trial: &mut Trial<Script>) -> Verdict {
         })
     };
     let ends = [i64::MAX, i64::MIN, 0, -1].map(splits_at);
-    match trial.every(ends.to_vec(), law) {
+    match property.every(ends.to_vec(), law) {
         Verdict::Passed => {}
         other => return other,
     }
@@ -133,7 +133,7 @@ pub fn ranges_cover_every_key_once(trial: &mut Trial<Script>) -> Verdict {
     let decline = (key(), 0..4_u32).prop_map(|(key, size)| vec![resize(key, size), merge(key)]);
     let script = vec(prop_oneof![3 => growth, 2 => decline], 2..14);
     let script = script.prop_map(|steps| [of_sizes(&[], &[]), steps.concat()].concat());
-    trial.cases(48).forall(script, law)
+    property.cases(48).forall(script, law)
 }
 
 /// A few partitions, cut where nothing overflows, and of these sizes.
@@ -150,16 +150,16 @@ fn cuts() -> impl Strategy<Value = Vec<i64>> {
 }
 
 /// R7: a partition splits from its threshold on, into two halves that have a number each and stay where they are; nothing is lost.
-pub fn splits_lose_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn splits_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (select(vec![vec![], vec![0]]), select(vec![0, -1]), 5..25_u32);
     let script = script.prop_map(|(cuts, key, size)| {
         let mut script = of_sizes(&cuts, &[(key, size)]);
         script.push(split(key));
         script
     });
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         changes(case, |step, seen, change| {
-            let (Step::split { key }, Seen::split((new, _))) = (step, seen) else {
+            let (Step::split { key }, Response::split((new, _))) = (step, seen) else {
                 return Ok(());
             };
             let Some(at) = change.place(*key) else { return Ok(()) };
@@ -213,7 +213,7 @@ fn are_halves(whole: &Part, new: u32, left: &[Part], right: &[Part], after: &[Pa
 }
 
 /// R7: a partition below its threshold is merged with a neighbour, and both are one partition then.
-pub fn small_partitions_merge(trial: &mut Trial<Script>) -> Verdict {
+pub fn small_partitions_merge(property: &mut PropertyRunner<Script>) -> Verdict {
     let half = 1_i64 << 62;
     let sizes = (0..8_u32, 0..8_u32, 0..8_u32, 0..8_u32);
     let script = (cuts(), sizes, select(vec![-half - 1, -1, 0, half])).prop_map(move |(cuts, sizes, key)| {
@@ -224,9 +224,9 @@ pub fn small_partitions_merge(trial: &mut Trial<Script>) -> Verdict {
         script.push(merge(key));
         script
     });
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         changes(case, |step, seen, change| {
-            let (Step::merge { key }, Seen::merge((merged, _))) = (step, seen) else {
+            let (Step::merge { key }, Response::merge((merged, _))) = (step, seen) else {
                 return Ok(());
             };
             let Some(at) = change.place(*key) else { return Ok(()) };
@@ -274,7 +274,7 @@ fn are_one(change: &Change<'_>, at: usize) -> bool {
 }
 
 /// R7: `partition_for` finds every key in the range where it is, the ends of ranges too.
-pub fn every_key_is_found_in_its_range(trial: &mut Trial<Script>) -> Verdict {
+pub fn every_key_is_found_in_its_range(property: &mut PropertyRunner<Script>) -> Verdict {
     let half = 1_i64 << 62;
     let keys = vec![
         i64::MIN,
@@ -294,9 +294,9 @@ pub fn every_key_is_found_in_its_range(trial: &mut Trial<Script>) -> Verdict {
         let found = keys.into_iter().map(locate);
         of_sizes(&cuts, &[]).into_iter().chain(found).collect::<Vec<Step>>()
     });
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         changes(case, |step, seen, change| {
-            let (Step::locate { key }, Seen::locate((found, _))) = (step, seen) else {
+            let (Step::locate { key }, Response::locate((found, _))) = (step, seen) else {
                 return Ok(());
             };
             match change.place(*key).map(|at| &change.before[at]) {

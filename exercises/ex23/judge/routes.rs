@@ -1,7 +1,7 @@
 //! From keys to nodes, and from other values to entries.
 
 use ex23_protocol::{Script, Step, ascending, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 /// A router of four ranges, and changes of where these are, among questions.
@@ -13,7 +13,7 @@ fn asking(question: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<St
 }
 
 /// As the reference answers, if all partitions that were given a node exist: what becomes of others is left open.
-fn as_routed(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn as_routed(case: &Case<'_, Script>) -> Result<(), Violation> {
     // Without a router nothing has a place.
     let mut partitions = usize::MAX;
     for (_, step, _) in case.steps() {
@@ -23,19 +23,19 @@ fn as_routed(case: &Case<'_, Script>) -> Result<(), Objection> {
             _ => {}
         }
     }
-    same(case)
+    matches_reference(case)
 }
 
 /// R10: a key is on the node of its partition, as it was said last; before that it is on none.
-pub fn keys_are_routed_to_their_node(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(64)
         .forall(asking((-10..=10_i64).prop_map(lookup)), as_routed)
 }
 
 /// R10: each node that has a partition is named, once, however many it has.
-pub fn nodes_are_named_once(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(64).forall(asking(Just(all_nodes())), as_routed)
+pub fn nodes_are_named_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(64).forall(asking(Just(all_nodes())), as_routed)
 }
 
 fn entry() -> impl Strategy<Value = (u8, u8, u8)> {
@@ -48,25 +48,27 @@ fn local(question: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Ste
 }
 
 /// R11: a local index is asked for the entries of all partitions.
-pub fn local_indexes_answer_for_all_partitions(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(48).forall(local((0..3_u8).prop_map(local_query)), same)
+pub fn local_indexes_answer_for_all_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(48)
+        .forall(local((0..3_u8).prop_map(local_query)), matches_reference)
 }
 
 /// R11: one partition tells its own entries, and no others.
-pub fn each_partition_answers_for_itself(trial: &mut Trial<Script>) -> Verdict {
+pub fn each_partition_answers_for_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = entry().prop_map(|(partition, key, _)| local_part(partition, key));
-    trial.cases(48).forall(local(question), same)
+    property.cases(48).forall(local(question), matches_reference)
 }
 
 /// R11: a global index tells the partition of each entry.
-pub fn global_indexes_know_the_partition(trial: &mut Trial<Script>) -> Verdict {
+pub fn global_indexes_know_the_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let add = entry().prop_map(|(partition, key, value)| global_add(partition, key, value));
     let step = prop_oneof![3 => add, 2 => (0..3_u8).prop_map(global_query)];
-    trial.cases(48).forall(vec(step, 1..16), same)
+    property.cases(48).forall(vec(step, 1..16), matches_reference)
 }
 
 /// R11: an entry that is taken out is found no more, and all others are; both indexes agree.
-pub fn entries_can_be_taken_out(trial: &mut Trial<Script>) -> Verdict {
+pub fn entries_can_be_taken_out(property: &mut PropertyRunner<Script>) -> Verdict {
     // Few entries, so that what is taken out is often there.
     let few = || (0..2_u8, 0..2_u8, 0..2_u8);
     let both = |step: fn(u8, u8, u8) -> Step, other: fn(u8, u8, u8) -> Step| {
@@ -75,5 +77,5 @@ pub fn entries_can_be_taken_out(trial: &mut Trial<Script>) -> Verdict {
     let look = (0..2_u8).prop_map(|key| vec![local_query(key), global_query(key)]);
     let steps = prop_oneof![4 => both(local_add, global_add), 3 => both(local_remove, global_remove), 2 => look];
     let script = vec(steps, 2..16).prop_map(|steps| steps.concat());
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }

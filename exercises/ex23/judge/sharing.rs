@@ -1,7 +1,7 @@
 //! Hashing: nobody says where a key goes, only that it stays there, and that all partitions get their part.
 
-use ex23_protocol::{Keys, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex23_protocol::{Keys, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,20 +31,20 @@ fn on_a_ring() -> Vec<Step> {
 
 /// The verdict on a law about where keys stay, unless that passed because there is one partition for everything: some of these
 /// keys must be in another than the others.
-fn unless_all_in_one(trial: &mut Trial<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
+fn unless_all_in_one(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
     }
-    trial.scene(script, |case| {
+    property.scene(script, |case| {
         let places = case.steps().filter_map(|(_, _, seen)| match seen {
-            Seen::range_of(place) | Seen::hash(place) | Seen::ring(place) => Some(*place),
+            Response::range_of(place) | Response::hash(place) | Response::ring(place) => Some(*place),
             _ => None,
         });
         let places: BTreeSet<u32> = places.collect();
         match places.first() {
             Some(only) if places.len() == 1 => {
                 let text = format!("all keys are in partition {only}, and the others have none: nothing is shared out");
-                Err(Objection::at(script.len() - 1, text))
+                Err(Violation::at(script.len() - 1, text))
             }
             _ => Ok(()),
         }
@@ -52,34 +52,37 @@ fn unless_all_in_one(trial: &mut Trial<Script>, verdict: Verdict, script: &[Step
 }
 
 /// R2, R3, R4: with 0 for `num_partitions` there is one partition, for each strategy; with more, not all keys are in the same one.
-pub fn no_partitions_count_as_one(trial: &mut Trial<Script>) -> Verdict {
+pub fn no_partitions_count_as_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (-3..=3_i64, key())
         .prop_map(|(number, key)| vec![range_of(vec![0], 0, number), hash(0, key.clone()), ring(0, 8, key)]);
-    let verdict = trial.cases(16).forall(script, same);
+    let verdict = property.cases(16).forall(script, matches_reference);
     let sides = [-1, 1].map(|number| range_of(vec![0], 2, number)).to_vec();
-    unless_all_in_one(trial, verdict, &[sides, by_hash(), on_a_ring()].concat())
+    unless_all_in_one(property, verdict, &[sides, by_hash(), on_a_ring()].concat())
 }
 
 /// R3: two partitioners agree about every key, and no number reaches that of the partitions.
-pub fn a_key_keeps_its_partition(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_key_keeps_its_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..20_u32, key()).prop_map(|(partitions, key)| vec![hash(partitions, key); 2]);
-    let verdict = trial.cases(64).forall(script, |case| {
+    let verdict = property.cases(64).forall(script, |case| {
         let mut known: Vec<(&Step, u32)> = Vec::new();
         for (at, step, seen) in case.steps() {
-            let (Step::hash { partitions, .. }, Seen::hash(found)) = (step, seen) else {
+            let (Step::hash { partitions, .. }, Response::hash(found)) = (step, seen) else {
                 continue;
             };
             if *found >= (*partitions).max(1) {
-                return Err(Objection::at(at, format!("there is no partition {found}")));
+                return Err(Violation::at(at, format!("there is no partition {found}")));
             }
-            if let Some((_, before)) = known.iter().find(|(same, before)| *same == step && before != found) {
-                return Err(Objection::at(at, format!("the same key was in partition {before}")));
+            if let Some((_, before)) = known
+                .iter()
+                .find(|(matches_reference, before)| *matches_reference == step && before != found)
+            {
+                return Err(Violation::at(at, format!("the same key was in partition {before}")));
             }
             known.push((step, *found));
         }
         Ok(())
     });
-    unless_all_in_one(trial, verdict, &by_hash())
+    unless_all_in_one(property, verdict, &by_hash())
 }
 
 /// How far a share may be from what is due, if that many independent draws decide it.
@@ -104,14 +107,14 @@ fn is_even(counts: &BTreeMap<u32, u16>, partitions: u32, keys: u16, tolerance: f
 }
 
 /// R3: each partition gets about as many keys as the others, also if the keys have a pattern.
-pub fn hashing_spreads_keys(trial: &mut Trial<Script>) -> Verdict {
+pub fn hashing_spreads_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [(7, Keys::Spaced(7)), (5, Keys::Spaced(1)), (7, Keys::Names)];
     let scripts = scripts.map(|(partitions, keys)| vec![hashed(partitions, keys, 4000)]);
-    trial.every(scripts.to_vec(), |case| {
+    property.every(scripts.to_vec(), |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::hashed { partitions, count, .. }, Seen::hashed(counts)) = (step, seen) {
+            if let (Step::hashed { partitions, count, .. }, Response::hashed(counts)) = (step, seen) {
                 is_even(counts, *partitions, *count, stray(f64::from(*count)))
-                    .map_err(|text| Objection::at(at, text))?;
+                    .map_err(|text| Violation::at(at, text))?;
             }
         }
         Ok(())
@@ -119,17 +122,17 @@ pub fn hashing_spreads_keys(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: with more partitions a key stays where it is or goes to a new one; with as many it stays.
-pub fn growth_moves_keys_to_the_new_partition(trial: &mut Trial<Script>) -> Verdict {
+pub fn growth_moves_keys_to_the_new_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let keys = prop_oneof![Just(Keys::Names), (1..9_u8).prop_map(Keys::Spaced)];
     let script = (1..12_u32, 0..3_u32, 1..32_u16, keys).prop_map(|(partitions, more, virtual_nodes, keys)| {
         let asked = [partitions, partitions + more].map(|partitions| ringed(partitions, virtual_nodes, keys, 60));
         asked.to_vec()
     });
-    let verdict = trial.cases(48).forall(script, stays_or_moves_on);
-    unless_all_in_one(trial, verdict, &on_a_ring())
+    let verdict = property.cases(48).forall(script, stays_or_moves_on);
+    unless_all_in_one(property, verdict, &on_a_ring())
 }
 
-fn stays_or_moves_on(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn stays_or_moves_on(case: &Case<'_, Script>) -> Result<(), Violation> {
     // By virtual nodes and keys: the number of partitions and where the keys were.
     let mut known: Vec<(u16, Keys, u32, &Vec<u32>)> = Vec::new();
     for (at, step, seen) in case.steps() {
@@ -140,14 +143,14 @@ fn stays_or_moves_on(case: &Case<'_, Script>) -> Result<(), Objection> {
                 keys,
                 ..
             },
-            Seen::ringed(places),
+            Response::ringed(places),
         ) = (step, seen)
         else {
             continue;
         };
         let (partitions, virtual_nodes) = ((*partitions).max(1), (*virtual_nodes).max(1));
         if let Some(beyond) = places.iter().find(|place| **place >= partitions) {
-            return Err(Objection::at(at, format!("there is no partition {beyond}")));
+            return Err(Violation::at(at, format!("there is no partition {beyond}")));
         }
         let smaller = known
             .iter()
@@ -162,7 +165,7 @@ fn stays_or_moves_on(case: &Case<'_, Script>) -> Result<(), Objection> {
                 let text = format!(
                     "with {fewer} partitions key {key} is in {from}, with {partitions} in {to}, which is not new"
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         known.push((virtual_nodes, *keys, partitions, places));
@@ -171,9 +174,9 @@ fn stays_or_moves_on(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R4: with many places on the ring, each partition gets about as many keys as the others, a new one too.
-pub fn places_on_the_ring_are_even(trial: &mut Trial<Script>) -> Verdict {
+pub fn places_on_the_ring_are_even(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [4, 5].map(|partitions| vec![ringed(partitions, 500, Keys::Names, 2000)]);
-    trial.every(scripts.to_vec(), |case| {
+    property.every(scripts.to_vec(), |case| {
         for (at, step, seen) in case.steps() {
             let Step::ringed {
                 partitions,
@@ -184,7 +187,7 @@ pub fn places_on_the_ring_are_even(trial: &mut Trial<Script>) -> Verdict {
             else {
                 continue;
             };
-            let Seen::ringed(places) = seen else { continue };
+            let Response::ringed(places) = seen else { continue };
             let mut counts = BTreeMap::new();
             for place in places {
                 *counts.entry(*place).or_default() += 1;
@@ -194,7 +197,7 @@ pub fn places_on_the_ring_are_even(trial: &mut Trial<Script>) -> Verdict {
             // for each key; but not to make the ring anew, as the statement says.
             let (points, keys) = (f64::from(*partitions) * f64::from(*virtual_nodes), f64::from(*count));
             let tolerance = stray(points * keys / (points + keys));
-            is_even(&counts, *partitions, *count, tolerance).map_err(|text| Objection::at(at, text))?;
+            is_even(&counts, *partitions, *count, tolerance).map_err(|text| Violation::at(at, text))?;
         }
         Ok(())
     })

@@ -5,7 +5,7 @@
 use super::words::{self, Words};
 use ex24::{Checkpoint, PbftMessage, PbftReplica};
 use ex24_protocol::{Lie, Log, Logs, Name, Place, Reach, Traitors, Usurpation, Voice, Word, request};
-use witness::{LiteMap, LiteSet};
+use runner::{LiteMap, LiteSet};
 
 /// Where a group that never falls silent is left alone. A hundred are enough for any script.
 const MOST_LETTERS: usize = 2000;

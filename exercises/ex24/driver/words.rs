@@ -2,7 +2,7 @@
 
 use ex24::{PbftMessage, digest};
 use ex24_protocol::{EMPTY, Log, NO_WORD, Said, Voice, Word, request, word};
-use witness::LiteMap;
+use runner::LiteMap;
 
 /// The digests of the requests that were mentioned: each is computed once.
 #[derive(Default)]

@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex24_protocol::{Said, Script, Seen, Step, Voice, Word, steps::*, traitors_of};
-use judge::{Case, Objection, Trial, Verdict};
+use ex24_protocol::{Response, Said, Script, Step, Voice, Word, steps::*, traitors_of};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::silence::{About, unless_silent};
+use crate::judge::silence::{About, unless_silent};
 
 /// Who said what, by number and request.
 type Voices = BTreeMap<(u64, Word), BTreeSet<u64>>;
@@ -74,7 +74,7 @@ impl Books {
         word.is_some_and(|word| self.heard(seq, *word) >= self.quorum())
     }
 
-    fn note(&mut self, step: &Step, seen: &Seen) {
+    fn note(&mut self, step: &Step, seen: &Response) {
         match step {
             Step::backup { faults } => *self = Self::new(*faults),
             Step::pre_prepare {
@@ -102,7 +102,7 @@ impl Books {
             }
             _ => {}
         }
-        if let Seen::prepare(Some(Said::Commit(voice))) = seen {
+        if let Response::prepare(Some(Said::Commit(voice))) = seen {
             self.committed.insert(voice.seq);
         }
     }
@@ -111,40 +111,40 @@ impl Books {
 /// Walks through a script with the books as they were before each step, until a law objects.
 pub fn follow(
     case: &Case<'_, Script>,
-    mut law: impl FnMut(&Books, &Step, &Seen) -> Result<(), String>,
-) -> Result<(), Objection> {
+    mut law: impl FnMut(&Books, &Step, &Response) -> Result<(), String>,
+) -> Result<(), Violation> {
     let mut books = Books::new(1);
     for (at, step, seen) in case.steps() {
-        law(&books, step, seen).map_err(|text| Objection::at(at, text))?;
+        law(&books, step, seen).map_err(|text| Violation::at(at, text))?;
         books.note(step, seen);
     }
     Ok(())
 }
 
 /// R4: the first request that the primary gives a number is answered by a `Prepare` with the same view, number and digest.
-pub fn a_pre_prepare_is_answered(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_pre_prepare_is_answered(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8, subsequence(vec![1, 2, 3, 4], 1..4)).prop_map(|(faults, numbers)| {
         let pre_prepares = numbers
             .iter()
             .map(|seq| pre_prepare(0, *seq, *seq as Word, *seq as Word));
         [backup(faults)].into_iter().chain(pre_prepares).collect()
     });
-    trial.cases(32).forall(script, |case| follow(case, answers))
+    property.cases(32).forall(script, |case| follow(case, answers))
 }
 
 /// R4: once a number has a request, the backup prepares no other under it, whatever the primary says.
-pub fn a_number_keeps_its_first_request(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_number_keeps_its_first_request(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (1..3_u64, 1..4_u8).prop_map(|(seq, word)| pre_prepare(0, seq, word, word));
-    let verdict = trial.cases(64).forall(vec(step, 2..8), |case| {
+    let verdict = property.cases(64).forall(vec(step, 2..8), |case| {
         follow(case, |books, step, seen| refuses(books, step, seen, Refusal::Taken))
     });
-    unless_silent(trial, About::Answers, verdict)
+    unless_silent(property, About::Answers, verdict)
 }
 
 /// R4: a request whose digest is another's gets no answer, and takes no number.
-pub fn a_digest_must_be_that_of_the_request(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_digest_must_be_that_of_the_request(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (1..3_u64, 1..3_u8, 1..3_u8).prop_map(|(seq, word, digest)| pre_prepare(0, seq, word, digest));
-    trial.cases(64).forall(vec(step, 1..6), |case| {
+    property.cases(64).forall(vec(step, 1..6), |case| {
         follow(case, |books, step, seen| {
             refuses(books, step, seen, Refusal::WrongDigest).and_then(|()| answers(books, step, seen))
         })
@@ -152,7 +152,7 @@ pub fn a_digest_must_be_that_of_the_request(trial: &mut Trial<Script>) -> Verdic
 }
 
 /// R4, R5: messages of other views get no answer, and their voices do not count.
-pub fn other_views_do_not_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn other_views_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let views = || prop_oneof![Just(0_u64), Just(1), Just(4)];
     let first = views().prop_map(|view| pre_prepare(view, 1, 1, 1));
     let voices = vec((views(), 2..4_u64), 1..6);
@@ -160,27 +160,27 @@ pub fn other_views_do_not_count(trial: &mut Trial<Script>) -> Verdict {
         let voices = voices.iter().map(|(view, from)| prepare(voice(*view, 1, 1, *from)));
         [first].into_iter().chain(voices).collect()
     });
-    let verdict = trial.cases(128).forall(script, |case| {
+    let verdict = property.cases(128).forall(script, |case| {
         follow(case, |books, step, seen| {
             refuses(books, step, seen, Refusal::OtherView).and_then(|()| is_backed(books, step, seen))
         })
     });
-    unless_silent(trial, About::Answers, verdict)
+    unless_silent(property, About::Answers, verdict)
 }
 
 /// R5: a `Commit` needs `2f + 1` different replicas, not as many messages.
-pub fn voices_are_counted_by_replica(trial: &mut Trial<Script>) -> Verdict {
+pub fn voices_are_counted_by_replica(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
         // One fewer than needed, each as often as it likes; the primary has spoken already.
         let few = 2 * u64::from(faults);
         vec(prop_oneof![0..few, Just(0)], 1..12).prop_map(move |from| after_pre_prepare(faults, &from, 1))
     });
-    let verdict = trial.cases(128).forall(script, |case| follow(case, is_backed));
-    unless_silent(trial, About::Commits, verdict)
+    let verdict = property.cases(128).forall(script, |case| follow(case, is_backed));
+    unless_silent(property, About::Commits, verdict)
 }
 
 /// R5: voices for another digest do not count.
-pub fn voices_are_counted_by_digest(trial: &mut Trial<Script>) -> Verdict {
+pub fn voices_are_counted_by_digest(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
         let total = 3 * u64::from(faults) + 1;
         vec((2..total, 1..4_u8), 1..10).prop_map(move |voices| {
@@ -189,36 +189,36 @@ pub fn voices_are_counted_by_digest(trial: &mut Trial<Script>) -> Verdict {
             first.into_iter().chain(voices).collect()
         })
     });
-    let verdict = trial.cases(128).forall(script, |case| follow(case, is_backed));
-    unless_silent(trial, About::Commits, verdict)
+    let verdict = property.cases(128).forall(script, |case| follow(case, is_backed));
+    unless_silent(property, About::Commits, verdict)
 }
 
 /// R5: who is not in the group does not count.
-pub fn strangers_have_no_voice(trial: &mut Trial<Script>) -> Verdict {
+pub fn strangers_have_no_voice(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
         let total = 3 * u64::from(faults) + 1;
         vec(total..total + 9, 1..8).prop_map(move |from| after_pre_prepare(faults, &from, 1))
     });
-    let verdict = trial.cases(64).forall(script, |case| follow(case, is_backed));
-    unless_silent(trial, About::Commits, verdict)
+    let verdict = property.cases(64).forall(script, |case| follow(case, is_backed));
+    unless_silent(property, About::Commits, verdict)
 }
 
 /// R5: however many voices there are, nothing is prepared that the primary has not given that number.
-pub fn nothing_is_prepared_without_a_pre_prepare(trial: &mut Trial<Script>) -> Verdict {
+pub fn nothing_is_prepared_without_a_pre_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let voices = vec((0..4_u64, 1..3_u64), 1..10);
     let script = (option_of_pre_prepare(), voices).prop_map(|(first, voices)| {
         let voices = voices.iter().map(|(from, seq)| prepare(voice(0, *seq, 2, *from)));
         first.into_iter().chain(voices).collect()
     });
-    let verdict = trial.cases(64).forall(script, |case| {
+    let verdict = property.cases(64).forall(script, |case| {
         follow(case, |books, _, seen| match seen {
-            Seen::prepare(Some(Said::Commit(commit))) if !books.proposals.contains_key(&commit.seq) => {
+            Response::prepare(Some(Said::Commit(commit))) if !books.proposals.contains_key(&commit.seq) => {
                 Err("the primary has given that number to no request".to_owned())
             }
             _ => Ok(()),
         })
     });
-    unless_silent(trial, About::Commits, verdict)
+    unless_silent(property, About::Commits, verdict)
 }
 
 fn option_of_pre_prepare() -> impl Strategy<Value = Option<Step>> {
@@ -227,7 +227,7 @@ fn option_of_pre_prepare() -> impl Strategy<Value = Option<Step>> {
 }
 
 /// R5: the `Commit` comes as soon as a quorum has spoken, the backup and the primary among them: `f` replicas may be silent.
-pub fn a_commit_is_sent_though_some_are_silent(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_commit_is_sent_though_some_are_silent(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..4_u8).prop_flat_map(|faults| {
         let others: Vec<u64> = (2..3 * u64::from(faults) + 1).collect();
         let enough = 2 * usize::from(faults) - 1;
@@ -235,9 +235,9 @@ pub fn a_commit_is_sent_though_some_are_silent(trial: &mut Trial<Script>) -> Ver
             .prop_shuffle()
             .prop_map(move |from| after_pre_prepare(faults, &from, 1))
     });
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         follow(case, |books, step, seen| {
-            let (Step::prepare { voice }, Seen::prepare(said)) = (step, seen) else {
+            let (Step::prepare { voice }, Response::prepare(said)) = (step, seen) else {
                 return Ok(());
             };
             let is_due = books.proposals.get(&voice.seq) == Some(&voice.word)
@@ -259,12 +259,12 @@ pub fn a_commit_is_sent_though_some_are_silent(trial: &mut Trial<Script>) -> Ver
 }
 
 /// R5: whatever comes later or again, a number has one `Commit`.
-pub fn a_commit_is_sent_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_commit_is_sent_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let voices = vec(prop_oneof![4 => 2..4_u64, 1 => 0..2_u64], 3..12);
     let script = voices.prop_map(|from| after_pre_prepare(1, &from, 1));
-    let verdict = trial.cases(64).forall(script, |case| {
+    let verdict = property.cases(64).forall(script, |case| {
         follow(case, |books, _, seen| match seen {
-            Seen::prepare(Some(Said::Commit(voice)))
+            Response::prepare(Some(Said::Commit(voice)))
                 if books.committed.contains(&voice.seq) && books.proposals.contains_key(&voice.seq) =>
             {
                 Err("that Commit has been sent before".to_owned())
@@ -272,7 +272,7 @@ pub fn a_commit_is_sent_once(trial: &mut Trial<Script>) -> Verdict {
             _ => Ok(()),
         })
     });
-    unless_silent(trial, About::Commits, verdict)
+    unless_silent(property, About::Commits, verdict)
 }
 
 impl Books {
@@ -302,7 +302,7 @@ enum Refusal {
 }
 
 /// What the books say to a pre-prepare, and whether the backup answers it.
-fn first_phase(books: &Books, step: &Step, seen: &Seen) -> Option<(Option<Refusal>, bool)> {
+fn first_phase(books: &Books, step: &Step, seen: &Response) -> Option<(Option<Refusal>, bool)> {
     let (
         Step::pre_prepare {
             view,
@@ -310,7 +310,7 @@ fn first_phase(books: &Books, step: &Step, seen: &Seen) -> Option<(Option<Refusa
             word,
             digest,
         },
-        Seen::pre_prepare(said),
+        Response::pre_prepare(said),
     ) = (step, seen)
     else {
         return None;
@@ -327,7 +327,7 @@ fn first_phase(books: &Books, step: &Step, seen: &Seen) -> Option<(Option<Refusa
 }
 
 /// The backup must not answer for this reason.
-fn refuses(books: &Books, step: &Step, seen: &Seen, reason: Refusal) -> Result<(), String> {
+fn refuses(books: &Books, step: &Step, seen: &Response, reason: Refusal) -> Result<(), String> {
     let why = match reason {
         Refusal::OtherView => "the backup is in view 0, and answers",
         Refusal::WrongDigest => "the digest is not that of the request, and the backup answers",
@@ -340,8 +340,8 @@ fn refuses(books: &Books, step: &Step, seen: &Seen, reason: Refusal) -> Result<(
 }
 
 /// The backup must answer a pre-prepare that is right.
-fn answers(books: &Books, step: &Step, seen: &Seen) -> Result<(), String> {
-    let (Step::pre_prepare { view, seq, word, .. }, Seen::pre_prepare(said)) = (step, seen) else {
+fn answers(books: &Books, step: &Step, seen: &Response) -> Result<(), String> {
+    let (Step::pre_prepare { view, seq, word, .. }, Response::pre_prepare(said)) = (step, seen) else {
         return Ok(());
     };
     let right = Said::Prepare(voice(*view, *seq, *word, 1));
@@ -355,8 +355,8 @@ fn answers(books: &Books, step: &Step, seen: &Seen) -> Result<(), String> {
 }
 
 /// A `Commit` must be about what a quorum has said. What was never proposed is for another check.
-fn is_backed(books: &Books, step: &Step, seen: &Seen) -> Result<(), String> {
-    let (Step::prepare { voice: last }, Seen::prepare(Some(Said::Commit(commit)))) = (step, seen) else {
+fn is_backed(books: &Books, step: &Step, seen: &Response) -> Result<(), String> {
+    let (Step::prepare { voice: last }, Response::prepare(Some(Said::Commit(commit)))) = (step, seen) else {
         return Ok(());
     };
     match books.proposals.get(&commit.seq) {

@@ -1,14 +1,14 @@
 //! One backup in the third phase: when it executes, and what.
 
-use ex24_protocol::{Script, Seen, Step, steps::*};
-use judge::{Trial, Verdict};
+use ex24_protocol::{Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::backup::{after_pre_prepare, follow, voice};
-use crate::silence::{About, unless_silent};
+use crate::judge::backup::{after_pre_prepare, follow, voice};
+use crate::judge::silence::{About, unless_silent};
 
 /// R6: a prepared request is executed as soon as `2f + 1` replicas have committed it, the backup itself among them, and `on_commit` says so.
-pub fn a_quorum_of_commits_executes(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_quorum_of_commits_executes(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
         let others: Vec<u64> = (0..3 * u64::from(faults) + 1).filter(|from| *from != 1).collect();
         let enough = 2 * usize::from(faults);
@@ -16,10 +16,10 @@ pub fn a_quorum_of_commits_executes(trial: &mut Trial<Script>) -> Verdict {
             .prop_shuffle()
             .prop_map(move |from| [prepared(faults), committing(&from)].concat())
     });
-    let verdict = trial.cases(64).forall(script, |case| {
+    let verdict = property.cases(64).forall(script, |case| {
         let mut executed = 0;
         follow(case, |books, step, seen| {
-            let (Step::commit { voice }, Seen::commit(executes)) = (step, seen) else {
+            let (Step::commit { voice }, Response::commit(executes)) = (step, seen) else {
                 return Ok(());
             };
             let is_due = books.is_prepared(1)
@@ -34,11 +34,11 @@ pub fn a_quorum_of_commits_executes(trial: &mut Trial<Script>) -> Verdict {
             }
         })
     });
-    unless_silent(trial, About::Executions, verdict)
+    unless_silent(property, About::Executions, verdict)
 }
 
 /// R6: voices for another digest or view, of strangers, or of the same replica again do not make a quorum.
-pub fn fewer_commits_do_not(trial: &mut Trial<Script>) -> Verdict {
+pub fn fewer_commits_do_not(property: &mut PropertyRunner<Script>) -> Verdict {
     let odd = prop_oneof![
         3 => (Just(0_u64), 1..3_u8, 0..4_u64),
         1 => (Just(1_u64), Just(1_u8), 0..4_u64),
@@ -51,9 +51,9 @@ pub fn fewer_commits_do_not(trial: &mut Trial<Script>) -> Verdict {
             .map(|(view, word, from)| commit(voice(*view, 1, *word, *from)));
         prepared(1).into_iter().chain(commits).collect()
     });
-    let verdict = trial.cases(192).forall(script, |case| {
+    let verdict = property.cases(192).forall(script, |case| {
         follow(case, |books, step, seen| {
-            let (Step::commit { voice }, Seen::commit(true)) = (step, seen) else {
+            let (Step::commit { voice }, Response::commit(true)) = (step, seen) else {
                 return Ok(());
             };
             if !books.is_prepared(1) {
@@ -72,11 +72,11 @@ pub fn fewer_commits_do_not(trial: &mut Trial<Script>) -> Verdict {
             Ok(())
         })
     });
-    unless_silent(trial, About::Executions, verdict)
+    unless_silent(property, About::Executions, verdict)
 }
 
 /// R6: without a pre-prepare, or without a quorum that prepared it, no number of commits executes a request.
-pub fn what_was_not_prepared_is_not_executed(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_was_not_prepared_is_not_executed(property: &mut PropertyRunner<Script>) -> Verdict {
     let commits = vec(prop_oneof![0..4_u64, Just(0), Just(2), Just(3)], 3..8);
     let script = (any::<bool>(), commits).prop_map(|(has_request, from)| {
         let first = if has_request {
@@ -86,11 +86,11 @@ pub fn what_was_not_prepared_is_not_executed(trial: &mut Trial<Script>) -> Verdi
         };
         [first, committing(&from), vec![executed()]].concat()
     });
-    let verdict = trial.cases(64).forall(script, |case| {
+    let verdict = property.cases(64).forall(script, |case| {
         follow(case, |books, _, seen| {
             let executes = match seen {
-                Seen::commit(executes) => *executes,
-                Seen::executed(log) => !log.is_empty(),
+                Response::commit(executes) => *executes,
+                Response::executed(log) => !log.is_empty(),
                 _ => false,
             };
             if executes && !books.is_prepared(1) {
@@ -99,11 +99,11 @@ pub fn what_was_not_prepared_is_not_executed(trial: &mut Trial<Script>) -> Verdi
             Ok(())
         })
     });
-    unless_silent(trial, About::Logs, verdict)
+    unless_silent(property, About::Logs, verdict)
 }
 
 /// R6: requests are executed in the order of their numbers, without gaps, once each.
-pub fn requests_are_executed_in_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let numbers = Just(vec![1_u64, 2, 3, 4]).prop_shuffle();
     let script = numbers.prop_map(|numbers| {
         let one = |seq: &u64| {
@@ -116,9 +116,9 @@ pub fn requests_are_executed_in_order(trial: &mut Trial<Script>) -> Verdict {
         };
         numbers.iter().flat_map(one).collect()
     });
-    trial.cases(24).forall(script, |case| {
+    property.cases(24).forall(script, |case| {
         follow(case, |books, _, seen| {
-            let Seen::executed(log) = seen else { return Ok(()) };
+            let Response::executed(log) = seen else { return Ok(()) };
             // All that it was told of is committed, but for what a shorter story lacks.
             let is_committed = |seq: &u64| {
                 let word = books.proposals.get(seq);

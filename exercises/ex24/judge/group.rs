@@ -2,23 +2,25 @@
 
 use std::collections::BTreeMap;
 
-use ex24_protocol::{Lie, Log, Logs, Name, Place, Reach, Script, Seen, Step, Traitors, Word, steps::*, traitors_of};
-use judge::{Case, Objection};
+use ex24_protocol::{
+    Lie, Log, Logs, Name, Place, Reach, Response, Script, Step, Traitors, Word, steps::*, traitors_of,
+};
+use judge::{Case, Violation};
 
 /// Everybody.
 pub const ALL: Reach = Reach::MAX;
 
 /// The logs that changed in a step.
-fn logs(seen: &Seen) -> &Logs {
+fn logs(seen: &Response) -> &Logs {
     const NONE: &Logs = &Logs::new();
     match seen {
-        Seen::tell(logs) | Seen::replay(logs) | Seen::settle(logs) | Seen::lie(logs) => logs,
+        Response::tell(logs) | Response::replay(logs) | Response::settle(logs) | Response::lie(logs) => logs,
         _ => NONE,
     }
 }
 
 /// No two honest replicas execute different requests under one number, and what was executed stays as it is.
-pub fn agree(case: &Case<'_, Script>) -> Result<(), Objection> {
+pub fn agree(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut first = BTreeMap::<u64, (Place, Word)>::new();
     let mut before = BTreeMap::<Place, &Log>::new();
     for (at, step, seen) in case.steps() {
@@ -31,14 +33,14 @@ pub fn agree(case: &Case<'_, Script>) -> Result<(), Objection> {
                 let (other, known) = *first.entry(*seq).or_insert((*place, *word));
                 if known != *word {
                     let text = format!("r{place} executes request {word} as number {seq}, r{other} request {known}");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
             if before
                 .insert(*place, log)
                 .is_some_and(|before| !log.starts_with(before))
             {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("r{place} has executed something before what it executed first"),
                 ));
@@ -69,15 +71,15 @@ fn honest<'a>(faults: u8, traitors: Traitors) -> BTreeMap<Place, &'a [(u64, Word
 }
 
 /// In the end all honest replicas have executed exactly what replica 0, which leads view 0, has given numbers.
-pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Objection> {
+pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Violation> {
     agree(case)?;
     let mut right = Log::new();
     let mut last = 0;
     for (at, step, seen) in case.steps() {
         last = at;
-        if let (Step::propose { place: 0, word }, Seen::propose(proposes)) = (step, seen) {
+        if let (Step::propose { place: 0, word }, Response::propose(proposes)) = (step, seen) {
             if !proposes {
-                return Err(Objection::at(at, "r0 leads the view, and gives the request no number"));
+                return Err(Violation::at(at, "r0 leads the view, and gives the request no number"));
             }
             if right.iter().any(|(_, had)| had == word) {
                 // Only a story that is being shortened has a request twice. Whether that is executed twice is left open.
@@ -87,7 +89,7 @@ pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Objection> {
         }
     }
     match ending(case).iter().find(|(_, log)| **log != right) {
-        Some((place, log)) => Err(Objection::at(
+        Some((place, log)) => Err(Violation::at(
             last,
             format!("in the end r{place} has executed {log:?} instead of {right:?}"),
         )),
@@ -96,7 +98,7 @@ pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// In the end all honest replicas have executed these requests, and whatever any of them has, alike.
-pub fn all_have(case: &Case<'_, Script>, words: &[Word]) -> Result<(), Objection> {
+pub fn all_have(case: &Case<'_, Script>, words: &[Word]) -> Result<(), Violation> {
     agree(case)?;
     let last = case.steps().count().saturating_sub(1);
     let logs = ending(case);
@@ -105,11 +107,11 @@ pub fn all_have(case: &Case<'_, Script>, words: &[Word]) -> Result<(), Objection
         let missing = words.iter().find(|word| !log.iter().any(|(_, had)| had == *word));
         if let Some(word) = missing {
             let text = format!("in the end r{place} has not executed request {word}, but {log:?}");
-            return Err(Objection::at(last, text));
+            return Err(Violation::at(last, text));
         }
         if *log != longest {
             let text = format!("in the end r{place} has executed {log:?}, another {longest:?}");
-            return Err(Objection::at(last, text));
+            return Err(Violation::at(last, text));
         }
     }
     Ok(())

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use ex24_protocol::{Certificate, Phase, Place, Script, Seen, Step, Word, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex24_protocol::{Certificate, Phase, Place, Response, Script, Step, Word, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 /// R14: a leader that has its certificates gets a vote in each phase.
-pub fn a_justified_message_gets_a_vote(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_justified_message_gets_a_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
         let group: Vec<Place> = (0..=3 * faults).collect();
         let signers = subsequence(group, 2 * usize::from(faults) + 1);
@@ -15,11 +15,11 @@ pub fn a_justified_message_gets_a_vote(trial: &mut Trial<Script>) -> Verdict {
             [vec![voter(faults)], phases(view, node, None, 3, &signers)].concat()
         })
     });
-    trial.cases(48).forall(script, as_settled)
+    property.cases(48).forall(script, as_settled)
 }
 
 /// R14: from the second phase on, a message without the votes of a quorum in the phase before gets none, and decides nothing.
-pub fn a_phase_needs_its_certificate(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_phase_needs_its_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let flaws = vec(vec(0..7_u8, 1..4), 1..4);
     let script = flaws.prop_map(|flaws| {
         let (view, node) = (2, 1);
@@ -42,7 +42,7 @@ pub fn a_phase_needs_its_certificate(trial: &mut Trial<Script>) -> Verdict {
         }
         script
     });
-    trial.cases(128).forall(script, as_settled)
+    property.cases(128).forall(script, as_settled)
 }
 
 /// A certificate with a flaw, or none.
@@ -62,7 +62,7 @@ fn spoil(right: &Certificate, flaw: u8) -> Option<Certificate> {
 }
 
 /// R15: in a view, a replica votes for one proposal.
-pub fn a_view_has_one_proposal(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_view_has_one_proposal(property: &mut PropertyRunner<Script>) -> Verdict {
     let views = vec(Just(vec![1_u8, 2, 3]).prop_shuffle(), 1..4);
     let script = views.prop_map(|views| {
         let all = (1..).zip(views);
@@ -73,16 +73,16 @@ pub fn a_view_has_one_proposal(trial: &mut Trial<Script>) -> Verdict {
         })
         .collect()
     });
-    trial.cases(24).forall(script, as_settled)
+    property.cases(24).forall(script, as_settled)
 }
 
 /// R15: a replica that is locked votes for nothing else, until it sees a certificate of a later view.
-pub fn a_lock_holds_until_a_later_certificate(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(192).forall(views(|_| Vec::new()), as_settled)
+pub fn a_lock_holds_until_a_later_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(192).forall(views(|_| Vec::new()), as_settled)
 }
 
 /// R15: what is not a certificate of a later view for the proposal releases no lock.
-pub fn a_lock_needs_a_true_certificate(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_lock_needs_a_true_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let lock_view = 2;
     let flaws = [
         certificate(Phase::Prepare, 3, 2, &[0, 1]),
@@ -96,19 +96,19 @@ pub fn a_lock_needs_a_true_certificate(trial: &mut Trial<Script>) -> Verdict {
         let first = phases(lock_view, 1, None, 2, &[0, 1, 2]);
         [first, vec![process(Phase::Prepare, 4, 2, Some(flaw))]].concat()
     });
-    trial.every(scripts.into(), as_settled)
+    property.every(scripts.into(), as_settled)
 }
 
 /// R14, R15: the third phase locks, the second does not; each keeps its certificate.
-pub fn certificates_are_kept_by_phase(trial: &mut Trial<Script>) -> Verdict {
+pub fn certificates_are_kept_by_phase(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = views(|step| vec![step, lock(), prepared()]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         same_about(case, |_, step| matches!(step, Step::lock {} | Step::prepared {}))
     })
 }
 
 /// R15: once a replica has voted in a view, messages of earlier ones get no vote and release no lock.
-pub fn old_views_are_over(trial: &mut Trial<Script>) -> Verdict {
+pub fn old_views_are_over(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..5_u64, 1..3_u8, 1..3_usize).prop_flat_map(|(view, node, depth)| {
         (1..view, 1..4_u8).prop_map(move |(old, other)| {
             let now = phases(view, node, None, depth, &[0, 1, 2]);
@@ -116,25 +116,25 @@ pub fn old_views_are_over(trial: &mut Trial<Script>) -> Verdict {
             [now, then, vec![lock()]].concat()
         })
     });
-    trial.cases(64).forall(script, as_settled)
+    property.cases(64).forall(script, as_settled)
 }
 
 /// As the reference votes, up to the first answer that is left open: to a proposal with a worthless certificate that no lock forbids a vote for,
 /// and to what the replica has voted for already. No script has these from the start, but a story may come to them while it is shortened.
-fn as_settled(case: &Case<'_, Script>) -> Result<(), Objection> {
-    same(case).or_else(|objection| match case.steps().nth(objection.step) {
-        Some((_, step, Seen::process(None))) if is_worthless(step) => Ok(()),
+fn as_settled(case: &Case<'_, Script>) -> Result<(), Violation> {
+    matches_reference(case).or_else(|violation| match case.steps().nth(violation.step) {
+        Some((_, step, Response::process(None))) if is_worthless(step) => Ok(()),
         Some((at, step, _)) if is_behind(case, at, step) => Ok(()),
-        _ => Err(objection),
+        _ => Err(violation),
     })
 }
 
 /// These steps return what the reference returns. A wrong answer to others is for another check.
-pub fn same_about(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) -> Result<(), Objection> {
+pub fn same_about(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) -> Result<(), Violation> {
     let expected = case.expected();
     let mut steps = case.steps();
     match steps.find(|(at, step, seen)| is_about(*at, step) && **seen != expected[*at]) {
-        Some((at, ..)) => Err(Objection::at(
+        Some((at, ..)) => Err(Violation::at(
             at,
             "the answer differs from what the contract determines",
         )),
@@ -155,7 +155,7 @@ fn is_behind(case: &Case<'_, Script>, at: usize, step: &Step) -> bool {
                 node: other,
                 ..
             },
-            Seen::process(Some(_)),
+            Response::process(Some(_)),
         ) => then == view && (voted > phase || (voted, other) == (phase, node)),
         _ => false,
     })

@@ -1,13 +1,13 @@
 //! What traitors must not prevent: an honest primary gets its requests executed, by all honest replicas, once, in order.
 
 use ex24_protocol::{Lie, Name, Script, Step, Traitors, steps::*};
-use judge::{Trial, Verdict};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
-use crate::group::{ALL, follow_the_primary};
+use crate::judge::group::{ALL, follow_the_primary};
 
 /// R10: `f` replicas are silent, and the others go on.
-pub fn an_honest_primary_is_followed(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_honest_primary_is_followed(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8, vec(any::<bool>(), 1..5)).prop_map(|(faults, pauses)| {
         let requests = (1..).zip(pauses).flat_map(|(word, pause)| {
             let pause = pause.then(settle);
@@ -15,22 +15,22 @@ pub fn an_honest_primary_is_followed(trial: &mut Trial<Script>) -> Verdict {
         });
         [group(faults, Traitors::Last)].into_iter().chain(requests).collect()
     });
-    trial.cases(24).forall_then(script, &[settle()], follow_the_primary)
+    property.cases(24).forall_then(script, &[settle()], follow_the_primary)
 }
 
 /// R8, R10: all execute what an honest primary proposes, also if a `Prepare` or a `Commit` comes before what it is about.
-pub fn messages_may_come_in_any_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn messages_may_come_in_any_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let talk = (0..3_u8, 0..3_u8).prop_map(|(from, to)| tell(from, to));
-    trial
+    property
         .cases(128)
         .forall_then(among_requests(talk), &[settle()], follow_the_primary)
 }
 
 /// R6, R10: all execute what an honest primary proposes, once, also if messages come more than once.
-pub fn messages_may_come_again(trial: &mut Trial<Script>) -> Verdict {
+pub fn messages_may_come_again(property: &mut PropertyRunner<Script>) -> Verdict {
     let again = (0..3_u8, 0..3_u8).prop_map(|(from, to)| replay(from, to));
     let talk = prop_oneof![3 => again, 1 => Just(settle())];
-    trial.cases(64).forall_then(
+    property.cases(64).forall_then(
         among_requests(talk),
         &[replay(0, 1), replay(1, 2), settle()],
         follow_the_primary,
@@ -38,14 +38,14 @@ pub fn messages_may_come_again(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9, R10: all execute what an honest primary proposes, also if a traitor speaks for other requests, in any name.
-pub fn liars_do_not_stop_the_others(trial: &mut Trial<Script>) -> Verdict {
+pub fn liars_do_not_stop_the_others(property: &mut PropertyRunner<Script>) -> Verdict {
     let name = prop_oneof![Just(Name::Own), (0..9_u8).prop_map(Name::Of)];
     let said = (name, 1..4_u64, 1..9_u8, any::<bool>()).prop_map(|(name, seq, word, commits)| match commits {
         true => Lie::Commit(name, 0, seq, word),
         false => Lie::Prepare(name, 0, seq, word),
     });
     let talk = prop_oneof![5 => said.prop_map(|said| lie(0, ALL, said)), 1 => Just(settle())];
-    trial
+    property
         .cases(96)
         .forall_then(among_requests(talk), &[settle()], follow_the_primary)
 }

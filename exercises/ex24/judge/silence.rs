@@ -1,10 +1,10 @@
 //! Replicas that say nothing. Most laws forbid something, so they hold for whoever never answers, executes or changes its view.
 
-use ex24_protocol::{Lie, Name, Script, Seen, Step, Traitors, Usurpation, steps::*};
-use judge::{Trial, Verdict};
+use ex24_protocol::{Lie, Name, Response, Script, Step, Traitors, Usurpation, steps::*};
+use judge::{PropertyRunner, Verdict};
 
-use crate::backup::{after_pre_prepare, voice};
-use crate::group::{ALL, change_view, change_view_with_a_traitor};
+use crate::judge::backup::{after_pre_prepare, voice};
+use crate::judge::group::{ALL, change_view, change_view_with_a_traitor};
 
 /// What a law is about: what has to happen at least once for the law to say anything.
 #[derive(Clone, Copy)]
@@ -69,13 +69,13 @@ impl About {
         }
     }
 
-    fn happens(self, seen: &Seen) -> bool {
+    fn happens(self, seen: &Response) -> bool {
         match (self, seen) {
-            (Self::Answers, Seen::pre_prepare(said)) | (Self::Commits, Seen::prepare(said)) => said.is_some(),
-            (Self::Executions | Self::Logs, Seen::commit(executes)) => *executes,
-            (Self::Logs, Seen::executed(log)) => !log.is_empty(),
-            (Self::Agreement, Seen::lie(logs) | Seen::settle(logs)) => !logs.is_empty(),
-            (Self::NewViews | Self::Followers, Seen::view(view)) => *view > 0,
+            (Self::Answers, Response::pre_prepare(said)) | (Self::Commits, Response::prepare(said)) => said.is_some(),
+            (Self::Executions | Self::Logs, Response::commit(executes)) => *executes,
+            (Self::Logs, Response::executed(log)) => !log.is_empty(),
+            (Self::Agreement, Response::lie(logs) | Response::settle(logs)) => !logs.is_empty(),
+            (Self::NewViews | Self::Followers, Response::view(view)) => *view > 0,
             _ => false,
         }
     }
@@ -103,7 +103,7 @@ fn new_views() -> Vec<Step> {
 }
 
 /// The verdict on a law, unless it passed because there is nothing that it could be about.
-pub fn unless_silent(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Verdict {
+pub fn unless_silent(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let (script, text) = about.script();
-    trial.unless_idle(verdict, &script, text, |seen| about.happens(seen))
+    property.require_progress(verdict, &script, text, |seen| about.happens(seen))
 }

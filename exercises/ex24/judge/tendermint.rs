@@ -3,49 +3,51 @@
 use std::collections::BTreeMap;
 
 use ex24_protocol::{Script, Step, Word, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::hotstuff::same_about;
+use crate::judge::hotstuff::same_about;
 
 /// R16: a round that fails is followed by the next, a decision by round 0 of the next height.
-pub fn rounds_and_heights_are_counted(trial: &mut Trial<Script>) -> Verdict {
+pub fn rounds_and_heights_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => Just(next_round()), 2 => (1..5_u8).prop_map(decide)];
     let script = vec(step, 1..12).prop_map(|steps| {
         let looks = steps.into_iter().flat_map(|step| [step, position()]);
         looks.chain([decisions()]).collect()
     });
-    trial.cases(48).forall(script, |case| as_settled(case, |_, _| true))
+    property.cases(48).forall(script, |case| as_settled(case, |_, _| true))
 }
 
 /// R16: propose, prevote, precommit; then the next round or height begins anew.
-pub fn a_round_goes_through_its_phases(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_round_goes_through_its_phases(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = rounds().prop_map(|steps| steps.into_iter().flat_map(|step| [step, stage()]).collect());
-    trial.cases(48).forall(script, |case| {
+    property.cases(48).forall(script, |case| {
         as_settled(case, |_, step| matches!(step, Step::stage {}))
     })
 }
 
 /// R17: a polka locks its value and its round, whatever was locked before; a failed round changes no lock.
-pub fn a_polka_locks(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_polka_locks(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = rounds().prop_map(|steps| steps.into_iter().flat_map(|step| [step, locked()]).collect());
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         as_settled(case, |_, step| matches!(step, Step::locked {}))
     })
 }
 
 /// R17: a replica that is locked prevotes for its value, or for one that had a polka since, and for nothing else.
-pub fn a_lock_decides_the_vote(trial: &mut Trial<Script>) -> Verdict {
-    trial.cases(192).forall(rounds(), |case| as_settled(case, |_, _| true))
+pub fn a_lock_decides_the_vote(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(192)
+        .forall(rounds(), |case| as_settled(case, |_, _| true))
 }
 
 /// R17: a decision ends the lock: at the next height any value can be voted for.
-pub fn a_new_height_is_free(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_height_is_free(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (rounds(), 1..4_u8, 1..4_u8).prop_map(|(steps, decided, next)| {
         let ending = [decide(decided), locked(), prevote(next, None)];
         steps.into_iter().chain(ending).collect()
     });
-    trial.cases(48).forall(script, |case| {
+    property.cases(48).forall(script, |case| {
         let mut steps = case.steps();
         let decision = steps.position(|(_, step, _)| matches!(step, Step::decide { .. }));
         as_settled(case, |at, _| decision.is_some_and(|decision| at > decision))
@@ -54,7 +56,7 @@ pub fn a_new_height_is_free(trial: &mut Trial<Script>) -> Verdict {
 
 /// These steps return what the reference returns, in stories that can happen. While one is shortened, rounds may run into each other: then a
 /// replica gets two proposals in a round, or one that had its polka in a round to come, and what it answers is left open.
-fn as_settled(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) -> Result<(), Objection> {
+fn as_settled(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) -> Result<(), Violation> {
     let (mut round, mut has_proposal) = (0, false);
     let mut polkas = BTreeMap::<u32, Word>::new();
     for (_, step, _) in case.steps() {

@@ -3,14 +3,14 @@
 //! The traitors do all that can help them: they speak for every request, to everybody, before and after the others.
 
 use ex24_protocol::{Lie, Name, Place, Reach, Script, Step, Traitors, Word, steps::*};
-use judge::{Objection, Trial, Verdict};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::group::{ALL, agree, ending};
-use crate::silence::{About, unless_silent};
+use crate::judge::group::{ALL, agree, ending};
+use crate::judge::silence::{About, unless_silent};
 
 /// R9: a primary that gives a number to different requests, one for each half, does not split the replicas.
-pub fn a_primary_cannot_say_two_things(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_primary_cannot_say_two_things(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = splits().map(|(faults, some)| {
         let halves = [
             group(faults, Traitors::First),
@@ -19,12 +19,12 @@ pub fn a_primary_cannot_say_two_things(trial: &mut Trial<Script>) -> Verdict {
         ];
         stir(&halves, faults, &[Name::Own], &[1, 2])
     });
-    let verdict = trial.every(scripts.collect(), agree);
-    unless_silent(trial, About::Agreement, verdict)
+    let verdict = property.every(scripts.collect(), agree);
+    unless_silent(property, About::Agreement, verdict)
 }
 
 /// R4, R9: one digest, and different requests with it: a replica that does not look executes something else than the others.
-pub fn a_digest_does_not_stand_for_two_requests(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_digest_does_not_stand_for_two_requests(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = splits().map(|(faults, some)| {
         let halves = [
             group(faults, Traitors::First),
@@ -33,12 +33,12 @@ pub fn a_digest_does_not_stand_for_two_requests(trial: &mut Trial<Script>) -> Ve
         ];
         stir(&halves, faults, &[Name::Own], &[1])
     });
-    let verdict = trial.every(scripts.collect(), agree);
-    unless_silent(trial, About::Agreement, verdict)
+    let verdict = property.every(scripts.collect(), agree);
+    unless_silent(property, About::Agreement, verdict)
 }
 
 /// R8, R9: what a traitor says in the names of others is not theirs.
-pub fn nobody_speaks_for_others(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_speaks_for_others(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = splits().map(|(faults, some)| {
         let halves = [
             group(faults, Traitors::First),
@@ -48,32 +48,32 @@ pub fn nobody_speaks_for_others(trial: &mut Trial<Script>) -> Verdict {
         let names: Vec<Name> = (0..=3 * faults).map(Name::Of).collect();
         stir(&halves, faults, &names, &[1, 2])
     });
-    let verdict = trial.every(scripts.collect(), agree);
-    unless_silent(trial, About::Agreement, verdict)
+    let verdict = property.every(scripts.collect(), agree);
+    unless_silent(property, About::Agreement, verdict)
 }
 
 /// R8, R9: a replica that does not lead the view gives no numbers.
-pub fn only_the_primary_gives_numbers(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_the_primary_gives_numbers(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..8_u16).prop_map(|some| {
         let usurper = [group(1, Traitors::Last), lie(0, some, number_one(2, 2))];
         let mut script = stir(&usurper, 1, &[Name::Own], &[2]);
         script.push(propose(0, 1));
         script
     });
-    let verdict = trial.cases(24).forall_then(script, &[settle()], |case| {
+    let verdict = property.cases(24).forall_then(script, &[settle()], |case| {
         agree(case)?;
         let usurped = ending(case)
             .into_iter()
             .find(|(_, log)| log.iter().any(|(_, word)| *word == 2));
         match usurped {
-            Some((place, _)) => Err(Objection::at(
+            Some((place, _)) => Err(Violation::at(
                 case.steps().count() - 1,
                 format!("r{place} has executed request 2, which the primary gave no number"),
             )),
             None => Ok(()),
         }
     });
-    unless_silent(trial, About::Agreement, verdict)
+    unless_silent(property, About::Agreement, verdict)
 }
 
 /// Groups with one and two traitors, and a part of the replicas: each part of the three honest ones, some of the five.

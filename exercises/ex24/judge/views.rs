@@ -2,38 +2,38 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex24_protocol::{Lie, Name, Place, Script, Seen, Step, Traitors, Usurpation, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex24_protocol::{Lie, Name, Place, Response, Script, Step, Traitors, Usurpation, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::backup::{after_pre_prepare, voice};
-use crate::group::{ALL, agree, all_have, change_view, change_view_with_a_traitor, ending};
-use crate::silence::{About, unless_silent};
+use crate::judge::backup::{after_pre_prepare, voice};
+use crate::judge::group::{ALL, agree, all_have, change_view, change_view_with_a_traitor, ending};
+use crate::judge::silence::{About, unless_silent};
 
 /// The request that is asked for once a new view stands.
 const AFTERWARDS: u8 = 7;
 
 /// R11: as many different replicas as the quorum have to want a view.
-pub fn votes_are_counted_by_replica(trial: &mut Trial<Script>) -> Verdict {
+pub fn votes_are_counted_by_replica(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => (1..4_u64, 0..4_u64).prop_map(|(view, from)| vote(view, from)),
         2 => (1..4_u64).prop_map(is_complete),
     ];
     let script = (2..5_u32, vec(step, 3..16)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
-    trial.cases(96).forall(script, counted)
+    property.cases(96).forall(script, counted)
 }
 
 /// R11: a view is entered once enough replicas want it, and only if it is later than the present one.
-pub fn views_only_move_forward(trial: &mut Trial<Script>) -> Verdict {
+pub fn views_only_move_forward(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => (1..4_u64, 0..4_u64).prop_map(|(view, from)| vote(view, from)),
         2 => (0..4_u64).prop_map(complete),
     ];
     let script = vec(step, 6..28).prop_map(|steps| [vec![votes(2)], steps].concat());
-    trial.cases(96).forall(script, counted)
+    property.cases(96).forall(script, counted)
 }
 
-fn counted(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn counted(case: &Case<'_, Script>) -> Result<(), Violation> {
     let (mut quorum, mut current) = (3, 0);
     let mut voters = BTreeMap::<u64, BTreeSet<u64>>::new();
     for (at, step, seen) in case.steps() {
@@ -44,15 +44,15 @@ fn counted(case: &Case<'_, Script>) -> Result<(), Objection> {
                 voters.clear();
             }
             (Step::vote { view, from }, _) => drop(voters.entry(*view).or_default().insert(*from)),
-            (Step::is_complete { view }, Seen::is_complete(complete)) if *complete != enough(view) => {
+            (Step::is_complete { view }, Response::is_complete(complete)) if *complete != enough(view) => {
                 let text = format!("{:?} want view {view}, {quorum} must", voters.get(view));
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
-            (Step::complete { view }, Seen::complete(moves)) => {
+            (Step::complete { view }, Response::complete(moves)) => {
                 let right = enough(view) && *view > current;
                 if *moves != right {
                     let text = format!("from view {current}, {:?} want {view}, {quorum} must", voters.get(view));
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
                 current = if right { *view } else { current };
             }
@@ -63,7 +63,7 @@ fn counted(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R12: when the primary is silent, the next honest one gets requests executed.
-pub fn a_new_primary_takes_over(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_primary_takes_over(property: &mut PropertyRunner<Script>) -> Verdict {
     let one = [
         vec![group(1, Traitors::First)],
         change_view(&[1, 2, 3]),
@@ -78,11 +78,11 @@ pub fn a_new_primary_takes_over(trial: &mut Trial<Script>) -> Verdict {
         vec![propose(2, AFTERWARDS), settle(), view(2), view(6)],
     ];
     for (reached, script) in [(1, one.concat()), (2, two.concat())] {
-        let verdict = trial.scene(&script, |case| {
+        let verdict = property.scene(&script, |case| {
             all_have(case, &[AFTERWARDS])?;
             let mut steps = case.steps();
-            match steps.find(|(_, _, seen)| matches!(seen, Seen::view(view) if *view != reached)) {
-                Some((at, ..)) => Err(Objection::at(at, format!("it follows the primary of view {reached}"))),
+            match steps.find(|(_, _, seen)| matches!(seen, Response::view(view) if *view != reached)) {
+                Some((at, ..)) => Err(Violation::at(at, format!("it follows the primary of view {reached}"))),
                 None => Ok(()),
             }
         });
@@ -94,14 +94,14 @@ pub fn a_new_primary_takes_over(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R13: whatever any honest replica has executed is executed by all, under its number, though a traitor claims that there was nothing.
-pub fn what_was_executed_survives(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_was_executed_survives(property: &mut PropertyRunner<Script>) -> Verdict {
     for order in [[0, 1, 2], [1, 2, 0], [2, 0, 1]] {
         // The view changes of the traitor and of the first two are a quorum.
         let ending = [
             change_view_with_a_traitor(&order, 1),
             vec![propose(1, AFTERWARDS), settle()],
         ];
-        let verdict = trial
+        let verdict = property
             .cases(64)
             .forall_then(half_done(), &ending.concat(), |case| all_have(case, &[AFTERWARDS]));
         if verdict != Verdict::Passed {
@@ -121,7 +121,7 @@ fn half_done() -> impl Strategy<Value = Vec<Step>> {
 
 /// R13: a number was prepared for one request in view 0, by a single replica, and for another in view 1, where it was executed: view 2
 /// repeats the latter.
-pub fn the_latest_view_decides(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_latest_view_decides(property: &mut PropertyRunner<Script>) -> Verdict {
     let helps = |view, word, some| {
         let prepare = Lie::Prepare(Name::Own, view, 1, word);
         let commit = Lie::Commit(Name::Own, view, 1, word);
@@ -143,11 +143,11 @@ pub fn the_latest_view_decides(trial: &mut Trial<Script>) -> Verdict {
         change_view_with_a_traitor(&[0, 1, 2], 2),
         vec![propose(2, AFTERWARDS), settle()],
     ];
-    trial.scene(&script.concat(), |case| all_have(case, &[2, AFTERWARDS]))
+    property.scene(&script.concat(), |case| all_have(case, &[2, AFTERWARDS]))
 }
 
 /// R13: what was prepared as number 2 stays there, though nothing was as number 1; and requests go on after it.
-pub fn numbers_that_were_skipped_are_filled(trial: &mut Trial<Script>) -> Verdict {
+pub fn numbers_that_were_skipped_are_filled(property: &mut PropertyRunner<Script>) -> Verdict {
     let second = Lie::PrePrepare {
         view: 0,
         seq: 2,
@@ -159,11 +159,11 @@ pub fn numbers_that_were_skipped_are_filled(trial: &mut Trial<Script>) -> Verdic
         change_view(&[1, 2, 3]),
         vec![propose(1, AFTERWARDS), settle()],
     ];
-    trial.scene(&script.concat(), |case| all_have(case, &[1, AFTERWARDS]))
+    property.scene(&script.concat(), |case| all_have(case, &[1, AFTERWARDS]))
 }
 
 /// R12, R13: a traitor claims that a request was prepared, and has no quorum to show for it, or one that spoke for another request.
-pub fn a_claim_needs_its_proof(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_claim_needs_its_proof(property: &mut PropertyRunner<Script>) -> Verdict {
     let other = Lie::PrePrepare {
         view: 0,
         seq: 1,
@@ -178,13 +178,13 @@ pub fn a_claim_needs_its_proof(trial: &mut Trial<Script>) -> Verdict {
             change_view(&[1, 2, 3]),
             vec![propose(1, AFTERWARDS), settle()],
         ];
-        let verdict = trial.scene(&script.concat(), |case| {
+        let verdict = property.scene(&script.concat(), |case| {
             let logs = ending(case);
             let fooled = logs.iter().find(|(_, log)| log.iter().any(|(_, word)| *word == 2));
             match fooled {
                 Some((place, _)) => {
                     let last = case.steps().count() - 1;
-                    Err(Objection::at(
+                    Err(Violation::at(
                         last,
                         format!("r{place} executes request 2, which was never prepared"),
                     ))
@@ -200,7 +200,7 @@ pub fn a_claim_needs_its_proof(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9, R13: some replicas hear more than others, in one view after another, and the traitor helps a few: what any has executed stays.
-pub fn several_views_agree(trial: &mut Trial<Script>) -> Verdict {
+pub fn several_views_agree(property: &mut PropertyRunner<Script>) -> Verdict {
     let views = (talk(), talk(), talk(), talk(), talk());
     let script = views.prop_map(|(zero, first, one, second, two)| {
         let begins = |view: Place, talk: Vec<Step>| {
@@ -217,8 +217,8 @@ pub fn several_views_agree(trial: &mut Trial<Script>) -> Verdict {
         ]
         .concat()
     });
-    let verdict = trial.cases(160).forall_then(script, &[settle()], agree);
-    unless_silent(trial, About::Agreement, verdict)
+    let verdict = property.cases(160).forall_then(script, &[settle()], agree);
+    unless_silent(property, About::Agreement, verdict)
 }
 
 /// What some of the three honest replicas say reaches others, or comes back to them; the traitor agrees with everything, to some.
@@ -229,7 +229,7 @@ fn talk() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R12: one honest replica and the traitors are no quorum, whatever names they use.
-pub fn a_few_do_not_change_the_view(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_few_do_not_change_the_view(property: &mut PropertyRunner<Script>) -> Verdict {
     let names = vec((0..9_u8).prop_map(Name::Of), 0..6);
     let script = (0..3_u8, names).prop_map(|(alone, names)| {
         let lies = [Name::Own].into_iter().chain(names);
@@ -237,21 +237,21 @@ pub fn a_few_do_not_change_the_view(trial: &mut Trial<Script>) -> Verdict {
         let steps = lies.chain([suspect(alone), settle()]);
         steps.chain((0..3).map(view)).collect()
     });
-    let verdict = trial.cases(48).forall(script, |case| {
+    let verdict = property.cases(48).forall(script, |case| {
         for (at, _, seen) in case.steps() {
-            if let Seen::view(view) = seen
+            if let Response::view(view) = seen
                 && *view != 0
             {
-                return Err(Objection::at(at, "only one honest replica has asked for that view"));
+                return Err(Violation::at(at, "only one honest replica has asked for that view"));
             }
         }
         Ok(())
     });
-    unless_silent(trial, About::NewViews, verdict)
+    unless_silent(property, About::NewViews, verdict)
 }
 
 /// R13: the primary of a new view has to show a quorum of view changes, and to repeat what they prove.
-pub fn a_false_new_view_is_ignored(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_false_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let all = [
         Usurpation::Forgets,
         Usurpation::Replaces(2),
@@ -268,11 +268,11 @@ pub fn a_false_new_view_is_ignored(trial: &mut Trial<Script>) -> Verdict {
             change_view(&[0, 2, 3]),
             vec![usurp(led, how), view(0), view(2), view(3)],
         ];
-        let verdict = trial.scene(&script.concat(), |case| {
+        let verdict = property.scene(&script.concat(), |case| {
             agree(case)?;
             let mut steps = case.steps();
-            match steps.find(|(_, _, seen)| matches!(seen, Seen::view(view) if *view != 0)) {
-                Some((at, ..)) => Err(Objection::at(at, "it follows a traitor into that view")),
+            match steps.find(|(_, _, seen)| matches!(seen, Response::view(view) if *view != 0)) {
+                Some((at, ..)) => Err(Violation::at(at, "it follows a traitor into that view")),
                 None => Ok(()),
             }
         });
@@ -280,11 +280,11 @@ pub fn a_false_new_view_is_ignored(trial: &mut Trial<Script>) -> Verdict {
             return verdict;
         }
     }
-    unless_silent(trial, About::Followers, Verdict::Passed)
+    unless_silent(property, About::Followers, Verdict::Passed)
 }
 
 /// R13: a new view that is heard of again does not begin again, and one that a replica has given up does not begin for it.
-pub fn a_late_new_view_is_ignored(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let again = [
         vec![group(1, Traitors::First)],
         change_view(&[1, 2, 3]),
@@ -292,17 +292,17 @@ pub fn a_late_new_view_is_ignored(trial: &mut Trial<Script>) -> Verdict {
         vec![propose(1, AFTERWARDS), tell(1, 2), tell(1, 3), tell(3, 2), replay(1, 2)],
         vec![settle()],
     ];
-    let verdict = trial.scene(&again.concat(), |case| all_have(case, &[AFTERWARDS]));
+    let verdict = property.scene(&again.concat(), |case| all_have(case, &[AFTERWARDS]));
     if verdict != Verdict::Passed {
         return verdict;
     }
     let given_up = [suspect(0), suspect(1), suspect(2), tell(0, 1), tell(1, 1), tell(2, 1)];
     let late = [suspect(0), tell(1, 0), view(0)];
-    trial.scene(&[given_up.as_slice(), &late].concat(), |case| {
+    property.scene(&[given_up.as_slice(), &late].concat(), |case| {
         let last = case.steps().next_back();
         match last {
-            Some((at, _, Seen::view(view))) if *view != 0 => {
-                Err(Objection::at(at, "it has asked for view 2, and enters view 1"))
+            Some((at, _, Response::view(view))) if *view != 0 => {
+                Err(Violation::at(at, "it has asked for view 2, and enters view 1"))
             }
             _ => Ok(()),
         }
@@ -310,7 +310,7 @@ pub fn a_late_new_view_is_ignored(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R12: what a replica prepares after it has asked for a new view would not be in its view change: it prepares nothing more.
-pub fn who_asks_for_a_view_leaves_the_old_one(trial: &mut Trial<Script>) -> Verdict {
+pub fn who_asks_for_a_view_leaves_the_old_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let voices = vec(prop_oneof![Just(0_u64), Just(2), Just(3)], 1..6);
     let script = (any::<bool>(), voices).prop_map(|(knows, voices)| {
         let first = if knows {
@@ -322,13 +322,13 @@ pub fn who_asks_for_a_view_leaves_the_old_one(trial: &mut Trial<Script>) -> Verd
         let late = [leave(), pre_prepare(0, 1, 1, 1)];
         first.into_iter().chain(late).chain(voices).collect()
     });
-    let verdict = trial.cases(48).forall(script, |case| {
+    let verdict = property.cases(48).forall(script, |case| {
         let mut has_left = false;
         for (at, step, seen) in case.steps() {
             has_left |= matches!(step, Step::leave {});
-            let speaks = matches!(seen, Seen::pre_prepare(Some(_)) | Seen::prepare(Some(_)));
+            let speaks = matches!(seen, Response::pre_prepare(Some(_)) | Response::prepare(Some(_)));
             if has_left && speaks {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     "it has asked for another view, and speaks in this one",
                 ));
@@ -336,5 +336,5 @@ pub fn who_asks_for_a_view_leaves_the_old_one(trial: &mut Trial<Script>) -> Verd
         }
         Ok(())
     });
-    unless_silent(trial, About::Answers, verdict)
+    unless_silent(property, About::Answers, verdict)
 }

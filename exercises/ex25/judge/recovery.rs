@@ -1,17 +1,17 @@
 //! What outlives a coordinator: its log, and what participants can decide among themselves.
 
-use ex25_protocol::{Habit, Heard, Message, Phase, Progress, Recovery, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex25_protocol::{Habit, Heard, Message, Phase, Progress, Recovery, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::{groups, not_silent, scripts};
+use crate::judge::{groups, not_silent, scripts};
 
 /// R6: the log has the beginning of a transaction, then one decision, the one that its votes demand.
-pub fn the_log_has_one_decision(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_log_has_one_decision(property: &mut PropertyRunner<Script>) -> Verdict {
     let habits = [Habit::Yes, Habit::No, Habit::Silent, Habit::HangsUp, Habit::Deaf];
-    trial.every(scripts(groups(&habits, 3), log_of), |case| {
+    property.every(scripts(groups(&habits, 3), log_of), |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::log_of { habits }, Seen::log_of(log)) = (step, seen) else {
+            let (Step::log_of { habits }, Response::log_of(log)) = (step, seen) else {
                 continue;
             };
             if habits.is_empty() {
@@ -24,7 +24,7 @@ pub fn the_log_has_one_decision(trial: &mut Trial<Script>) -> Verdict {
             };
             if *log != [Phase::Prepare, decision] {
                 let text = format!("the log has {log:?}, it must have Prepare and then {decision:?}");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -32,13 +32,13 @@ pub fn the_log_has_one_decision(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6: when a participant hears of a decision, the log has it.
-pub fn decisions_are_logged_before_they_are_told(trial: &mut Trial<Script>) -> Verdict {
-    trial.every(crashes(), |case| {
+pub fn decisions_are_logged_before_they_are_told(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every(crashes(), |case| {
         each(case, |recovery, at| {
             let all = recovery.before.iter().chain(&recovery.after);
             let early = |heard: &&Heard| heard.message.decides() && !heard.logged;
             match { all }.find(early) {
-                Some(early) => Err(Objection::at(
+                Some(early) => Err(Violation::at(
                     at,
                     format!("p{} hears of a decision that the log does not have", early.place),
                 )),
@@ -49,8 +49,8 @@ pub fn decisions_are_logged_before_they_are_told(trial: &mut Trial<Script>) -> V
 }
 
 /// R7: a decision in the log is told again to all participants, and is what `recover` says.
-pub fn recovery_tells_what_was_decided(trial: &mut Trial<Script>) -> Verdict {
-    trial.every(crashes(), |case| {
+pub fn recovery_tells_what_was_decided(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every(crashes(), |case| {
         each(case, |recovery, at| match recovery.log.last() {
             Some(Phase::Commit) => is_told(recovery, Phase::Commit, at),
             Some(Phase::Abort) => is_told(recovery, Phase::Abort, at),
@@ -61,14 +61,14 @@ pub fn recovery_tells_what_was_decided(trial: &mut Trial<Script>) -> Verdict {
 
 /// R6, R7: a transaction of which the log has only the beginning is aborted; one that it does not have does not exist, and nobody was
 /// asked to vote for it.
-pub fn what_was_not_decided_is_aborted(trial: &mut Trial<Script>) -> Verdict {
-    trial.every(crashes(), |case| {
+pub fn what_was_not_decided_is_aborted(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every(crashes(), |case| {
         each(case, |recovery, at| match recovery.log.last() {
             Some(Phase::Prepare) => is_told(recovery, Phase::Abort, at),
             None if recovery.decision.is_some() => {
-                Err(Objection::at(at, "the log is empty, and a decision is found in it"))
+                Err(Violation::at(at, "the log is empty, and a decision is found in it"))
             }
-            None if !recovery.before.is_empty() => Err(Objection::at(
+            None if !recovery.before.is_empty() => Err(Violation::at(
                 at,
                 "participants are asked before the log has the transaction: whoever voted for it waits for ever",
             )),
@@ -78,15 +78,15 @@ pub fn what_was_not_decided_is_aborted(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R2, R7: wherever the coordinator stopped, nobody hears another decision than the others, before or after.
-pub fn no_crash_makes_two_decisions(trial: &mut Trial<Script>) -> Verdict {
-    trial.every(crashes(), |case| {
+pub fn no_crash_makes_two_decisions(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every(crashes(), |case| {
         each(case, |recovery, at| {
             let has = |message| {
                 let mut all = recovery.before.iter().chain(&recovery.after);
                 all.any(|heard| heard.message == message)
             };
             if has(Message::Commit) && has(Message::Abort) {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     "some hear that the transaction commits, some that it aborts",
                 ));
@@ -97,17 +97,17 @@ pub fn no_crash_makes_two_decisions(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R7: `recover` finishes every transaction of the log, in the order in which they began, and tells each decision to all.
-pub fn recovery_finishes_every_transaction(trial: &mut Trial<Script>) -> Verdict {
+pub fn recovery_finishes_every_transaction(property: &mut PropertyRunner<Script>) -> Verdict {
     let phase = select(vec![Phase::Prepare, Phase::Commit, Phase::Abort]);
     let script = (vec(phase, 0..6), 1..4_u8).prop_map(|(log, participants)| vec![recover_all(log, participants)]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         for (at, step, seen) in case.steps() {
             let (
                 Step::recover_all {
                     transactions,
                     participants: participants @ 1..,
                 },
-                Seen::recover_all(finished),
+                Response::recover_all(finished),
             ) = (step, seen)
             else {
                 continue;
@@ -119,7 +119,7 @@ pub fn recovery_finishes_every_transaction(trial: &mut Trial<Script>) -> Verdict
             let right: Vec<(Option<u8>, Phase)> = right.collect();
             if finished.said != right {
                 let text = format!("it finishes {:?} instead of {right:?}", finished.said);
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
             for ((txn, decision), place) in right
                 .iter()
@@ -134,7 +134,7 @@ pub fn recovery_finishes_every_transaction(trial: &mut Trial<Script>) -> Verdict
                         "p{place} does not hear the decision of transaction {}",
                         txn.unwrap_or_default()
                     );
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
             }
         }
@@ -143,18 +143,18 @@ pub fn recovery_finishes_every_transaction(trial: &mut Trial<Script>) -> Verdict
 }
 
 /// R8: survivors of two phases commit if one has committed, abort if one has not voted for it, and wait otherwise.
-pub fn survivors_of_two_phases_may_have_to_wait(trial: &mut Trial<Script>) -> Verdict {
+pub fn survivors_of_two_phases_may_have_to_wait(property: &mut PropertyRunner<Script>) -> Verdict {
     use Progress::{Aborted, Committed, Initial, Ready};
     let possible = |states: &[Progress]| {
         // Nobody commits while somebody has not voted, or against a vote.
         !(states.contains(&Committed) && (states.contains(&Initial) || states.contains(&Aborted)))
     };
     let all = survivors(&[Initial, Ready, Committed, Aborted], possible);
-    trial.every(
+    property.every(
         all.into_iter().map(|states| vec![terminate_two(states)]).collect(),
         |case| {
             for (at, step, seen) in case.steps() {
-                let (Step::terminate_two { states }, Seen::terminate_two(decision)) = (step, seen) else {
+                let (Step::terminate_two { states }, Response::terminate_two(decision)) = (step, seen) else {
                     continue;
                 };
                 // What a script that was cut down may ask.
@@ -169,7 +169,7 @@ pub fn survivors_of_two_phases_may_have_to_wait(trial: &mut Trial<Script>) -> Ve
                     Some(Phase::Abort)
                 };
                 if *decision != right {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("the decision is {decision:?} instead of {right:?}"),
                     ));
@@ -216,13 +216,13 @@ fn told(decision: Phase) -> Message {
 }
 
 /// Whether a decision is what the recovery says, and reaches everybody who may have promised to commit.
-fn is_told(recovery: &Recovery, decision: Phase, at: usize) -> Result<(), Objection> {
+fn is_told(recovery: &Recovery, decision: Phase, at: usize) -> Result<(), Violation> {
     if recovery.decision != Some(decision) {
         let text = format!(
             "the log had {:?}, so the decision is {decision:?}, and recovery says {:?}",
             recovery.log, recovery.decision
         );
-        return Err(Objection::at(at, text));
+        return Err(Violation::at(at, text));
     }
     let message = told(decision);
     let asked = recovery.before.iter().filter(|heard| heard.message == Message::Prepare);
@@ -232,7 +232,7 @@ fn is_told(recovery: &Recovery, decision: Phase, at: usize) -> Result<(), Object
             .iter()
             .any(|heard| (heard.place, heard.message) == (place, message))
         {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 format!("recovery does not tell p{place} to {message:?}"),
             ));
@@ -241,9 +241,9 @@ fn is_told(recovery: &Recovery, decision: Phase, at: usize) -> Result<(), Object
     Ok(())
 }
 
-fn each(case: &Case<'_, Script>, look: impl Fn(&Recovery, usize) -> Result<(), Objection>) -> Result<(), Objection> {
+fn each(case: &Case<'_, Script>, look: impl Fn(&Recovery, usize) -> Result<(), Violation>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        if let (Step::recover { habits, messages }, Seen::recover(recovery)) = (step, seen)
+        if let (Step::recover { habits, messages }, Response::recover(recovery)) = (step, seen)
             && !habits.is_empty()
         {
             // One that stops before the first message has said nothing yet.

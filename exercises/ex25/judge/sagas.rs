@@ -1,13 +1,13 @@
 //! Sagas: what was done is undone in reverse, whatever fails, and events tell it all.
 
-use ex25_protocol::{Call, Ending, Event, Plan, Script, Seen, Standing, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex25_protocol::{Call, Ending, Event, Plan, Response, Script, Standing, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// R12: actions run in the order in which the steps were added, up to the first that fails.
-pub fn steps_run_in_order_until_one_fails(trial: &mut Trial<Script>) -> Verdict {
+pub fn steps_run_in_order_until_one_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = plans(true).prop_map(|plan| vec![saga(plan)]);
-    trial.cases(128).forall(script, |case| {
+    property.cases(128).forall(script, |case| {
         each(case, |plan, calls, _, at| {
             let did = calls.iter().filter_map(|call| match call {
                 Call::Did(step) => Some(*step),
@@ -16,7 +16,7 @@ pub fn steps_run_in_order_until_one_fails(trial: &mut Trial<Script>) -> Verdict 
             let did: Vec<u8> = did.collect();
             let right: Vec<u8> = (0..last(plan).map_or(plan.len() as u8, |failed| failed + 1)).collect();
             if did != right {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("the actions {did:?} ran instead of {right:?}"),
                 ));
@@ -27,21 +27,21 @@ pub fn steps_run_in_order_until_one_fails(trial: &mut Trial<Script>) -> Verdict 
 }
 
 /// R13: when an action fails, the compensations of the steps before it run, the last one first, and no other.
-pub fn what_was_completed_is_undone_in_reverse(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_was_completed_is_undone_in_reverse(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = plans(true).prop_map(|plan| vec![saga(plan)]);
-    trial.cases(128).forall(script, |case| each(case, is_undone))
+    property.cases(128).forall(script, |case| each(case, is_undone))
 }
 
 /// R14: a compensation that fails keeps no other from being tried.
-pub fn a_failing_compensation_stops_no_other(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_failing_compensation_stops_no_other(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = plans(false).prop_map(|plan| vec![saga(plan)]);
-    trial.cases(128).forall(script, |case| each(case, is_undone))
+    property.cases(128).forall(script, |case| each(case, is_undone))
 }
 
 /// R13, R14: the error is that of the action that failed, on its own if everything was undone.
-pub fn the_first_error_is_told(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_first_error_is_told(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<bool>()).prop_flat_map(plans).prop_map(|plan| vec![saga(plan)]);
-    trial.cases(160).forall(script, |case| {
+    property.cases(160).forall(script, |case| {
         each(case, |plan, _, ending, at| {
             let right = match (last(plan), ending) {
                 (None, Ending::Done) => true,
@@ -56,23 +56,23 @@ pub fn the_first_error_is_told(trial: &mut Trial<Script>) -> Verdict {
                 None => format!("all actions succeed, and the result is {ending:?}"),
                 Some(failed) => format!("the action of step {failed} fails, and the result is {ending:?}"),
             };
-            Err(Objection::at(at, text))
+            Err(Violation::at(at, text))
         })
     })
 }
 
 /// R14: the error names the steps whose compensation failed, in the order in which they were tried.
-pub fn compensations_that_failed_are_named(trial: &mut Trial<Script>) -> Verdict {
+pub fn compensations_that_failed_are_named(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = plans(false).prop_map(|plan| vec![saga(plan)]);
-    trial.cases(128).forall(script, |case| {
+    property.cases(128).forall(script, |case| {
         each(case, |plan, _, ending, at| match ending {
-            Ending::Stuck(_, steps) if *steps != stuck(plan) => Err(Objection::at(
+            Ending::Stuck(_, steps) if *steps != stuck(plan) => Err(Violation::at(
                 at,
                 format!("it names {steps:?}, and {:?} could not be undone", stuck(plan)),
             )),
             Ending::Stuck(..) => Ok(()),
             _ if stuck(plan).is_empty() => Ok(()),
-            other => Err(Objection::at(
+            other => Err(Violation::at(
                 at,
                 format!("{:?} could not be undone, and the result is {other:?}", stuck(plan)),
             )),
@@ -81,18 +81,18 @@ pub fn compensations_that_failed_are_named(trial: &mut Trial<Script>) -> Verdict
 }
 
 /// R15: every action and compensation leaves its events, in the order of what happened.
-pub fn events_tell_what_happened(trial: &mut Trial<Script>) -> Verdict {
+pub fn events_tell_what_happened(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<bool>())
         .prop_flat_map(plans)
         .prop_map(|plan| vec![saga_events(plan)]);
-    trial.cases(128).forall(script, |case| {
+    property.cases(128).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::saga_events { plan }, Seen::saga_events(events)) = (step, seen) else {
+            let (Step::saga_events { plan }, Response::saga_events(events)) = (step, seen) else {
                 continue;
             };
             let right = story(plan);
             if *events != right {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("the events are {events:?} instead of {right:?}"),
                 ));
@@ -103,7 +103,7 @@ pub fn events_tell_what_happened(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R16: the state after any part of the events of a saga is where the saga stood then.
-pub fn a_state_follows_from_any_prefix(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_state_follows_from_any_prefix(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<bool>(), any::<prop::sample::Index>()).prop_flat_map(|(tidy, cut)| {
         plans(tidy).prop_map(move |plan| {
             let events = story(&plan);
@@ -111,11 +111,11 @@ pub fn a_state_follows_from_any_prefix(trial: &mut Trial<Script>) -> Verdict {
             vec![rebuild(kept.map(|event| (0, *event)).collect())]
         })
     });
-    trial.cases(192).forall(script, stands)
+    property.cases(192).forall(script, stands)
 }
 
 /// R16: events of other sagas change nothing, also if their steps have the same names.
-pub fn other_sagas_change_nothing(trial: &mut Trial<Script>) -> Verdict {
+pub fn other_sagas_change_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let mixed = (plans(true), plans(false), vec(0..2_u8, 0..40));
     let script = mixed.prop_map(|(ours, theirs, turns)| {
         let (mut ours, mut theirs) = (story(&ours).into_iter(), story(&theirs).into_iter());
@@ -125,16 +125,16 @@ pub fn other_sagas_change_nothing(trial: &mut Trial<Script>) -> Verdict {
         };
         vec![rebuild(turns.into_iter().filter_map(next).collect())]
     });
-    trial.cases(192).forall(script, stands)
+    property.cases(192).forall(script, stands)
 }
 
 /// R16: `SagaState::apply` takes events one by one and leads where the whole store leads; those of other sagas change nothing.
-pub fn events_can_be_applied_one_by_one(trial: &mut Trial<Script>) -> Verdict {
+pub fn events_can_be_applied_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (plans(false), 0..2_u8).prop_map(|(plan, saga)| {
         let ours = story(&plan).into_iter().map(|event| (saga, event));
         vec![fold(ours.collect())]
     });
-    trial.cases(96).forall(script, stands)
+    property.cases(96).forall(script, stands)
 }
 
 /// Sagas of up to six steps; one action of five fails, and if they are not `tidy`, half of the compensations.
@@ -181,7 +181,7 @@ fn story(plan: &[Plan]) -> Vec<Event> {
     events
 }
 
-fn is_undone(plan: &[Plan], calls: &[Call], _: &Ending, at: usize) -> Result<(), Objection> {
+fn is_undone(plan: &[Plan], calls: &[Call], _: &Ending, at: usize) -> Result<(), Violation> {
     let undid = calls.iter().filter_map(|call| match call {
         Call::Undid(step) => Some(*step),
         Call::Did(_) => None,
@@ -189,7 +189,7 @@ fn is_undone(plan: &[Plan], calls: &[Call], _: &Ending, at: usize) -> Result<(),
     let undid: Vec<u8> = undid.collect();
     let right: Vec<u8> = (0..last(plan).unwrap_or(0)).rev().collect();
     if undid != right {
-        return Err(Objection::at(
+        return Err(Violation::at(
             at,
             format!("the compensations {undid:?} ran instead of {right:?}"),
         ));
@@ -239,16 +239,16 @@ fn standing(events: &[(u8, Event)]) -> Standing {
     standing
 }
 
-fn stands(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn stands(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        let ((Step::rebuild { events }, Seen::rebuild(found)) | (Step::fold { events }, Seen::fold(found))) =
+        let ((Step::rebuild { events }, Response::rebuild(found)) | (Step::fold { events }, Response::fold(found))) =
             (step, seen)
         else {
             continue;
         };
         let right = standing(events);
         if *found != right && is_possible(events) {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 format!("saga-0 stands at {found:?} instead of {right:?}"),
             ));
@@ -259,10 +259,10 @@ fn stands(case: &Case<'_, Script>) -> Result<(), Objection> {
 
 fn each(
     case: &Case<'_, Script>,
-    look: impl Fn(&[Plan], &[Call], &Ending, usize) -> Result<(), Objection>,
-) -> Result<(), Objection> {
+    look: impl Fn(&[Plan], &[Call], &Ending, usize) -> Result<(), Violation>,
+) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        if let (Step::saga { plan }, Seen::saga((calls, ending))) = (step, seen) {
+        if let (Step::saga { plan }, Response::saga((calls, ending))) = (step, seen) {
             look(plan, calls, ending, at)?;
         }
     }

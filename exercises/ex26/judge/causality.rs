@@ -1,7 +1,7 @@
 //! Logical clocks against the graph of events: one event can have caused another if a path leads from it.
 
-use ex26_protocol::{Event, Happening, PROCESSES, Relation, Script, Seen, Stamp, Step, happenings, steps::*};
-use judge::{Objection, Trial, Verdict};
+use ex26_protocol::{Event, Happening, PROCESSES, Relation, Response, Script, Stamp, Step, happenings, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// Histories of a few processes that talk a lot.
@@ -35,12 +35,12 @@ fn causes(history: &[Happening]) -> Vec<Vec<bool>> {
 }
 
 /// R7: a tick and a sending count one on, a receiving one on from the larger of both times.
-pub fn lamport_times_follow_the_rules(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn lamport_times_follow_the_rules(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(96)
         .forall(history().prop_map(|events| vec![lamport(events)]), |case| {
             for (at, step, seen) in case.steps() {
-                let (Step::lamport { events }, Seen::lamport(stamps)) = (step, seen) else {
+                let (Step::lamport { events }, Response::lamport(stamps)) = (step, seen) else {
                     continue;
                 };
                 let mut clocks = [0_u64; PROCESSES as usize];
@@ -52,7 +52,7 @@ pub fn lamport_times_follow_the_rules(trial: &mut Trial<Script>) -> Verdict {
                     right.push((*clock, happening.process));
                 }
                 if *stamps != right {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("the times are {stamps:?} instead of {right:?}"),
                     ));
@@ -63,17 +63,17 @@ pub fn lamport_times_follow_the_rules(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R8: if one event can have caused another, its time is smaller.
-pub fn causes_have_smaller_times(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn causes_have_smaller_times(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(96)
         .forall(history().prop_map(|events| vec![lamport(events)]), |case| {
             for (at, step, seen) in case.steps() {
-                let (Step::lamport { events }, Seen::lamport(stamps)) = (step, seen) else {
+                let (Step::lamport { events }, Response::lamport(stamps)) = (step, seen) else {
                     continue;
                 };
                 let causes = causes(&happenings(events));
                 if stamps.len() != causes.len() {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("{} events have {} times", causes.len(), stamps.len()),
                     ));
@@ -85,7 +85,7 @@ pub fn causes_have_smaller_times(trial: &mut Trial<Script>) -> Verdict {
                             "event {earlier} can have caused event {later}, and their times are {} and {}",
                             stamps[earlier].0, stamps[later].0
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
             }
@@ -93,18 +93,18 @@ pub fn causes_have_smaller_times(trial: &mut Trial<Script>) -> Verdict {
         })
 }
 
-fn in_order(stamps: impl Strategy<Value = Vec<Stamp>>, trial: &mut Trial<Script>) -> Verdict {
-    trial
+fn in_order(stamps: impl Strategy<Value = Vec<Stamp>>, property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(64)
         .forall(stamps.prop_map(|stamps| vec![sorted(stamps)]), |case| {
             for (at, step, seen) in case.steps() {
-                let (Step::sorted { stamps }, Seen::sorted(found)) = (step, seen) else {
+                let (Step::sorted { stamps }, Response::sorted(found)) = (step, seen) else {
                     continue;
                 };
                 let mut right = stamps.clone();
                 right.sort_unstable();
                 if *found != right {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("the order is {found:?} instead of {right:?}"),
                     ));
@@ -115,22 +115,22 @@ fn in_order(stamps: impl Strategy<Value = Vec<Stamp>>, trial: &mut Trial<Script>
 }
 
 /// R8: timestamps are ordered by time first.
-pub fn times_are_ordered_totally(trial: &mut Trial<Script>) -> Verdict {
-    in_order(vec((any::<u64>(), any::<u32>()), 0..12), trial)
+pub fn times_are_ordered_totally(property: &mut PropertyRunner<Script>) -> Verdict {
+    in_order(vec((any::<u64>(), any::<u32>()), 0..12), property)
 }
 
 /// R8: of two timestamps of one time, the one of the smaller node comes first.
-pub fn nodes_break_ties(trial: &mut Trial<Script>) -> Verdict {
-    in_order(vec((0..3_u64, 0..5_u32), 2..12), trial)
+pub fn nodes_break_ties(property: &mut PropertyRunner<Script>) -> Verdict {
+    in_order(vec((0..3_u64, 0..5_u32), 2..12), property)
 }
 
 /// R10: a vector counts, for each process, its events that are known.
-pub fn vectors_count_what_is_known(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn vectors_count_what_is_known(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(96)
         .forall(history().prop_map(|events| vec![vectors(events)]), |case| {
             for (at, step, seen) in case.steps() {
-                let (Step::vectors { events }, Seen::vectors(found)) = (step, seen) else {
+                let (Step::vectors { events }, Response::vectors(found)) = (step, seen) else {
                     continue;
                 };
                 let history = happenings(events);
@@ -143,7 +143,7 @@ pub fn vectors_count_what_is_known(trial: &mut Trial<Script>) -> Verdict {
                     .map(|event| (0..PROCESSES).map(|process| known(event, process)).collect())
                     .collect();
                 if *found != right {
-                    return Err(Objection::at(
+                    return Err(Violation::at(
                         at,
                         format!("the vectors are {found:?} instead of {right:?}"),
                     ));
@@ -166,24 +166,24 @@ fn right(causes: &[Vec<bool>], a: usize, b: usize) -> Relation {
     }
 }
 
-fn related(trial: &mut Trial<Script>, wanted: impl Fn(Relation) -> bool) -> Verdict {
-    trial
+fn related(property: &mut PropertyRunner<Script>, wanted: impl Fn(Relation) -> bool) -> Verdict {
+    property
         .cases(96)
         .forall(history().prop_map(|events| vec![relations(events)]), |case| {
             for (at, step, seen) in case.steps() {
-                let (Step::relations { events }, Seen::relations(found)) = (step, seen) else {
+                let (Step::relations { events }, Response::relations(found)) = (step, seen) else {
                     continue;
                 };
                 let causes = causes(&happenings(events));
                 for (a, b, relation) in found {
                     let (first, second) = (*a as usize, *b as usize);
                     if first >= causes.len() || second >= causes.len() {
-                        return Err(Objection::at(at, "there are more clocks than events"));
+                        return Err(Violation::at(at, "there are more clocks than events"));
                     }
                     let right = right(&causes, first, second);
                     if wanted(right) && *relation != right {
                         let text = format!("events {a} and {b} are {right:?}, compare says {relation:?}");
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
             }
@@ -192,11 +192,11 @@ fn related(trial: &mut Trial<Script>, wanted: impl Fn(Relation) -> bool) -> Verd
 }
 
 /// R11: a vector is smaller exactly if its event can have caused the other.
-pub fn comparison_is_causality(trial: &mut Trial<Script>) -> Verdict {
-    related(trial, |right| right != Relation::Concurrent)
+pub fn comparison_is_causality(property: &mut PropertyRunner<Script>) -> Verdict {
+    related(property, |right| right != Relation::Concurrent)
 }
 
 /// R11: events of which neither can have caused the other are concurrent.
-pub fn concurrent_events_are_concurrent(trial: &mut Trial<Script>) -> Verdict {
-    related(trial, |right| right == Relation::Concurrent)
+pub fn concurrent_events_are_concurrent(property: &mut PropertyRunner<Script>) -> Verdict {
+    related(property, |right| right == Relation::Concurrent)
 }

@@ -1,7 +1,7 @@
 //! Physical clocks: skew, drift, and setting one clock by another.
 
-use ex26_protocol::{Moment, Sample, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex26_protocol::{Moment, Response, Sample, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// A moment within about thirty years, to the nanosecond.
@@ -27,18 +27,18 @@ fn exchange(offset: i64, there: u64, back: u64, thinking: u64) -> Sample {
 }
 
 /// R2: skew is how far the remote clock is ahead, negative if it is behind.
-pub fn skew_has_a_sign(trial: &mut Trial<Script>) -> Verdict {
+pub fn skew_has_a_sign(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (moment(), moment()).prop_map(|(local, remote)| vec![skew(local, remote)]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::skew { local, remote }, Seen::skew(found)) = (step, seen)
+            if let (Step::skew { local, remote }, Response::skew(found)) = (step, seen)
                 && *found != minus(*remote, *local)
             {
                 let text = format!(
                     "the remote clock is ahead by {} ns, not {found}",
                     minus(*remote, *local)
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -46,19 +46,19 @@ pub fn skew_has_a_sign(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R2: seen from the other side, skew is the opposite.
-pub fn skews_are_opposite(trial: &mut Trial<Script>) -> Verdict {
+pub fn skews_are_opposite(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (moment(), moment()).prop_map(|(local, remote)| vec![skew(local, remote), skew(remote, local)]);
-    let verdict = trial.cases(48).forall(script, |case| {
+    let verdict = property.cases(48).forall(script, |case| {
         let mut before: Option<(Moment, Moment, i128)> = None;
         for (at, step, seen) in case.steps() {
-            let (Step::skew { local, remote }, Seen::skew(found)) = (step, seen) else {
+            let (Step::skew { local, remote }, Response::skew(found)) = (step, seen) else {
                 continue;
             };
             if let Some((other_local, other_remote, other)) = before
                 && (other_local, other_remote) == (*remote, *local)
                 && other != -*found
             {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("one side sees {other} ns, the other {found} ns"),
                 ));
@@ -70,7 +70,7 @@ pub fn skews_are_opposite(trial: &mut Trial<Script>) -> Verdict {
     // Nothing is its own opposite: so some skew must be seen.
     let day = 86_400_000_000_000;
     let text = "the clocks are a day apart, and no skew is seen";
-    trial.unless_idle(verdict, &[skew(0, day)], text, |seen| *seen != Seen::skew(0))
+    property.require_progress(verdict, &[skew(0, day)], text, |seen| *seen != Response::skew(0))
 }
 
 /// What a clock drifts, in ns, with a sign.
@@ -91,15 +91,15 @@ fn drifts() -> impl Strategy<Value = (i64, u64)> {
 }
 
 /// R3: drift is elapsed time by the rate, whichever way.
-pub fn drift_follows_its_rate(trial: &mut Trial<Script>) -> Verdict {
+pub fn drift_follows_its_rate(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = drifts().prop_map(|(rate, millis)| vec![drift(rate, millis)]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::drift { rate, millis }, Seen::drift(found)) = (step, seen)
+            if let (Step::drift { rate, millis }, Response::drift(found)) = (step, seen)
                 && !is_close(*found, drifted(*rate, *millis).abs())
             {
                 let text = format!("it drifts {} ns, not {found}", drifted(*rate, *millis).abs());
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -107,15 +107,15 @@ pub fn drift_follows_its_rate(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R3: a clock that runs slow falls behind: its drift is negative.
-pub fn drift_has_a_sign(trial: &mut Trial<Script>) -> Verdict {
+pub fn drift_has_a_sign(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = drifts().prop_map(|(rate, millis)| vec![signed_drift(rate, millis)]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::signed_drift { rate, millis }, Seen::signed_drift(found)) = (step, seen)
+            if let (Step::signed_drift { rate, millis }, Response::signed_drift(found)) = (step, seen)
                 && !is_close(*found, drifted(*rate, *millis))
             {
                 let text = format!("it drifts {} ns, not {found}", drifted(*rate, *millis));
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -128,13 +128,13 @@ fn told(sample: &Sample) -> i128 {
 }
 
 /// Looks at each offset; half a nanosecond may be rounded either way.
-fn offsets(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn offsets(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        if let (Step::offset { sample }, Seen::offset(found)) = (step, seen)
+        if let (Step::offset { sample }, Response::offset(found)) = (step, seen)
             && (found - told(sample)).abs() > 1
         {
             let text = format!("the offset is {} ns, not {found}", told(sample));
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
     }
     Ok(())
@@ -146,29 +146,29 @@ fn exchanges(offset: impl Strategy<Value = i64>) -> impl Strategy<Value = Sample
 }
 
 /// R4: the offset is ((t2 - t1) + (t3 - t4)) / 2.
-pub fn an_offset_comes_from_four_readings(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_offset_comes_from_four_readings(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = exchanges(0..500_000_000_000_i64).prop_map(|sample| vec![offset(sample)]);
-    trial.cases(96).forall(script, offsets)
+    property.cases(96).forall(script, offsets)
 }
 
 /// R4: a server that is behind has a negative offset.
-pub fn a_server_that_is_behind_has_a_negative_offset(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_server_that_is_behind_has_a_negative_offset(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = exchanges(-500_000_000_000..-5_000_000_000_i64).prop_map(|sample| vec![offset(sample)]);
-    trial.cases(96).forall(script, offsets)
+    property.cases(96).forall(script, offsets)
 }
 
 /// R4, R5: a clock that is right stays where it is, however long the messages take, if both ways take as long.
-pub fn a_right_clock_is_not_moved(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_right_clock_is_not_moved(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..2_000_000_000_u64, 0..1_000_000_000_u64, moment())
         .prop_map(|(way, thinking, local)| vec![apply(vec![exchange(0, way, way, thinking)], local)]);
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::apply { samples, .. }, Seen::apply((_, moved))) = (step, seen) else {
+            let (Step::apply { samples, .. }, Response::apply((_, moved))) = (step, seen) else {
                 continue;
             };
             // Each half may be rounded.
             if samples.last().is_some_and(|sample| told(sample) == 0) && moved.abs() > 1 {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("the clock was right, and is moved by {moved} ns"),
                 ));
@@ -179,17 +179,17 @@ pub fn a_right_clock_is_not_moved(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: delay is (t4 - t1) - (t3 - t2): what the messages took, without what the server took.
-pub fn delay_is_the_time_on_the_way(trial: &mut Trial<Script>) -> Verdict {
+pub fn delay_is_the_time_on_the_way(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = exchanges(-500_000_000_000..500_000_000_000_i64).prop_map(|sample| vec![delay(sample)]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::delay { sample }, Seen::delay(found)) = (step, seen) else {
+            let (Step::delay { sample }, Response::delay(found)) = (step, seen) else {
                 continue;
             };
             let right = minus(sample.t4, sample.t1) - minus(sample.t3, sample.t2);
             // A script made smaller may have an answer before its question: that is no exchange.
             if right >= 0 && *found != right {
-                return Err(Objection::at(at, format!("the messages took {right} ns, not {found}")));
+                return Err(Violation::at(at, format!("the messages took {right} ns, not {found}")));
             }
         }
         Ok(())
@@ -197,7 +197,7 @@ pub fn delay_is_the_time_on_the_way(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R4: whatever the ways take, the true offset is within half the delay of the one that is told.
-pub fn offsets_are_within_half_the_delay(trial: &mut Trial<Script>) -> Verdict {
+pub fn offsets_are_within_half_the_delay(property: &mut PropertyRunner<Script>) -> Verdict {
     let ways = (
         0..4_000_000_000_u64,
         0..4_000_000_000_u64,
@@ -207,14 +207,16 @@ pub fn offsets_are_within_half_the_delay(trial: &mut Trial<Script>) -> Verdict {
         let sample = exchange(ahead, there, back, 1000);
         vec![offset(sample), delay(sample)]
     });
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         let mut found = None;
         for (at, step, seen) in case.steps() {
             match (step, seen) {
-                (Step::offset { sample }, Seen::offset(offset)) => found = Some((*sample, *offset)),
-                (Step::delay { sample }, Seen::delay(delay)) => {
-                    let Some((same, offset)) = found else { continue };
-                    if same != *sample || minus(sample.t4, sample.t1) < minus(sample.t3, sample.t2) {
+                (Step::offset { sample }, Response::offset(offset)) => found = Some((*sample, *offset)),
+                (Step::delay { sample }, Response::delay(delay)) => {
+                    let Some((matches_reference, offset)) = found else {
+                        continue;
+                    };
+                    if matches_reference != *sample || minus(sample.t4, sample.t1) < minus(sample.t3, sample.t2) {
                         continue;
                     }
                     // Of all offsets that the readings allow, the two farthest: one way took no time.
@@ -223,7 +225,7 @@ pub fn offsets_are_within_half_the_delay(trial: &mut Trial<Script>) -> Verdict {
                         let text = format!(
                             "the offset may be anything between {farthest:?}, told are {offset} and a delay of {delay}"
                         );
-                        return Err(Objection::at(at, text));
+                        return Err(Violation::at(at, text));
                     }
                 }
                 _ => {}
@@ -234,17 +236,17 @@ pub fn offsets_are_within_half_the_delay(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// Looks at what samples do to a client.
-fn applied(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn applied(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        let (Step::apply { samples, .. }, Seen::apply((offset, moved))) = (step, seen) else {
+        let (Step::apply { samples, .. }, Response::apply((offset, moved))) = (step, seen) else {
             continue;
         };
         let right = samples.last().map_or(0, told);
         if (offset - right).abs() > 1 {
-            return Err(Objection::at(at, format!("the offset is {right} ns, not {offset}")));
+            return Err(Violation::at(at, format!("the offset is {right} ns, not {offset}")));
         }
         if (moved - right).abs() > 1 {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 format!("the clock is off by {right} ns, and moved by {moved}"),
             ));
@@ -254,34 +256,34 @@ fn applied(case: &Case<'_, Script>) -> Result<(), Objection> {
 }
 
 /// R5: a client's time is the local one moved by the offset, forward or back.
-pub fn a_client_moves_its_clock_by_the_offset(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_client_moves_its_clock_by_the_offset(property: &mut PropertyRunner<Script>) -> Verdict {
     let sample = exchanges(-500_000_000_000..500_000_000_000_i64);
     let later = 600_000_000_000..900_000_000_000_000_000_u64;
     let script = (sample, later).prop_map(|(sample, local)| vec![apply(vec![sample], local)]);
-    trial.cases(96).forall(script, applied)
+    property.cases(96).forall(script, applied)
 }
 
 /// R5: the last sample counts; before the first the clock is not moved.
-pub fn the_last_sample_counts(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_sample_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let samples = vec(exchanges(-500_000_000_000..500_000_000_000_i64), 0..5);
     let later = 600_000_000_000..900_000_000_000_000_000_u64;
     let script = (samples, later).prop_map(|(samples, local)| vec![apply(samples, local)]);
-    trial.cases(64).forall(script, applied)
+    property.cases(64).forall(script, applied)
 }
 
 /// R6: a client without servers cannot ask, and one with servers can.
-pub fn nobody_to_ask_is_an_error(trial: &mut Trial<Script>) -> Verdict {
+pub fn nobody_to_ask_is_an_error(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..4_u8).prop_map(|servers| vec![sync(servers)]);
-    trial.cases(12).forall(script, |case| {
+    property.cases(12).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            if let (Step::sync { servers }, Seen::sync(answered)) = (step, seen)
+            if let (Step::sync { servers }, Response::sync(answered)) = (step, seen)
                 && *answered != (*servers > 0)
             {
                 let text = format!(
                     "there are {servers} servers, and the answer is {}",
                     if *answered { "Ok" } else { "an error" }
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -289,19 +291,19 @@ pub fn nobody_to_ask_is_an_error(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R6: who asks a server takes its time over, whatever the clock was set by before.
-pub fn asking_sets_the_clock(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![resync()], |case| {
+pub fn asking_sets_the_clock(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![resync()], |case| {
         for (at, _, seen) in case.steps() {
             let text = match seen {
-                Seen::resync((_, true)) => {
+                Response::resync((_, true)) => {
                     "the client was an hour off, and still is after it has asked a server that is right"
                 }
-                Seen::resync((false, _)) => {
+                Response::resync((false, _)) => {
                     "`apply` has not moved the client, so there is nothing that asking could set right"
                 }
                 _ => continue,
             };
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
         Ok(())
     })

@@ -2,7 +2,7 @@
 
 use super::node::{Node, Request};
 use ex27_protocol::{Place, Reach, Turn};
-use witness::{LiteMap, LiteSet};
+use runner::{LiteMap, LiteSet};
 
 /// Nodes and the network between them.
 pub(super) struct Cluster {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ex27_protocol::{Place, Reach, Role, Script, Seen, Step, View, steps::*};
-use judge::{Case, Objection};
+use ex27_protocol::{Place, Reach, Response, Role, Script, Step, View, steps::*};
+use judge::{Case, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// The nodes that were seen, as they were last. One that was not is new.
@@ -47,15 +47,15 @@ fn new(node: Place) -> View {
 pub fn follow(
     case: &Case<'_, Script>,
     mut law: impl FnMut(&Moment<'_>) -> Result<(), String>,
-) -> Result<(), Objection> {
+) -> Result<(), Violation> {
     let mut now = Nodes::new();
     for (at, step, seen) in case.steps() {
-        let (Seen::campaign(turn)
-        | Seen::propose(turn)
-        | Seen::beat(turn)
-        | Seen::shorten(turn)
-        | Seen::again(turn)
-        | Seen::settle(turn)) = seen
+        let (Response::campaign(turn)
+        | Response::propose(turn)
+        | Response::beat(turn)
+        | Response::shorten(turn)
+        | Response::again(turn)
+        | Response::settle(turn)) = seen
         else {
             continue;
         };
@@ -67,7 +67,7 @@ pub fn follow(
             now: &now,
             views: &turn.0,
         };
-        law(&moment).map_err(|text| Objection::at(at, text))?;
+        law(&moment).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex27_protocol::{Role, Script, Seen, Slot, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex27_protocol::{Response, Role, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{agree, provided};
+use crate::judge::{agree, provided};
 
 /// The only node of a script.
 const N: Slot = 0;
@@ -46,50 +46,50 @@ fn could_happen(steps: &[&Step]) -> bool {
 
 /// As the reference says, on scripts that could happen.
 fn judged<T: PartialEq>(
-    pick: impl Fn(&Seen) -> Option<T>,
+    pick: impl Fn(&Response) -> Option<T>,
     text: &str,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     provided(could_happen, agree(pick, text))
 }
 
 /// What an election says of itself, and what it asks of others.
-fn standing(seen: &Seen) -> Option<String> {
+fn standing(seen: &Response) -> Option<String> {
     match seen {
-        Seen::stand(_) | Seen::state(_) | Seen::term(_) => Some(format!("{seen:?}")),
+        Response::stand(_) | Response::state(_) | Response::term(_) => Some(format!("{seen:?}")),
         _ => None,
     }
 }
 
 /// Whether votes are given.
-fn granted(seen: &Seen) -> Option<bool> {
+fn granted(seen: &Response) -> Option<bool> {
     match seen {
-        Seen::ask(ballot) => Some(ballot.granted),
+        Response::ask(ballot) => Some(ballot.granted),
         _ => None,
     }
 }
 
 /// Who wins, and when.
-fn winning(seen: &Seen) -> Option<(bool, Option<Role>)> {
+fn winning(seen: &Response) -> Option<(bool, Option<Role>)> {
     match seen {
-        Seen::answer(won) => Some((*won, None)),
-        Seen::state(role) => Some((false, Some(*role))),
+        Response::answer(won) => Some((*won, None)),
+        Response::state(role) => Some((false, Some(*role))),
         _ => None,
     }
 }
 
 /// R2: a timeout makes a candidate of the next term, which asks for votes in its own name.
-pub fn a_timeout_starts_an_election(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..8_u8, 1..5_usize).prop_map(|(size, times)| {
         let again = vec![vec![stand(N), state(N), term(N)]; times].concat();
         [vec![node(N, size)], again].concat()
     });
-    trial
+    property
         .cases(32)
         .forall(script, judged(standing, "a candidate asks for votes in the next term"))
 }
 
 /// R2: a candidate shows index and term of the last entry of its log.
-pub fn a_candidate_shows_the_end_of_its_log(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_candidate_shows_the_end_of_its_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec((1..9_u64, 1..5_u64), 1..4).prop_map(|steps| {
         let (mut index, mut term, mut script) = (0, 0, vec![node(N, 3)]);
         for (more, later) in steps {
@@ -101,27 +101,27 @@ pub fn a_candidate_shows_the_end_of_its_log(trial: &mut Trial<Script>) -> Verdic
         script
     });
     let law = judged(standing, "a request for votes tells the last entry of the log");
-    trial.cases(64).forall(script, law)
+    property.cases(64).forall(script, law)
 }
 
 /// R2: the only node of a cluster leads as soon as it stands for election.
-pub fn a_node_alone_elects_itself(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_node_alone_elects_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = judged(standing, "one vote is a majority of one");
-    trial.once(vec![node(N, 1), stand(N), state(N)], law)
+    property.once(vec![node(N, 1), stand(N), state(N)], law)
 }
 
 /// R3: one vote a term, its own candidacy included; the same candidate may ask again, and an old term is refused.
-pub fn a_vote_is_given_once_a_term(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
     let asks = (2..6_u64, 1..5_u64).prop_map(|(from, term)| ask(N, from, term, 0, 0));
     let script = vec(prop_oneof![6 => asks, 1 => Just(stand(N))], 1..16);
-    trial.forall(
+    property.forall(
         script,
         judged(granted, "a node votes once in a term, and not in an old one"),
     )
 }
 
 /// R3: a vote goes only to a candidate whose log ends in a higher term than the voter's, or in the same term and is not shorter.
-pub fn a_vote_needs_an_up_to_date_log(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let end = || prop_oneof![1 => Just((0, 0)), 9 => (1..6_u64, 1..5_u64)];
     let asks = (2..6_u64, 5..14_u64, end());
     let asks = asks.prop_map(|(from, term, (index, last))| ask(N, from, term, index, last));
@@ -129,7 +129,7 @@ pub fn a_vote_needs_an_up_to_date_log(trial: &mut Trial<Script>) -> Verdict {
         let begin = vec![ask(N, 2, 4, 0, 0), ends(N, index, last)];
         [begin, asks].concat()
     });
-    trial.forall(
+    property.forall(
         script,
         judged(granted, "the log of a candidate must be at least as up to date"),
     )
@@ -141,7 +141,7 @@ fn answers(answer: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Ste
 }
 
 /// R4: more than half of the nodes, counted once each, make a leader, and no fewer.
-pub fn a_majority_of_voters_elects(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_majority_of_voters_elects(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..8_u8, 0..4_u64).prop_flat_map(|(size, salt)| {
         // A node's answer is always the same.
         let answer = (2..=u64::from(size)).prop_map(move |from| answer(N, from, 1, (from + salt) % 4 > 0));
@@ -151,11 +151,11 @@ pub fn a_majority_of_voters_elects(trial: &mut Trial<Script>) -> Verdict {
         winning,
         "more than half of the nodes elect a leader, each with one vote",
     );
-    trial.forall(script, law)
+    property.forall(script, law)
 }
 
 /// R4: votes of who is not in the cluster do not count.
-pub fn votes_of_strangers_do_not_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn votes_of_strangers_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..6_u8).prop_flat_map(|size| {
         let last = u64::from(size);
         let from = prop_oneof![4 => last + 1..last + 9, 1 => 2..=last];
@@ -166,17 +166,17 @@ pub fn votes_of_strangers_do_not_count(trial: &mut Trial<Script>) -> Verdict {
         winning,
         "the nodes of a cluster of n are called 1 to n: no other has a vote",
     );
-    trial.cases(64).forall(script, law)
+    property.cases(64).forall(script, law)
 }
 
 /// R4: answers to an older candidacy do not count.
-pub fn votes_of_older_terms_do_not_count(trial: &mut Trial<Script>) -> Verdict {
+pub fn votes_of_older_terms_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..5_u64).prop_flat_map(|times| {
         let answer = (2..6_u64, 1..=times).prop_map(|(from, term)| answer(N, from, term, true));
         answers(answer).prop_map(move |asked| [vec![stand(N); times as usize], asked].concat())
     });
     let law = judged(winning, "a vote counts in its own term only");
-    trial.cases(128).forall(script, law)
+    property.cases(128).forall(script, law)
 }
 
 /// A follower, candidate or leader of term 1, in a cluster of three.
@@ -186,7 +186,7 @@ fn in_any_role() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R5: a request or an answer of a higher term makes a follower of that term.
-pub fn a_higher_term_is_adopted(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
     let message = prop_oneof![
         (2..4_u64, 1..9_u64).prop_map(|(from, term)| ask(N, from, term, 0, 0)),
         (2..4_u64, 1..9_u64).prop_map(|(from, term)| answer(N, from, term, false)),
@@ -196,12 +196,12 @@ pub fn a_higher_term_is_adopted(trial: &mut Trial<Script>) -> Verdict {
         let asked = asked.into_iter().flat_map(|(message, question)| [message, question]);
         role.into_iter().chain(asked).collect()
     });
-    let pick = |seen: &Seen| match seen {
-        Seen::ask(ballot) => Some(format!("{}", ballot.term)),
-        Seen::stand(_) => None,
+    let pick = |seen: &Response| match seen {
+        Response::ask(ballot) => Some(format!("{}", ballot.term)),
+        Response::stand(_) => None,
         _ => standing(seen),
     };
-    trial.forall(
+    property.forall(
         script,
         judged(
             pick,
@@ -211,7 +211,7 @@ pub fn a_higher_term_is_adopted(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R5: who learns of a higher term has not voted in it.
-pub fn a_new_term_brings_a_new_vote(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_new_term_brings_a_new_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (in_any_role(), vec((2..4_u64, 1..4_u64, 2..4_u64), 1..4)).prop_map(|(role, news)| {
         let (mut script, mut term) = (role, 1);
         for (from, later, candidate) in news {
@@ -224,11 +224,11 @@ pub fn a_new_term_brings_a_new_vote(trial: &mut Trial<Script>) -> Verdict {
         granted,
         "nobody has this node's vote in a term that it has just heard of",
     );
-    trial.cases(64).forall(script, law)
+    property.cases(64).forall(script, law)
 }
 
 /// R5: who hears from the leader of its own term or a later one follows it, also as a candidate; an older leader changes nothing.
-pub fn a_leader_is_followed(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_leader_is_followed(property: &mut PropertyRunner<Script>) -> Verdict {
     // Node 1 leads no other term than the first, and only if it was elected.
     let news = prop_oneof![
         (2..7_u64).prop_map(|term| observe_leader(N, term)),
@@ -245,12 +245,12 @@ pub fn a_leader_is_followed(trial: &mut Trial<Script>) -> Verdict {
         let asked = asked.into_iter().flat_map(|(news, question)| [news, question]);
         role.into_iter().chain(first).chain(asked).collect()
     });
-    let pick = |seen: &Seen| match seen {
-        Seen::observe_leader(_) => Some(format!("{seen:?}")),
-        Seen::stand(_) => None,
+    let pick = |seen: &Response| match seen {
+        Response::observe_leader(_) => Some(format!("{seen:?}")),
+        Response::stand(_) => None,
         _ => standing(seen),
     };
-    trial.forall(
+    property.forall(
         script,
         judged(
             pick,
@@ -263,18 +263,18 @@ pub fn a_leader_is_followed(trial: &mut Trial<Script>) -> Verdict {
 const DRAWS: usize = 24;
 
 /// R6: election timeouts are between 150 and 300 milliseconds, and drawn anew for each election.
-pub fn timeouts_are_drawn_anew(trial: &mut Trial<Script>) -> Verdict {
+pub fn timeouts_are_drawn_anew(property: &mut PropertyRunner<Script>) -> Verdict {
     let elections = vec![vec![stand(N), timeout(N)]; DRAWS].concat();
-    trial.once([vec![timeout(N)], elections].concat(), |case: &Case<'_, Script>| {
+    property.once([vec![timeout(N)], elections].concat(), |case: &Case<'_, Script>| {
         let mut drawn = Vec::new();
         for (at, _, seen) in case.steps() {
-            let Seen::timeout(micros) = seen else { continue };
+            let Response::timeout(micros) = seen else { continue };
             if !(150_000..=300_000).contains(micros) {
-                return Err(Objection::at(at, "it must be between 150 and 300 milliseconds"));
+                return Err(Violation::at(at, "it must be between 150 and 300 milliseconds"));
             }
             drawn.push(*micros);
             if drawn.len() > DRAWS && drawn.iter().all(|other| other == micros) {
-                return Err(Objection::at(at, format!("it was the same in {DRAWS} elections")));
+                return Err(Violation::at(at, format!("it was the same in {DRAWS} elections")));
             }
         }
         Ok(())

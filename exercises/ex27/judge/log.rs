@@ -3,11 +3,11 @@
 //! The appends of a script are parts of the logs of successive leaders, in any order: old terms, lost messages and late ones. By
 //! figure 2 they determine the entries, the commit index and every answer.
 
-use ex27_protocol::{History, Script, Seen, Slot, Step, TERMS, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex27_protocol::{History, Response, Script, Slot, Step, TERMS, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{agree, entries_of, hearing, slot};
+use crate::judge::{agree, entries_of, hearing, slot};
 
 /// Appends, each followed by a question; `highest` is the highest commit index that they tell.
 fn asked(highest: u64, question: fn(Slot) -> Step) -> impl Strategy<Value = Vec<Step>> {
@@ -18,70 +18,71 @@ fn asked(highest: u64, question: fn(Slot) -> Step) -> impl Strategy<Value = Vec<
 }
 
 /// R7: entries are numbered from 1, behind what came from others, and keep term and command.
-pub fn a_log_numbers_its_entries(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_log_numbers_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 0..=TERMS, vec(1..99_u8, 1..6)).prop_map(|(n, term, values)| {
         let heard = (term > 0).then(|| hear(n, term, 0, 9, 0));
         let written = values.into_iter().map(|value| write(n, value));
         heard.into_iter().chain(written).chain([entries(n)]).collect()
     });
-    let pick = |seen: &Seen| match seen {
-        Seen::write(index) => Some((*index, Vec::new())),
+    let pick = |seen: &Response| match seen {
+        Response::write(index) => Some((*index, Vec::new())),
         _ => entries_of(seen).map(|entries| (0, entries)),
     };
-    trial
+    property
         .cases(64)
         .forall(script, agree(pick, "a command is appended behind the last entry"))
 }
 
 /// R8: an append is refused if its term is old or the log lacks the entry before it; only a conflict removes entries.
-pub fn a_follower_keeps_what_matches(trial: &mut Trial<Script>) -> Verdict {
-    let pick = |seen: &Seen| match seen {
-        Seen::hear(stored) => Some((stored.success, Vec::new())),
+pub fn a_follower_keeps_what_matches(property: &mut PropertyRunner<Script>) -> Verdict {
+    let pick = |seen: &Response| match seen {
+        Response::hear(stored) => Some((stored.success, Vec::new())),
         _ => entries_of(seen).map(|entries| (false, entries)),
     };
     let law = agree(
         pick,
         "entries are taken if the one before them is there, and only a conflict removes any",
     );
-    trial.forall(asked(0, entries), law)
+    property.forall(asked(0, entries), law)
 }
 
 /// R8: the answer carries the higher of the two terms, also if that is the leader's.
-pub fn an_answer_carries_the_newer_term(trial: &mut Trial<Script>) -> Verdict {
-    let pick = |seen: &Seen| match seen {
-        Seen::hear(stored) => Some(stored.term),
+pub fn an_answer_carries_the_newer_term(property: &mut PropertyRunner<Script>) -> Verdict {
+    let pick = |seen: &Response| match seen {
+        Response::hear(stored) => Some(stored.term),
         _ => None,
     };
     let law = agree(
         pick,
         "the answer carries the higher of `current_term` and the term of the request",
     );
-    trial.cases(64).forall(asked(0, entries), law)
+    property.cases(64).forall(asked(0, entries), law)
 }
 
 /// R8: a success tells the last entry that the append compared.
-pub fn a_success_tells_what_was_compared(trial: &mut Trial<Script>) -> Verdict {
-    let pick = |seen: &Seen| match seen {
-        Seen::hear(stored) if stored.success => Some(stored.matched),
+pub fn a_success_tells_what_was_compared(property: &mut PropertyRunner<Script>) -> Verdict {
+    let pick = |seen: &Response| match seen {
+        Response::hear(stored) if stored.success => Some(stored.matched),
         _ => None,
     };
     let law = agree(
         pick,
         "the logs are known to agree up to the last entry of the request, not up to the end of the log",
     );
-    let verdict = trial.forall(asked(0, entries), law);
+    let verdict = property.forall(asked(0, entries), law);
     // Twice, since the second comes in a term that is known; then a heartbeat.
     let plain = [hear(0, 1, 0, 9, 0), hear(0, 1, 0, 9, 0), hear(1, 1, 0, 0, 0)];
-    let succeeds = |seen: &Seen| matches!(seen, Seen::hear(stored) if stored.success);
+    let succeeds = |seen: &Response| matches!(seen, Response::hear(stored) if stored.success);
     let text = "these logs are new and the requests begin at index 0: one that is refused tells nothing";
-    trial.unless_idle(verdict, &plain, text, succeeds)
+    property.require_progress(verdict, &plain, text, succeeds)
 }
 
 /// R9: after a mismatch the answer names an earlier entry, behind which the leader tries again.
-pub fn a_refusal_tells_where_to_go_on(trial: &mut Trial<Script>) -> Verdict {
-    trial.forall(asked(0, entries), |case: &Case<'_, Script>| {
+pub fn a_refusal_tells_where_to_go_on(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(asked(0, entries), |case: &Case<'_, Script>| {
         for ((at, step, seen), expected) in case.steps().zip(case.expected()) {
-            let (Step::hear { n, term, prev, .. }, Seen::hear(stored), Seen::hear(right)) = (step, seen, expected)
+            let (Step::hear { n, term, prev, .. }, Response::hear(stored), Response::hear(right)) =
+                (step, seen, expected)
             else {
                 continue;
             };
@@ -92,7 +93,7 @@ pub fn a_refusal_tells_where_to_go_on(trial: &mut Trial<Script>) -> Verdict {
             let prev = History::of(*n).part(*term, *prev, 0, 0).prev.0;
             if stored.matched.is_none_or(|index| index >= prev) {
                 let text = format!("`match_index` must be `Some`, and less than {prev}");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -100,43 +101,43 @@ pub fn a_refusal_tells_where_to_go_on(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: a follower commits what its leader has committed, up to the last entry that the append compared.
-pub fn a_follower_commits_what_was_compared(trial: &mut Trial<Script>) -> Verdict {
-    let pick = |seen: &Seen| match seen {
-        Seen::commit(index) => Some(*index),
+pub fn a_follower_commits_what_was_compared(property: &mut PropertyRunner<Script>) -> Verdict {
+    let pick = |seen: &Response| match seen {
+        Response::commit(index) => Some(*index),
         _ => None,
     };
     let law = agree(
         pick,
         "a follower commits up to `leader_commit`, but not behind the last entry of the request",
     );
-    trial.forall(asked(9, commit), law)
+    property.forall(asked(9, commit), law)
 }
 
 /// R10: each committed entry is handed out once, in order.
-pub fn entries_are_applied_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn entries_are_applied_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = agree(applied, "what is newly committed is handed out, in order and once");
-    trial.forall(asked(9, apply), law)
+    property.forall(asked(9, apply), law)
 }
 
 /// What is handed out, by index.
-pub fn applied(seen: &Seen) -> Option<Vec<u64>> {
+pub fn applied(seen: &Response) -> Option<Vec<u64>> {
     match seen {
-        Seen::apply(entries) => Some(entries.iter().map(|entry| entry.index).collect()),
+        Response::apply(entries) => Some(entries.iter().map(|entry| entry.index).collect()),
         _ => None,
     }
 }
 
 /// What forged messages do.
-fn harm(seen: &Seen) -> Option<String> {
+fn harm(seen: &Response) -> Option<String> {
     match seen {
-        Seen::forge(stored) => Some(format!("{}", stored.success)),
-        Seen::entries(_) | Seen::commit(_) => Some(format!("{seen:?}")),
+        Response::forge(stored) => Some(format!("{}", stored.success)),
+        Response::entries(_) | Response::commit(_) => Some(format!("{seen:?}")),
         _ => None,
     }
 }
 
 /// R11: a request that would remove a committed entry is refused, and changes nothing.
-pub fn committed_entries_stay(trial: &mut Trial<Script>) -> Verdict {
+pub fn committed_entries_stay(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=TERMS, 0..9_u64, 1..4_u64).prop_map(|(n, term, at, count)| {
         let history = History::of(n);
         let committed = history.committed(term);
@@ -148,23 +149,23 @@ pub fn committed_entries_stay(trial: &mut Trial<Script>) -> Verdict {
         let others = (prev.0 + 1..=prev.0 + count).collect();
         vec![heard, forge(n, prev, others), entries(n), commit(n)]
     });
-    trial
+    property
         .cases(96)
         .forall(script, agree(harm, "what is committed is never removed"))
 }
 
 /// R11: a request whose entries do not follow `prev_log_index` one by one is refused, and changes nothing.
-pub fn nonsense_is_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn nonsense_is_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let indices: [&[u64]; 7] = [&[2], &[5, 6], &[1, 3], &[1, 1], &[2, 1], &[0], &[0, 1]];
     let scripts = indices
         .iter()
         .map(|indices| vec![forge(0, (0, 0), indices.to_vec()), entries(0)]);
-    let verdict = trial.every(
+    let verdict = property.every(
         scripts.collect(),
         agree(harm, "the entries of a request must follow `prev_log_index`"),
     );
-    let succeeds = |seen: &Seen| matches!(seen, Seen::forge(stored) if stored.success);
+    let succeeds = |seen: &Response| matches!(seen, Response::forge(stored) if stored.success);
     let text = "this request is in order: who refuses all of them does not tell nonsense apart";
     let plain = [forge(0, (0, 0), vec![1]), forge(0, (0, 0), vec![1])];
-    trial.unless_idle(verdict, &plain, text, succeeds)
+    property.require_progress(verdict, &plain, text, succeeds)
 }

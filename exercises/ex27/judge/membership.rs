@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ex27_protocol::{Change, Reach, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex27_protocol::{Change, Reach, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::{agree, provided};
+use crate::judge::{agree, provided};
 
 /// Whether there are servers, and only those that are missing come, and those that are there go.
 fn could_happen(steps: &[&Step]) -> bool {
@@ -40,15 +40,15 @@ fn could_happen(steps: &[&Step]) -> bool {
 
 /// As the reference says, on scripts that could happen.
 fn judged<T: PartialEq>(
-    pick: impl Fn(&Seen) -> Option<T>,
+    pick: impl Fn(&Response) -> Option<T>,
     text: &str,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Objection> {
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     provided(could_happen, agree(pick, text))
 }
 
 /// R15: a majority of the servers decides; during a change it also takes a majority of the next servers. All clusters of up to four
 /// of five servers are tried, with every change and every set that could decide.
-pub fn both_majorities_decide(trial: &mut Trial<Script>) -> Verdict {
+pub fn both_majorities_decide(property: &mut PropertyRunner<Script>) -> Verdict {
     let questions: Vec<Step> = (0..32).map(quorum).collect();
     let begun = (1..16_u8).flat_map(|servers| {
         let changes = (1..=5).filter_map(move |server| {
@@ -63,19 +63,19 @@ pub fn both_majorities_decide(trial: &mut Trial<Script>) -> Verdict {
         changes.chain([vec![form(servers)]])
     });
     let scripts = begun.map(|begin| [begin, questions.clone()].concat()).collect();
-    let pick = |seen: &Seen| match seen {
-        Seen::quorum(decides) => Some(*decides),
+    let pick = |seen: &Response| match seen {
+        Response::quorum(decides) => Some(*decides),
         _ => None,
     };
     let law = judged(
         pick,
         "a majority of the servers is needed, and during a change also a majority of the next servers",
     );
-    trial.every(scripts, law)
+    property.every(scripts, law)
 }
 
 /// R14: a change is refused until the one before it is committed; then the new servers are the cluster.
-pub fn changes_come_one_by_one(trial: &mut Trial<Script>) -> Verdict {
+pub fn changes_come_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let event = prop_oneof![
         3 => (1..7_u8).prop_map(Some),
         2 => Just(None),
@@ -110,16 +110,16 @@ pub fn changes_come_one_by_one(trial: &mut Trial<Script>) -> Verdict {
         }
         script
     });
-    let pick = |seen: &Seen| match seen {
-        Seen::change(_) | Seen::joint(_) | Seen::config(_) => Some(format!("{seen:?}")),
+    let pick = |seen: &Response| match seen {
+        Response::change(_) | Response::joint(_) | Response::config(_) => Some(format!("{seen:?}")),
         _ => None,
     };
     let law = judged(pick, "one change at a time, and it takes effect when it is committed");
-    trial.forall(script, law)
+    property.forall(script, law)
 }
 
 /// R14: a change that would leave no server is refused.
-pub fn the_last_server_stays(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_server_stays(property: &mut PropertyRunner<Script>) -> Verdict {
     let alone = |server: u8| {
         let servers: Reach = 1 << (server - 1);
         vec![
@@ -130,11 +130,11 @@ pub fn the_last_server_stays(trial: &mut Trial<Script>) -> Verdict {
             config(),
         ]
     };
-    let pick = |seen: &Seen| match seen {
-        Seen::change(_) | Seen::joint(_) | Seen::config(_) => Some(format!("{seen:?}")),
+    let pick = |seen: &Response| match seen {
+        Response::change(_) | Response::joint(_) | Response::config(_) => Some(format!("{seen:?}")),
         _ => None,
     };
-    let verdict = trial.every(
+    let verdict = property.every(
         (1..6).map(alone).collect(),
         judged(pick, "a cluster without servers decides nothing any more"),
     );
@@ -145,5 +145,5 @@ pub fn the_last_server_stays(trial: &mut Trial<Script>) -> Verdict {
         change(Change::Remove(3)),
     ];
     let text = "three servers can become four or two: who refuses every change does not protect the last server";
-    trial.unless_idle(verdict, &plain, text, |seen| *seen == Seen::change(true))
+    property.require_progress(verdict, &plain, text, |seen| *seen == Response::change(true))
 }

@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use ex27_protocol::{Entry, Place, Reach, Role, Script, Seen, Step, View, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use ex27_protocol::{Entry, Place, Reach, Response, Role, Script, Step, View, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::cluster::{Moment, follow, name, schedule, short_schedules};
+use crate::judge::cluster::{Moment, follow, name, schedule, short_schedules};
 
 /// What a law is about, and no more: a mistake in commits says nothing of elections.
 #[derive(Clone, Copy)]
@@ -27,20 +27,20 @@ enum About {
 
 /// Runs schedules on clusters of three and five.
 fn always(
-    trial: &mut Trial<Script>,
+    property: &mut PropertyRunner<Script>,
     schedules: u32,
     about: About,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Objection>,
+    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    let verdict = trial
+    let verdict = property
         .cases(schedules)
         .forall(schedule(prop_oneof![Just(3), Just(5)]), law);
-    unless_idle(trial, about, verdict)
+    require_progress(property, about, verdict)
 }
 
 /// The verdict on a law, unless that passed because there is nothing to judge: three new nodes that can all talk do by R17 what
 /// every law is about.
-fn unless_idle(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Verdict {
+fn require_progress(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let happens = |views: &[View]| match about {
         About::Terms => views.iter().any(|view| view.term > 0),
         About::Leaders => views.iter().any(|view| view.role == Role::Leader),
@@ -54,8 +54,8 @@ fn unless_idle(trial: &mut Trial<Script>, about: About, verdict: Verdict) -> Ver
         About::Commits => "nothing is committed",
     };
     let text = format!("{idle}, though all nodes can talk: doing nothing is not being safe");
-    let seen_to_happen = |seen: &Seen| matches!(seen, Seen::settle(turn) if happens(&turn.0));
-    trial.unless_idle(verdict, &[cluster(3), settle(0b111)], &text, seen_to_happen)
+    let seen_to_happen = |seen: &Response| matches!(seen, Response::settle(turn) if happens(&turn.0));
+    property.require_progress(verdict, &[cluster(3), settle(0b111)], &text, seen_to_happen)
 }
 
 /// Who was seen to lead each term.
@@ -73,8 +73,8 @@ fn one_leader(moment: &Moment<'_>, leaders: &mut Leaders) -> Result<(), String> 
 }
 
 /// R4, R16: no two nodes lead the same term.
-pub fn a_term_has_one_leader(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, 128, About::Leaders, |case| {
+pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, 128, About::Leaders, |case| {
         let mut leaders = Leaders::new();
         follow(case, |moment| one_leader(moment, &mut leaders))
     })
@@ -97,8 +97,8 @@ fn nothing_decreases(moment: &Moment<'_>) -> Result<(), String> {
 }
 
 /// R5, R10, R16: no node goes back to an older term or a lower commit index.
-pub fn terms_and_commits_never_decrease(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, 96, About::Terms, |case| follow(case, nothing_decreases))
+pub fn terms_and_commits_never_decrease(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, 96, About::Terms, |case| follow(case, nothing_decreases))
 }
 
 fn appends_take_nothing_back(moment: &Moment<'_>) -> Result<(), String> {
@@ -114,8 +114,10 @@ fn appends_take_nothing_back(moment: &Moment<'_>) -> Result<(), String> {
 }
 
 /// R8, R11, R16: as long as a term lasts, no request that comes late or twice removes an entry of its leader.
-pub fn late_requests_take_nothing_back(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, 192, About::Logs, |case| follow(case, appends_take_nothing_back))
+pub fn late_requests_take_nothing_back(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, 192, About::Logs, |case| {
+        follow(case, appends_take_nothing_back)
+    })
 }
 
 fn entry_at(view: &View, index: u64) -> Option<&Entry> {
@@ -143,8 +145,8 @@ fn logs_match(moment: &Moment<'_>) -> Result<(), String> {
 }
 
 /// R8, R16: two logs with an entry of the same index and term are the same up to there.
-pub fn logs_agree_up_to_a_shared_entry(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, 128, About::Logs, |case| follow(case, logs_match))
+pub fn logs_agree_up_to_a_shared_entry(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, 128, About::Logs, |case| follow(case, logs_match))
 }
 
 /// The committed commands from index 1 on, each with the lowest term in which a node was seen to have it committed.
@@ -171,8 +173,8 @@ fn leaders_are_complete(moment: &Moment<'_>, committed: &mut Committed) -> Resul
 }
 
 /// R3, R16: what is committed in a term is in the log of whoever leads a later one.
-pub fn a_leader_holds_what_was_committed(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, 192, About::Commits, |case| {
+pub fn a_leader_holds_what_was_committed(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, 192, About::Commits, |case| {
         let mut committed = Committed::new();
         follow(case, |moment| leaders_are_complete(moment, &mut committed))
     })
@@ -203,16 +205,16 @@ fn states_agree(moment: &Moment<'_>, longest: &mut Vec<u8>) -> Result<(), String
 }
 
 /// R10, R16: every node applies the same commands in the same order, without gap or repetition, snapshots included.
-pub fn all_apply_the_same_commands(trial: &mut Trial<Script>) -> Verdict {
-    always(trial, 192, About::Commits, |case| {
+pub fn all_apply_the_same_commands(property: &mut PropertyRunner<Script>) -> Verdict {
+    always(property, 192, About::Commits, |case| {
         let mut longest = Vec::new();
         follow(case, |moment| states_agree(moment, &mut longest))
     })
 }
 
 /// R16: the promises of Raft hold on every schedule of three nodes with up to five steps, each between two nodes.
-pub fn no_short_schedule_breaks_a_promise(trial: &mut Trial<Script>) -> Verdict {
-    let verdict = trial.every(short_schedules(5), |case| {
+pub fn no_short_schedule_breaks_a_promise(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.every(short_schedules(5), |case| {
         let (mut leaders, mut committed, mut longest) = (Leaders::new(), Committed::new(), Vec::new());
         follow(case, |moment| {
             one_leader(moment, &mut leaders)?;
@@ -223,19 +225,19 @@ pub fn no_short_schedule_breaks_a_promise(trial: &mut Trial<Script>) -> Verdict 
             states_agree(moment, &mut longest)
         })
     });
-    unless_idle(trial, About::Leaders, verdict)
+    require_progress(property, About::Leaders, verdict)
 }
 
 /// R17: after any schedule, three nodes that can all talk elect a leader, repair their logs and apply a new command.
-pub fn a_majority_makes_progress(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn a_majority_makes_progress(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(96)
         .forall_then(schedule(Just(3)), &[settle(0b111)], |case| follow(case, settled))
 }
 
 /// R17: after any schedule, three nodes of five that can all talk elect a leader, repair their logs and apply a new command.
-pub fn three_of_five_make_progress(trial: &mut Trial<Script>) -> Verdict {
-    trial
+pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
         .cases(96)
         .forall_then(schedule(Just(5)), &[settle(0b1_0110)], |case| follow(case, settled))
 }

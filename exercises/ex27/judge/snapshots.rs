@@ -1,11 +1,11 @@
 //! Snapshots: the log goes on behind them as if nothing had been removed.
 
-use ex27_protocol::{History, Script, Seen, Slot, Step, TERMS, steps::*};
-use judge::{Trial, Verdict};
+use ex27_protocol::{History, Response, Script, Slot, Step, TERMS, steps::*};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
-use crate::log::applied;
-use crate::{agree, entries_of, hearing, provided, slot};
+use crate::judge::log::applied;
+use crate::judge::{agree, entries_of, hearing, provided, slot};
 
 /// A log that has all that some leader has committed, and nothing else. Some leaders have committed nothing: then it is empty.
 fn committed_log(n: Slot, term: u64) -> Step {
@@ -13,36 +13,36 @@ fn committed_log(n: Slot, term: u64) -> Step {
 }
 
 /// R12: a log with enough entries is replaced by a snapshot of all of them; a shorter one stays, and so does an empty one.
-pub fn a_snapshot_covers_the_whole_log(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_snapshot_covers_the_whole_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let all = (0..6).flat_map(|limit| (0..6).map(move |entries| vec![threshold(limit, entries)]));
-    let pick = |seen: &Seen| match seen {
-        Seen::threshold(found) => Some(*found),
+    let pick = |seen: &Response| match seen {
+        Response::threshold(found) => Some(*found),
         _ => None,
     };
     let law = agree(
         pick,
         "a snapshot takes the place of all entries, if there are `threshold` and at least one",
     );
-    trial.every(all.collect(), law)
+    property.every(all.collect(), law)
 }
 
 /// R12: the first command after a snapshot has the index that comes next.
-pub fn indices_go_on_behind_a_snapshot(trial: &mut Trial<Script>) -> Verdict {
+pub fn indices_go_on_behind_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=TERMS, vec(1..99_u8, 1..4)).prop_map(|(n, term, values)| {
         let written = values.into_iter().map(|value| write(n, value));
         let begin = [committed_log(n, term), compact(n)];
         begin.into_iter().chain(written).chain([entries(n)]).collect()
     });
-    let pick = |seen: &Seen| match seen {
-        Seen::write(index) => Some((*index, Vec::new())),
+    let pick = |seen: &Response| match seen {
+        Response::write(index) => Some((*index, Vec::new())),
         _ => entries_of(seen).map(|entries| (0, entries)),
     };
     let law = agree(pick, "indices go on behind a snapshot, and do not begin again");
-    trial.cases(64).forall(script, law)
+    property.cases(64).forall(script, law)
 }
 
 /// R8, R12: appends are compared and taken behind a snapshot as before it, also those that begin in front of its end.
-pub fn appends_go_on_behind_a_snapshot(trial: &mut Trial<Script>) -> Verdict {
+pub fn appends_go_on_behind_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=TERMS).prop_flat_map(|(n, term)| {
         let event = prop_oneof![
             3 => hearing(n, 9).prop_map(move |hear| vec![hear, entries(n)]),
@@ -51,19 +51,19 @@ pub fn appends_go_on_behind_a_snapshot(trial: &mut Trial<Script>) -> Verdict {
         let begin = vec![committed_log(n, term), compact(n)];
         vec(event, 1..8).prop_map(move |events| [begin.clone(), events.concat()].concat())
     });
-    let pick = |seen: &Seen| match seen {
-        Seen::hear(stored) => Some((stored.success, Vec::new())),
+    let pick = |seen: &Response| match seen {
+        Response::hear(stored) => Some((stored.success, Vec::new())),
         _ => entries_of(seen).map(|entries| (false, entries)),
     };
     let law = agree(pick, "a snapshot changes nothing about which entries are taken");
-    trial.forall(script, law)
+    property.forall(script, law)
 }
 
 /// R13: of several snapshots the newest is kept, in whatever order they come.
-pub fn an_older_snapshot_is_ignored(trial: &mut Trial<Script>) -> Verdict {
+pub fn an_older_snapshot_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..6_u8, vec(1..9_u8, 0..5)).prop_map(|(own, received)| vec![install(own, received)]);
-    let pick = |seen: &Seen| match seen {
-        Seen::install(index) => Some(*index),
+    let pick = |seen: &Response| match seen {
+        Response::install(index) => Some(*index),
         _ => None,
     };
     let exist = |steps: &[&Step]| {
@@ -71,7 +71,7 @@ pub fn an_older_snapshot_is_ignored(trial: &mut Trial<Script>) -> Verdict {
         all.all(|step| !matches!(step, Step::install { received, .. } if received.contains(&0)))
     };
     let law = provided(exist, agree(pick, "the newest snapshot is kept"));
-    trial.cases(64).forall(script, law)
+    property.cases(64).forall(script, law)
 }
 
 /// Appends, now and then a snapshot of the leader or of the node itself, and after each a question.
@@ -89,23 +89,23 @@ fn with_snapshots(question: fn(Slot) -> Vec<Step>) -> impl Strategy<Value = Vec<
 
 /// R13: a snapshot of the leader takes the place of the entries that it covers, and of a log that contradicts it; an older one changes
 /// nothing.
-pub fn a_snapshot_restores_a_log(trial: &mut Trial<Script>) -> Verdict {
-    let pick = |seen: &Seen| match seen {
-        Seen::commit(index) => Some((*index, Vec::new())),
+pub fn a_snapshot_restores_a_log(property: &mut PropertyRunner<Script>) -> Verdict {
+    let pick = |seen: &Response| match seen {
+        Response::commit(index) => Some((*index, Vec::new())),
         _ => entries_of(seen).map(|entries| (0, entries)),
     };
     let law = agree(
         pick,
         "the log begins behind a newer snapshot, and keeps what follows in the same log",
     );
-    trial.forall(with_snapshots(|n| vec![entries(n), commit(n)]), law)
+    property.forall(with_snapshots(|n| vec![entries(n), commit(n)]), law)
 }
 
 /// R12, R13: what a snapshot covers is not handed out again.
-pub fn what_is_covered_is_not_applied_again(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_is_covered_is_not_applied_again(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = agree(
         applied,
         "what is committed behind the last snapshot is handed out, in order and once",
     );
-    trial.forall(with_snapshots(|n| vec![apply(n)]), law)
+    property.forall(with_snapshots(|n| vec![apply(n)]), law)
 }

@@ -1,7 +1,7 @@
 //! Containers and clusters.
 
-use ex28_protocol::{Cluster, Container, Flaw, Script, Seen, Step, steps::*};
-use judge::{Objection, Trial, Verdict};
+use ex28_protocol::{Cluster, Container, Flaw, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,15 +18,15 @@ fn container() -> impl Strategy<Value = Container> {
 }
 
 /// R9: `run_args` gives `run --rm`, `--network NET`, each variable as `-e NAME=VALUE`, each port as `-p PORT`, last the image.
-pub fn containers_are_started_as_described(trial: &mut Trial<Script>) -> Verdict {
+pub fn containers_are_started_as_described(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (container(), "[a-z]{1,6}").prop_map(|(container, network)| vec![args(container, network)]);
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::args { container, network }, Seen::args(found)) = (step, seen) else {
+            let (Step::args { container, network }, Response::args(found)) = (step, seen) else {
                 continue;
             };
             let (image, ports, variables) = container;
-            let object = |text: String| Err(Objection::at(at, text));
+            let object = |text: String| Err(Violation::at(at, text));
             let Some(options) = found.strip_prefix(["run".to_owned(), "--rm".to_owned()].as_slice()) else {
                 return object(format!("{found:?} does not begin with run --rm"));
             };
@@ -105,11 +105,11 @@ fn variable<'a>(container: &'a Container, name: &str) -> Option<&'a str> {
 }
 
 /// R10: `three_node_raft` has three nodes of one image, with ports, in a network, each with another `NODE_ID`.
-pub fn raft_nodes_differ(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![raft()], |case| {
+pub fn raft_nodes_differ(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![raft()], |case| {
         for (at, _, seen) in case.steps() {
-            let Seen::raft(cluster) = seen else { continue };
-            let object = |text: &str| Err(Objection::at(at, text));
+            let Response::raft(cluster) = seen else { continue };
+            let object = |text: &str| Err(Violation::at(at, text));
             let ids: BTreeSet<_> = cluster.nodes.iter().map(|node| variable(node, "NODE_ID")).collect();
             let images: BTreeSet<_> = cluster.nodes.iter().map(|node| &node.0).collect();
             if cluster.nodes.len() != 3 || ids.len() != 3 || ids.contains(&None) {
@@ -127,11 +127,11 @@ pub fn raft_nodes_differ(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: `kafka_cluster` has a broker, and tells it a port that its ZooKeeper exposes.
-pub fn kafka_finds_its_zookeeper(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![kafka()], |case| {
+pub fn kafka_finds_its_zookeeper(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![kafka()], |case| {
         for (at, _, seen) in case.steps() {
-            let Seen::kafka(cluster) = seen else { continue };
-            let object = |text: &str| Err(Objection::at(at, text));
+            let Response::kafka(cluster) = seen else { continue };
+            let object = |text: &str| Err(Violation::at(at, text));
             let brokers: Vec<_> = cluster
                 .nodes
                 .iter()
@@ -182,7 +182,7 @@ fn working() -> impl Strategy<Value = Cluster> {
 }
 
 /// R10: `validate` accepts a cluster in which nothing is wrong.
-pub fn clusters_that_can_work_are_accepted(trial: &mut Trial<Script>) -> Verdict {
+pub fn clusters_that_can_work_are_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     let twins = |first: &str, second: &str| {
         let node = |name: &str| ("image:1".to_owned(), vec![80], vec![(name.to_owned(), "1".to_owned())]);
         Cluster {
@@ -196,13 +196,13 @@ pub fn clusters_that_can_work_are_accepted(trial: &mut Trial<Script>) -> Verdict
         Just(twins("NODE_ID", "OTHER"))
     ];
     let script = prop_oneof![3 => working().boxed(), 1 => special.boxed()].prop_map(|cluster| vec![validate(cluster)]);
-    trial.cases(64).forall(script, judged)
+    property.cases(64).forall(script, judged)
 }
 
 /// A refusal must name something that is wrong, and nothing wrong must be accepted.
-fn judged(case: &judge::Case<'_, Script>) -> Result<(), Objection> {
+fn judged(case: &judge::Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
-        let (Step::validate { cluster }, Seen::validate(found)) = (step, seen) else {
+        let (Step::validate { cluster }, Response::validate(found)) = (step, seen) else {
             continue;
         };
         let flaws = flaws(cluster);
@@ -211,13 +211,13 @@ fn judged(case: &judge::Case<'_, Script>) -> Result<(), Objection> {
             Err(flaw) if !flaws.contains(flaw) => format!("it is refused for {flaw:?}; what is wrong is {flaws:?}"),
             _ => continue,
         };
-        return Err(Objection::at(at, text));
+        return Err(Violation::at(at, text));
     }
     Ok(())
 }
 
 /// R10: `validate` refuses a cluster in which something is wrong, and names something that is.
-pub fn what_cannot_work_is_named(trial: &mut Trial<Script>) -> Verdict {
+pub fn what_cannot_work_is_named(property: &mut PropertyRunner<Script>) -> Verdict {
     let broken = (working(), 0..6_u8, any::<u8>()).prop_map(|(mut cluster, how, which)| {
         let at = usize::from(which) % cluster.nodes.len();
         let node = &mut cluster.nodes[at];
@@ -239,5 +239,5 @@ pub fn what_cannot_work_is_named(trial: &mut Trial<Script>) -> Verdict {
         }
         vec![validate(cluster)]
     });
-    trial.cases(96).forall(broken, judged)
+    property.cases(96).forall(broken, judged)
 }

@@ -1,7 +1,7 @@
 //! The database and its two fail points.
 
-use ex28_protocol::{Script, Seen, Step, steps::*};
-use judge::{Objection, Trial, Verdict, same};
+use ex28_protocol::{Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ fn written() -> impl Strategy<Value = Step> {
 }
 
 /// What a script must see, where the statement says it; reading what was never written is left open.
-fn right(case: &judge::Case<'_, Script>, wanted: fn(&Step) -> bool) -> Result<(), Objection> {
+fn right(case: &judge::Case<'_, Script>, wanted: fn(&Step) -> bool) -> Result<(), Violation> {
     let mut values: BTreeMap<&str, &str> = BTreeMap::new();
     let mut on: BTreeMap<&str, bool> = BTreeMap::from([(WRITE, false), (READ, false)]);
     for (at, step, seen) in case.steps() {
@@ -35,21 +35,21 @@ fn right(case: &judge::Case<'_, Script>, wanted: fn(&Step) -> bool) -> Result<()
                 }
                 continue;
             }
-            Step::write { .. } if fails(WRITE) => Seen::write(Err(WRITE.to_owned())),
+            Step::write { .. } if fails(WRITE) => Response::write(Err(WRITE.to_owned())),
             Step::write { key, value } => {
                 values.insert(key, value);
-                Seen::write(Ok(()))
+                Response::write(Ok(()))
             }
-            Step::read { .. } if fails(READ) => Seen::read(Err(READ.to_owned())),
+            Step::read { .. } if fails(READ) => Response::read(Err(READ.to_owned())),
             Step::read { key } => match values.get(key.as_str()) {
-                Some(value) => Seen::read(Ok((*value).to_owned())),
+                Some(value) => Response::read(Ok((*value).to_owned())),
                 None => continue,
             },
-            Step::knows { name } => Seen::knows(on.get(name.as_str()).copied()),
+            Step::knows { name } => Response::knows(on.get(name.as_str()).copied()),
             _ => continue,
         };
         if wanted(step) && *seen != right {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 format!("the answer is {seen:?}, it must be {right:?}"),
             ));
@@ -59,10 +59,10 @@ fn right(case: &judge::Case<'_, Script>, wanted: fn(&Step) -> bool) -> Result<()
 }
 
 /// R8: what was written last is read.
-pub fn databases_keep_what_was_written(trial: &mut Trial<Script>) -> Verdict {
+pub fn databases_keep_what_was_written(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![written(), key().prop_map(read)];
     let script = vec(step, 1..12);
-    trial.cases(48).forall(script, |case| right(case, |_| true))
+    property.cases(48).forall(script, |case| right(case, |_| true))
 }
 
 fn turning(point: &'static str) -> impl Strategy<Value = Step> {
@@ -77,19 +77,23 @@ fn turning(point: &'static str) -> impl Strategy<Value = Step> {
 }
 
 /// R8: a write fails while its point is on, and writes nothing; reads go on.
-pub fn writes_fail_at_their_point(trial: &mut Trial<Script>) -> Verdict {
+pub fn writes_fail_at_their_point(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => written(), 2 => key().prop_map(read), 1 => turning(WRITE)];
-    trial.cases(64).forall(vec(step, 2..14), |case| right(case, |_| true))
+    property
+        .cases(64)
+        .forall(vec(step, 2..14), |case| right(case, |_| true))
 }
 
 /// R8: a read fails while its point is on; writes go on.
-pub fn reads_fail_at_their_point(trial: &mut Trial<Script>) -> Verdict {
+pub fn reads_fail_at_their_point(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => written(), 2 => key().prop_map(read), 1 => turning(READ)];
-    trial.cases(64).forall(vec(step, 2..14), |case| right(case, |_| true))
+    property
+        .cases(64)
+        .forall(vec(step, 2..14), |case| right(case, |_| true))
 }
 
 /// R8: a database leaves its points as they were, on, off or to fire a few times, and knows both of them from the start.
-pub fn points_that_were_on_stay_on(trial: &mut Trial<Script>) -> Verdict {
+pub fn points_that_were_on_stay_on(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for point in [WRITE, READ, "other"] {
         for on in [true, false] {
@@ -99,8 +103,8 @@ pub fn points_that_were_on_stay_on(trial: &mut Trial<Script>) -> Verdict {
             scripts.push([vec![database(points)], asks.to_vec(), uses.to_vec()].concat());
         }
     }
-    match trial.every(scripts, |case| right(case, |_| true)) {
-        Verdict::Passed => trial.every(firing_twice(), same),
+    match property.every(scripts, |case| right(case, |_| true)) {
+        Verdict::Passed => property.every(firing_twice(), matches_reference),
         verdict => verdict,
     }
 }
@@ -122,7 +126,7 @@ fn firing_twice() -> Vec<Vec<Step>> {
 }
 
 /// R8: `enable_fail` and `disable_fail` set each point that the registry knows, and make no new one.
-pub fn misspelt_points_stay_unknown(trial: &mut Trial<Script>) -> Verdict {
+pub fn misspelt_points_stay_unknown(property: &mut PropertyRunner<Script>) -> Verdict {
     let names = select(vec!["db_write_fial", "db_read", "", "mine"]).prop_map(str::to_owned);
     let script = (names, any::<bool>()).prop_map(|(name, on)| {
         let turn = if on {
@@ -132,12 +136,12 @@ pub fn misspelt_points_stay_unknown(trial: &mut Trial<Script>) -> Verdict {
         };
         vec![database(vec![("mine".to_owned(), !on)]), turn, knows(name)]
     });
-    trial
+    property
         .cases(24)
         .forall(script, |case| right(case, |step| matches!(step, Step::knows { .. })))
 }
 
 /// R8: several threads may write at once, and nothing is lost.
-pub fn threads_may_write_at_once(trial: &mut Trial<Script>) -> Verdict {
-    trial.tries(4).once(vec![crowd(4, 100)], same)
+pub fn threads_may_write_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.tries(4).once(vec![crowd(4, 100)], matches_reference)
 }

@@ -6,9 +6,9 @@ use ex29::{
     HealthCheck, HealthStatus, ServiceEndpoint, SrvRecord, WatchStream,
 };
 use ex29_protocol::{Failure, Health, Instance, Place, Record, Records};
+use runner::aio::Runtime;
 use std::net::IpAddr;
 use std::time::Duration;
-use witness::aio::Runtime;
 
 /// The prefix of the script's registry.
 const PREFIX: &str = "/svc";

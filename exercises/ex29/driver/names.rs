@@ -6,11 +6,11 @@ use super::{
 };
 use ex29::DnsServiceDiscovery;
 use ex29_protocol::{Failure, Manner, Place, Record, Records, Wanted};
+use runner::block_on;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::net::UdpSocket;
-use witness::block_on;
 
 /// Where the question begins in a message, and so its name.
 const QUESTION: usize = 12;

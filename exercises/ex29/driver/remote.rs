@@ -4,9 +4,9 @@ use super::http::{Server, nobody};
 use super::{consul_failure, etcd_failure, memory, sorted};
 use ex29::{ConsulClient, DiscoveryError, EtcdClient, EtcdServiceRegistry, HealthCheck, UnifiedDiscovery};
 use ex29_protocol::{Answer, Checked, ConsulCall, EtcdCall, Failure, Outcome, Parts, Sent, System};
+use runner::{block_on, polling};
 use std::pin::pin;
 use std::time::Duration;
-use witness::{block_on, patience};
 
 /// The time of a request that will be answered.
 pub(super) const LONG: Duration = Duration::from_secs(60);
@@ -16,12 +16,12 @@ pub(super) const SHORT: Duration = Duration::from_millis(200);
 /// What a call returns, if it ever does. It waits for an answer that is there at once, or for a time that is short.
 pub(super) async fn soon<T>(call: impl Future<Output = T>) -> Result<T, Failure> {
     let mut call = pin!(call);
-    for _ in 0..patience::looks() {
-        if let Ok(returned) = tokio::time::timeout(patience::LOOK, &mut call).await {
+    for _ in 0..polling::looks() {
+        if let Ok(returned) = tokio::time::timeout(polling::LOOK, &mut call).await {
             return Ok(returned);
         }
     }
-    patience::give_up();
+    polling::give_up();
     Err(Failure::StillWaiting)
 }
 

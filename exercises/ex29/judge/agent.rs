@@ -1,9 +1,9 @@
 //! Consul over HTTP: what a client sends, and what it makes of the answers.
 
-use crate::network::{Law, compare, request, says};
+use crate::judge::network::{Law, compare, request, says};
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
-use ex29_protocol::{Answer, Checked, ConsulCall, Outcome, Script, Seen, Sent, Step, steps::*};
-use judge::{Objection, Trial, Verdict};
+use ex29_protocol::{Answer, Checked, ConsulCall, Outcome, Response, Script, Sent, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 use serde_json::{Value, json};
 
 /// What a path says: the escapes are undone.
@@ -28,16 +28,20 @@ fn unescaped(target: &str) -> String {
 }
 
 /// Sends such calls to a Consul, and looks at the requests and at what came back.
-fn consul(trial: &mut Trial<Script>, calls: Vec<(ConsulCall, Answer, Outcome)>, law: Law<'_, ConsulCall>) -> Verdict {
+fn consul(
+    property: &mut PropertyRunner<Script>,
+    calls: Vec<(ConsulCall, Answer, Outcome)>,
+    law: Law<'_, ConsulCall>,
+) -> Verdict {
     let right: Vec<Outcome> = calls.iter().map(|(.., right)| right.clone()).collect();
     let scripts = calls
         .into_iter()
         .map(|(call, answer, _)| vec![consul_http(call, None, answer)]);
     let scripts: Vec<Vec<Step>> = scripts.collect();
     let all = scripts.clone();
-    trial.every(scripts, |case| {
+    property.every(scripts, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::consul_http { call, .. }, Seen::consul_http((sent, outcome))) = (step, seen) else {
+            let (Step::consul_http { call, .. }, Response::consul_http((sent, outcome))) = (step, seen) else {
                 continue;
             };
             let method = match call {
@@ -46,7 +50,7 @@ fn consul(trial: &mut Trial<Script>, calls: Vec<(ConsulCall, Answer, Outcome)>, 
             };
             let known = all.iter().position(|script| script[0] == *step);
             let checked = request(sent, method).and_then(|(sent, body)| law(call, sent, &body));
-            checked.map_err(|text| Objection::at(at, text))?;
+            checked.map_err(|text| Violation::at(at, text))?;
             compare(at, outcome, known.map(|known| &right[known]))?;
         }
         Ok(())
@@ -110,7 +114,7 @@ fn check(body: &Value, wanted: Option<&Checked>) -> Result<(), String> {
 }
 
 /// R11: over HTTP, Consul is sent an instance with its tags and its check; `deregister_service` names its id.
-pub fn consul_is_told_of_instances(trial: &mut Trial<Script>) -> Verdict {
+pub fn consul_is_told_of_instances(property: &mut PropertyRunner<Script>) -> Verdict {
     let text = str::to_owned;
     let plain = (text("web-1"), text("web"), text("10.0.0.1"), 8080);
     let checked = |http: Option<&str>, tcp: Option<&str>| {
@@ -145,7 +149,7 @@ pub fn consul_is_told_of_instances(trial: &mut Trial<Script>) -> Verdict {
         ),
         (ConsulCall::Deregister(text("web 1/é")), done(), Outcome::Done),
     ];
-    consul(trial, calls, &|call, sent, body| match call {
+    consul(property, calls, &|call, sent, body| match call {
         ConsulCall::Register((id, name, address, port), tags, wanted) => {
             path_of(sent, "/v1/agent/service/register")?;
             let tagged = body["Tags"].as_array().map(Vec::as_slice).unwrap_or_default();
@@ -170,7 +174,7 @@ pub fn consul_is_told_of_instances(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: over HTTP, Consul is asked for passing instances only; one without an address is at its node's.
-pub fn consul_tells_who_is_healthy(trial: &mut Trial<Script>) -> Verdict {
+pub fn consul_tells_who_is_healthy(property: &mut PropertyRunner<Script>) -> Verdict {
     let text = str::to_owned;
     let entry = |id: &str, address: &str| {
         json!({
@@ -195,7 +199,7 @@ pub fn consul_tells_who_is_healthy(trial: &mut Trial<Script>) -> Verdict {
             Outcome::Instances(Vec::new()),
         ),
     ];
-    consul(trial, calls, &|call, sent, _| {
+    consul(property, calls, &|call, sent, _| {
         let ConsulCall::Healthy(name) = call else { return Ok(()) };
         path_of(sent, &format!("/v1/health/service/{name}"))?;
         let (_, query) = sent.target.split_once('?').unwrap_or_default();
@@ -208,7 +212,7 @@ pub fn consul_tells_who_is_healthy(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: over HTTP, values are sent to Consul as they are, and come back in base64.
-pub fn consul_keeps_keys(trial: &mut Trial<Script>) -> Verdict {
+pub fn consul_keeps_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let text = str::to_owned;
     let missing = Answer {
         status: 404,
@@ -236,7 +240,7 @@ pub fn consul_keeps_keys(trial: &mut Trial<Script>) -> Verdict {
         (ConsulCall::Get(text("empty")), empty, Outcome::Bytes(Some(Vec::new()))),
         (ConsulCall::Get(text("nothing")), missing, Outcome::Bytes(None)),
     ];
-    consul(trial, calls, &|call, sent, _| {
+    consul(property, calls, &|call, sent, _| {
         let (ConsulCall::Get(key) | ConsulCall::Put(key, _)) = call else {
             return Ok(());
         };
@@ -252,7 +256,7 @@ pub fn consul_keeps_keys(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R11: Consul's token goes with each request, if there is one.
-pub fn the_token_goes_along(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_token_goes_along(property: &mut PropertyRunner<Script>) -> Verdict {
     let calls = [
         ConsulCall::Healthy("web".to_owned()),
         ConsulCall::Put("key".to_owned(), b"x".to_vec()),
@@ -264,17 +268,17 @@ pub fn the_token_goes_along(trial: &mut Trial<Script>) -> Verdict {
             scripts.push(vec![consul_http(call.clone(), token.clone(), says(body.clone()))]);
         }
     }
-    trial.every(scripts, |case| {
+    property.every(scripts, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::consul_http { token, .. }, Seen::consul_http((sent, _))) = (step, seen) else {
+            let (Step::consul_http { token, .. }, Response::consul_http((sent, _))) = (step, seen) else {
                 continue;
             };
             if sent.is_empty() {
-                return Err(Objection::at(at, "nothing was sent"));
+                return Err(Violation::at(at, "nothing was sent"));
             }
             if let Some(wrong) = sent.iter().find(|sent| sent.token != *token) {
                 let text = format!("the header X-Consul-Token is {:?}, it must be {token:?}", wrong.token);
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())

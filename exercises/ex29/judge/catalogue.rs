@@ -1,7 +1,7 @@
 //! Consul in memory.
 
 use ex29_protocol::{Health, Instance, Script, Step, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::BTreeMap;
 
@@ -23,12 +23,12 @@ fn health() -> impl Strategy<Value = Health> {
 }
 
 /// R6: an instance that was registered is found, as it was registered last, under its name.
-pub fn registered_instances_are_found(trial: &mut Trial<Script>) -> Verdict {
+pub fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         instance().prop_map(|instance| enrol(instance, false)),
         name().prop_map(healthy)
     ];
-    trial.cases(48).forall(vec(step, 1..10), same)
+    property.cases(48).forall(vec(step, 1..10), matches_reference)
 }
 
 /// Leaves out what the statement leaves open: to register an instance again, and to update a check that an instance does not have.
@@ -47,17 +47,17 @@ fn settled(steps: Vec<Step>) -> Vec<Step> {
 }
 
 /// R6: an instance with a check is healthy from when the check passes, and as long as it does.
-pub fn only_passing_instances_are_healthy(trial: &mut Trial<Script>) -> Verdict {
+pub fn only_passing_instances_are_healthy(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         (instance(), prop::bool::weighted(0.8)).prop_map(|(instance, checked)| enrol(instance, checked)),
         (id(), health()).prop_map(|(id, health)| update(id, health)),
         name().prop_map(healthy),
     ];
-    trial.cases(64).forall(vec(step, 1..14).prop_map(settled), |case| {
+    property.cases(64).forall(vec(step, 1..14).prop_map(settled), |case| {
         // Shrinking makes scripts that are not settled.
         let steps: Vec<Step> = case.steps().map(|(_, step, _)| step.clone()).collect();
         if settled(steps.clone()) == steps {
-            same(case)
+            matches_reference(case)
         } else {
             Ok(())
         }
@@ -65,7 +65,7 @@ pub fn only_passing_instances_are_healthy(trial: &mut Trial<Script>) -> Verdict 
 }
 
 /// R6: an instance that was taken back is no longer found, and unknown ones cannot be.
-pub fn instances_are_taken_back(trial: &mut Trial<Script>) -> Verdict {
+pub fn instances_are_taken_back(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         instance().prop_map(|instance| enrol(instance, false)),
         id().prop_map(withdraw),
@@ -78,15 +78,15 @@ pub fn instances_are_taken_back(trial: &mut Trial<Script>) -> Verdict {
         // With updates, only of instances that are not there.
         steps.into_iter().filter(kept).collect::<Vec<Step>>()
     });
-    trial.cases(48).forall(once, same)
+    property.cases(48).forall(once, matches_reference)
 }
 
 /// R7: a key of Consul's keeps whatever bytes were written last.
-pub fn kv_keeps_bytes(trial: &mut Trial<Script>) -> Verdict {
+pub fn kv_keeps_bytes(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = || select(vec!["a", "a/b", "config/é"]).prop_map(str::to_owned);
     let step = prop_oneof![
         (key(), vec(any::<u8>(), 0..6)).prop_map(|(key, value)| kv_put(key, value)),
         key().prop_map(kv_get)
     ];
-    trial.cases(48).forall(vec(step, 1..12), same)
+    property.cases(48).forall(vec(step, 1..12), matches_reference)
 }

@@ -1,13 +1,13 @@
 //! Servers that refuse, are not there, say nothing, or answer in another way than most.
 
-use crate::network::{coded, says};
+use crate::judge::network::{coded, says};
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
-use ex29_protocol::{Answer, ConsulCall, EtcdCall, Failure, Outcome, Script, Seen, Step, steps::*};
-use judge::{Case, Objection, Trial, Verdict, same};
+use ex29_protocol::{Answer, ConsulCall, EtcdCall, Failure, Outcome, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use serde_json::{Value, json};
 
 /// R12: an HTTP status that refuses is told: `Refused(status)`.
-pub fn refusals_are_told(trial: &mut Trial<Script>) -> Verdict {
+pub fn refusals_are_told(property: &mut PropertyRunner<Script>) -> Verdict {
     let refused = |status| Answer {
         status,
         body: "{}".to_owned(),
@@ -27,18 +27,18 @@ pub fn refusals_are_told(trial: &mut Trial<Script>) -> Verdict {
             refused(status),
         )]);
     }
-    trial.every(scripts, |case| {
+    property.every(scripts, |case| {
         for (at, step, seen) in case.steps() {
             let (Step::etcd_http { answer, .. } | Step::consul_http { answer, .. }) = step else {
                 continue;
             };
-            let (Seen::etcd_http((_, outcome)) | Seen::consul_http((_, outcome))) = seen else {
+            let (Response::etcd_http((_, outcome)) | Response::consul_http((_, outcome))) = seen else {
                 continue;
             };
             // Shrinking makes answers that are no refusals.
             let right = Outcome::Failed(Failure::Refused(answer.status));
             if [403, 500, 503].contains(&answer.status) && *outcome != right {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("the call returns {outcome:?}, it must return {right:?}"),
                 ));
@@ -48,12 +48,12 @@ pub fn refusals_are_told(trial: &mut Trial<Script>) -> Verdict {
     })
 }
 
-fn outcome(case: &Case<'_, Script>, right: &Outcome) -> Result<(), Objection> {
+fn outcome(case: &Case<'_, Script>, right: &Outcome) -> Result<(), Violation> {
     for (at, _, seen) in case.steps() {
-        if let Seen::no_agent(outcome) | Seen::silent_etcd(outcome) | Seen::silent_consul(outcome) = seen
+        if let Response::no_agent(outcome) | Response::silent_etcd(outcome) | Response::silent_consul(outcome) = seen
             && outcome != right
         {
-            return Err(Objection::at(
+            return Err(Violation::at(
                 at,
                 format!("the call returns {outcome:?}, it must return {right:?}"),
             ));
@@ -63,32 +63,32 @@ fn outcome(case: &Case<'_, Script>, right: &Outcome) -> Result<(), Objection> {
 }
 
 /// R12: a server where nobody listens is `ConnectionFailed`.
-pub fn nobody_there_is_an_error(trial: &mut Trial<Script>) -> Verdict {
-    trial.once(vec![no_agent()], |case| {
+pub fn nobody_there_is_an_error(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.once(vec![no_agent()], |case| {
         outcome(case, &Outcome::Failed(Failure::ConnectionFailed))
     })
 }
 
 /// R12: etcd's endpoints are tried in turn until one can be connected to.
-pub fn endpoints_are_tried_in_turn(trial: &mut Trial<Script>) -> Verdict {
+pub fn endpoints_are_tried_in_turn(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for dead in 0..3 {
         scripts.push(vec![endpoints(dead, true)]);
         // What a client does without any endpoint is left open.
         scripts.push(vec![endpoints(dead + 1, false)]);
     }
-    trial.every(scripts, same)
+    property.every(scripts, matches_reference)
 }
 
 /// R12: a server that accepts and does not answer in time is `Timeout`.
-pub fn nobody_waits_forever(trial: &mut Trial<Script>) -> Verdict {
-    trial.every(vec![vec![silent_etcd()], vec![silent_consul()]], |case| {
+pub fn nobody_waits_forever(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every(vec![vec![silent_etcd()], vec![silent_consul()]], |case| {
         outcome(case, &Outcome::Failed(Failure::Timeout))
     })
 }
 
 /// R12: the body of an HTTP answer may come in chunks.
-pub fn answers_may_come_in_chunks(trial: &mut Trial<Script>) -> Verdict {
+pub fn answers_may_come_in_chunks(property: &mut PropertyRunner<Script>) -> Verdict {
     let text = str::to_owned;
     let chunked = |body: Value| Answer {
         chunked: true,
@@ -100,7 +100,7 @@ pub fn answers_may_come_in_chunks(trial: &mut Trial<Script>) -> Verdict {
         vec![etcd_http(EtcdCall::Get(text("key")), chunked(pair))],
         vec![consul_http(ConsulCall::Get(text("key")), None, chunked(found))],
     ];
-    trial.every(scripts, |case| {
+    property.every(scripts, |case| {
         for (at, step, seen) in case.steps() {
             let right = match step {
                 Step::etcd_http { answer, .. } if answer.body.contains("kvs") => {
@@ -111,10 +111,10 @@ pub fn answers_may_come_in_chunks(trial: &mut Trial<Script>) -> Verdict {
                 }
                 _ => continue,
             };
-            if let Seen::etcd_http((_, outcome)) | Seen::consul_http((_, outcome)) = seen
+            if let Response::etcd_http((_, outcome)) | Response::consul_http((_, outcome)) = seen
                 && *outcome != right
             {
-                return Err(Objection::at(
+                return Err(Violation::at(
                     at,
                     format!("the call returns {outcome:?}, it must return {right:?}"),
                 ));

@@ -1,9 +1,9 @@
 //! etcd over HTTP: what a client sends, and what it makes of the answers.
 
-use crate::network::{Law, coded, compare, request, says};
+use crate::judge::network::{Law, coded, compare, request, says};
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
-use ex29_protocol::{Answer, EtcdCall, Failure, Outcome, Script, Seen, Sent, Step, steps::*};
-use judge::{Objection, Trial, Verdict};
+use ex29_protocol::{Answer, EtcdCall, Failure, Outcome, Response, Script, Sent, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 use serde_json::{Value, json};
 
 /// A number, or one in a string: JSON of Protocol Buffers allows both.
@@ -12,19 +12,23 @@ fn number(value: &Value) -> Option<i64> {
 }
 
 /// Sends such calls to an etcd, and looks at the requests and at what came back.
-fn etcd(trial: &mut Trial<Script>, calls: Vec<(EtcdCall, Answer, Outcome)>, law: Law<'_, EtcdCall>) -> Verdict {
+fn etcd(
+    property: &mut PropertyRunner<Script>,
+    calls: Vec<(EtcdCall, Answer, Outcome)>,
+    law: Law<'_, EtcdCall>,
+) -> Verdict {
     let right: Vec<Outcome> = calls.iter().map(|(.., right)| right.clone()).collect();
     let scripts = calls.into_iter().map(|(call, answer, _)| vec![etcd_http(call, answer)]);
     let scripts: Vec<Vec<Step>> = scripts.collect();
     let all = scripts.clone();
-    trial.every(scripts, |case| {
+    property.every(scripts, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::etcd_http { call, .. }, Seen::etcd_http((sent, outcome))) = (step, seen) else {
+            let (Step::etcd_http { call, .. }, Response::etcd_http((sent, outcome))) = (step, seen) else {
                 continue;
             };
             let known = all.iter().position(|script| script[0] == *step);
             let checked = request(sent, "POST").and_then(|(sent, body)| law(call, sent, &body));
-            checked.map_err(|text| Objection::at(at, text))?;
+            checked.map_err(|text| Violation::at(at, text))?;
             compare(at, outcome, known.map(|known| &right[known]))?;
         }
         Ok(())
@@ -50,7 +54,7 @@ fn field(body: &Value, name: &str, wanted: &str) -> Result<(), String> {
 }
 
 /// R10: over HTTP, etcd is sent key and value in base64, and the lease if there is one.
-pub fn etcd_is_asked_to_write(trial: &mut Trial<Script>) -> Verdict {
+pub fn etcd_is_asked_to_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let text = str::to_owned;
     let answer = || says(json!({ "header": { "revision": "3" } }));
     let calls = vec![
@@ -62,7 +66,7 @@ pub fn etcd_is_asked_to_write(trial: &mut Trial<Script>) -> Verdict {
             Outcome::Done,
         ),
     ];
-    etcd(trial, calls, &|call, sent, body| {
+    etcd(property, calls, &|call, sent, body| {
         path(sent, "/v3/kv/put")?;
         let (EtcdCall::Put(key, value) | EtcdCall::LeasePut(key, value, _)) = call else {
             return Ok(());
@@ -86,7 +90,7 @@ pub fn etcd_is_asked_to_write(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: over HTTP, `get` asks etcd for the key alone; an answer without keys is `None`.
-pub fn etcd_is_asked_to_read(trial: &mut Trial<Script>) -> Verdict {
+pub fn etcd_is_asked_to_read(property: &mut PropertyRunner<Script>) -> Verdict {
     let text = str::to_owned;
     let found =
         |key: &str, value: &str| says(json!({ "kvs": [{ "key": coded(key), "value": coded(value) }], "count": "1" }));
@@ -102,7 +106,7 @@ pub fn etcd_is_asked_to_read(trial: &mut Trial<Script>) -> Verdict {
         (EtcdCall::Get(text("other")), nothing(), Outcome::Value(None)),
         (EtcdCall::Get(text("key")), empty, Outcome::Value(Some(String::new()))),
     ];
-    etcd(trial, calls, &|call, sent, body| {
+    etcd(property, calls, &|call, sent, body| {
         path(sent, "/v3/kv/range")?;
         let EtcdCall::Get(key) = call else { return Ok(()) };
         field(body, "key", key)?;
@@ -111,7 +115,7 @@ pub fn etcd_is_asked_to_read(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: over HTTP, a prefix is the range of keys that ends where its last byte is one larger.
-pub fn etcd_is_asked_for_prefixes(trial: &mut Trial<Script>) -> Verdict {
+pub fn etcd_is_asked_for_prefixes(property: &mut PropertyRunner<Script>) -> Verdict {
     let text = str::to_owned;
     let pairs = json!({ "kvs": [
         { "key": coded("/s/a"), "value": coded("1") },
@@ -131,7 +135,7 @@ pub fn etcd_is_asked_for_prefixes(trial: &mut Trial<Script>) -> Verdict {
             Outcome::Pairs(Vec::new()),
         ),
     ];
-    etcd(trial, calls, &|call, sent, body| {
+    etcd(property, calls, &|call, sent, body| {
         path(sent, "/v3/kv/range")?;
         let EtcdCall::Prefix(prefix) = call else { return Ok(()) };
         field(body, "key", prefix)?;
@@ -152,7 +156,7 @@ pub fn etcd_is_asked_for_prefixes(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: over HTTP, leases are granted, kept alive and revoked; their ids are 64-bit numbers, in answers as strings.
-pub fn etcd_is_asked_for_leases(trial: &mut Trial<Script>) -> Verdict {
+pub fn etcd_is_asked_for_leases(property: &mut PropertyRunner<Script>) -> Verdict {
     let id = 7_587_848_390_000_000_123_i64;
     let alive = says(json!({ "result": { "ID": id.to_string(), "TTL": "30" } }));
     let over = says(json!({ "result": { "ID": id.to_string() } }));
@@ -174,7 +178,7 @@ pub fn etcd_is_asked_for_leases(trial: &mut Trial<Script>) -> Verdict {
         (EtcdCall::Revoke(id + 1), unknown.clone(), no_lease.clone()),
         (EtcdCall::LeasePut("k".to_owned(), "v".to_owned(), 5), unknown, no_lease),
     ];
-    etcd(trial, calls, &|call, sent, body| {
+    etcd(property, calls, &|call, sent, body| {
         let (target, name, wanted) = match call {
             EtcdCall::Grant(ttl) => ("/v3/lease/grant", "TTL", *ttl),
             EtcdCall::KeepAlive(lease) => ("/v3/lease/keepalive", "ID", *lease),
@@ -190,7 +194,7 @@ pub fn etcd_is_asked_for_leases(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R10: over HTTP, `delete` tells whether etcd had something to delete.
-pub fn etcd_tells_what_it_deleted(trial: &mut Trial<Script>) -> Verdict {
+pub fn etcd_tells_what_it_deleted(property: &mut PropertyRunner<Script>) -> Verdict {
     let calls = vec![
         (
             EtcdCall::Delete("key".to_owned()),
@@ -203,7 +207,7 @@ pub fn etcd_tells_what_it_deleted(trial: &mut Trial<Script>) -> Verdict {
             Outcome::Flag(false),
         ),
     ];
-    etcd(trial, calls, &|call, sent, body| {
+    etcd(property, calls, &|call, sent, body| {
         path(sent, "/v3/kv/deleterange")?;
         let EtcdCall::Delete(key) = call else { return Ok(()) };
         field(body, "key", key)?;

@@ -3,7 +3,7 @@
 //! Moments are chosen so that nothing ends exactly when it is looked at.
 
 use ex29_protocol::{Script, Step, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Keys of which some begin with others.
@@ -25,32 +25,32 @@ fn millis() -> impl Strategy<Value = u32> {
 }
 
 /// R1: what was written last is read, by each clone of the client.
-pub fn keys_keep_what_was_written(trial: &mut Trial<Script>) -> Verdict {
+pub fn keys_keep_what_was_written(property: &mut PropertyRunner<Script>) -> Verdict {
     let named = || select(vec!["a", "a/b", "é"]).prop_map(str::to_owned);
     let step = prop_oneof![
         (named(), value()).prop_map(|(key, value)| put(key, value)),
         named().prop_map(get)
     ];
-    trial.cases(64).forall(vec(step, 1..14), same)
+    property.cases(64).forall(vec(step, 1..14), matches_reference)
 }
 
 /// R1: deleting removes a key and tells whether it was there.
-pub fn deleting_tells_what_was_there(trial: &mut Trial<Script>) -> Verdict {
+pub fn deleting_tells_what_was_there(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = || select(vec!["a", "a/b", "b"]).prop_map(str::to_owned);
     let step = prop_oneof![
         (key(), value()).prop_map(|(key, value)| put(key, value)),
         key().prop_map(delete),
         key().prop_map(get)
     ];
-    trial.cases(48).forall(vec(step, 1..12), same)
+    property.cases(48).forall(vec(step, 1..12), matches_reference)
 }
 
 /// R2: `get_prefix` finds all keys that begin with the prefix, and no others.
-pub fn a_prefix_is_a_prefix(trial: &mut Trial<Script>) -> Verdict {
+pub fn a_prefix_is_a_prefix(property: &mut PropertyRunner<Script>) -> Verdict {
     let writes = vec((named(), value()).prop_map(|(key, value)| put(key, value)), 0..10);
     let reads = vec(key().prop_map(prefix), 1..4);
     let script = (writes, reads).prop_map(|(writes, reads)| [writes, reads].concat());
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }
 
 /// Grants two leases, then does something with them for a while.
@@ -69,26 +69,28 @@ fn leased(more: Vec<BoxedStrategy<Step>>) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R3: a key on a lease is there until the lease ends, by itself or because it is revoked.
-pub fn keys_go_with_their_lease(trial: &mut Trial<Script>) -> Verdict {
+pub fn keys_go_with_their_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     let revoked = (0..2_u8).prop_map(revoke).boxed();
-    trial.cases(64).forall(leased(vec![revoked]), same)
+    property.cases(64).forall(leased(vec![revoked]), matches_reference)
 }
 
 /// R3: a lease that is kept alive lasts its whole time again.
-pub fn leases_are_kept_alive(trial: &mut Trial<Script>) -> Verdict {
+pub fn leases_are_kept_alive(property: &mut PropertyRunner<Script>) -> Verdict {
     let kept = (0..2_u8).prop_map(keep_alive).boxed();
-    trial.cases(64).forall(leased(vec![kept]), same)
+    property.cases(64).forall(leased(vec![kept]), matches_reference)
 }
 
 /// R3: a key is on the lease of its last writing, or on none.
-pub fn the_last_write_sets_the_lease(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_last_write_sets_the_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = select(vec!["a", "a/b", "b"]).prop_map(str::to_owned);
     let free = (key, value()).prop_map(|(key, value)| put(key, value)).boxed();
-    trial.cases(64).forall(leased(vec![free.clone(), free]), same)
+    property
+        .cases(64)
+        .forall(leased(vec![free.clone(), free]), matches_reference)
 }
 
 /// R3: a lease that was never granted, or is over, is refused, and nothing is written.
-pub fn unknown_leases_are_refused(trial: &mut Trial<Script>) -> Verdict {
+pub fn unknown_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let on_lease = |lease| [lease_put("a".to_owned(), "x".to_owned(), lease), get("a".to_owned())];
     let mut scripts = Vec::new();
     for lease in [0, 1] {
@@ -97,11 +99,11 @@ pub fn unknown_leases_are_refused(trial: &mut Trial<Script>) -> Verdict {
         scripts.push([vec![grant(10), revoke(0)], all.clone()].concat());
         scripts.push(all);
     }
-    trial.every(scripts, same)
+    property.every(scripts, matches_reference)
 }
 
 /// R4: a watch tells each writing and each deletion of its key since its beginning, once, in order.
-pub fn watches_tell_everything_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn watches_tell_everything_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = || select(vec!["a", "a/b"]).prop_map(str::to_owned);
     let step = prop_oneof![
         3 => (key(), value()).prop_map(|(key, value)| put(key, value)),
@@ -113,11 +115,11 @@ pub fn watches_tell_everything_once(trial: &mut Trial<Script>) -> Verdict {
         let all: Vec<Step> = (0..3).map(events).collect();
         [vec![watch(key)], steps, all].concat()
     });
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R3, R4: who watches a key hears of the end of its lease without anybody looking.
-pub fn watches_tell_of_leases_that_end(trial: &mut Trial<Script>) -> Verdict {
+pub fn watches_tell_of_leases_that_end(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = || "a".to_owned();
     let begin = vec![grant(10), watch(key()), lease_put(key(), "x".to_owned(), 0)];
     let ends = [
@@ -134,7 +136,7 @@ pub fn watches_tell_of_leases_that_end(trial: &mut Trial<Script>) -> Verdict {
         vec![put(key(), "y".to_owned()), wait(13_070), events(0)],
     ];
     let scripts = ends.into_iter().map(|end| [begin.clone(), end].concat());
-    trial.every(scripts.collect(), same)
+    property.every(scripts.collect(), matches_reference)
 }
 
 fn service() -> impl Strategy<Value = String> {
@@ -146,18 +148,18 @@ fn address() -> impl Strategy<Value = String> {
 }
 
 /// R5: a service is found under its own name, at each of its addresses once.
-pub fn services_are_found_by_their_name(trial: &mut Trial<Script>) -> Verdict {
+pub fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Verdict {
     let add = vec(
         (service(), address()).prop_map(|(name, place)| register(name, place)),
         0..8,
     );
     let look = vec(service().prop_map(discover), 1..4);
     let script = (add, look).prop_map(|(add, look)| [add, look].concat());
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }
 
 /// R5: a service without a sign of life is forgotten after 30 seconds, or after as many as were asked for.
-pub fn services_that_fall_silent_are_forgotten(trial: &mut Trial<Script>) -> Verdict {
+pub fn services_that_fall_silent_are_forgotten(property: &mut PropertyRunner<Script>) -> Verdict {
     let name = || "web".to_owned();
     let place = || select(vec!["10.0.0.1:80", "10.0.0.2:80"]).prop_map(str::to_owned);
     let step = prop_oneof![
@@ -171,16 +173,16 @@ pub fn services_that_fall_silent_are_forgotten(trial: &mut Trial<Script>) -> Ver
         select(vec![10, 20]).prop_map(|seconds| vec![ttl(seconds)])
     ];
     let script = (begin, vec(step, 4..18)).prop_map(|(begin, steps)| [begin, steps].concat());
-    trial.cases(96).forall(script, same)
+    property.cases(96).forall(script, matches_reference)
 }
 
 /// R5: what was taken back is no longer found; what is not registered cannot be.
-pub fn services_are_taken_back(trial: &mut Trial<Script>) -> Verdict {
+pub fn services_are_taken_back(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         (service(), address()).prop_map(|(name, place)| register(name, place)),
         (service(), address()).prop_map(|(name, place)| deregister(name, place)),
         (service(), address()).prop_map(|(name, place)| heartbeat(name, place)),
         service().prop_map(discover),
     ];
-    trial.cases(48).forall(vec(step, 1..14), same)
+    property.cases(48).forall(vec(step, 1..14), matches_reference)
 }

@@ -1,7 +1,7 @@
 //! Several systems together.
 
 use ex29_protocol::{Instance, Parts, Record, Script, steps::*};
-use judge::{Trial, Verdict, same};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use std::net::IpAddr;
 
@@ -50,7 +50,7 @@ fn prefixes() -> impl Strategy<Value = String> {
 }
 
 /// R9: the addresses of all systems that are configured, whatever prefix etcd's have.
-pub fn systems_are_merged(trial: &mut Trial<Script>) -> Verdict {
+pub fn systems_are_merged(property: &mut PropertyRunner<Script>) -> Verdict {
     let etcd = option::of((prefixes(), services()));
     // No address is in two systems here.
     let consul = option::of(instances(&["10.0.1.1", "consul.test"]));
@@ -64,7 +64,7 @@ pub fn systems_are_merged(trial: &mut Trial<Script>) -> Verdict {
         };
         vec![merged(parts, service)]
     });
-    trial.cases(64).forall(script, |case| {
+    property.cases(64).forall(script, |case| {
         // An address that one system has twice is another check's matter.
         let once = |found: &Vec<String>| {
             let mut found = found.clone();
@@ -73,11 +73,11 @@ pub fn systems_are_merged(trial: &mut Trial<Script>) -> Verdict {
         };
         for (at, _, seen) in case.steps() {
             let expected = &case.expected()[at];
-            if let (ex29_protocol::Seen::merged(found), ex29_protocol::Seen::merged(right)) = (seen, expected)
+            if let (ex29_protocol::Response::merged(found), ex29_protocol::Response::merged(right)) = (seen, expected)
                 && once(found) != *right
             {
                 let text = format!("the addresses are {found:?} instead of {right:?}, in whatever order");
-                return Err(judge::Objection::at(at, text));
+                return Err(judge::Violation::at(at, text));
             }
         }
         Ok(())
@@ -85,7 +85,7 @@ pub fn systems_are_merged(trial: &mut Trial<Script>) -> Verdict {
 }
 
 /// R9: an address that several systems know comes once.
-pub fn addresses_come_once(trial: &mut Trial<Script>) -> Verdict {
+pub fn addresses_come_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts = (services(), instances(&["10.0.0.1"]), records(FOUR)).prop_map(|(etcd, consul, dns)| Parts {
         etcd: Some(("/services".to_owned(), etcd)),
         consul: Some(consul),
@@ -93,11 +93,11 @@ pub fn addresses_come_once(trial: &mut Trial<Script>) -> Verdict {
         broken: false,
     });
     let script = (parts, service()).prop_map(|(parts, service)| vec![merged(parts, service)]);
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R9: an address of version 6 stands in brackets before its port.
-pub fn addresses_have_ports(trial: &mut Trial<Script>) -> Verdict {
+pub fn addresses_have_ports(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts = (instances(&["::1", "10.0.0.1", "node"]), records(SIX)).prop_map(|(consul, dns)| Parts {
         etcd: None,
         consul: Some(consul),
@@ -105,11 +105,11 @@ pub fn addresses_have_ports(trial: &mut Trial<Script>) -> Verdict {
         broken: false,
     });
     let script = (parts, service()).prop_map(|(parts, service)| vec![merged(parts, service)]);
-    trial.cases(48).forall(script, same)
+    property.cases(48).forall(script, matches_reference)
 }
 
 /// R9: if one system cannot be asked, the others answer, and it is told which one failed; a name that DNS does not know is no failure.
-pub fn the_others_answer_for_one_that_fails(trial: &mut Trial<Script>) -> Verdict {
+pub fn the_others_answer_for_one_that_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts = (services(), records(FOUR), any::<bool>()).prop_map(|(etcd, dns, broken)| Parts {
         etcd: Some(("/services".to_owned(), etcd)),
         consul: None,
@@ -117,5 +117,5 @@ pub fn the_others_answer_for_one_that_fails(trial: &mut Trial<Script>) -> Verdic
         broken,
     });
     let script = (parts, service()).prop_map(|(parts, service)| vec![unified(parts, service)]);
-    trial.cases(32).forall(script, same)
+    property.cases(32).forall(script, matches_reference)
 }

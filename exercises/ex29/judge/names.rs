@@ -1,7 +1,7 @@
 //! DNS in memory.
 
-use ex29_protocol::{Record, Records, Script, Seen, Step, steps::*};
-use judge::{Objection, Trial, Verdict, same};
+use ex29_protocol::{Record, Records, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::net::IpAddr;
 
@@ -32,7 +32,7 @@ pub fn records(addresses: impl Strategy<Value = IpAddr> + 'static) -> impl Strat
 }
 
 /// R8: endpoints come by priority, then by weight, the largest first.
-pub fn endpoints_have_their_order(trial: &mut Trial<Script>) -> Verdict {
+pub fn endpoints_have_their_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let srv = (0..3_u16, 0..4_u16, 1..9999_u16).prop_map(|(priority, weight, port)| {
         let record = Record::Srv((priority, weight * 10, port, "n1.test".to_owned()));
         ("_web._tcp.test".to_owned(), record)
@@ -47,9 +47,9 @@ pub fn endpoints_have_their_order(trial: &mut Trial<Script>) -> Verdict {
         records.push(host.clone());
         vec![self::srv(records, "web".to_owned())]
     });
-    let verdict = trial.cases(64).forall(script, |case| {
+    let verdict = property.cases(64).forall(script, |case| {
         for (at, _, seen) in case.steps() {
-            let Seen::srv(Ok(places)) = seen else { continue };
+            let Response::srv(Ok(places)) = seen else { continue };
             let out = places.windows(2).find(|two| {
                 let key = |place: &ex29_protocol::Place| (place.2, u16::MAX - place.3);
                 key(&two[0]) > key(&two[1])
@@ -59,24 +59,24 @@ pub fn endpoints_have_their_order(trial: &mut Trial<Script>) -> Verdict {
                     "priority {} weight {} comes before priority {} weight {}",
                     two[0].2, two[0].3, two[1].2, two[1].3
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
     });
     // Nothing is in every order.
     let ending = [self::srv(plain, "web".to_owned())];
-    let finds = |seen: &Seen| matches!(seen, Seen::srv(Ok(places)) if !places.is_empty());
+    let finds = |seen: &Response| matches!(seen, Response::srv(Ok(places)) if !places.is_empty());
     let text = "this service has an endpoint, and none is found: there is no order yet";
-    trial.unless_idle(verdict, &ending, text, finds)
+    property.require_progress(verdict, &ending, text, finds)
 }
 
 /// R8: each record's target is looked up; a target without an address is left out.
-pub fn targets_are_looked_up(trial: &mut Trial<Script>) -> Verdict {
+pub fn targets_are_looked_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = records(address()).prop_map(|records| vec![srv(records, "web".to_owned())]);
-    trial.cases(96).forall(script, |case| {
+    property.cases(96).forall(script, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::srv { records, .. }, Seen::srv(found)) = (step, seen) else {
+            let (Step::srv { records, .. }, Response::srv(found)) = (step, seen) else {
                 continue;
             };
             let mut right = endpoints(records, "_web._tcp.test");
@@ -85,7 +85,7 @@ pub fn targets_are_looked_up(trial: &mut Trial<Script>) -> Verdict {
             places.sort();
             if places != right {
                 let text = format!("the endpoints are {places:?} instead of {right:?}, in whatever order");
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -112,7 +112,7 @@ pub fn endpoints(records: &Records, service: &str) -> Vec<ex29_protocol::Place> 
 }
 
 /// R8: a name has all its addresses, whatever the case it is written in, with a dot at its end or without.
-pub fn addresses_are_those_of_the_name(trial: &mut Trial<Script>) -> Verdict {
+pub fn addresses_are_those_of_the_name(property: &mut PropertyRunner<Script>) -> Verdict {
     let service = select(vec!["web", "WEB", "n1", "n2"]).prop_map(str::to_owned);
     let script = (records(address()), service, any::<bool>()).prop_map(|(mut records, service, dotted)| {
         if dotted {
@@ -120,11 +120,11 @@ pub fn addresses_are_those_of_the_name(trial: &mut Trial<Script>) -> Verdict {
         }
         vec![addresses(records, service)]
     });
-    trial.cases(64).forall(script, same)
+    property.cases(64).forall(script, matches_reference)
 }
 
 /// R8: a name without records is `NotFound`.
-pub fn unknown_names_are_not_found(trial: &mut Trial<Script>) -> Verdict {
+pub fn unknown_names_are_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = records(address()).prop_map(|records| {
         let nowhere = || "nowhere".to_owned();
         vec![
@@ -133,5 +133,5 @@ pub fn unknown_names_are_not_found(trial: &mut Trial<Script>) -> Verdict {
             srv(Vec::new(), "web".to_owned()),
         ]
     });
-    trial.cases(16).forall(script, same)
+    property.cases(16).forall(script, matches_reference)
 }

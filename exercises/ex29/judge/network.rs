@@ -2,7 +2,7 @@
 
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex29_protocol::{Answer, Outcome, Sent};
-use judge::Objection;
+use judge::Violation;
 use serde_json::{Value, json};
 
 /// An answer with this body.
@@ -43,9 +43,9 @@ pub fn request<'a>(sent: &'a [Sent], method: &str) -> Result<(&'a Sent, Value), 
 }
 
 /// The outcome must be this, if the script is one that was thought of: shrinking makes others.
-pub fn compare(at: usize, outcome: &Outcome, right: Option<&Outcome>) -> Result<(), Objection> {
+pub fn compare(at: usize, outcome: &Outcome, right: Option<&Outcome>) -> Result<(), Violation> {
     match right {
-        Some(right) if right != outcome => Err(Objection::at(
+        Some(right) if right != outcome => Err(Violation::at(
             at,
             format!("the call returns {outcome:?}, for that answer it must return {right:?}"),
         )),

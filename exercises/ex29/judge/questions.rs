@@ -1,8 +1,8 @@
 //! DNS over UDP: the questions as bytes, and what is made of the answers.
 
-use crate::names::{endpoints, records};
-use ex29_protocol::{Failure, Manner, Place, Record, Records, Script, Seen, Step, Wanted, steps::*};
-use judge::{Case, Objection, Trial, Verdict};
+use crate::judge::names::{endpoints, records};
+use ex29_protocol::{Failure, Manner, Place, Record, Records, Response, Script, Step, Wanted, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 use std::net::IpAddr;
 
@@ -43,40 +43,41 @@ fn parsed(question: &[u8]) -> Result<(String, u16), String> {
 }
 
 fn asks(
-    trial: &mut Trial<Script>,
+    property: &mut PropertyRunner<Script>,
     manner: Manner,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Objection>,
+    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     let wanted = prop_oneof![3 => Just(Wanted::Srv), 1 => Just(Wanted::A)];
     let script = (records(four()), wanted)
         .prop_map(move |(records, wanted)| vec![name_server(wanted, "web".to_owned(), records, manner)]);
-    trial.cases(40).forall(script, law)
+    property.cases(40).forall(script, law)
 }
 
 /// R13: a question to DNS is one standard query for the name, of type SRV or A, class IN.
-pub fn questions_are_well_formed(trial: &mut Trial<Script>) -> Verdict {
-    asks(trial, Manner::Plain, |case| {
+pub fn questions_are_well_formed(property: &mut PropertyRunner<Script>) -> Verdict {
+    asks(property, Manner::Plain, |case| {
         for (at, step, seen) in case.steps() {
-            let (Step::name_server { wanted, service, .. }, Seen::name_server((questions, _))) = (step, seen) else {
+            let (Step::name_server { wanted, service, .. }, Response::name_server((questions, _))) = (step, seen)
+            else {
                 continue;
             };
             let Some(first) = questions.first() else {
-                return Err(Objection::at(at, "no question came"));
+                return Err(Violation::at(at, "no question came"));
             };
             for question in questions {
-                parsed(question).map_err(|text| Objection::at(at, text))?;
+                parsed(question).map_err(|text| Violation::at(at, text))?;
             }
             let right = match wanted {
                 Wanted::Srv => (format!("_{service}._tcp.test"), 33),
                 Wanted::A => (format!("{service}.test"), 1),
             };
-            let found = parsed(first).map_err(|text| Objection::at(at, text))?;
+            let found = parsed(first).map_err(|text| Violation::at(at, text))?;
             if found != right {
                 let text = format!(
                     "it asks for {} (type {}), it must ask for {} (type {})",
                     found.0, found.1, right.0, right.1
                 );
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
         }
         Ok(())
@@ -104,7 +105,7 @@ fn right(wanted: Wanted, service: &str, records: &Records) -> Result<Vec<Place>,
     }
 }
 
-fn believed(case: &Case<'_, Script>) -> Result<(), Objection> {
+fn believed(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
         let (
             Step::name_server {
@@ -113,7 +114,7 @@ fn believed(case: &Case<'_, Script>) -> Result<(), Objection> {
                 records,
                 manner,
             },
-            Seen::name_server((_, found)),
+            Response::name_server((_, found)),
         ) = (step, seen)
         else {
             continue;
@@ -129,34 +130,34 @@ fn believed(case: &Case<'_, Script>) -> Result<(), Objection> {
         });
         if found != right {
             let text = format!("the call returns {found:?}, it must return {right:?}, in whatever order");
-            return Err(Objection::at(at, text));
+            return Err(Violation::at(at, text));
         }
     }
     Ok(())
 }
 
 /// R13: what the name server answers is what is found.
-pub fn name_servers_are_believed(trial: &mut Trial<Script>) -> Verdict {
-    asks(trial, Manner::Plain, believed)
+pub fn name_servers_are_believed(property: &mut PropertyRunner<Script>) -> Verdict {
+    asks(property, Manner::Plain, believed)
 }
 
 /// R13: names in answers of DNS may point at other names of the message.
-pub fn names_may_be_compressed(trial: &mut Trial<Script>) -> Verdict {
-    asks(trial, Manner::Compressed, believed)
+pub fn names_may_be_compressed(property: &mut PropertyRunner<Script>) -> Verdict {
+    asks(property, Manner::Compressed, believed)
 }
 
 /// R13: an answer of DNS whose id is not the question's is ignored.
-pub fn answers_to_others_are_ignored(trial: &mut Trial<Script>) -> Verdict {
-    asks(trial, Manner::Foreign, believed)
+pub fn answers_to_others_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
+    asks(property, Manner::Foreign, believed)
 }
 
 /// R13: a name server that fails is `ServerFailure`, one that says nothing is `Timeout`.
-pub fn name_servers_may_fail(trial: &mut Trial<Script>) -> Verdict {
+pub fn name_servers_may_fail(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for wanted in [Wanted::Srv, Wanted::A] {
         for manner in [Manner::Fails, Manner::Silent] {
             scripts.push(vec![name_server(wanted, "web".to_owned(), Vec::new(), manner)]);
         }
     }
-    trial.every(scripts, believed)
+    property.every(scripts, believed)
 }

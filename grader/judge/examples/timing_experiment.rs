@@ -7,7 +7,7 @@
 //!
 //! `--load` keeps the other cores busy, `--load-all` every core; with `--wipe` they write through more memory than caches hold, and
 //! throw out what others had there. `--batch-us N`, `--looks N`, `--warm-up-percent N`, `--warmings N` and `--two-cores` measure in
-//! worse ways, to show what each precaution is for. The program is its own witness: it starts itself again.
+//! worse ways, to show what each precaution is for. The program is its own runner: it starts itself again.
 
 use std::collections::BTreeMap;
 use std::hint::black_box;
@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 
 use judge::timing::{Bench, Settings};
 use judge::wire::{Bound, Budget, Verdict};
-use judge::{Patience, Trouble};
+use judge::{BenchError, Timeouts};
 
 /// How many times slower than the reference this process is.
 fn factor() -> usize {
@@ -30,14 +30,14 @@ fn factor() -> usize {
 }
 
 /// Compares two maps of `size` names, in time.
-fn compare(size: usize) -> witness::Work {
+fn compare(size: usize) -> runner::Work {
     let map = || {
         (0..size as u64)
             .map(|n| (format!("node-{n}"), n))
             .collect::<BTreeMap<_, _>>()
     };
     let (left, right, factor) = (map(), map(), factor());
-    witness::work(move || {
+    runner::work(move || {
         let unequal = |_| {
             let (left, right) = (black_box(&left), black_box(&right));
             left.iter()
@@ -49,12 +49,12 @@ fn compare(size: usize) -> witness::Work {
 }
 
 /// Looks up points of a ring of `size` of them: caches miss, and another process takes them in between.
-fn lookup(size: usize) -> witness::Work {
+fn lookup(size: usize) -> runner::Work {
     let ring: BTreeMap<u64, u64> = (0..size as u64)
         .map(|n| (n.wrapping_mul(0x9E37_79B9_7F4A_7C15), n))
         .collect();
     let (factor, mut calls) = (factor() as u64, 0_u64);
-    witness::work(move || {
+    runner::work(move || {
         calls += 1;
         for lookup in 0..factor {
             let wanted = (calls * factor + lookup).wrapping_mul(0xD134_2543_DE82_EF95);
@@ -64,7 +64,7 @@ fn lookup(size: usize) -> witness::Work {
     })
 }
 
-witness::workloads! { compare, lookup }
+runner::workloads! { compare, lookup }
 
 #[derive(Default)]
 struct Tally {
@@ -78,7 +78,7 @@ struct Tally {
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if arguments == ["work"] {
-        return witness::run(&witness::Runner {
+        return runner::run(&runner::Runner {
             scripts: None,
             specs: &[],
             works: WORKLOADS,
@@ -123,9 +123,9 @@ fn main() -> ExitCode {
 }
 
 /// Measures once, with processes of its own.
-fn grade(workload: &str, size: u64, factor: u32, settings: Settings, tally: &mut Tally) -> Result<(), Trouble> {
+fn grade(workload: &str, size: u64, factor: u32, settings: Settings, tally: &mut Tally) -> Result<(), BenchError> {
     let started = Instant::now();
-    let mut bench = Bench::new(&launcher(factor), &launcher(1), Patience::default(), settings);
+    let mut bench = Bench::new(&launcher(factor), &launcher(1), Timeouts::default(), settings);
     let bound = Bound::Time { size, limit: 2.0 };
     let (verdict, _, figures) = bench.measure(&Budget {
         id: String::new(),

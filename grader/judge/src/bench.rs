@@ -3,17 +3,17 @@
 use std::io;
 use std::time::Duration;
 
-use witness::wire::{WorkOutcome, WorkReply, WorkRequest};
+use runner::wire::{WorkOutcome, WorkReply, WorkRequest};
 
+use crate::counterexample::plain;
 use crate::process::{Process, Quiet};
-use crate::remote::Patience;
-use crate::story::plain;
-use crate::subject::Ending;
+use crate::remote::Timeouts;
+use crate::subject::Termination;
 use crate::wire::Verdict;
 
 /// What keeps a budget from being measured.
 #[derive(Debug)]
-pub enum Trouble {
+pub enum BenchError {
     /// The twin or the machine.
     Ours(io::Error),
     /// The submission: the verdict and why.
@@ -27,7 +27,7 @@ pub enum Trouble {
     },
 }
 
-impl Trouble {
+impl BenchError {
     /// The same, met in so many iterations.
     fn at(self, iterations: u64) -> Self {
         match self {
@@ -62,14 +62,14 @@ pub(crate) struct Batch {
 /// A process that runs workloads, started when it is needed.
 pub(crate) struct Side {
     launcher: Vec<String>,
-    patience: Patience,
+    patience: Timeouts,
     process: Option<Process>,
     /// Cpu time of the processes that are gone.
     spent: Duration,
 }
 
 impl Side {
-    pub(crate) fn new(launcher: &[String], patience: Patience) -> Self {
+    pub(crate) fn new(launcher: &[String], patience: Timeouts) -> Self {
         Self {
             launcher: launcher.to_vec(),
             patience,
@@ -94,7 +94,7 @@ impl Side {
     }
 
     /// Sets a workload up, instead of the one before.
-    pub(crate) fn prepare(&mut self, workload: &str, size: u64) -> Result<(), Trouble> {
+    pub(crate) fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
         self.ask(&WorkRequest::Prepare {
             workload: workload.to_owned(),
             size,
@@ -103,7 +103,7 @@ impl Side {
     }
 
     /// Does the work so many times, after a share of it that is not timed.
-    pub(crate) fn run_warm(&mut self, iterations: u64, warm_up: f64) -> Result<Batch, Trouble> {
+    pub(crate) fn run_warm(&mut self, iterations: u64, warm_up: f64) -> Result<Batch, BenchError> {
         let unmeasured = (iterations as f64 * warm_up) as u64;
         if unmeasured > 0 {
             self.run(unmeasured)?;
@@ -112,7 +112,7 @@ impl Side {
     }
 
     /// Does the work so many times.
-    pub(crate) fn run(&mut self, iterations: u64) -> Result<Batch, Trouble> {
+    pub(crate) fn run(&mut self, iterations: u64) -> Result<Batch, BenchError> {
         let before = self.cpu();
         let answer = self.ask(&WorkRequest::Run { iterations });
         match answer.map_err(|trouble| trouble.at(iterations))? {
@@ -123,32 +123,33 @@ impl Side {
                 checksum,
                 allocations,
             }),
-            _ => Err(Trouble::Theirs(Verdict::Crashed, Ending::Garbled.to_string())),
+            _ => Err(BenchError::Theirs(Verdict::Crashed, Termination::Garbled.to_string())),
         }
     }
 
-    fn ask(&mut self, request: &WorkRequest) -> Result<WorkOutcome, Trouble> {
+    fn ask(&mut self, request: &WorkRequest) -> Result<WorkOutcome, BenchError> {
         let mut process = match self.process.take() {
             Some(process) => process,
-            None => Process::start(&self.launcher, "work").map_err(Trouble::Ours)?,
+            None => Process::start(&self.launcher, "work").map_err(BenchError::Ours)?,
         };
         let before = process.cpu();
         process.send(request);
         let answer = match process.receive::<WorkReply>(self.patience) {
             Ok(reply) if reply.nonce == process.nonce() => Ok(reply.outcome),
-            Ok(_) | Err(Quiet::Nonsense) => Err(Ending::Garbled),
-            Err(Quiet::Unstarted) => Err(process.unstarted().map_err(Trouble::Ours)?),
-            Err(Quiet::Silent) => Err(Ending::Hung),
+            Ok(_) | Err(Quiet::Nonsense) => Err(Termination::Garbled),
+            Err(Quiet::Unstarted) => Err(process.unstarted().map_err(BenchError::Ours)?),
+            Err(Quiet::Silent) => Err(Termination::Hung),
             Err(Quiet::Ended) => Err(process.ending()),
         };
         let ending = match answer {
             Ok(outcome) => {
                 self.process = Some(process);
                 return match outcome {
-                    WorkOutcome::Panicked(message) => {
-                        Err(Trouble::Theirs(Verdict::Failed, plain(&format!("panicked: {message}"))))
-                    }
-                    WorkOutcome::Unavailable(message) => Err(Trouble::Theirs(Verdict::NotCompiled, plain(&message))),
+                    WorkOutcome::Panicked(message) => Err(BenchError::Theirs(
+                        Verdict::Failed,
+                        plain(&format!("panicked: {message}")),
+                    )),
+                    WorkOutcome::Unavailable(message) => Err(BenchError::Theirs(Verdict::NotCompiled, plain(&message))),
                     outcome => Ok(outcome),
                 };
             }
@@ -156,14 +157,14 @@ impl Side {
         };
         self.spent += process.cpu();
         let cpu = process.cpu().saturating_sub(before);
-        if ending == Ending::Hung && cpu >= Duration::from_millis(self.patience.cpu_ms) {
-            return Err(Trouble::Spent { cpu, iterations: 0 });
+        if ending == Termination::Hung && cpu >= Duration::from_millis(self.patience.cpu_ms) {
+            return Err(BenchError::Spent { cpu, iterations: 0 });
         }
         let verdict = match ending {
-            Ending::Hung => Verdict::TimedOut,
-            Ending::OutOfMemory => Verdict::OutOfMemory,
+            Termination::Hung => Verdict::TimedOut,
+            Termination::OutOfMemory => Verdict::OutOfMemory,
             _ => Verdict::Crashed,
         };
-        Err(Trouble::Theirs(verdict, ending.to_string()))
+        Err(BenchError::Theirs(verdict, ending.to_string()))
     }
 }

@@ -61,7 +61,7 @@ fn nonsense(message: &str) -> io::Error {
 
 #[cfg(test)]
 mod tests {
-    use witness::wire;
+    use runner::wire;
 
     use super::*;
 

@@ -3,27 +3,27 @@
 //!
 //! # For the author of an exercise
 //!
-//! A hidden check is a function over a [`Trial`]; its doc comment begins with the requirement that it checks.
+//! A hidden check is a function over a [`PropertyRunner`]; its doc comment begins with the requirement that it checks.
 //!
 //! ```ignore
-//! use ex00_protocol::{Script, Seen, Slot, Step, steps::*};
-//! use judge::{Case, Objection, Trial, Verdict, same};
+//! use ex00_protocol::{Script, Response, Slot, Step, steps::*};
+//! use judge::{Case, Violation, PropertyRunner, Verdict, same};
 //!
-//! judge::checks! { driver::World; merge_takes_the_maximum, order::compare_is_transitive }
+//! judge::checks! { driver::Driver; merge_takes_the_maximum, order::compare_is_transitive }
 //!
 //! /// R2: `merge` takes the larger counters.
-//! fn merge_takes_the_maximum(trial: &mut Trial<Script>) -> Verdict {
+//! fn merge_takes_the_maximum(trial: &mut PropertyRunner<Script>) -> Verdict {
 //!     trial.forall(scripts(), same)
 //! }
 //!
 //! /// R4: a counter never becomes smaller.
-//! fn counters_grow(trial: &mut Trial<Script>) -> Verdict {
+//! fn counters_grow(trial: &mut PropertyRunner<Script>) -> Verdict {
 //!     trial.cases(64).forall(scripts(), |case: &Case<'_, Script>| {
 //!         let mut before = 0;
 //!         for (at, _, seen) in case.steps() {
-//!             if let Seen::get(count) = seen {
+//!             if let Response::get(count) = seen {
 //!                 if *count < before {
-//!                     return Err(Objection::at(at, format!("it was {before} before")));
+//!                     return Err(Violation::at(at, format!("it was {before} before")));
 //!                 }
 //!                 before = *count;
 //!             }
@@ -33,14 +33,14 @@
 //! }
 //! ```
 //!
-//! - [`Trial::forall`] runs scripts that a strategy makes, 256 of them or as many as [`Trial::cases`] says; the law gets a [`Case`]
-//!   and may object. [`Trial::forall_then`] adds an ending that shrinking keeps. [`Trial::once`] runs one script, [`Trial::every`] a list of them.
-//!   [`Trial::tries`] runs each several times, for scripts in which something happens at the same time.
-//! - [`same`] is the law of most checks: each step returns what the reference returns. Other laws may ask for
+//! - [`PropertyRunner::forall`] runs scripts that a strategy makes, 256 of them or as many as [`PropertyRunner::cases`] says; the law gets a [`Case`]
+//!   and may object. [`PropertyRunner::forall_then`] adds an ending that shrinking keeps. [`PropertyRunner::once`] runs one script, [`PropertyRunner::every`] a list of them.
+//!   [`PropertyRunner::tries`] runs each several times, for scripts in which something happens at the same time.
+//! - [`matches_reference`] is the law of most checks: each step returns what the reference returns. Other laws may ask for
 //!   [`Case::expected`]; what the reference answered is shown to the student only if a law asked for it.
-//! - Every law implies that each step returns: panics, exits, signals, hangs and nonsense are objections at their step. A law that
-//!   panics over a submission's answers, but not over the reference's, is an objection too.
-//! - A failing script is cut behind the objection, steps are taken out, then arguments made simpler, as long as it fails in the same
+//! - Every law implies that each step returns: panics, exits, signals, hangs and nonsense are violations at their step. A law that
+//!   panics over a submission's answers, but not over the reference's, is a violation too.
+//! - A failing script is cut behind the violation, steps are taken out, then arguments made simpler, as long as it fails in the same
 //!   way: any part of a script must be a script, and a law must not object to the reference on any of them. Arguments stay what the
 //!   check's scripts have at their place; what depends on other steps is for the law to see.
 //! - [`history`] judges whether a recorded concurrent history is linearizable; [`replicas`] whether merging replicated states obeys its laws.
@@ -56,36 +56,36 @@
 mod affinity;
 mod bench;
 mod case;
+mod counterexample;
 mod frames;
 pub mod history;
 mod in_process;
 mod process;
 mod program;
+mod property;
 mod remote;
 pub mod replicas;
 mod sampling;
 mod scene;
 mod shrink;
 pub mod stats;
-mod story;
 mod subject;
 pub mod timing;
-mod trial;
 mod vocabulary;
 mod warmth;
 mod watch;
 pub mod wire;
 
-pub use bench::Trouble;
-pub use case::{Case, Objection, same};
+pub use bench::BenchError;
+pub use case::{Case, Violation, matches_reference};
+pub use counterexample::{Counterexample, Line};
 pub use in_process::InProcess;
 pub use program::{Check, main, test};
-pub use remote::{Patience, Remote};
-pub use story::{Line, Story};
-pub use subject::{Ending, Subject, Transcript};
-pub use trial::{Trial, Verdict};
+pub use property::{PropertyRunner, Verdict};
+pub use remote::{Remote, Timeouts};
+pub use subject::{Subject, Termination, Transcript};
 
-/// Lists the hidden checks of an exercise: `checks! { driver::World; first, module::second }`.
+/// Lists the hidden checks of an exercise: `checks! { driver::Driver; first, module::second }`.
 ///
 /// Makes the `main` of the judge program, and under `cargo test` a test that judges the reference.
 #[macro_export]
@@ -93,7 +93,7 @@ macro_rules! checks {
     ($world:path; $($($part:ident)::+),+ $(,)?) => {
         const CHECKS: &[$crate::Check<Script>] = &[$($crate::Check { path: stringify!($($part)::+), run: $($part)::+ }),+];
 
-        fn main() -> ::std::process::ExitCode {
+        pub(crate) fn main() -> ::std::process::ExitCode {
             $crate::main(CHECKS, || Box::new(<$world as Default>::default()))
         }
 

@@ -15,14 +15,14 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::signal::{Signal, killpg};
 use nix::sys::wait::{Id, WaitPidFlag, WaitStatus, waitid};
 use nix::unistd::Pid;
+use runner::wire::{self, Hello};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use witness::wire::{self, Hello};
 
+use crate::counterexample::plain;
 use crate::frames::Frames;
-use crate::remote::Patience;
-use crate::story::plain;
-use crate::subject::Ending;
+use crate::remote::Timeouts;
+use crate::subject::Termination;
 use crate::watch::{LOOK, Wait, Watch};
 
 /// The end of standard error that is kept.
@@ -34,7 +34,7 @@ const NOT_LOADED: i32 = 127;
 /// How long a process that closed its channel may take to end.
 const FAREWELL: Duration = Duration::from_millis(500);
 
-/// A running witness. Dropping it kills its group and reaps it.
+/// A running runner. Dropping it kills its group and reaps it.
 pub(crate) struct Process {
     child: Child,
     watch: Watch,
@@ -132,9 +132,9 @@ impl Process {
     }
 
     /// The next message, or why there is none. Time in which the process could not run does not count.
-    pub(crate) fn receive<T: DeserializeOwned>(&mut self, patience: Patience) -> Result<T, Quiet> {
+    pub(crate) fn receive<T: DeserializeOwned>(&mut self, patience: Timeouts) -> Result<T, Quiet> {
         if !self.started {
-            let hello = self.receive_within::<Hello>(&mut self.watch.wait(Patience::default()));
+            let hello = self.receive_within::<Hello>(&mut self.watch.wait(Timeouts::default()));
             if hello.is_ok_and(|hello| hello.nonce == self.nonce) {
                 self.started = true;
             } else {
@@ -241,7 +241,7 @@ impl Process {
     }
 
     /// How it ended by itself; waits a moment for that.
-    pub(crate) fn ending(&mut self) -> Ending {
+    pub(crate) fn ending(&mut self) -> Termination {
         self.requests = None;
         let started = Instant::now();
         let status = loop {
@@ -257,37 +257,37 @@ impl Process {
         };
         let said = String::from_utf8_lossy(&self.said);
         match status {
-            Some(WaitStatus::Exited(_, code)) => Ending::Exited(code),
+            Some(WaitStatus::Exited(_, code)) => Termination::Exited(code),
             // The kernel's limit on cpu time.
-            Some(WaitStatus::Signaled(_, Signal::SIGXCPU, _)) => Ending::Hung,
+            Some(WaitStatus::Signaled(_, Signal::SIGXCPU, _)) => Termination::Hung,
             Some(WaitStatus::Signaled(_, Signal::SIGABRT, _)) if said.contains("memory allocation of ") => {
-                Ending::OutOfMemory
+                Termination::OutOfMemory
             }
             Some(WaitStatus::Signaled(_, Signal::SIGABRT, _)) if said.contains("overflowed its stack") => {
-                Ending::Overflowed
+                Termination::Overflowed
             }
-            Some(WaitStatus::Signaled(_, signal, _)) => Ending::Killed(signal as i32),
+            Some(WaitStatus::Signaled(_, signal, _)) => Termination::Killed(signal as i32),
             // It closed its channel and lives on.
-            _ => Ending::Garbled,
+            _ => Termination::Garbled,
         }
     }
 
     /// Why it did not start: the machine's or the launcher's fault, or an ending that the submission answers for. A program whose statics
     /// or thread-locals do not fit its memory is ended by the kernel or by the loader before its first instruction.
-    pub(crate) fn unstarted(&mut self) -> Result<Ending, io::Error> {
+    pub(crate) fn unstarted(&mut self) -> Result<Termination, io::Error> {
         let ending = self.ending();
         let said = String::from_utf8_lossy(&self.said).into_owned();
         match ending {
-            Ending::Killed(_) | Ending::OutOfMemory => Ok(Ending::Unstartable),
-            Ending::Exited(NOT_LOADED) if said.contains(" TLS ") => Ok(Ending::Unstartable),
+            Termination::Killed(_) | Termination::OutOfMemory => Ok(Termination::Unstartable),
+            Termination::Exited(NOT_LOADED) if said.contains(" TLS ") => Ok(Termination::Unstartable),
             // No code of a submission chooses another status before it says hello: the launcher did, or the runner.
             ending => Err(Self::fault(ending, &said)),
         }
     }
 
-    fn fault(ending: Ending, said: &str) -> io::Error {
+    fn fault(ending: Termination, said: &str) -> io::Error {
         let said = plain(said.trim());
-        io::Error::other(format!("the witness does not start: {ending}: {said}"))
+        io::Error::other(format!("the runner does not start: {ending}: {said}"))
     }
 
     /// Bytes of all messages so far.

@@ -7,23 +7,23 @@ use std::panic::{self, AssertUnwindSafe};
 use std::process::ExitCode;
 use std::time::Instant;
 
-use witness::{Language, World};
+use runner::{Driver, Protocol};
 
+use crate::counterexample::{Counterexample, plain};
 use crate::in_process::InProcess;
+use crate::property::{PropertyRunner, Verdict};
 use crate::remote::Remote;
-use crate::story::{Story, plain};
-use crate::trial::{Trial, Verdict};
 use crate::wire::{self, Event, Request};
 
 /// One hidden check, as [`checks!`](crate::checks) lists it.
-pub struct Check<L: Language> {
+pub struct Check<L: Protocol> {
     /// Its path in the judge's source; the last segment is its name.
     pub path: &'static str,
     /// The check.
-    pub run: fn(&mut Trial<'_, L>) -> Verdict,
+    pub run: fn(&mut PropertyRunner<'_, L>) -> Verdict,
 }
 
-impl<L: Language> Check<L> {
+impl<L: Protocol> Check<L> {
     /// Its name.
     pub fn name(&self) -> &'static str {
         self.path.rsplit("::").next().unwrap_or(self.path).trim()
@@ -31,7 +31,7 @@ impl<L: Language> Check<L> {
 }
 
 /// The `main` of a judge program: reads a request, answers in events.
-pub fn main<L: Language>(checks: &[Check<L>], reference: World<L>) -> ExitCode {
+pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
     // A law that panics over a submission's answers is caught, and told; it need not be printed.
     panic::set_hook(Box::new(|_| {}));
     match answer(checks, reference) {
@@ -44,7 +44,7 @@ pub fn main<L: Language>(checks: &[Check<L>], reference: World<L>) -> ExitCode {
     }
 }
 
-fn answer<L: Language>(checks: &[Check<L>], reference: World<L>) -> io::Result<()> {
+fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<()> {
     let mut events = Events::take_standard_output()?;
     match request()? {
         Request::Check {
@@ -72,9 +72,9 @@ fn request() -> io::Result<Request> {
     serde_json::from_reader(io::stdin().lock()).map_err(io::Error::other)
 }
 
-fn judge<L: Language>(
+fn judge<L: Protocol>(
     checks: &[Check<L>],
-    reference: World<L>,
+    reference: Driver<L>,
     names: &[String],
     seed: u64,
     shrinks: bool,
@@ -87,7 +87,7 @@ fn judge<L: Language>(
         let (started, cpu, starts) = (Instant::now(), remote.cpu(), remote.starts());
         let mut reference = InProcess::<L>::new(reference);
         let (verdict, runs) = {
-            let mut trial = Trial::new(&mut *remote, &mut reference, seed, name);
+            let mut trial = PropertyRunner::new(&mut *remote, &mut reference, seed, name);
             trial.shrinks(shrinks);
             (run(check, &mut trial), trial.runs())
         };
@@ -113,13 +113,13 @@ fn judge<L: Language>(
 }
 
 /// Runs a check. One that panics says nothing about the submission.
-fn run<L: Language>(check: &Check<L>, trial: &mut Trial<'_, L>) -> Verdict {
+fn run<L: Protocol>(check: &Check<L>, trial: &mut PropertyRunner<'_, L>) -> Verdict {
     panic::catch_unwind(AssertUnwindSafe(|| (check.run)(trial)))
         .unwrap_or_else(|_| Verdict::Inconclusive(format!("the check `{}` is wrong: it panicked", check.name())))
 }
 
-fn flatten(verdict: Verdict) -> (wire::Verdict, String, Option<Story>) {
-    let told = |verdict, story: Story| (verdict, story.objection.clone(), Some(story));
+fn flatten(verdict: Verdict) -> (wire::Verdict, String, Option<Counterexample>) {
+    let told = |verdict, story: Counterexample| (verdict, story.violation.clone(), Some(story));
     match verdict {
         Verdict::Passed => (wire::Verdict::Passed, String::new(), None),
         Verdict::Failed(story) => told(wire::Verdict::Failed, story),
@@ -154,10 +154,10 @@ impl Events {
 ///
 /// # Panics
 /// If a check does not pass, with its story.
-pub fn test<L: Language>(checks: &[Check<L>], reference: World<L>) {
+pub fn test<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) {
     for check in checks {
         let (mut subject, mut reference) = (InProcess::<L>::new(reference), InProcess::<L>::new(reference));
-        let verdict = (check.run)(&mut Trial::new(&mut subject, &mut reference, 0, check.name()));
+        let verdict = (check.run)(&mut PropertyRunner::new(&mut subject, &mut reference, 0, check.name()));
         let (verdict, detail, story) = flatten(verdict);
         assert!(
             verdict == wire::Verdict::Passed,

@@ -1,14 +1,14 @@
-//! A subject in another process: starts the witness, sends scripts, believes nothing that comes back.
+//! A subject in another process: starts the runner, sends scripts, believes nothing that comes back.
 
 use std::io;
 use std::time::Duration;
 
+use runner::Protocol;
+use runner::wire::{Answer, Batch, Reply};
 use serde::{Deserialize, Serialize};
-use witness::Language;
-use witness::wire::{Answer, Batch, Reply};
 
 use crate::process::{Process, Quiet};
-use crate::subject::{Ending, Subject, Transcript};
+use crate::subject::{Subject, Termination, Transcript};
 
 /// All scripts of a check together may take this many times what one may take.
 const TOGETHER: u32 = 5;
@@ -23,14 +23,14 @@ const RIDDLES: u32 = 3;
 
 /// How long to wait for an answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Patience {
+pub struct Timeouts {
     /// Cpu time for one script.
     pub cpu_ms: u64,
-    /// Time in which the witness neither answers nor waits for the cpu: it sleeps, or waits for something that will not come.
+    /// Time in which the runner neither answers nor waits for the cpu: it sleeps, or waits for something that will not come.
     pub idle_ms: u64,
 }
 
-impl Default for Patience {
+impl Default for Timeouts {
     fn default() -> Self {
         Self {
             cpu_ms: 2000,
@@ -39,7 +39,7 @@ impl Default for Patience {
     }
 }
 
-impl Patience {
+impl Timeouts {
     /// No wait is shorter.
     const LEAST: Self = Self {
         cpu_ms: 250,
@@ -61,13 +61,13 @@ impl Patience {
     }
 }
 
-/// Runs scripts in a witness process, started when it is needed.
-pub struct Remote<L: Language> {
+/// Runs scripts in a runner process, started when it is needed.
+pub struct Remote<L: Protocol> {
     launcher: Vec<String>,
     /// What was asked for.
-    patience: Patience,
+    patience: Timeouts,
     /// What is left of it for one script.
-    current: Patience,
+    current: Timeouts,
     process: Option<Process>,
     /// Cpu time and waiting time of the processes that are gone.
     spent: (Duration, Duration),
@@ -87,13 +87,13 @@ pub struct Remote<L: Language> {
 
 /// What came of some scripts: the transcripts of those that came to their end, and that of the one that did not.
 type Exchange<L> = (
-    Vec<Transcript<<L as Language>::Seen>>,
-    Option<Transcript<<L as Language>::Seen>>,
+    Vec<Transcript<<L as Protocol>::Response>>,
+    Option<Transcript<<L as Protocol>::Response>>,
 );
 
-impl<L: Language> Remote<L> {
+impl<L: Protocol> Remote<L> {
     /// Runs scripts in processes that `launcher` starts, called with one more argument, `scripts`.
-    pub fn new(launcher: Vec<String>, patience: Patience) -> Self {
+    pub fn new(launcher: Vec<String>, patience: Timeouts) -> Self {
         Self {
             launcher,
             patience,
@@ -111,17 +111,17 @@ impl<L: Language> Remote<L> {
         }
     }
 
-    /// Cpu time used by all witnesses so far.
+    /// Cpu time used by all runners so far.
     pub fn cpu(&self) -> Duration {
         self.used().0
     }
 
-    /// How many witnesses were started so far.
+    /// How many runners were started so far.
     pub fn starts(&self) -> u32 {
         self.starts
     }
 
-    /// Why no witness could be started, if so: the harness's fault.
+    /// Why no runner could be started, if so: the harness's fault.
     pub fn fault(&mut self) -> Option<io::Error> {
         self.fault.take()
     }
@@ -148,7 +148,7 @@ impl<L: Language> Remote<L> {
     fn exchange(&mut self, scripts: &[Vec<L::Step>], careful: bool) -> Exchange<L> {
         let first = self.next;
         self.next += scripts.len() as u64;
-        let mut whole: Vec<Transcript<L::Seen>> = Vec::new();
+        let mut whole: Vec<Transcript<L::Response>> = Vec::new();
         match self.process() {
             Ok(process) => process.send(&Batch {
                 first,
@@ -161,7 +161,7 @@ impl<L: Language> Remote<L> {
                     whole,
                     Some(Transcript {
                         answers: Vec::new(),
-                        ending: Some(Ending::Garbled),
+                        ending: Some(Termination::Garbled),
                         gave_up: false,
                     }),
                 );
@@ -178,7 +178,7 @@ impl<L: Language> Remote<L> {
                         gave_up,
                     });
                     if gave_up {
-                        // The witness ends a batch there as well.
+                        // The runner ends a batch there as well.
                         break;
                     }
                 }
@@ -205,36 +205,36 @@ impl<L: Language> Remote<L> {
         script: &[L::Step],
         number: u64,
         begun: u64,
-        answers: &mut Vec<Answer<L::Seen>>,
-    ) -> Result<bool, Ending> {
+        answers: &mut Vec<Answer<L::Response>>,
+    ) -> Result<bool, Termination> {
         loop {
             let (patience, used) = (self.current, self.used());
             if self
                 .patience
                 .is_used_up((used.0.saturating_sub(self.begun.0), used.1.saturating_sub(self.begun.1)))
             {
-                return Err(Ending::TooSlow);
+                return Err(Termination::TooSlow);
             }
             let Some(process) = &mut self.process else {
-                return Err(Ending::Garbled);
+                return Err(Termination::Garbled);
             };
-            let reply = match process.receive::<Reply<Answer<L::Seen>>>(patience) {
+            let reply = match process.receive::<Reply<Answer<L::Response>>>(patience) {
                 Ok(reply) => reply,
                 Err(Quiet::Unstarted) => {
                     return Err(process.unstarted().unwrap_or_else(|fault| {
                         self.fault = Some(fault);
-                        Ending::Garbled
+                        Termination::Garbled
                     }));
                 }
                 Err(Quiet::Ended) => return Err(process.ending()),
-                Err(Quiet::Silent) => return Err(Ending::Hung),
-                Err(Quiet::Nonsense) => return Err(Ending::Garbled),
+                Err(Quiet::Silent) => return Err(Termination::Hung),
+                Err(Quiet::Nonsense) => return Err(Termination::Garbled),
             };
             let says_something = reply.done || !reply.answers.is_empty();
             let is_awaited = (reply.nonce, reply.script) == (process.nonce(), number);
             let fits = answers.len() + reply.answers.len() <= script.len() && process.taken() - begun < MOST;
             if !(says_something && is_awaited && fits && is_in_order(answers, &reply.answers)) {
-                return Err(Ending::Garbled);
+                return Err(Termination::Garbled);
             }
             answers.extend(reply.answers);
             if reply.done {
@@ -242,7 +242,7 @@ impl<L: Language> Remote<L> {
                 return if stopped || answers.len() == script.len() {
                     Ok(reply.gave_up)
                 } else {
-                    Err(Ending::Garbled)
+                    Err(Termination::Garbled)
                 };
             }
         }
@@ -264,10 +264,10 @@ impl<L: Language> Remote<L> {
         self.process = None;
     }
 
-    fn stop(&mut self, ending: Ending) {
+    fn stop(&mut self, ending: Termination) {
         self.end();
         self.troubled = true;
-        if ending == Ending::Hung {
+        if ending == Termination::Hung {
             self.current = self.current.after_a_hang();
         }
     }
@@ -283,8 +283,8 @@ fn is_in_order<V>(before: &[Answer<V>], more: &[Answer<V>]) -> bool {
     all.find(|answer| is_stop(answer)).is_none() || all.next().is_none()
 }
 
-impl<L: Language> Subject<L> for Remote<L> {
-    fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Seen>> {
+impl<L: Protocol> Subject<L> for Remote<L> {
+    fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         let careful = self.troubled && scripts.len() == 1;
         let scripts = &scripts[..scripts.len().min(self.room)];
         let (mut transcripts, trouble) = self.exchange(scripts, careful);
@@ -292,7 +292,7 @@ impl<L: Language> Subject<L> for Remote<L> {
             self.tidy(transcripts.len());
             return transcripts;
         };
-        if careful || self.fault.is_some() || broken.ending == Some(Ending::TooSlow) {
+        if careful || self.fault.is_some() || broken.ending == Some(Termination::TooSlow) {
             transcripts.push(broken);
             return transcripts;
         }
@@ -323,20 +323,20 @@ mod tests {
 
     #[test]
     fn patience_shrinks_to_a_least_and_never_grows() {
-        let patience = Patience {
+        let patience = Timeouts {
             cpu_ms: 2000,
             idle_ms: 5000,
         };
         let after = patience.after_a_hang();
         assert_eq!(
             after,
-            Patience {
+            Timeouts {
                 cpu_ms: 500,
                 idle_ms: 1250
             }
         );
-        assert_eq!(after.after_a_hang().after_a_hang(), Patience::LEAST);
-        let little = Patience {
+        assert_eq!(after.after_a_hang().after_a_hang(), Timeouts::LEAST);
+        let little = Timeouts {
             cpu_ms: 100,
             idle_ms: 100,
         };

@@ -10,10 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use proptest::strategy::Strategy;
-use witness::Language;
+use runner::Protocol;
 
-use crate::case::{Case, Objection};
-use crate::trial::{Trial, Verdict};
+use crate::case::{Case, Violation};
+use crate::property::{PropertyRunner, Verdict};
 
 mod presence;
 pub mod traffic;
@@ -29,7 +29,7 @@ pub type Slot = u8;
 pub const COPIES: Slot = 100;
 
 /// The steps by which scripts handle the replicas of one type.
-pub struct Replicas<L: Language> {
+pub struct Replicas<L: Protocol> {
     /// Copies the first slot into the second.
     pub copy: fn(Slot, Slot) -> L::Step,
     /// The first slot takes in the state of the second.
@@ -109,8 +109,8 @@ const LAWS: &[Law] = &[
 
 /// Whether merging is commutative, associative and idempotent, over states that `growth` makes in slots 0, 1 and 2: as many scripts for each
 /// law as the trial has cases.
-pub fn laws<L: Language>(
-    trial: &mut Trial<'_, L>,
+pub fn laws<L: Protocol>(
+    trial: &mut PropertyRunner<'_, L>,
     replicas: &Replicas<L>,
     growth: impl Strategy<Value = Vec<L::Step>>,
 ) -> Verdict {
@@ -125,8 +125,8 @@ pub fn laws<L: Language>(
 
 /// Whether replicas that have heard of the same writes look the same, whatever the order and the number of deliveries: over 2, 3, then 6
 /// replicas in the slots from 0, which `growth` lets write, and merge as it likes. As many scripts for each as the trial has cases.
-pub fn converges<L: Language, S: Strategy<Value = Vec<L::Step>>>(
-    trial: &mut Trial<'_, L>,
+pub fn converges<L: Protocol, S: Strategy<Value = Vec<L::Step>>>(
+    trial: &mut PropertyRunner<'_, L>,
     replicas: &Replicas<L>,
     growth: impl Fn(Slot) -> S,
 ) -> Verdict {
@@ -158,8 +158,8 @@ fn deliveries(count: Slot) -> Vec<Move> {
 }
 
 /// Runs scripts of `growth`, each followed by these moves and a look at each of these slots.
-fn alike<L: Language>(
-    trial: &mut Trial<'_, L>,
+fn alike<L: Protocol>(
+    trial: &mut PropertyRunner<'_, L>,
     replicas: &Replicas<L>,
     growth: impl Strategy<Value = Vec<L::Step>>,
     moves: &[Move],
@@ -183,19 +183,19 @@ fn alike<L: Language>(
 }
 
 /// Compares the looks, given as steps of the ending, with the first of them.
-fn look_the_same<L: Language>(
+fn look_the_same<L: Protocol>(
     case: &Case<'_, L>,
     ending: usize,
     looks: &[Range<usize>],
     says: &str,
-) -> Result<(), Objection> {
-    let seen: Vec<&L::Seen> = case.steps().map(|(_, _, seen)| seen).collect();
+) -> Result<(), Violation> {
+    let seen: Vec<&L::Response> = case.steps().map(|(_, _, seen)| seen).collect();
     // The law is never asked about less than the ending, which is not shrunk away.
     let start = seen.len().saturating_sub(ending);
     for look in looks {
         for (at, first) in look.clone().zip(looks[0].clone()) {
             if seen[start + at] != seen[start + first] {
-                return Err(Objection::at(start + at, says));
+                return Err(Violation::at(start + at, says));
             }
         }
     }

@@ -1,15 +1,15 @@
-//! Cuts a failing script down: behind the objection, then chunks of steps, then simpler arguments.
+//! Cuts a failing script down: behind the violation, then chunks of steps, then simpler arguments.
 //!
 //! Any part of a script is a script, so steps can be taken out without asking the strategy that made them. Effort is counted in runs, not in
 //! time: the same input gives the same story.
 
 use std::collections::{BTreeSet, HashSet};
 
+use runner::Protocol;
 use serde_json::Value;
-use witness::Language;
 
-use crate::subject::Ending;
-use crate::trial::{Fault, Found, Law, Trial};
+use crate::property::{Fault, Found, Law, PropertyRunner};
+use crate::subject::Termination;
 use crate::vocabulary::{Vocabulary, field_of, item_of};
 
 /// Runs spent on one story at most.
@@ -24,8 +24,8 @@ const WAITING_RUNS: u32 = 4;
 
 /// The shortest script found that still fails in the same way. The `ending` of the script stays, and arguments are made simpler as `others`,
 /// scripts of the same check, have them.
-pub(crate) fn shrink<L: Language>(
-    trial: &mut Trial<'_, L>,
+pub(crate) fn shrink<L: Protocol>(
+    trial: &mut PropertyRunner<'_, L>,
     found: Found<L>,
     ending: &[L::Step],
     law: Law<'_, L>,
@@ -33,7 +33,8 @@ pub(crate) fn shrink<L: Language>(
 ) -> Found<L> {
     let runs = match found.fault {
         Fault::Ended {
-            ending: Ending::Hung, ..
+            ending: Termination::Hung,
+            ..
         } => WAITING_RUNS,
         Fault::Ended { .. } => COSTLY_RUNS,
         _ if found.transcript.gave_up => WAITING_RUNS,
@@ -62,8 +63,8 @@ pub(crate) fn shrink<L: Language>(
     shrinking.best
 }
 
-struct Shrinking<'s, 't, L: Language> {
-    trial: &'s mut Trial<'t, L>,
+struct Shrinking<'s, 't, L: Protocol> {
+    trial: &'s mut PropertyRunner<'t, L>,
     best: Found<L>,
     ending: &'s [L::Step],
     law: Law<'s, L>,
@@ -73,7 +74,7 @@ struct Shrinking<'s, 't, L: Language> {
     tried: HashSet<Vec<u8>>,
 }
 
-impl<L: Language> Shrinking<'_, '_, L> {
+impl<L: Protocol> Shrinking<'_, '_, L> {
     /// Takes a candidate if it still fails in the same way.
     fn accept(&mut self, candidate: &[L::Step]) -> bool {
         let is_new = postcard::to_stdvec(candidate).is_ok_and(|bytes| self.tried.insert(bytes));
@@ -93,7 +94,7 @@ impl<L: Language> Shrinking<'_, '_, L> {
 
     fn step_of_fault(&self) -> usize {
         match &self.best.fault {
-            Fault::Objection(objection) => objection.step,
+            Fault::Violation(violation) => violation.step,
             Fault::Panicked { step, .. } | Fault::Ended { step, .. } => *step,
             Fault::Missing(_) | Fault::Ours(_) => self.best.script.len(),
         }
@@ -200,7 +201,7 @@ impl<L: Language> Shrinking<'_, '_, L> {
 /// Whether two faults are of one kind. A shorter script that fails in another way tells of another mistake.
 fn is_alike(one: &Fault, other: &Fault) -> bool {
     match (one, other) {
-        (Fault::Objection(_), Fault::Objection(_)) | (Fault::Panicked { .. }, Fault::Panicked { .. }) => true,
+        (Fault::Violation(_), Fault::Violation(_)) | (Fault::Panicked { .. }, Fault::Panicked { .. }) => true,
         (Fault::Ended { ending: one, .. }, Fault::Ended { ending: other, .. }) => one == other,
         _ => false,
     }

@@ -1,18 +1,18 @@
 //! What runs scripts.
 
-use witness::Language;
-use witness::wire::Answer;
+use runner::Protocol;
+use runner::wire::Answer;
 
 /// Runs scripts, each in a fresh world.
-pub trait Subject<L: Language> {
+pub trait Subject<L: Protocol> {
     /// Runs scripts in order. The list is short only if its last transcript has an ending or gave up: what follows it was not run.
-    fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Seen>>;
+    fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>>;
 
     /// Runs one script.
-    fn run(&mut self, script: &[L::Step]) -> Transcript<L::Seen> {
+    fn run(&mut self, script: &[L::Step]) -> Transcript<L::Response> {
         self.run_all(&[script.to_vec()]).pop().unwrap_or(Transcript {
             answers: Vec::new(),
-            ending: Some(Ending::Garbled),
+            ending: Some(Termination::Garbled),
             gave_up: false,
         })
     }
@@ -27,14 +27,14 @@ pub struct Transcript<V> {
     /// The answers, at most one a step.
     pub answers: Vec<Answer<V>>,
     /// How the process ended during the step after the last answer, if it did.
-    pub ending: Option<Ending>,
+    pub ending: Option<Termination>,
     /// Whether patience ran out: running it again costs a wait.
     pub gave_up: bool,
 }
 
-/// How a witness ended in the middle of a script.
+/// How a runner ended in the middle of a script.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Ending {
+pub enum Termination {
     /// It exited.
     Exited(i32),
     /// A signal killed it.
@@ -53,7 +53,7 @@ pub enum Ending {
     Garbled,
 }
 
-impl std::fmt::Display for Ending {
+impl std::fmt::Display for Termination {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Exited(status) => write!(f, "the process exited with status {status}"),

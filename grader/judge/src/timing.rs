@@ -19,11 +19,11 @@ use std::io;
 use std::time::{Duration, Instant};
 
 use crate::affinity;
-use crate::bench::{Batch, Side, Trouble};
-use crate::remote::Patience;
+use crate::bench::{Batch, BenchError, Side};
+use crate::remote::Timeouts;
 use crate::sampling::{Sampling, over, told};
 use crate::stats::{self, Interval};
-use crate::subject::Ending;
+use crate::subject::Termination;
 use crate::warmth::Warmth;
 use crate::wire::{Bound, Budget, Event, Verdict};
 
@@ -91,7 +91,7 @@ pub(crate) fn measure(
     candidate: &[String],
     twin: &[String],
     budgets: &[Budget],
-    patience: Patience,
+    patience: Timeouts,
     tell: &mut dyn FnMut(&Event) -> io::Result<()>,
 ) -> io::Result<()> {
     let mut bench = Bench::new(candidate, twin, patience, Settings::default());
@@ -99,9 +99,9 @@ pub(crate) fn measure(
         let (started, cpu) = (Instant::now(), bench.candidate.cpu());
         let (verdict, detail, figures) = match bench.measure(budget) {
             Ok(outcome) => outcome,
-            Err(Trouble::Ours(error)) => return Err(error),
-            Err(Trouble::Theirs(verdict, detail)) => (verdict, detail, None),
-            Err(Trouble::Spent { .. }) => (Verdict::TimedOut, Ending::Hung.to_string(), None),
+            Err(BenchError::Ours(error)) => return Err(error),
+            Err(BenchError::Theirs(verdict, detail)) => (verdict, detail, None),
+            Err(BenchError::Spent { .. }) => (Verdict::TimedOut, Termination::Hung.to_string(), None),
         };
         let cpu_ms = bench.candidate.cpu().saturating_sub(cpu).as_secs_f64() * 1e3;
         let wall_ms = started.elapsed().as_secs_f64() * 1e3;
@@ -126,7 +126,7 @@ pub struct Bench {
 
 impl Bench {
     /// Processes that are started when they are needed.
-    pub fn new(candidate: &[String], twin: &[String], patience: Patience, settings: Settings) -> Self {
+    pub fn new(candidate: &[String], twin: &[String], patience: Timeouts, settings: Settings) -> Self {
         if settings.one_core {
             // Processes started from here inherit it.
             affinity::stay_on_one_core();
@@ -139,7 +139,7 @@ impl Bench {
     }
 
     /// Measures one budget.
-    pub fn measure(&mut self, budget: &Budget) -> Result<Outcome, Trouble> {
+    pub fn measure(&mut self, budget: &Budget) -> Result<Outcome, BenchError> {
         match &budget.bound {
             Bound::Time { size, limit } => self.time(&budget.workload, *size, *limit),
             Bound::Growth { sizes, limit } => self.growth(&budget.workload, sizes, *limit),
@@ -148,21 +148,21 @@ impl Bench {
     }
 
     /// Sets both sides up.
-    fn prepare(&mut self, workload: &str, size: u64) -> Result<(), Trouble> {
-        self.twin.prepare(workload, size).map_err(Trouble::ours)?;
+    fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
+        self.twin.prepare(workload, size).map_err(BenchError::ours)?;
         self.candidate.prepare(workload, size)
     }
 
     /// Both sides do the same work, and must give the same numbers.
-    fn pair(&mut self, iterations: u64, twin_first: bool) -> Result<(Batch, Batch), Trouble> {
+    fn pair(&mut self, iterations: u64, twin_first: bool) -> Result<(Batch, Batch), BenchError> {
         let warm_up = self.settings.warm_up;
         let (twin, candidate) = if twin_first {
-            let twin = self.twin.run_warm(iterations, warm_up).map_err(Trouble::ours)?;
+            let twin = self.twin.run_warm(iterations, warm_up).map_err(BenchError::ours)?;
             (twin, self.candidate.run_warm(iterations, warm_up)?)
         } else {
             let candidate = self.candidate.run_warm(iterations, warm_up)?;
             (
-                self.twin.run_warm(iterations, warm_up).map_err(Trouble::ours)?,
+                self.twin.run_warm(iterations, warm_up).map_err(BenchError::ours)?,
                 candidate,
             )
         };
@@ -170,19 +170,19 @@ impl Bench {
             return Ok((twin, candidate));
         }
         let text = "the workload's results differ from the reference's; a budget counts for correct work only";
-        Err(Trouble::Theirs(Verdict::Failed, text.to_owned()))
+        Err(BenchError::Theirs(Verdict::Failed, text.to_owned()))
     }
 
-    fn time(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, Trouble> {
+    fn time(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, BenchError> {
         self.prepare(workload, size)?;
         match self.ratio(limit) {
             // Whether something so slow still answers in time depends on the machine. That it is over the limit does not.
-            Err(Trouble::Spent { cpu, iterations }) => {
-                let twin = self.twin.run(iterations).map_err(Trouble::ours)?;
+            Err(BenchError::Spent { cpu, iterations }) => {
+                let twin = self.twin.run(iterations).map_err(BenchError::ours)?;
                 if cpu > twin.cpu.mul_f64(limit) {
                     Ok((Verdict::Failed, over(limit, TIMES), None))
                 } else {
-                    Err(Trouble::Spent { cpu, iterations })
+                    Err(BenchError::Spent { cpu, iterations })
                 }
             }
             done => done,
@@ -190,7 +190,7 @@ impl Bench {
     }
 
     /// Samples the ratio of the submission's time to the reference's.
-    fn ratio(&mut self, limit: f64) -> Result<Outcome, Trouble> {
+    fn ratio(&mut self, limit: f64) -> Result<Outcome, BenchError> {
         let mut sampling = Sampling::new(self.settings, limit, limit * 0.25, TIMES);
         let (mut iterations, mut warmings) = (1, 0);
         loop {
@@ -224,7 +224,7 @@ impl Bench {
     }
 
     /// How many iterations make a batch, and at least so many.
-    fn iterations(&mut self, least: u64) -> Result<u64, Trouble> {
+    fn iterations(&mut self, least: u64) -> Result<u64, BenchError> {
         let Settings { batch, looks, .. } = self.settings;
         let mut iterations = least;
         loop {
@@ -244,7 +244,7 @@ impl Bench {
         }
     }
 
-    fn growth(&mut self, workload: &str, sizes: &[u64], limit: f64) -> Result<Outcome, Trouble> {
+    fn growth(&mut self, workload: &str, sizes: &[u64], limit: f64) -> Result<Outcome, BenchError> {
         let mut places = Vec::new();
         for size in sizes {
             self.prepare(workload, *size)?;
@@ -277,7 +277,7 @@ impl Bench {
     }
 
     /// How many iterations make a batch of a process alone.
-    fn lone_iterations(&self, side: &mut Side) -> Result<u64, Trouble> {
+    fn lone_iterations(&self, side: &mut Side) -> Result<u64, BenchError> {
         let Settings { batch, looks, .. } = self.settings;
         let mut iterations = 1;
         loop {
@@ -295,7 +295,7 @@ impl Bench {
         }
     }
 
-    fn allocations(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, Trouble> {
+    fn allocations(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, BenchError> {
         const CALLS: u64 = 8;
         self.prepare(workload, size)?;
         self.pair(2, true)?;

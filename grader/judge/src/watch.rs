@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use nix::time::{ClockId, clock_getcpuclockid, clock_gettime};
 use nix::unistd::Pid;
 
-use crate::remote::Patience;
+use crate::remote::Timeouts;
 
 /// How often a silent process is looked at.
 pub(crate) const LOOK: Duration = Duration::from_millis(20);
@@ -41,7 +41,7 @@ impl Watch {
     }
 
     /// Starts to wait for an answer.
-    pub(crate) fn wait(self, patience: Patience) -> Wait {
+    pub(crate) fn wait(self, patience: Timeouts) -> Wait {
         Wait {
             watch: self,
             patience,
@@ -71,7 +71,7 @@ impl Watch {
 #[derive(Debug)]
 pub(crate) struct Wait {
     watch: Watch,
-    patience: Patience,
+    patience: Timeouts,
     /// The cpu time at the first look: an answer that comes sooner costs no look at all.
     start: Option<Duration>,
     waited: Duration,
@@ -118,7 +118,7 @@ mod tests {
 
     use super::*;
 
-    fn times_out(script: &str, patience: Patience, within: Duration) -> bool {
+    fn times_out(script: &str, patience: Timeouts, within: Duration) -> bool {
         let mut child = Command::new("sh").args(["-c", script]).spawn().unwrap();
         let (mut wait, started, mut over) = (Watch::new(child.id()).wait(patience), Instant::now(), false);
         while !over && started.elapsed() < within {
@@ -132,12 +132,12 @@ mod tests {
 
     #[test]
     fn a_sleeper_uses_up_waiting_time_only() {
-        let patience = Patience {
+        let patience = Timeouts {
             cpu_ms: 50,
             idle_ms: 300,
         };
         assert!(times_out("exec sleep 60", patience, Duration::from_secs(30)));
-        let patience = Patience {
+        let patience = Timeouts {
             cpu_ms: 50,
             idle_ms: 60_000,
         };
@@ -146,7 +146,7 @@ mod tests {
 
     #[test]
     fn a_loop_uses_up_cpu_time() {
-        let patience = Patience {
+        let patience = Timeouts {
             cpu_ms: 100,
             idle_ms: 600_000,
         };

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::story::Story;
+use crate::counterexample::Counterexample;
 
 /// What a judge program is asked, on its standard input.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -10,7 +10,7 @@ use crate::story::Story;
 pub enum Request {
     /// Judge hidden checks.
     Check {
-        /// The command line that starts a witness, its script channel on standard input and output.
+        /// The command line that starts a runner, its script channel on standard input and output.
         launcher: Vec<String>,
         /// The checks, by name, in the order to run them.
         checks: Vec<String>,
@@ -19,7 +19,7 @@ pub enum Request {
         /// Whether failing scripts are shrunk, which takes most of the time of a check that fails. Verdicts do not depend on it.
         shrinks: bool,
         /// How long to wait for an answer.
-        patience: crate::Patience,
+        patience: crate::Timeouts,
     },
     /// Measure budgets.
     Measure {
@@ -30,7 +30,7 @@ pub enum Request {
         /// The budgets.
         budgets: Vec<Budget>,
         /// How long to wait for an answer.
-        patience: crate::Patience,
+        patience: crate::Timeouts,
     },
 }
 
@@ -85,7 +85,7 @@ pub enum Event {
         /// Why, one line.
         detail: String,
         /// The steps that show it.
-        story: Option<Story>,
+        story: Option<Counterexample>,
         /// Scripts that the submission ran.
         runs: u32,
         /// How many times a process of the submission had to be started again.

@@ -5,7 +5,7 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use judge::Patience;
+use judge::Timeouts;
 use judge::wire::{Bound, Budget, Event, Figures, Request, Verdict};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
@@ -25,7 +25,7 @@ fn measure(part: &str, workload: &str, bound: Bound) -> (Verdict, String, Option
             workload: workload.to_owned(),
             bound,
         }],
-        patience: Patience {
+        patience: Timeouts {
             cpu_ms: 500,
             idle_ms: 2000,
         },

@@ -1,20 +1,20 @@
-//! The judge program and a misbehaving witness, end to end: whatever the witness does, the verdict and the step are right.
+//! The judge program and a misbehaving runner, end to end: whatever the runner does, the verdict and the step are right.
 
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use judge::Patience;
+use judge::Timeouts;
 use judge::wire::{Event, Request, Verdict};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
-const PATIENCE: Patience = Patience {
+const PATIENCE: Timeouts = Timeouts {
     cpu_ms: 300,
     idle_ms: 600,
 };
 
-/// A command line that starts the toy as a witness with its channel where it belongs, after some more shell.
+/// A command line that starts the toy as a runner with its channel where it belongs, after some more shell.
 fn launcher(before: &str) -> Vec<String> {
     let script = format!("{before} exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null");
     ["sh", "-c", &script, TOY].map(str::to_owned).to_vec()
@@ -363,7 +363,7 @@ fn what_the_submission_has_no_part_in_is_a_fault_of_ours() {
     let failing = ["sh", "-c", "echo 'no such jail' >&2; exit 125"]
         .map(str::to_owned)
         .to_vec();
-    let text = "the witness does not start: the process exited with status 125: no such jail\n";
+    let text = "the runner does not start: the process exited with status 125: no such jail\n";
     assert_eq!(complaint(failing, "sums"), text);
 }
 

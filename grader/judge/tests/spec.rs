@@ -5,7 +5,7 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use witness::wire::{self, Hello, LONGEST, SpecOutcome, SpecReply};
+use runner::wire::{self, Hello, LONGEST, SpecOutcome, SpecReply};
 
 const NONCE: u64 = 0x1234_5678_9abc_def0;
 

@@ -1,8 +1,8 @@
 //! `moulinette doctor`: what this machine has, and what to do about what it lacks.
 
 use super::{CliError, Common, Exit, output, session};
-use crate::kit;
-use crate::system::sandbox::{Sandbox, SandboxMode};
+use crate::build::kit;
+use crate::host::sandbox::{Sandbox, SandboxMode};
 
 /// The oldest toolchain that builds the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");

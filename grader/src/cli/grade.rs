@@ -8,12 +8,12 @@ use jiff::Timestamp;
 
 use super::{CliError, Common, Exit, SandboxArg, output, progress, session};
 use crate::examine::Examiner;
+use crate::grade::Grader;
 use crate::model::ids::ExerciseId;
 use crate::model::scorecard::{Audience, State};
-use crate::pipeline::Grader;
 use crate::report::{self, Format};
-use crate::stages::intake::{self, IntakeLimits};
-use crate::stages::memory::Memory;
+use crate::run::result_cache::ResultCache;
+use crate::submission::load::{self, IntakeLimits};
 
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]
@@ -82,7 +82,7 @@ fn moment(text: &str) -> Result<Timestamp, String> {
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let mut catalog = session::catalog(&course, &args.exercises)?;
-    let submission = intake::read(
+    let submission = load::read(
         &args.dir,
         &catalog.exercises(),
         &args.exercises,
@@ -137,7 +137,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
             observer: &*observer,
         },
         catalog: &catalog,
-        memory: (!args.no_cache).then(|| Memory::new(&machine.cache)),
+        memory: (!args.no_cache).then(|| ResultCache::new(&machine.cache)),
         jobs: session::jobs(args.jobs.map(usize::from)),
         sandbox_mode: mode(args.sandbox),
         submitted_at: args.submitted_at,

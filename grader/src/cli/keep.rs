@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 
 use super::CliError;
-use crate::catalog::Catalog;
 use crate::course::Course;
-use crate::stages::intake::{Intake, Submission};
+use crate::course::catalog::Catalog;
+use crate::submission::load::{Intake, Submission};
 
 /// How a manifest begins that was written here.
 const MARK: &str = "# Written by `moulinette grade --keep`, which replaces what is here.\n";

@@ -5,14 +5,14 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use super::{CliError, Common};
-use crate::catalog::Catalog;
+use crate::build::kit::Kit;
 use crate::course::Course;
-use crate::kit::Kit;
+use crate::course::catalog::Catalog;
+use crate::host::cache;
+use crate::host::job_slots::JobSlots;
+use crate::host::sandbox::{ProcessSandbox, SandboxMode};
+use crate::host::toolchain::Toolchain;
 use crate::model::ids::ExerciseId;
-use crate::system::cache;
-use crate::system::cores::Cores;
-use crate::system::sandbox::{ProcessSandbox, SandboxMode};
-use crate::system::toolchain::Toolchain;
 
 /// The course of this call.
 pub(super) fn course(common: &Common) -> Result<Course, CliError> {
@@ -56,7 +56,7 @@ pub(super) struct Machine {
     pub toolchain: Toolchain,
     pub sandbox: ProcessSandbox,
     pub scratch: PathBuf,
-    pub cores: Cores,
+    pub cores: JobSlots,
 }
 
 impl Machine {
@@ -71,7 +71,7 @@ impl Machine {
         let without = common.sandbox_without.iter().copied().collect();
         let sandbox = ProcessSandbox::without(executable, mode, &without).map_err(|error| failed(&error))?;
         Ok(Self {
-            cores: Cores::of(&cache),
+            cores: JobSlots::of(&cache),
             cache,
             toolchain,
             sandbox,

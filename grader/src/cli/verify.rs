@@ -4,9 +4,9 @@ use clap::Args;
 
 use super::{CliError, Common, Exit, output, progress, session};
 use crate::examine::Examiner;
+use crate::host::sandbox::SandboxMode;
 use crate::model::ids::ExerciseId;
-use crate::stages::memory::Memory;
-use crate::system::sandbox::SandboxMode;
+use crate::run::result_cache::ResultCache;
 use crate::verify;
 use crate::verify::concepts::Coverage;
 
@@ -49,7 +49,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         observer: &*observer,
     };
     let jobs = session::jobs(args.jobs.map(usize::from));
-    let memory = (!args.no_cache).then(|| Memory::new(&machine.cache));
+    let memory = (!args.no_cache).then(|| ResultCache::new(&machine.cache));
     let share = usize::from(args.one_in);
     if share > 1 {
         output::print(&format!(

@@ -2,14 +2,14 @@
 
 use super::exam::{Exam, Runner};
 use super::{ExamineError, Examiner, Scope};
-use crate::catalog::Package;
-use crate::kit::ExerciseKit;
-use crate::model::evidence::{CheckRecord, CompileError, Evidence};
+use crate::build::kit::ExerciseKit;
+use crate::build::rustc::{BuildProfile, Program};
+use crate::course::catalog::Package;
+use crate::host::workdir::Workdir;
+use crate::model::run_results::{CheckRecord, CompileError, RunResults};
 use crate::model::verdict::Finding;
-use crate::stages::build::{Flavour, Program};
-use crate::stages::intake::Sources;
-use crate::stages::policy::{self, Admission};
-use crate::system::workdir::Workdir;
+use crate::submission::load::Sources;
+use crate::submission::policy::{self, Admission};
 
 /// Names the version that a runner is to be, by its number.
 pub const VERSION: &str = "MOULINETTE_VERSION";
@@ -54,17 +54,21 @@ impl Examiner<'_> {
                 kit,
                 program,
             })),
-            Runner::Rejected(Evidence::Unbuildable { errors, .. }) => Ok(Err(errors)),
+            Runner::Rejected(RunResults::Unbuildable { errors, .. }) => Ok(Err(errors)),
             _ => Ok(Err(Vec::new())),
         }
     }
 
     /// What is found in sources without running them, as [`examine`](Self::examine) finds it. The evidence instead if they are refused or do not
     /// compile.
-    pub fn inspect(&self, package: &Package, sources: Sources) -> Result<Result<Vec<Finding>, Evidence>, ExamineError> {
+    pub fn inspect(
+        &self,
+        package: &Package,
+        sources: Sources,
+    ) -> Result<Result<Vec<Finding>, RunResults>, ExamineError> {
         let admitted = match policy::scan(sources, &package.exercise) {
             Admission::Admitted(admitted) => admitted,
-            Admission::Refused(findings) => return Ok(Err(Evidence::Refused { findings })),
+            Admission::Refused(findings) => return Ok(Err(RunResults::Refused { findings })),
         };
         let kit = self
             .kit
@@ -79,7 +83,9 @@ impl Examiner<'_> {
             scope: &Scope::Unmeasured,
             env: None,
         };
-        Ok(exam.library(&admitted, Flavour::Read)?.map(|(_, findings)| findings))
+        Ok(exam
+            .library(&admitted, BuildProfile::CheckOnly)?
+            .map(|(_, findings)| findings))
     }
 
     /// Runs the checks in scope on one version. Budgets are never in scope: the runner is not optimised.

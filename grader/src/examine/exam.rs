@@ -6,23 +6,23 @@ use std::path::{Path, PathBuf};
 
 use super::lanes::{FEW, LANES, in_lanes, lanes};
 use super::{ExamineError, Examiner, Scope};
-use crate::catalog::Package;
-use crate::kit::ExerciseKit;
-use crate::model::evidence::{CheckRecord, CompileError, Evidence};
+use crate::build::kit::ExerciseKit;
+use crate::build::reference::{self, baseline};
+use crate::build::rustc::{BuildError, BuildProfile, Builder, Compiled, Program};
+use crate::build::scaffold::{self, Scaffold};
+use crate::course::catalog::Package;
+use crate::host::workdir::Workdir;
 use crate::model::exercise::Budget;
 use crate::model::ids::{CheckId, CheckKind};
+use crate::model::run_results::{CheckRecord, CompileError, RunResults};
 use crate::model::verdict::{Finding, Verdict};
-use crate::reference::{self, instances, twin};
-use crate::stages::budgets::Measuring;
-use crate::stages::build::{BuildError, Builder, Compiled, Flavour, Program};
-use crate::stages::checks::{Checking, record};
-use crate::stages::policy::Admitted;
-use crate::stages::scaffold::{self, Scaffold};
-use crate::system::workdir::Workdir;
+use crate::run::budgets::Measuring;
+use crate::run::checks::{Checking, record};
+use crate::submission::policy::Admitted;
 
 /// What came of the build for checks, and of them.
 pub(super) enum Functional {
-    Rejected(Evidence),
+    Rejected(RunResults),
     Checked {
         checks: Vec<CheckRecord>,
         findings: Vec<Finding>,
@@ -49,7 +49,7 @@ impl Bench {
 /// What came of building the runner.
 pub(super) enum Runner {
     /// The submission does not compile, or not with the checks.
-    Rejected(Evidence),
+    Rejected(RunResults),
     /// No check in scope needs one.
     NotWanted,
     /// There is one.
@@ -84,12 +84,11 @@ impl Exam<'_> {
         })
     }
 
-    fn builder<'b>(&'b self, instances: Option<&'b Path>) -> Builder<'b> {
+    fn builder(&self) -> Builder<'_> {
         Builder {
             exercise: &self.package.exercise.id,
             toolchain: self.examiner.toolchain,
             kit: self.kit,
-            instances,
             sandbox: self.examiner.sandbox,
             directory: self.workdir.path(),
             limits: self.package.exercise.limits.compiling(),
@@ -122,13 +121,13 @@ impl Exam<'_> {
     pub fn library(
         &self,
         admitted: &Admitted,
-        flavour: Flavour,
-    ) -> Result<Result<(PathBuf, Vec<Finding>), Evidence>, ExamineError> {
-        self.scratch(flavour.directory())?;
+        profile: BuildProfile,
+    ) -> Result<Result<(PathBuf, Vec<Finding>), RunResults>, ExamineError> {
+        self.scratch(profile.directory())?;
         let mut findings = admitted.findings().to_vec();
         let entry = &self.package.exercise.entry;
-        Ok(match self.builder(None).submission(admitted, entry, flavour)? {
-            Compiled::Rejected(errors) => Err(Evidence::Unbuildable { errors, findings }),
+        Ok(match self.builder().submission(admitted, entry, profile)? {
+            Compiled::Rejected(errors) => Err(RunResults::Unbuildable { errors, findings }),
             Compiled::Library { path, findings: more } => {
                 findings.extend(more);
                 Ok((path, findings))
@@ -144,19 +143,15 @@ impl Exam<'_> {
             return Ok(Runner::NotWanted);
         }
         self.examiner.enter(self.package, "build");
-        let (library, findings) = match self.library(admitted, Flavour::of_checks(exercise))? {
+        let (library, findings) = match self.library(admitted, BuildProfile::of_checks(exercise))? {
             Ok(library) => library,
             Err(evidence) => return Ok(Runner::Rejected(evidence)),
         };
         let public = has_public.then_some(&self.package.specs);
         let plan = scaffold::runner(&exercise.id, &self.package.driver, public);
-        let instances = instances::prepare(self.examiner, self.package, self.kit);
-        match self
-            .builder(instances.as_deref())
-            .program(&plan, &library, Flavour::Checked)
-        {
-            Err(BuildError::Checks { errors, .. }) if self.reference_compiles(&plan, Flavour::Checked)? => {
-                Ok(Runner::Rejected(Evidence::Unbuildable { errors, findings }))
+        match self.builder().program(&plan, &library, BuildProfile::Checked) {
+            Err(BuildError::Checks { errors, .. }) if self.reference_compiles(&plan, BuildProfile::Checked)? => {
+                Ok(Runner::Rejected(RunResults::Unbuildable { errors, findings }))
             }
             built => Ok(Runner::Built(built?, findings)),
         }
@@ -210,8 +205,8 @@ impl Exam<'_> {
 
     /// Code that is generated only where the checks use it, and symbols that only the linker sees, can break a program although the
     /// submission compiles and has all that the checks need.
-    fn reference_compiles(&self, checks: &Scaffold, flavour: Flavour) -> Result<bool, ExamineError> {
-        reference::compiles(self.examiner, self.package, self.kit, checks, flavour)
+    fn reference_compiles(&self, checks: &Scaffold, profile: BuildProfile) -> Result<bool, ExamineError> {
+        reference::compiles(self.examiner, self.package, self.kit, checks, profile)
     }
 
     /// Builds the bench, if the exercise has budgets.
@@ -222,20 +217,20 @@ impl Exam<'_> {
         };
         // The reference's own bench is the twin: the same sources, checks, flags and compiler.
         if admitted.sources().files == reference::sources(self.examiner, self.package).files {
-            let path = twin::prepare(self.examiner, self.package, self.kit)?;
+            let path = baseline::prepare(self.examiner, self.package, self.kit)?;
             let lost = BTreeMap::new();
             return Ok(Bench::Built(Program { path, lost }));
         }
-        let flavour = Flavour::of_budgets(&self.package.exercise);
-        self.scratch(flavour.directory())?;
-        let builder = self.builder(None);
-        let library = match builder.submission(admitted, &self.package.exercise.entry, flavour)? {
+        let profile = BuildProfile::of_budgets(&self.package.exercise);
+        self.scratch(profile.directory())?;
+        let builder = self.builder();
+        let library = match builder.submission(admitted, &self.package.exercise.entry, profile)? {
             Compiled::Rejected(errors) => return Ok(Bench::unbuildable(errors)),
             Compiled::Library { path, .. } => path,
         };
         let plan = scaffold::bench(&self.package.exercise.id, workload);
-        match builder.program(&plan, &library, flavour) {
-            Err(BuildError::Checks { errors, .. }) if self.reference_compiles(&plan, flavour)? => {
+        match builder.program(&plan, &library, profile) {
+            Err(BuildError::Checks { errors, .. }) if self.reference_compiles(&plan, profile)? => {
                 Ok(Bench::unbuildable(errors))
             }
             built => Ok(Bench::Built(built?)),
@@ -251,7 +246,7 @@ impl Exam<'_> {
             .collect()
     }
 
-    pub fn conclude(&self, functional: Functional, bench: Bench) -> Result<Evidence, ExamineError> {
+    pub fn conclude(&self, functional: Functional, bench: Bench) -> Result<RunResults, ExamineError> {
         let (mut checks, findings) = match functional {
             Functional::Rejected(evidence) => return Ok(evidence),
             Functional::Checked { checks, findings } => (checks, findings),
@@ -267,13 +262,13 @@ impl Exam<'_> {
             }
             Bench::Built(bench) => checks.extend(self.measured(&bench)?),
         }
-        Ok(Evidence::Examined { checks, findings })
+        Ok(RunResults::Examined { checks, findings })
     }
 
     /// Measures the budgets in scope.
     fn measured(&self, bench: &Program) -> Result<Vec<CheckRecord>, ExamineError> {
         self.examiner.enter(self.package, "budgets");
-        let twin = twin::prepare(self.examiner, self.package, self.kit)?;
+        let twin = baseline::prepare(self.examiner, self.package, self.kit)?;
         let (own, other, judge) = (
             self.scratch("measure")?,
             self.scratch("measure-twin")?,

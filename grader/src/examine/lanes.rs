@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use crate::model::evidence::CheckRecord;
 use crate::model::exercise::Network;
 use crate::model::ids::{CheckId, CheckKind};
-use crate::stages::JudgeError;
-use crate::stages::checks::Checking;
+use crate::model::run_results::CheckRecord;
+use crate::run::JudgeError;
+use crate::run::checks::Checking;
 
 /// How many checks are judged between two looks, where one that is lost ends the examination.
 pub(super) const FEW: usize = 6;
@@ -35,7 +35,7 @@ pub(super) fn in_lanes(lanes: &[Checking<'_>], checks: &[&CheckId]) -> Result<Ve
     let left = Mutex::new(checks.len());
     let next = || {
         let mut left = left.lock().unwrap_or_else(PoisonError::into_inner);
-        // One lane takes all of them: a judge that runs on need not start its witness again.
+        // One lane takes all of them: a judge that runs on need not start its runner again.
         let share = if lanes.len() == 1 {
             *left
         } else {

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 
 use super::check::CheckInfo;
-use super::evidence::Evidence;
 use super::exercise::Exercise;
 use super::rubric::Rubric;
+use super::run_results::RunResults;
 use super::scorecard::{Digests, ExerciseDigests, SandboxReport};
 
 /// One exercise, its marking scheme and what was observed of it.
@@ -22,7 +22,7 @@ pub struct ExerciseResult<'a> {
     /// The name of its folder in the submission, if it has one of its own.
     pub folder: String,
     /// What was observed.
-    pub evidence: Evidence,
+    pub evidence: RunResults,
     /// What the mark depends on.
     pub digests: ExerciseDigests,
     /// How long examining took, milliseconds.

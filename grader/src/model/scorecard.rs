@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::evidence::{CompileError, Measurement, Story};
 use super::exercise::{Network, ProcessLimits};
 use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::points::{Points, Weight};
 use super::rubric::{Rule, Visibility};
+use super::run_results::{CompileError, Counterexample, Measurement};
 use super::verdict::{Finding, FindingKind, Resource, Verdict};
 
 /// The version of this format. A reader refuses any other.
@@ -210,7 +210,7 @@ pub struct CheckScore {
     pub detail: String,
     /// The steps that show it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub story: Option<Story>,
+    pub story: Option<Counterexample>,
     /// What ran out, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,

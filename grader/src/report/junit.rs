@@ -75,7 +75,7 @@ fn case(exercise: &ExerciseScore, check: &CheckScore) -> TestCase {
         }
     };
     if check.verdict != Verdict::Passed {
-        let reason = check.story.as_ref().map_or(&check.detail, |story| &story.objection);
+        let reason = check.story.as_ref().map_or(&check.detail, |story| &story.violation);
         status.set_message(escape::line(reason));
         status.set_type(check.verdict.as_str());
         status.set_description(description(exercise, check));

@@ -1,6 +1,6 @@
 //! A story as a test that a student can begin with: the calls, assertions where an answer is plain, and what has to be made first.
 
-use crate::model::evidence::StoryLine;
+use crate::model::run_results::StoryLine;
 use crate::model::scorecard::CheckScore;
 
 use super::{escape, view};
@@ -18,7 +18,7 @@ pub fn test(check: &CheckScore) -> Option<Vec<String>> {
     let mut lines: Vec<String> = story.lines.iter().map(statement).collect();
     if story.lines.iter().all(|line| line.expected.is_none()) {
         // A law was broken: there is no single answer to compare with.
-        lines.push(format!("// wrong here: {}", escape::line(&story.objection)));
+        lines.push(format!("// wrong here: {}", escape::line(&story.violation)));
     }
     // The function that a test is returns nothing.
     let lines: Vec<String> = lines

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::model::evidence::{CompileError, Measurement, Story, StoryLine};
 use crate::model::ids::CheckKind;
 use crate::model::points::Points;
+use crate::model::run_results::{CompileError, Counterexample, Measurement, StoryLine};
 use crate::model::scorecard::{
     CheckScore, ExerciseScore, Lateness, RequirementScore, Scorecard, State, TrustScore, Worth,
 };
@@ -136,7 +136,7 @@ fn same_reason(left: &CheckScore, right: &CheckScore) -> bool {
         return false;
     }
     match (&left.story, &right.story) {
-        (Some(left), Some(right)) => left.lines == right.lines && left.objection == right.objection,
+        (Some(left), Some(right)) => left.lines == right.lines && left.violation == right.violation,
         (None, None) => {
             let alike = !left.detail.is_empty() && left.detail == right.detail;
             let anywhere = matches!(left.verdict, Verdict::NotCompiled | Verdict::NotRun);
@@ -175,7 +175,7 @@ impl<'c> Trouble<'c> {
     pub fn reason(&self) -> &'c str {
         let check = self.first();
         match &check.story {
-            Some(story) => &story.objection,
+            Some(story) => &story.violation,
             None => &check.detail,
         }
     }
@@ -281,7 +281,7 @@ pub fn trust(card: &Scorecard) -> Option<String> {
 }
 
 /// The steps of a story as lines to show.
-pub fn steps(story: &Story) -> impl Iterator<Item = String> {
+pub fn steps(story: &Counterexample) -> impl Iterator<Item = String> {
     story.lines.iter().flat_map(step)
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use crate::catalog::Catalog;
+use crate::course::catalog::Catalog;
 use crate::model::concepts::Concepts;
 
 /// Which concepts have checks.

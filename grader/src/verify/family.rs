@@ -4,10 +4,10 @@
 use std::sync::OnceLock;
 
 use super::metamutant::Metamutant;
-use crate::catalog::Package;
+use crate::course::catalog::Package;
 use crate::examine::{Assembly, ExamineError, Examiner, Scope};
 use crate::model::ids::CheckId;
-use crate::stages::intake::Sources;
+use crate::submission::load::Sources;
 
 /// More are built as several programs: the versions of one are examined while the next one is compiled.
 const TOGETHER: usize = 60;

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::Complaint;
-use crate::catalog::Package;
 use crate::course::Course;
+use crate::course::catalog::Package;
+use crate::course::discovery;
 use crate::model::ids::CheckKind;
-use crate::stages::specs;
 
 /// Files that every exercise has.
 const NEEDED: &[&str] = &[
@@ -134,7 +134,7 @@ fn steps(course: &Course, package: &Package, complain: &mut impl FnMut(String, S
     let id = &package.exercise.id;
     let place = format!("exercises/{id}/protocol.rs");
     let Some(text) = course.text(&place) else { return };
-    let names = match specs::language_steps(&place, &text) {
+    let names = match discovery::language_steps(&place, &text) {
         Ok(names) => names,
         Err(problem) => return complain(place, problem.message),
     };

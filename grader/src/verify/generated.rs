@@ -9,13 +9,13 @@ use std::process::{Command, Stdio};
 
 use serde::Deserialize;
 
-use super::trial::{self, Trial};
-use crate::catalog::Package;
+use super::trial::{self, VerifyCase};
+use crate::course::catalog::Package;
 use crate::examine::{ExamineError, Examiner, Scope};
-use crate::model::evidence::Evidence;
 use crate::model::ids::{CheckKind, ExerciseId};
-use crate::stages::intake::Sources;
-use crate::stages::memory::Memory;
+use crate::model::run_results::RunResults;
+use crate::run::result_cache::ResultCache;
+use crate::submission::load::Sources;
 
 /// The share of mutants that must be caught, of those that compile and that mutants.toml does not explain as permitted.
 const ENOUGH: f64 = 0.9;
@@ -97,7 +97,7 @@ impl fmt::Display for Generated {
 pub fn run(
     examiner: &Examiner<'_>,
     package: &Package,
-    memory: Option<&Memory>,
+    memory: Option<&ResultCache>,
     jobs: usize,
 ) -> Result<Generated, GeneratedError> {
     examiner
@@ -109,7 +109,7 @@ pub fn run(
             examiner.observer,
         )
         .map_err(ExamineError::from)?;
-    let reference = crate::reference::sources(examiner, package);
+    let reference = crate::build::reference::sources(examiner, package);
     let reasons = super::mutants::reasons(examiner.course, &package.exercise.id);
     let functional: Vec<_> = package
         .checks
@@ -121,14 +121,14 @@ pub fn run(
     let mut trials = Vec::new();
     for mutant in &listed {
         let sources = mutate(&reference, package, mutant)?;
-        let judge = |evidence: &Evidence| match evidence {
-            Evidence::Examined { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
+        let judge = |evidence: &RunResults| match evidence {
+            RunResults::Examined { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
                 vec!["survives".to_owned()]
             }
-            Evidence::Unbuildable { .. } => vec!["unviable".to_owned()],
+            RunResults::Unbuildable { .. } => vec!["unviable".to_owned()],
             _ => Vec::new(),
         };
-        trials.push(Trial {
+        trials.push(VerifyCase {
             place: mutant.name.clone(),
             sources,
             scope: Scope::UntilLost(functional.clone()),

@@ -10,8 +10,8 @@ use std::ops::Range;
 
 use super::outline::{Body, Outline};
 use crate::examine::VERSION;
-use crate::model::evidence::CompileError;
-use crate::stages::intake::Sources;
+use crate::model::run_results::CompileError;
+use crate::submission::load::Sources;
 
 /// A body that differs from the base's.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use super::trial::Trial;
-use crate::catalog::Package;
+use super::trial::VerifyCase;
 use crate::course::Course;
+use crate::course::catalog::Package;
 use crate::examine::Scope;
-use crate::model::evidence::Evidence;
 use crate::model::ids::{CheckId, CheckKind, ExerciseId};
+use crate::model::run_results::RunResults;
 use crate::model::verdict::Verdict;
-use crate::stages::intake::Sources;
+use crate::submission::load::Sources;
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -55,7 +55,7 @@ struct Mutant {
     file: String,
     find: String,
     replace: String,
-    seen_by: Vec<CheckId>,
+    caught_by: Vec<CheckId>,
 }
 
 /// Each exercise has at least so many.
@@ -66,7 +66,7 @@ pub(super) fn trials<'p>(
     course: &Course,
     package: &'p Package,
     reference: &Sources,
-) -> Result<Vec<Trial<'p>>, Vec<(String, String)>> {
+) -> Result<Vec<VerifyCase<'p>>, Vec<(String, String)>> {
     let place = format!("exercises/{}/mutants.toml", package.exercise.id);
     let text = course.text(&place).unwrap_or_default();
     let file: File = toml::from_str(&text).map_err(|error| vec![(place.clone(), error.to_string())])?;
@@ -99,13 +99,13 @@ pub(super) fn trials<'p>(
             }
         }
         let unknown: Vec<_> = mutant
-            .seen_by
+            .caught_by
             .iter()
             .filter(|id| !package.checks.iter().any(|check| check.id == **id))
             .collect();
-        if mutant.seen_by.is_empty() || !unknown.is_empty() {
+        if mutant.caught_by.is_empty() || !unknown.is_empty() {
             complain(format!(
-                "`seen_by` names {unknown:?}, which the exercise does not have; name the checks that must fail"
+                "`caught_by` names {unknown:?}, which the exercise does not have; name the checks that must fail"
             ));
             continue;
         }
@@ -113,12 +113,12 @@ pub(super) fn trials<'p>(
         sources
             .files
             .insert(mutant.file.clone(), original.replacen(&mutant.find, &mutant.replace, 1));
-        let seen_by = mutant.seen_by.clone();
-        let judge = move |evidence: &Evidence| seen(evidence, &seen_by, &mutant.mistake);
-        trials.push(Trial {
+        let caught_by = mutant.caught_by.clone();
+        let judge = move |evidence: &RunResults| seen(evidence, &caught_by, &mutant.mistake);
+        trials.push(VerifyCase {
             place: format!("{place}: mutant `{}`", mutant.name),
             sources,
-            scope: Scope::Only(mutant.seen_by),
+            scope: Scope::Only(mutant.caught_by),
             compiles: true,
             judge: Box::new(judge),
         });
@@ -126,9 +126,9 @@ pub(super) fn trials<'p>(
     if problems.is_empty() { Ok(trials) } else { Err(problems) }
 }
 
-fn seen(evidence: &Evidence, seen_by: &[CheckId], mistake: &str) -> Vec<String> {
+fn seen(evidence: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
     match evidence {
-        Evidence::Examined { checks, .. } => {
+        RunResults::Examined { checks, .. } => {
             let passes = |id: &&CheckId| {
                 checks
                     .iter()
@@ -139,21 +139,21 @@ fn seen(evidence: &Evidence, seen_by: &[CheckId], mistake: &str) -> Vec<String> 
                 .iter()
                 .filter(|check| check.id.kind() == CheckKind::Budget && check.verdict == Verdict::NotCompiled)
                 .map(|check| format!("it does not compile, so it proves nothing: {}", check.detail));
-            let blind: Vec<_> = seen_by.iter().filter(passes).collect();
+            let blind: Vec<_> = caught_by.iter().filter(passes).collect();
             blind
                 .into_iter()
                 .map(|id| format!("`{id}` does not see it ({mistake})"))
                 .chain(unmeasured)
                 .collect()
         }
-        Evidence::Unbuildable { errors, .. } => {
+        RunResults::Unbuildable { errors, .. } => {
             let first = errors
                 .first()
                 .map(|error| format!("{}:{}: {}", error.file, error.line, error.message))
                 .unwrap_or_default();
             vec![format!("it does not compile, so it proves nothing: {first}")]
         }
-        Evidence::Refused { .. } | Evidence::Missing => vec!["it was not examined".to_owned()],
-        Evidence::Unfinished { reason } => vec![format!("it was not examined: {reason}")],
+        RunResults::Refused { .. } | RunResults::Missing => vec!["it was not examined".to_owned()],
+        RunResults::Unfinished { reason } => vec![format!("it was not examined: {reason}")],
     }
 }

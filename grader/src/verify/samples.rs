@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
-use super::trial::Trial;
+use super::trial::VerifyCase;
 use super::{differences, mark};
-use crate::catalog::Package;
 use crate::course::Course;
+use crate::course::catalog::Package;
 use crate::examine::Scope;
-use crate::model::evidence::Evidence;
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::rules::CourseRules;
+use crate::model::run_results::RunResults;
 use crate::model::verdict::Verdict;
-use crate::stages::checks::record;
-use crate::stages::intake::Sources;
+use crate::run::checks::record;
+use crate::submission::load::Sources;
 
 /// What expected.toml says.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
@@ -79,10 +79,10 @@ fn scope(wanted: &BTreeMap<CheckId, Verdict>, expected: &Expected) -> Scope {
     }
 }
 
-/// Evidence with the expected verdicts of the budgets that were not measured, for the mark.
-fn with_budgets(evidence: &Evidence, wanted: &BTreeMap<CheckId, Verdict>) -> Evidence {
+/// RunResults with the expected verdicts of the budgets that were not measured, for the mark.
+fn with_budgets(evidence: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> RunResults {
     let mut evidence = evidence.clone();
-    if let Evidence::Examined { checks, .. } = &mut evidence {
+    if let RunResults::Examined { checks, .. } = &mut evidence {
         let measured: BTreeSet<CheckId> = checks.iter().map(|check| check.id.clone()).collect();
         let budgets = wanted.iter().filter(|(id, _)| id.kind() == CheckKind::Budget);
         let missing = budgets.filter(|(id, _)| !measured.contains(id));
@@ -96,7 +96,7 @@ pub(super) fn trials<'p>(
     course: &Course,
     package: &'p Package,
     rules: &'p CourseRules,
-) -> Result<Vec<Trial<'p>>, Vec<(String, String)>> {
+) -> Result<Vec<VerifyCase<'p>>, Vec<(String, String)>> {
     let folder = format!("tests/submissions/{}", package.exercise.id);
     let (mut trials, mut problems) = (Vec::new(), Vec::new());
     for name in course.entries(&folder) {
@@ -111,7 +111,7 @@ pub(super) fn trials<'p>(
                 let scope = scope(&wanted, &expected);
                 let points = expected.points;
                 let compiles = wanted.values().any(|verdict| *verdict != Verdict::NotCompiled);
-                let judge = move |evidence: &Evidence| {
+                let judge = move |evidence: &RunResults| {
                     let mut found = differences(evidence, &wanted, "expected.toml says otherwise");
                     let mark = mark(package, rules, &with_budgets(evidence, &wanted));
                     if !(points.min..=points.max).contains(&mark) {
@@ -122,7 +122,7 @@ pub(super) fn trials<'p>(
                     }
                     found
                 };
-                trials.push(Trial {
+                trials.push(VerifyCase {
                     sources: sources(course, &root),
                     place: root,
                     scope,

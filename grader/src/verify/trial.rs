@@ -10,24 +10,24 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use super::family::{Family, Member};
-use crate::catalog::Package;
+use crate::course::catalog::Package;
 use crate::examine::{ExamineError, Examiner, Scope};
-use crate::model::evidence::Evidence;
+use crate::host::job_slots::JobSlots;
 use crate::model::ids::{CheckId, CheckKind};
+use crate::model::run_results::RunResults;
 use crate::model::verdict::Verdict;
 use crate::progress::Event;
-use crate::stages::intake::Sources;
-use crate::stages::memory::Memory;
-use crate::system::cores::Cores;
+use crate::run::result_cache::ResultCache;
+use crate::submission::load::Sources;
 
 /// How many mutants a core has at a time where nothing is measured: some take many seconds, and the others shall not stand behind them.
 const CROWD: usize = 5;
 
 /// Says what is wrong with some evidence; nothing if it is as it must be.
-pub(super) type Opinion<'p> = Box<dyn Fn(&Evidence) -> Vec<String> + Send + Sync + 'p>;
+pub(super) type Opinion<'p> = Box<dyn Fn(&RunResults) -> Vec<String> + Send + Sync + 'p>;
 
 /// One thing to examine and what must come of it.
-pub(super) struct Trial<'p> {
+pub(super) struct VerifyCase<'p> {
     /// Where it is from, for complaints.
     pub place: String,
     /// Its sources; findings instead if intake refuses it.
@@ -95,21 +95,21 @@ impl Parts {
 /// What is known of a trial so far. Its parts end in any order.
 #[derive(Default)]
 struct Known {
-    measured: Option<Evidence>,
-    checked: Option<Evidence>,
+    measured: Option<RunResults>,
+    checked: Option<RunResults>,
 }
 
 impl Known {
     /// The evidence, if all parts are known. What became of the checks decides whether there is anything to measure.
-    fn of(&self, parts: &Parts) -> Option<Evidence> {
-        let lacks = |part: &Option<Scope>, known: &Option<Evidence>| part.is_some() && known.is_none();
+    fn of(&self, parts: &Parts) -> Option<RunResults> {
+        let lacks = |part: &Option<Scope>, known: &Option<RunResults>| part.is_some() && known.is_none();
         if lacks(&parts.measured, &self.measured) || lacks(&parts.checked, &self.checked) {
             return None;
         }
         match (self.checked.clone(), self.measured.clone()) {
-            (Some(Evidence::Examined { mut checks, findings }), Some(Evidence::Examined { checks: more, .. })) => {
+            (Some(RunResults::Examined { mut checks, findings }), Some(RunResults::Examined { checks: more, .. })) => {
                 checks.extend(more);
-                Some(Evidence::Examined { checks, findings })
+                Some(RunResults::Examined { checks, findings })
             }
             (checked, measured) => checked.or(measured),
         }
@@ -120,11 +120,11 @@ impl Known {
 pub(super) fn run(
     examiner: &Examiner<'_>,
     package: &Package,
-    trials: &[Trial<'_>],
-    memory: Option<&Memory>,
+    trials: &[VerifyCase<'_>],
+    memory: Option<&ResultCache>,
     jobs: usize,
 ) -> Result<Vec<Outcome>, ExamineError> {
-    let reference = crate::reference::sources(examiner, package);
+    let reference = crate::build::reference::sources(examiner, package);
     let parts: Vec<Parts> = trials.iter().map(|trial| Parts::of(&trial.scope, package)).collect();
     let mut round = Round {
         examiner,
@@ -197,8 +197,8 @@ impl Tasks {
 struct Round<'r, 't> {
     examiner: &'r Examiner<'r>,
     package: &'r Package,
-    trials: &'r [Trial<'t>],
-    memory: Option<&'r Memory>,
+    trials: &'r [VerifyCase<'t>],
+    memory: Option<&'r ResultCache>,
     parts: &'r [Parts],
     families: Vec<Family<'r>>,
     known: Vec<Mutex<Known>>,
@@ -221,7 +221,7 @@ impl<'r, 't> Round<'r, 't> {
 
     /// The trial as a part of a program of many.
     fn member(&self, at: usize) -> Option<Member<'r>> {
-        let (trial, parts): (&'r Trial<'t>, &'r Parts) = (&self.trials[at], &self.parts[at]);
+        let (trial, parts): (&'r VerifyCase<'t>, &'r Parts) = (&self.trials[at], &self.parts[at]);
         (trial.compiles && parts.checked.is_some()).then(|| Member {
             number: at,
             sources: &trial.sources,
@@ -251,7 +251,7 @@ impl<'r, 't> Round<'r, 't> {
     }
 
     /// A part of a trial came to an end.
-    fn learn(&self, at: usize, part: Result<Evidence, ExamineError>, note: impl FnOnce(&mut Known, Evidence)) {
+    fn learn(&self, at: usize, part: Result<RunResults, ExamineError>, note: impl FnOnce(&mut Known, RunResults)) {
         let evidence = part.map(|part| {
             let mut known = lock(&self.known[at]);
             note(&mut known, part);
@@ -261,14 +261,14 @@ impl<'r, 't> Round<'r, 't> {
             return;
         };
         if let Ok(evidence) = &evidence {
-            let Trial { sources, scope, .. } = &self.trials[at];
+            let VerifyCase { sources, scope, .. } = &self.trials[at];
             (self.examiner).keep(self.memory, self.package, sources.digest(), scope, evidence);
         }
         self.conclude(at, evidence, false);
     }
 
     /// Judges a trial.
-    fn conclude(&self, at: usize, evidence: Result<Evidence, ExamineError>, is_known: bool) {
+    fn conclude(&self, at: usize, evidence: Result<RunResults, ExamineError>, is_known: bool) {
         let outcome = evidence.map(|evidence| Outcome {
             found: (self.trials[at].judge)(&evidence),
             is_known,
@@ -282,8 +282,8 @@ impl<'r, 't> Round<'r, 't> {
         });
     }
 
-    fn checked(&self, at: usize, scope: &Scope) -> Result<Evidence, ExamineError> {
-        let cores = Cores::unlimited();
+    fn checked(&self, at: usize, scope: &Scope) -> Result<RunResults, ExamineError> {
+        let cores = JobSlots::unlimited();
         let examiner = Examiner {
             cores: &cores,
             ..*self.examiner
@@ -295,7 +295,12 @@ impl<'r, 't> Round<'r, 't> {
     }
 
     /// What the checks say of a trial as a part of its family's program. Nothing if it has to be built on its own.
-    fn as_version(&self, examiner: &Examiner<'_>, at: usize, scope: &Scope) -> Result<Option<Evidence>, ExamineError> {
+    fn as_version(
+        &self,
+        examiner: &Examiner<'_>,
+        at: usize,
+        scope: &Scope,
+    ) -> Result<Option<RunResults>, ExamineError> {
         let Some(family) = self.family(at) else {
             return Ok(None);
         };
@@ -314,7 +319,7 @@ impl<'r, 't> Round<'r, 't> {
         let checks = examiner.examine_version(self.package, program, at, scope)?;
         // What a check lacks here may be the doing of another member.
         let is_complete = checks.iter().all(|check| check.verdict != Verdict::NotCompiled);
-        Ok(is_complete.then_some(Evidence::Examined { checks, findings }))
+        Ok(is_complete.then_some(RunResults::Examined { checks, findings }))
     }
 
     fn family(&self, at: usize) -> Option<&Family<'r>> {

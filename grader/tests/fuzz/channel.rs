@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
-use moulinette::kit::{ExerciseKit, Library};
-use moulinette::model::evidence::CheckRecord;
+use moulinette::build::kit::{ExerciseKit, Library};
+use moulinette::build::rustc::Program;
+use moulinette::host::sandbox::{Outcome, ScriptedSandbox, Termination};
 use moulinette::model::exercise::Network;
 use moulinette::model::limits::Limits;
+use moulinette::model::run_results::CheckRecord;
 use moulinette::model::verdict::Verdict;
-use moulinette::stages::JudgeError;
-use moulinette::stages::build::Program;
-use moulinette::stages::checks::Checking;
-use moulinette::system::sandbox::{Ending, Outcome, ScriptedSandbox};
+use moulinette::run::JudgeError;
+use moulinette::run::checks::Checking;
 use proptest::prelude::*;
-use witness::wire::{self, Answer, Hello, Reply, SpecReply, WorkReply};
+use runner::wire::{self, Answer, Hello, Reply, SpecReply, WorkReply};
 
 use super::{cases, damaged};
 
@@ -28,7 +28,7 @@ fn with<T>(
         Ok(Outcome {
             stdout: stdout.clone(),
             channel: channel(job.channel.as_deref().unwrap_or_default()),
-            ..Outcome::silent(Ending::Exited(0))
+            ..Outcome::silent(Termination::Exited(0))
         })
     });
     let library = || Library {
@@ -39,7 +39,7 @@ fn with<T>(
         seals: Default::default(),
         judge: PathBuf::from("/nowhere"),
         protocol: library(),
-        witness: library(),
+        runner: library(),
         allowed: Vec::new(),
         dependencies: PathBuf::from("/nowhere"),
         generated: None,
@@ -74,7 +74,7 @@ const EVENTS: &str = concat!(
     r#"{"check":{"name":"a","verdict":"passed","detail":"","story":null,"runs":3,"restarts":0,"cpu_ms":1.5,"wall_ms":2.0}}"#,
     "\n",
     r#"{"check":{"name":"b","verdict":"failed","detail":"no","story":{"lines":[{"call":"f()","actual":"1","expected":"2"}],"#,
-    r#""objection":"o","found_after":1},"runs":3,"restarts":0,"cpu_ms":1.5,"wall_ms":2.0}}"#,
+    r#""violation":"o","found_after":1},"runs":3,"restarts":0,"cpu_ms":1.5,"wall_ms":2.0}}"#,
     "\n\"done\"\n"
 );
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use moulinette::stages::diagnostics::{errors, findings, read};
+use moulinette::build::diagnostics::{errors, findings, read};
 use proptest::prelude::*;
 
 use super::{cases, damaged};

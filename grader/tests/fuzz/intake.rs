@@ -9,7 +9,7 @@ use std::path::{Component, Path};
 
 use moulinette::model::exercise::Exercise;
 use moulinette::model::ids::ExerciseId;
-use moulinette::stages::intake::{Intake, IntakeLimits, Submission, read};
+use moulinette::submission::load::{Intake, IntakeLimits, Submission, read};
 use proptest::prelude::*;
 use tempfile::TempDir;
 

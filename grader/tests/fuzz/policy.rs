@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use moulinette::model::exercise::Exercise;
 use moulinette::model::verdict::Finding;
-use moulinette::stages::intake::Sources;
-use moulinette::stages::policy::{Admission, RULES, Severity, scan};
+use moulinette::submission::load::Sources;
+use moulinette::submission::policy::{Admission, RULES, Severity, scan};
 use proptest::prelude::*;
 
 use super::{cases, damaged};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use moulinette::diagnostic::Diagnostic;
+use moulinette::course::config::{exercise, rubric};
+use moulinette::course::diagnostic::Diagnostic;
 use moulinette::model::exercise::{Exercise, Module};
 use moulinette::model::ids::{CheckId, ExerciseId};
 use moulinette::model::points::Points;
-use moulinette::toml_source::{exercise, rubric};
 use proptest::prelude::*;
 
 use super::{cases, damaged};

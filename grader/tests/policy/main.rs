@@ -6,12 +6,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use moulinette::catalog::Catalog;
 use moulinette::course::Course;
+use moulinette::course::catalog::Catalog;
 use moulinette::model::exercise::Exercise;
 use moulinette::model::verdict::Finding;
-use moulinette::stages::intake::{self, Intake, IntakeLimits, Sources};
-use moulinette::stages::policy::{Admission, scan};
+use moulinette::submission::load::{self, Intake, IntakeLimits, Sources};
+use moulinette::submission::policy::{Admission, scan};
 
 #[expect(dead_code, unused_imports, reason = "it need only compile")]
 mod honest;
@@ -61,8 +61,7 @@ fn of_the_course() -> Vec<(PathBuf, Exercise, Sources)> {
             .collect();
         folders.extend(["reference", "templates"].map(|folder| repository().join(format!("{folder}/{id}"))));
         for folder in folders {
-            let mut read =
-                intake::read(&folder, &exercises, std::slice::from_ref(id), &IntakeLimits::default()).unwrap();
+            let mut read = load::read(&folder, &exercises, std::slice::from_ref(id), &IntakeLimits::default()).unwrap();
             match read.exercises.remove(id) {
                 Some(Intake::Received(sources)) => found.push((folder, exercise.clone(), sources)),
                 other => panic!("{}: {other:?}", folder.display()),

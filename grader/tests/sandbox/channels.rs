@@ -1,7 +1,7 @@
 //! Input, and the descriptors 3 and 4.
 
+use moulinette::host::sandbox::{Sandbox, Termination};
 use moulinette::model::verdict::Resource;
-use moulinette::system::sandbox::{Ending, Sandbox};
 
 use crate::support::{limits, sandbox, scratch, shell, text};
 
@@ -12,7 +12,7 @@ fn the_channel_goes_both_ways_beside_the_streams() {
     job.channel = Some(b"a \xff script\n".to_vec());
     job.stdin = b"input".to_vec();
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Ending::Exited(0));
+    assert_eq!(outcome.ending, Termination::Exited(0));
     assert_eq!(outcome.channel, b"a \xff script\n");
     assert_eq!(
         (text(&outcome.stdout), text(&outcome.stderr)),
@@ -35,6 +35,6 @@ fn a_flooded_channel_ends_the_job() {
     let mut job = shell(dir.path(), "yes >&4");
     job.channel = Some(Vec::new());
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Ending::Exhausted(Resource::Output));
+    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Output));
     assert_eq!(outcome.channel.len() as u64, limits().output);
 }

@@ -4,8 +4,8 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use moulinette::system::sandbox::{Ending, Job, Profile, Sandbox, SandboxError};
-use moulinette::system::workdir::Workdir;
+use moulinette::host::sandbox::{Job, Profile, Sandbox, SandboxError, Termination};
+use moulinette::host::workdir::Workdir;
 
 use crate::support::{has_users, limits, run, sandbox, scratch, shell, text};
 
@@ -123,7 +123,7 @@ fn many_jobs_at_once_do_not_disturb_each_other() {
                     let outcome = sandbox
                         .run(&shell(dir.path(), &format!("sleep 0.05 & wait; exit {number}")))
                         .unwrap();
-                    assert_eq!(outcome.ending, Ending::Exited(number), "{}", text(&outcome.stderr));
+                    assert_eq!(outcome.ending, Termination::Exited(number), "{}", text(&outcome.stderr));
                 }
             });
         }

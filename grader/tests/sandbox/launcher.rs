@@ -8,7 +8,7 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use moulinette::system::sandbox::{Ending, Profile, Sandbox};
+use moulinette::host::sandbox::{Profile, Sandbox, Termination};
 use nix::libc;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
@@ -83,18 +83,18 @@ fn dropping_a_launcher_ends_what_escaped_from_its_program() {
 #[test]
 fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
     let nap = nap(28);
-    let (judge_dir, witness_dir) = (scratch(), scratch());
+    let (judge_dir, runner_dir) = (scratch(), scratch());
     let sandbox = sandbox();
     let launcher = sandbox
-        .launcher(&shell(witness_dir.path(), &format!("id -u >&4; sleep {nap}")))
+        .launcher(&shell(runner_dir.path(), &format!("id -u >&4; sleep {nap}")))
         .unwrap();
-    // The judge reads one answer and ends; its witness would sleep on.
+    // The judge reads one answer and ends; its runner would sleep on.
     let mut judge = shell(judge_dir.path(), "mkfifo answers; \"$@\" > answers & head -n 1 answers");
     judge.profile = Profile::Trusted;
     judge.args.push("judge".into());
     judge.args.extend_from_slice(launcher.argv());
     let outcome = sandbox.run(&judge).unwrap();
-    assert_eq!(outcome.ending, Ending::Exited(0), "{}", text(&outcome.stderr));
+    assert_eq!(outcome.ending, Termination::Exited(0), "{}", text(&outcome.stderr));
     let uid = launcher.uid().unwrap_or_else(|| nix::unistd::getuid().as_raw());
     assert_eq!(text(&outcome.stdout), format!("{uid}\n"));
     assert_eq!(sleepers(&nap), 0);

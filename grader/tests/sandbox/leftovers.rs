@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use moulinette::system::sandbox::{Ending, Job, LayerName, Profile, Sandbox, SandboxError};
+use moulinette::host::sandbox::{Job, LayerName, Profile, Sandbox, SandboxError, Termination};
 
 use crate::support::{
     full, has, has_users, nap, processes_with, run, sandbox, scratch, shell, sleepers, text, within, without,
@@ -29,7 +29,7 @@ fn daemons_do_not_survive_their_job() {
     let outcome = run(&format!(
         "setsid sh -c 'setsid sleep {nap} & sleep {nap}' >/dev/null 2>&1 & sleep 0.2; exit 0"
     ));
-    assert_eq!(outcome.ending, Ending::Exited(0));
+    assert_eq!(outcome.ending, Termination::Exited(0));
     assert_eq!(sleepers(&nap), 0);
 }
 
@@ -37,7 +37,7 @@ fn daemons_do_not_survive_their_job() {
 fn a_background_child_that_keeps_the_output_open_does_not_delay_the_end() {
     let nap = nap(16);
     let started = Instant::now();
-    assert_eq!(run(&format!("sleep {nap} & exit 0")).ending, Ending::Exited(0));
+    assert_eq!(run(&format!("sleep {nap} & exit 0")).ending, Termination::Exited(0));
     assert!(started.elapsed() < Duration::from_secs(5));
     assert_eq!(sleepers(&nap), 0);
 }
@@ -52,7 +52,7 @@ fn a_trusted_job_keeps_its_user_but_is_supervised() {
     );
     job.profile = Profile::Trusted;
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Ending::Exited(0));
+    assert_eq!(outcome.ending, Termination::Exited(0));
     assert_eq!(text(&outcome.stdout).trim(), nix::unistd::getuid().to_string());
     assert_eq!(sleepers(&nap), 0);
 }
@@ -167,7 +167,7 @@ fn a_killed_supervisor_leaves_nothing_running_and_is_our_error_if_the_job_could_
         }
         assert_eq!(
             sandbox.run(&shell(dir.path(), "exit 3")).unwrap().ending,
-            Ending::Exited(3)
+            Termination::Exited(3)
         );
     }
 }
@@ -176,10 +176,10 @@ fn a_killed_supervisor_leaves_nothing_running_and_is_our_error_if_the_job_could_
 fn a_supervisor_cannot_be_killed_by_a_job_of_another_user_and_its_end_is_the_job_s() {
     let outcome = run("kill -9 $PPID; sleep 0.5; exit 3");
     if has_users() {
-        assert_eq!(outcome.ending, Ending::Exited(3));
+        assert_eq!(outcome.ending, Termination::Exited(3));
         assert!(text(&outcome.stderr).contains("not permitted"));
     } else {
-        assert_eq!(outcome.ending, Ending::Signalled(9));
+        assert_eq!(outcome.ending, Termination::Signalled(9));
     }
 }
 
@@ -196,7 +196,7 @@ fn a_process_that_kills_all_it_can_reaches_its_own_job_only() {
         let outcome = sandbox
             .run(&shell(attacker.path(), "sleep 50 & kill -9 -1; exit 4"))
             .unwrap();
-        assert_eq!(outcome.ending, Ending::Exited(4));
-        assert_eq!(victim.join().unwrap().ending, Ending::Exited(7));
+        assert_eq!(outcome.ending, Termination::Exited(4));
+        assert_eq!(victim.join().unwrap().ending, Termination::Exited(7));
     });
 }

@@ -3,15 +3,15 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
+use moulinette::host::sandbox::{Clock, Job, Profile, Sandbox, Termination};
 use moulinette::model::verdict::Resource;
-use moulinette::system::sandbox::{Clock, Ending, Job, Profile, Sandbox};
 
 use crate::support::{has_users, limits, program, run, run_at, sandbox, scratch, shell, text};
 
 #[test]
 fn an_exit_status_and_both_streams_come_back() {
     let outcome = run("echo out; echo err >&2; exit 3");
-    assert_eq!(outcome.ending, Ending::Exited(3));
+    assert_eq!(outcome.ending, Termination::Exited(3));
     assert_eq!(
         (text(&outcome.stdout), text(&outcome.stderr)),
         ("out\n".into(), "err\n".into())
@@ -22,8 +22,8 @@ fn an_exit_status_and_both_streams_come_back() {
 
 #[test]
 fn a_signal_is_told_from_an_exit() {
-    assert_eq!(run("kill -SEGV $$").ending, Ending::Signalled(11));
-    assert_eq!(run("kill -KILL $$").ending, Ending::Signalled(9));
+    assert_eq!(run("kill -SEGV $$").ending, Termination::Signalled(11));
+    assert_eq!(run("kill -KILL $$").ending, Termination::Signalled(9));
 }
 
 #[test]
@@ -33,7 +33,7 @@ fn an_endless_loop_runs_out_of_cpu_time() {
     job.limits.cpu = Duration::from_millis(300);
     let started = Instant::now();
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Ending::TimedOut(Clock::Cpu));
+    assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
     assert!(
         outcome.cpu >= Duration::from_millis(290) && outcome.cpu < Duration::from_millis(900),
         "{:?}",
@@ -51,7 +51,7 @@ fn cpu_time_is_the_sum_over_processes_and_ignoring_the_signal_does_not_help() {
     );
     job.limits.cpu = Duration::from_secs(1);
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Ending::TimedOut(Clock::Cpu));
+    assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
     assert!(outcome.cpu < Duration::from_millis(1600), "{:?}", outcome.cpu);
 }
 
@@ -62,7 +62,7 @@ fn a_sleeper_runs_out_of_wall_time() {
     job.limits.wall = Duration::from_millis(300);
     let started = Instant::now();
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Ending::TimedOut(Clock::Wall));
+    assert_eq!(outcome.ending, Termination::TimedOut(Clock::Wall));
     assert!(outcome.wall >= job.limits.wall);
     assert!(started.elapsed() < Duration::from_secs(5));
 }
@@ -71,7 +71,7 @@ fn a_sleeper_runs_out_of_wall_time() {
 fn a_flood_is_cut_and_ends_the_job() {
     let started = Instant::now();
     let outcome = run("yes");
-    assert_eq!(outcome.ending, Ending::Exhausted(Resource::Output));
+    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Output));
     assert!(outcome.truncated);
     assert_eq!(outcome.stdout.len() as u64, limits().output);
     assert!(started.elapsed() < Duration::from_secs(5));
@@ -80,21 +80,21 @@ fn a_flood_is_cut_and_ends_the_job() {
 #[test]
 fn both_streams_together_have_one_limit() {
     let outcome = run("yes & yes >&2; wait");
-    assert_eq!(outcome.ending, Ending::Exhausted(Resource::Output));
+    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Output));
     assert!((outcome.stdout.len() + outcome.stderr.len()) as u64 <= limits().output);
 }
 
 #[test]
 fn output_up_to_the_limit_is_whole() {
     let outcome = run("head -c 65536 /dev/zero");
-    assert_eq!(outcome.ending, Ending::Exited(0));
+    assert_eq!(outcome.ending, Termination::Exited(0));
     assert_eq!((outcome.stdout.len(), outcome.truncated), (65536, false));
 }
 
 #[test]
 fn a_large_file_is_refused() {
     let outcome = run("exec head -c 2000000 /dev/zero > big");
-    assert_eq!(outcome.ending, Ending::Exhausted(Resource::Disk));
+    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Disk));
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn memory_ends_in_exhaustion_of_memory() {
     let outcome = run_at(home.path(), binary);
     assert_eq!(
         outcome.ending,
-        Ending::Exhausted(Resource::Memory),
+        Termination::Exhausted(Resource::Memory),
         "{}",
         text(&outcome.stderr)
     );
@@ -153,14 +153,14 @@ fn threads_up_to_the_limit_work_and_more_are_told_as_such() {
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(
         (outcome.ending, text(&outcome.stdout)),
-        (Ending::Exited(0), "15000\n".into())
+        (Termination::Exited(0), "15000\n".into())
     );
     if has_users() {
         job.args = vec!["64".into()];
         let outcome = sandbox().run(&job).unwrap();
         assert_eq!(
             outcome.ending,
-            Ending::Exhausted(Resource::Processes),
+            Termination::Exhausted(Resource::Processes),
             "{}",
             text(&outcome.stderr)
         );

@@ -1,6 +1,8 @@
 //! What is asked for, and what is said to be in force.
 
-use moulinette::system::sandbox::{Ending, LayerName, LayerState, ProcessSandbox, Sandbox, SandboxError, SandboxMode};
+use moulinette::host::sandbox::{
+    LayerName, LayerState, ProcessSandbox, Sandbox, SandboxError, SandboxMode, Termination,
+};
 
 use crate::support::{MOULINETTE, full, has, scratch, shell, text, without};
 
@@ -54,7 +56,7 @@ fn off_confines_nothing_and_says_so() {
             "id -u; ulimit -f; grep NoNewPrivs /proc/self/status",
         ))
         .unwrap();
-    assert_eq!(outcome.ending, Ending::Exited(0));
+    assert_eq!(outcome.ending, Termination::Exited(0));
     let (uid, stdout) = (nix::unistd::getuid(), text(&outcome.stdout));
     assert!(
         stdout.starts_with(&format!("{uid}\n")) && stdout.contains("NoNewPrivs:\t0"),

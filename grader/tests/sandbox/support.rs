@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use moulinette::host::sandbox::{Job, LayerName, LayerState, Outcome, ProcessSandbox, Profile, Sandbox, SandboxMode};
 use moulinette::model::limits::Limits;
-use moulinette::system::sandbox::{Job, LayerName, LayerState, Outcome, ProcessSandbox, Profile, Sandbox, SandboxMode};
 
 pub const MOULINETTE: &str = env!("CARGO_BIN_EXE_moulinette");
 

@@ -9,10 +9,10 @@ use std::process::{Child, Command};
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use moulinette::host::sandbox::LayerName::{self, Cgroup, Landlock, Namespaces, Seccomp, User};
+use moulinette::host::sandbox::{Clock, Job, Outcome, ProcessSandbox, Profile, Sandbox, Termination};
 use moulinette::model::exercise::Network;
 use moulinette::model::verdict::Resource;
-use moulinette::system::sandbox::LayerName::{self, Cgroup, Landlock, Namespaces, Seccomp, User};
-use moulinette::system::sandbox::{Clock, Ending, Job, Outcome, ProcessSandbox, Profile, Sandbox};
 
 use crate::support::{full, has, limits, nap, program, scratch, sleepers, text, without};
 
@@ -175,14 +175,14 @@ fn nothing_of_this_changes_how_a_program_ends() {
         without(&[User]),
     ] {
         let ending = |what, with| try_in(&sandbox, what, with).ending;
-        assert_eq!(ending("nothing", ""), Ending::Exited(0));
-        assert_eq!(ending("exit", "7"), Ending::Exited(7));
-        assert_eq!(ending("panic", ""), Ending::Exited(101));
-        assert_eq!(ending("abort", ""), Ending::Signalled(6));
-        assert_eq!(ending("allocate", "1000"), Ending::Exhausted(Resource::Memory));
+        assert_eq!(ending("nothing", ""), Termination::Exited(0));
+        assert_eq!(ending("exit", "7"), Termination::Exited(7));
+        assert_eq!(ending("panic", ""), Termination::Exited(101));
+        assert_eq!(ending("abort", ""), Termination::Signalled(6));
+        assert_eq!(ending("allocate", "1000"), Termination::Exhausted(Resource::Memory));
         assert_eq!(text(&try_in(&sandbox, "threads", "12").stdout), "done\n");
         let overflow = try_in(&sandbox, "overflow", "");
-        assert_eq!(overflow.ending, Ending::Signalled(6));
+        assert_eq!(overflow.ending, Termination::Signalled(6));
         assert!(
             text(&overflow.stderr).contains("overflowed its stack"),
             "{}",
@@ -192,11 +192,11 @@ fn nothing_of_this_changes_how_a_program_ends() {
         let mut job = attack(dir.path(), "loop", "");
         job.limits.cpu = Duration::from_millis(200);
         let outcome = sandbox.run(&job).unwrap();
-        assert_eq!(outcome.ending, Ending::TimedOut(Clock::Cpu));
+        assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
         assert!(outcome.cpu >= Duration::from_millis(190), "{:?}", outcome.cpu);
         let mut job = attack(dir.path(), "sleep", "");
         job.limits.wall = Duration::from_millis(200);
-        assert_eq!(sandbox.run(&job).unwrap().ending, Ending::TimedOut(Clock::Wall));
+        assert_eq!(sandbox.run(&job).unwrap().ending, Termination::TimedOut(Clock::Wall));
     }
 }
 
@@ -211,7 +211,7 @@ fn shared_memory_is_bounded_by_the_address_space() {
         // It may start processes, so it has a group, and that counts what is touched.
         assert_eq!(
             try_in(&sandbox, "share", "1200").ending,
-            Ending::Exhausted(Resource::Memory)
+            Termination::Exhausted(Resource::Memory)
         );
     }
 }
@@ -226,13 +226,16 @@ fn processes_have_memory_together_where_there_is_a_control_group() {
     let dir = scratch();
     let mut job = attack(dir.path(), "allocate-thrice", "200");
     job.profile = Profile::Compile;
-    assert_eq!(sandbox.run(&job).unwrap().ending, Ending::Exhausted(Resource::Memory));
+    assert_eq!(
+        sandbox.run(&job).unwrap().ending,
+        Termination::Exhausted(Resource::Memory)
+    );
     // The group has forgotten that.
     job.args = vec!["nothing".into()];
-    assert_eq!(sandbox.run(&job).unwrap().ending, Ending::Exited(0));
+    assert_eq!(sandbox.run(&job).unwrap().ending, Termination::Exited(0));
     let mut alone = attack(dir.path(), "allocate-thrice", "200");
     alone.profile = Profile::Compile;
-    assert_eq!(without(&[Cgroup]).run(&alone).unwrap().ending, Ending::Exited(0));
+    assert_eq!(without(&[Cgroup]).run(&alone).unwrap().ending, Termination::Exited(0));
 }
 
 #[test]
@@ -248,7 +251,7 @@ fn a_daemon_of_a_compiler_is_gone_with_it() {
         let dir = scratch();
         let mut job = attack(dir.path(), "leave", &nap);
         job.profile = Profile::Compile;
-        assert_eq!(sandbox.run(&job).unwrap().ending, Ending::Exited(0));
+        assert_eq!(sandbox.run(&job).unwrap().ending, Termination::Exited(0));
         assert_eq!(sleepers(&nap), 0);
     }
 }

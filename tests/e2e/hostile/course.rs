@@ -37,7 +37,7 @@ pub fn made(budgets: bool) -> TempDir {
         "exercises/ex00",
         "reference/ex00",
         "templates/ex00",
-        "grader/witness",
+        "grader/runner",
         "grader/judge",
     ] {
         copy(&repository().join(folder), &course.path().join(folder));
@@ -84,7 +84,7 @@ fn judge(text: &str) -> String {
     let start = text.find("judge::checks! {").expect("it lists its checks");
     let end = start + text[start..].find("\n}").expect("the list ends") + 2;
     format!(
-        "#![allow(dead_code, unused_imports)]\n{}judge::checks! {{\n    driver::World;\n    {}\n}}{}",
+        "#![allow(dead_code, unused_imports)]\n{}judge::checks! {{\n    driver::Driver;\n    {}\n}}{}",
         &text[..start],
         HIDDEN.join(",\n    "),
         &text[end..]

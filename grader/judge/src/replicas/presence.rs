@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Knowledge, Slot};
-use crate::case::Objection;
+use crate::case::Violation;
 
 /// The insertions and removals of a script, by step.
 #[derive(Debug, Default)]
@@ -55,7 +55,7 @@ impl Presence {
     }
 
     /// Objects to an answer about one value.
-    pub fn contains(&self, at: usize, c: Slot, value: &str, answer: bool) -> Result<(), Objection> {
+    pub fn contains(&self, at: usize, c: Slot, value: &str, answer: bool) -> Result<(), Violation> {
         let is_there = self.values(c).contains(value);
         if is_there == answer {
             return Ok(());
@@ -67,17 +67,17 @@ impl Presence {
                 "every insertion of {value:?} that this set has heard of was seen by a removal: {value:?} is not there"
             )
         };
-        Err(Objection::at(at, text))
+        Err(Violation::at(at, text))
     }
 
     /// Objects to an answer about all values, unless it is right about those that are there.
-    pub fn all(&self, at: usize, c: Slot, is_right: impl FnOnce(&BTreeSet<&str>) -> bool) -> Result<(), Objection> {
+    pub fn all(&self, at: usize, c: Slot, is_right: impl FnOnce(&BTreeSet<&str>) -> bool) -> Result<(), Violation> {
         let there = self.values(c);
         if is_right(&there) {
             return Ok(());
         }
         let text = format!("by the insertions and removals that this set has heard of, its values are {there:?}");
-        Err(Objection::at(at, text))
+        Err(Violation::at(at, text))
     }
 }
 

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::in_process::InProcess;
 
-witness::language! {
+runner::protocol! {
     /// Sets of numbers.
     pub trait Sets {
         /// Writes.
@@ -23,12 +23,12 @@ witness::language! {
 /// How a state takes in another one.
 type Join = fn(&mut Vec<u8>, &[u8]);
 
-struct World {
+struct Driver {
     slots: BTreeMap<u8, Vec<u8>>,
     join: Join,
 }
 
-impl Sets for World {
+impl Sets for Driver {
     fn put(&mut self, c: u8, number: u8) {
         let numbers = self.slots.entry(c).or_default();
         union(numbers, &[number]);
@@ -78,7 +78,7 @@ fn forget_one(numbers: &mut Vec<u8>, others: &[u8]) {
 
 fn world(join: Join) -> Box<dyn Sets> {
     let slots = BTreeMap::new();
-    Box::new(World { slots, join })
+    Box::new(Driver { slots, join })
 }
 
 const REPLICAS: Replicas<Script> = Replicas {
@@ -92,13 +92,13 @@ fn writes(slots: u8) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// What the two checks say of a way to merge: nothing, or what is wrong.
-fn judged(make: witness::World<Script>) -> [Option<String>; 2] {
-    let said = |check: fn(&mut Trial<'_, Script>) -> Verdict| {
+fn judged(make: runner::Driver<Script>) -> [Option<String>; 2] {
+    let said = |check: fn(&mut PropertyRunner<'_, Script>) -> Verdict| {
         let (mut subject, mut reference) = (InProcess::new(make), InProcess::new(make));
-        let mut trial = Trial::new(&mut subject, &mut reference, 7, "replicas");
+        let mut trial = PropertyRunner::new(&mut subject, &mut reference, 7, "replicas");
         match check(&mut trial) {
             Verdict::Passed => None,
-            Verdict::Failed(story) => Some(story.objection),
+            Verdict::Failed(story) => Some(story.violation),
             other => panic!("{other:?}"),
         }
     };

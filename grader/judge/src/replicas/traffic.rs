@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use witness::Language;
+use runner::Protocol;
 
 use super::{Replicas, Slot};
 
@@ -16,7 +16,7 @@ pub const REPLICAS: Range<Slot> = 0..3;
 /// Copies, that is messages which are late or come twice. Scripts write nothing there.
 pub const MESSAGES: Range<Slot> = 50..53;
 
-impl<L: Language> Replicas<L>
+impl<L: Protocol> Replicas<L>
 where
     L::Step: 'static,
 {

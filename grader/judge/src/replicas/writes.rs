@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Knowledge, Slot};
-use crate::case::Objection;
+use crate::case::Violation;
 
 /// A write of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl Writes {
     }
 
     /// What a replica reads under a key: the value of one of the latest writes that it has heard of, always the same one.
-    pub fn read(&mut self, at: usize, c: Slot, key: &str, shown: Option<u32>) -> Result<(), Objection> {
+    pub fn read(&mut self, at: usize, c: Slot, key: &str, shown: Option<u32>) -> Result<(), Violation> {
         let heard = self.heard(c, key);
         let latest = self.knowledge.latest(&heard);
         let winner = match shown {
@@ -71,20 +71,20 @@ impl Writes {
                 let writer = heard.iter().find(|write| self.writes[*write].1 == Write::Value(value));
                 let Some(&writer) = writer else {
                     let text = format!("this replica has heard of no write of {value} here");
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 };
                 if !latest.contains(&writer) {
                     let text = format!(
                         "{value} was overwritten by somebody who had seen it, and this replica has heard of that"
                     );
-                    return Err(Objection::at(at, text));
+                    return Err(Violation::at(at, text));
                 }
                 writer
             }
             None if heard.is_empty() => return Ok(()),
             None if latest.iter().all(|write| self.is_value(write)) => {
                 let text = "this replica has heard of a value here, and of no removal that could have won over it";
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
             None => {
                 let mut removals = heard.iter().filter(|write| !self.is_value(write));
@@ -102,7 +102,7 @@ impl Writes {
             if self.comes_after(loser, winner) {
                 let text =
                     "other answers say that another write wins over this one: who has heard of both must read the same";
-                return Err(Objection::at(at, text));
+                return Err(Violation::at(at, text));
             }
             self.after.entry(winner).or_default().insert(loser);
         }

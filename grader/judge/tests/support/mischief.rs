@@ -1,4 +1,4 @@
-//! What the toy witness does wrong on demand.
+//! What the toy runner does wrong on demand.
 
 use std::hint::black_box;
 use std::io::Write;
@@ -8,7 +8,7 @@ use std::time::Duration;
 use nix::time::{ClockId, clock_gettime};
 use serde::{Deserialize, Serialize};
 
-/// What a witness can do wrong.
+/// What a runner can do wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Mischief {
     /// Panics.

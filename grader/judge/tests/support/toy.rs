@@ -1,16 +1,16 @@
-//! For the tests: without arguments the judge of a toy language, with arguments its witness, which misbehaves on demand.
+//! For the tests: without arguments the judge of a toy language, with arguments its runner, which misbehaves on demand.
 
 use std::hint::black_box;
 use std::process::ExitCode;
 
-use judge::{Case, Check, Objection, Trial, Verdict, same};
+use judge::{Case, Check, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 mod mischief;
 
 use mischief::{Mischief, do_wrong};
 
-witness::language! {
+runner::protocol! {
     /// A sum.
     pub trait Sums {
         /// Adds.
@@ -65,7 +65,7 @@ impl Sums for Submission {
         do_wrong(how);
     }
     fn forgotten(&mut self) {
-        witness::unavailable("no method named `forgotten` [E0599]")
+        runner::unavailable("no method named `forgotten` [E0599]")
     }
 }
 
@@ -76,23 +76,26 @@ fn scripts(how: Mischief) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// R1: sums are right.
-fn sums(trial: &mut Trial<'_, Script>) -> Verdict {
+fn sums(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     trial.forall(
         vec(
             (any::<u8>(), "[a-z]{0,6}").prop_map(|(n, note)| steps::add(n, note)),
             1..16,
         ),
-        same,
+        matches_reference,
     )
 }
 
 /// R1: so are careless ones.
-fn careless_sums(trial: &mut Trial<'_, Script>) -> Verdict {
-    trial.forall(vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16), same)
+fn careless_sums(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
+    trial.forall(
+        vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16),
+        matches_reference,
+    )
 }
 
 /// R1: by a law that the reference's answers do not matter to.
-fn no_sum_stays(trial: &mut Trial<'_, Script>) -> Verdict {
+fn no_sum_stays(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     let ending = [steps::add_carelessly(1), steps::add_carelessly(1)];
     trial.forall_then(
         vec((any::<u8>()).prop_map(steps::add_carelessly), 0..16),
@@ -101,7 +104,7 @@ fn no_sum_stays(trial: &mut Trial<'_, Script>) -> Verdict {
             let sums: Vec<_> = case.steps().map(|(at, _, seen)| (at, seen)).collect();
             match sums.as_slice() {
                 [.., (_, before), (at, after)] if before == after => {
-                    Err(Objection::at(*at, "adding 1 changes the sum"))
+                    Err(Violation::at(*at, "adding 1 changes the sum"))
                 }
                 _ => Ok(()),
             }
@@ -110,7 +113,7 @@ fn no_sum_stays(trial: &mut Trial<'_, Script>) -> Verdict {
 }
 
 /// R1: with a law that cannot cope with wrong answers.
-fn a_law_that_panics(trial: &mut Trial<'_, Script>) -> Verdict {
+fn a_law_that_panics(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     trial.forall(
         vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16),
         |case: &Case<'_, Script>| {
@@ -125,14 +128,14 @@ fn a_law_that_panics(trial: &mut Trial<'_, Script>) -> Verdict {
                     }
                 })
                 .sum();
-            assert_eq!(total, Some(&Seen::add_carelessly(due)));
+            assert_eq!(total, Some(&Response::add_carelessly(due)));
             Ok(())
         },
     )
 }
 
 /// R1: with a law that is wrong itself.
-fn a_law_that_is_wrong(trial: &mut Trial<'_, Script>) -> Verdict {
+fn a_law_that_is_wrong(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     trial.forall(
         vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16),
         |_: &Case<'_, Script>| panic!("never right"),
@@ -140,29 +143,29 @@ fn a_law_that_is_wrong(trial: &mut Trial<'_, Script>) -> Verdict {
 }
 
 /// R1: needs what is missing.
-fn needs_forgotten(trial: &mut Trial<'_, Script>) -> Verdict {
-    trial.once(vec![steps::add_carelessly(1), steps::forgotten()], same)
+fn needs_forgotten(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
+    trial.once(vec![steps::add_carelessly(1), steps::forgotten()], matches_reference)
 }
 
 /// R1: with a law that holds for whoever adds nothing; the submission stops adding at 100.
-fn sums_never_fall(trial: &mut Trial<'_, Script>) -> Verdict {
+fn sums_never_fall(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     let verdict = trial.once(vec![steps::add_carelessly(1)], |_| Ok(()));
     let script = [steps::add_carelessly(100), steps::add_carelessly(1)];
-    trial.unless_idle(verdict, &script, "no sum is above 100", |seen| {
-        matches!(seen, Seen::add_carelessly(101..))
+    trial.require_progress(verdict, &script, "no sum is above 100", |seen| {
+        matches!(seen, Response::add_carelessly(101..))
     })
 }
 
 /// R1: with a law that compares with nothing, so that no answer is the expected one.
-fn panics_freely(trial: &mut Trial<'_, Script>) -> Verdict {
+fn panics_freely(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     trial.forall(scripts(Mischief::Panic), |_| Ok(()))
 }
 
 macro_rules! mischief {
     ($($name:ident: $how:ident),* $(,)?) => {
         $(
-            fn $name(trial: &mut Trial<'_, Script>) -> Verdict {
-                trial.forall(scripts(Mischief::$how), same)
+            fn $name(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
+                trial.forall(scripts(Mischief::$how), matches_reference)
             }
         )*
         const MISCHIEF: &[Check<Script>] = &[$(Check { path: stringify!($name), run: $name }),*];
@@ -214,7 +217,7 @@ const SPECS: &[(&str, fn())] = &[
     ("passes", || ()),
     ("fails", || assert_eq!(1 + 1, 3, "sums are wrong")),
     ("lacks_something", || {
-        witness::unavailable("no method named `forgotten` [E0599]")
+        runner::unavailable("no method named `forgotten` [E0599]")
     }),
     ("exits", || std::process::exit(0)),
     ("leaves_a_thread", || {
@@ -223,18 +226,18 @@ const SPECS: &[(&str, fn())] = &[
 ];
 
 #[global_allocator]
-static ALLOCATOR: witness::Counting = witness::Counting;
+static ALLOCATOR: runner::Counting = runner::Counting;
 
 /// Adds up `size` numbers.
-fn sum(size: usize) -> witness::Work {
+fn sum(size: usize) -> runner::Work {
     let numbers: Vec<u64> = (0..size as u64).collect();
-    witness::work(move || black_box(&numbers).iter().sum())
+    runner::work(move || black_box(&numbers).iter().sum())
 }
 
 /// Adds up `size` numbers, three times over.
-fn sum_slowly(size: usize) -> witness::Work {
+fn sum_slowly(size: usize) -> runner::Work {
     let numbers: Vec<u64> = (0..size as u64).collect();
-    witness::work(move || {
+    runner::work(move || {
         (0..3)
             .map(|_| black_box(&numbers).iter().sum::<u64>())
             .fold(0, |_, sum| sum)
@@ -242,9 +245,9 @@ fn sum_slowly(size: usize) -> witness::Work {
 }
 
 /// Compares all pairs of `size` numbers, and makes three boxes.
-fn pairs(size: usize) -> witness::Work {
+fn pairs(size: usize) -> runner::Work {
     let numbers: Vec<u64> = (0..size as u64).collect();
-    witness::work(move || {
+    runner::work(move || {
         black_box([Box::new(1), Box::new(2), Box::new(3)]);
         let greater = |number: &u64| black_box(&numbers).iter().filter(|other| *other > number).count() as u64;
         numbers.iter().map(greater).sum()
@@ -257,26 +260,26 @@ fn part() -> String {
 }
 
 /// The submission's is wrong.
-fn wrong(_: usize) -> witness::Work {
+fn wrong(_: usize) -> runner::Work {
     let answer = if part() == "twin" { 1 } else { 2 };
-    witness::work(move || answer)
+    runner::work(move || answer)
 }
 
 /// Never ends.
-fn endless(_: usize) -> witness::Work {
+fn endless(_: usize) -> runner::Work {
     if part() == "twin" {
-        return witness::work(|| 0);
+        return runner::work(|| 0);
     }
-    witness::work(|| {
+    runner::work(|| {
         do_wrong(Mischief::Loop);
         0
     })
 }
 
-witness::workloads! { sum, pairs, wrong, endless }
+runner::workloads! { sum, pairs, wrong, endless }
 
 /// What the submission's workloads are: one of them is slower than the twin's.
-const SLOWER: witness::Table = &[
+const SLOWER: runner::Table = &[
     ("sum", sum_slowly),
     ("pairs", pairs),
     ("wrong", wrong),
@@ -297,7 +300,7 @@ fn main() -> ExitCode {
     }
     let works = if part() == "slower" { SLOWER } else { WORKLOADS };
     let scripts: fn() -> std::io::Result<()> = || serve(|| Box::new(Submission::default()));
-    witness::run(&witness::Runner {
+    runner::run(&runner::Runner {
         scripts: Some(scripts),
         specs: SPECS,
         works,

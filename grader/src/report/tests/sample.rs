@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use crate::model::check::CheckInfo;
 use crate::model::concepts::Concept;
-use crate::model::evidence::{CheckRecord, CompileError, Evidence, Measurement, Story, StoryLine};
 use crate::model::exercise::{Exercise, Network, Optimised, ProcessLimits, Requirement};
 use crate::model::ids::CheckId;
 use crate::model::points::{Points, Weight};
 use crate::model::result::{ExerciseResult, Session};
 use crate::model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule, Visibility};
 use crate::model::rules::{CourseRules, LatePolicy, Letter, Letters};
+use crate::model::run_results::{CheckRecord, CompileError, Counterexample, Measurement, RunResults, StoryLine};
 use crate::model::scorecard::{Digests, ExerciseDigests, SandboxReport, Scorecard};
 use crate::model::verdict::{Finding, FindingKind, Resource, Verdict};
-use crate::stages::score::score;
+use crate::score::score;
 
 /// Text that would do harm where it is shown unescaped.
 pub const HOSTILE: &str = "\u{1b}[2J\u{202e}<script>\r\n::error::`*|";
@@ -152,19 +152,19 @@ fn line(call: &str, actual: &str, expected: Option<&str>) -> StoryLine {
     }
 }
 
-fn merge_story() -> Story {
-    Story {
+fn merge_story() -> Counterexample {
+    Counterexample {
         lines: vec![
             line("c1.tick(&\"b\".into());", "", None),
             line("c0.merge(&c1, &\"a\".into());", "", None),
             line("c0.get(&\"b\".into())", "0", Some("1")),
         ],
-        objection: "the reference answers differently".to_owned(),
+        violation: "the reference answers differently".to_owned(),
         found_after: 3,
     }
 }
 
-fn long_story() -> Story {
+fn long_story() -> Counterexample {
     let nodes = |skip: usize| {
         let names: Vec<String> = (0..12)
             .filter(|n| *n != skip)
@@ -176,9 +176,9 @@ fn long_story() -> Story {
         line("c0.tick_all(12);", "", None),
         line("c0.known_nodes()", &nodes(7), Some(&nodes(99))),
     ];
-    Story {
+    Counterexample {
         lines,
-        objection: format!("a node is missing {HOSTILE}"),
+        violation: format!("a node is missing {HOSTILE}"),
         found_after: 41,
     }
 }
@@ -215,8 +215,8 @@ fn finding(kind: FindingKind, rule: &str, line: u32, message: &str) -> Finding {
     }
 }
 
-fn examined() -> Evidence {
-    let story = |check: &str, story: Story| CheckRecord {
+fn examined() -> RunResults {
+    let story = |check: &str, story: Counterexample| CheckRecord {
         story: Some(story),
         ..record(check, Verdict::Failed, "does not agree")
     };
@@ -230,7 +230,7 @@ fn examined() -> Evidence {
         story("hidden/merge_takes_the_maximum", merge_story()),
         story(
             "hidden/merge_learns",
-            Story {
+            Counterexample {
                 found_after: 9,
                 ..merge_story()
             },
@@ -264,10 +264,10 @@ fn examined() -> Evidence {
             "missing documentation for a method",
         ),
     ];
-    Evidence::Examined { checks, findings }
+    RunResults::Examined { checks, findings }
 }
 
-fn unbuildable() -> Evidence {
+fn unbuildable() -> RunResults {
     let rendered = format!(
         "error[E0308]: mismatched types\n --> src/lib.rs:7:5\n  |\n7 |\t\"{HOSTILE}\"\n  | ^^^^ expected `u64`\n"
     );
@@ -278,13 +278,13 @@ fn unbuildable() -> Evidence {
         message: "mismatched types".to_owned(),
         rendered,
     };
-    Evidence::Unbuildable {
+    RunResults::Unbuildable {
         errors: vec![error(7, rendered), error(9, String::new())],
         findings: Vec::new(),
     }
 }
 
-fn refused() -> Evidence {
+fn refused() -> RunResults {
     let message = "the entry file `src/lib.rs` is missing: put the public items there";
     let finding = Finding {
         kind: FindingKind::Intake,
@@ -294,7 +294,7 @@ fn refused() -> Evidence {
         column: 0,
         message: message.to_owned(),
     };
-    Evidence::Refused {
+    RunResults::Refused {
         findings: vec![finding],
     }
 }
@@ -306,7 +306,7 @@ pub fn card() -> Scorecard {
         requirements: vec![requirement.to_owned()],
         summary: summary.to_owned(),
     });
-    let passed = Evidence::Examined {
+    let passed = RunResults::Examined {
         checks: checks
             .iter()
             .map(|check| record(&check.id.to_string(), Verdict::Passed, ""))
@@ -318,9 +318,9 @@ pub fn card() -> Scorecard {
         ("ex01", "ConsistentHash", passed),
         ("ex02", "RaftCore", unbuildable()),
         ("ex03", "Paxos", refused()),
-        ("ex04", "Swim", Evidence::Missing),
+        ("ex04", "Swim", RunResults::Missing),
     ];
-    let made: Vec<(Exercise, Rubric, Evidence)> = given
+    let made: Vec<(Exercise, Rubric, RunResults)> = given
         .into_iter()
         .map(|(id, title, evidence)| (exercise(id, title), rubric(id), evidence))
         .collect();

@@ -1,0 +1,180 @@
+//! What a driver needs that is not about the submission: orders, numbers behind a script's words, marks, tasks.
+//!
+//! It is compiled once, with the protocol, while the rest of the driver is compiled for every submission. Nothing here is
+//! generic, or it would be compiled there all the same.
+
+use std::collections::HashMap;
+
+use runner::aio::{BoxedSend, Call, Operation as Task, Runtime};
+
+use crate::{Answered, Instance, Moment, Operation, Slot};
+
+/// The number of no lease: registries count from either end, or take the time.
+pub const NO_LEASE: u64 = 0x6f1d_52c3_9a84_e700;
+
+/// The revisions and leases of a script: what stands behind moments and slots.
+#[derive(Debug, Default)]
+pub struct Notes {
+    /// The revisions noted, in order.
+    pub revisions: Vec<u64>,
+    /// The leases by slot.
+    leases: Vec<(Slot, u64)>,
+    /// The place of the revision that was last compacted to.
+    compacted: Option<usize>,
+}
+
+impl Notes {
+    /// Notes the revision of a commit, if there was one.
+    pub fn commit(&mut self, revision: Option<u64>) -> bool {
+        self.revisions.extend(revision);
+        revision.is_some()
+    }
+
+    /// The revision of a moment, among those later than the compaction.
+    pub fn revision(&self, moment: Moment) -> Option<u64> {
+        let readable = &self.revisions[self.compacted.map_or(0, |place| place + 1)..];
+        let place = usize::from(moment).checked_sub(1)?.checked_rem(readable.len())?;
+        Some(readable[place])
+    }
+
+    /// Notes a compaction.
+    pub fn compacted_to(&mut self, revision: u64) {
+        self.compacted = self.revisions.iter().position(|noted| *noted == revision);
+    }
+
+    /// A revision below the compaction, and the one compacted to.
+    pub fn forgotten(&self, moment: Moment) -> Option<(u64, u64)> {
+        let compacted = self.compacted?;
+        let place = usize::from(moment).checked_rem(compacted)?;
+        Some((self.revisions[place], self.revisions[compacted]))
+    }
+
+    /// The moment of a revision.
+    pub fn moment(&self, revision: u64) -> Moment {
+        self.revisions
+            .iter()
+            .position(|noted| *noted == revision)
+            .map_or(0, |place| place as Moment + 1)
+    }
+
+    /// Notes the lease of a slot, if it was granted.
+    pub fn grant(&mut self, slot: Slot, lease: Option<u64>) -> bool {
+        if let Some(lease) = lease {
+            self.leases.retain(|(of, _)| *of != slot);
+            self.leases.push((slot, lease));
+        }
+        lease.is_some()
+    }
+
+    /// The lease of a slot, if it has one.
+    pub fn granted(&self, slot: Slot) -> Option<u64> {
+        let found = self.leases.iter().find(|(of, _)| *of == slot);
+        found.map(|(_, lease)| *lease)
+    }
+
+    /// Forgets the lease of a slot.
+    pub fn forget(&mut self, slot: Slot) {
+        self.leases.retain(|(of, _)| *of != slot);
+    }
+
+    /// The slot of a lease.
+    pub fn slot(&self, lease: u64) -> Slot {
+        let found = self.leases.iter().find(|(_, id)| *id == lease);
+        found.map_or(Slot::MAX, |(slot, _)| *slot)
+    }
+}
+
+/// The operations of a transaction without those whose effect the contract does not settle.
+pub fn settled(operations: Vec<Operation>, exists: &dyn Fn(&str) -> bool) -> Vec<Operation> {
+    let mut spans: Vec<(String, bool)> = Vec::new();
+    let mut settled = Vec::new();
+    for operation in operations {
+        let (key, prefix) = match &operation {
+            Operation::DeletePrefix(prefix) => (prefix.clone(), true),
+            Operation::Put(key, _) | Operation::PutGet(key, _) => (key.clone(), false),
+            Operation::Get(key) | Operation::Delete(key) => (key.clone(), false),
+        };
+        let meets = spans.iter().any(|(other, wide)| {
+            key == *other || (*wide && key.starts_with(other)) || (prefix && other.starts_with(&key))
+        });
+        if !meets && (!matches!(operation, Operation::Get(_)) || exists(&key)) {
+            spans.push((key, prefix));
+            settled.push(operation);
+        }
+    }
+    settled
+}
+
+/// A mark for a watch: a write that it must deliver after all others. Marks of a prefix are keys of their own, which are
+/// deleted again; marks of a single key are values that no script writes.
+pub fn mark(watched: &str, prefix: bool, number: u32) -> (String, Vec<u8>) {
+    if prefix {
+        (format!("{watched}~{number}"), vec![0])
+    } else {
+        (watched.to_owned(), format!("mark {number}").into())
+    }
+}
+
+/// The number of the mark that an event is of. Marks for other watches are found as well: how many it took is chance, and must not
+/// show.
+pub fn number_of_mark(key: &str, value: Option<&[u8]>) -> Option<u32> {
+    let number = match key.split_once('~') {
+        Some((_, number)) => number,
+        None => std::str::from_utf8(value?).ok()?.strip_prefix("mark ")?,
+    };
+    number.parse().ok()
+}
+
+/// Names in order: the contract gives them none.
+pub fn names(mut names: Vec<String>) -> Vec<String> {
+    names.sort();
+    names
+}
+
+/// Keys with their values, in order.
+pub fn pairs(mut pairs: Vec<(String, Vec<u8>)>) -> Vec<(String, Vec<u8>)> {
+    pairs.sort();
+    pairs
+}
+
+/// Services in order.
+pub fn instances(mut instances: Vec<Instance>) -> Vec<Instance> {
+    instances.sort();
+    instances
+}
+
+/// The metadata of a service with a number.
+pub fn metadata(number: u8) -> HashMap<String, String> {
+    [("number".to_owned(), number.to_string())].into()
+}
+
+/// Metadata in order.
+pub fn listed(metadata: HashMap<String, String>) -> Vec<(String, String)> {
+    let mut listed: Vec<(String, String)> = metadata.into_iter().collect();
+    listed.sort();
+    listed
+}
+
+/// The value that stands for a number in concurrent programs.
+pub fn bytes(number: u16) -> Vec<u8> {
+    number.to_le_bytes().to_vec()
+}
+
+/// The number that a value stands for.
+pub fn number(value: &[u8]) -> u16 {
+    value.try_into().map_or(u16::MAX, u16::from_le_bytes)
+}
+
+/// Runs programs at the same time, and records calls and returns.
+pub fn recorded(threads: &Runtime, programs: Vec<Vec<Task<Answered>>>) -> Vec<Call<Answered>> {
+    threads.together(programs)
+}
+
+/// Runs tasks at the same time. All that they return, in order.
+pub fn at_once(threads: &Runtime, tasks: Vec<BoxedSend<Vec<u64>>>) -> Vec<u64> {
+    let program = |task| vec![Box::new(move || task) as Task<Vec<u64>>];
+    let calls = threads.together(tasks.into_iter().map(program).collect());
+    let mut returned: Vec<u64> = calls.into_iter().flat_map(|call| call.value).collect();
+    returned.sort_unstable();
+    returned
+}

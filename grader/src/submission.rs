@@ -1,0 +1,4 @@
+//! Loads a submission and checks it against the source policy.
+
+pub mod load;
+pub mod policy;
