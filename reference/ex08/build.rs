@@ -1,4 +1,5 @@
-//! Generates the messages, the client and the server of `proto/task_service.proto`, without `protoc`.
+//! Generates the messages, the client and the server of `proto/task_service.proto`, without
+//! `protoc`.
 
 use std::error::Error;
 use std::path::PathBuf;

@@ -9,31 +9,32 @@ use serde::{Deserialize, Serialize};
 
 use crate::ClockError;
 
-/// The name of a node, unique in the distributed system. Any string is one.
+/// A node ID: any string that is unique within the system.
 pub type NodeId = String;
 
-/// The causal past of a node: how many events of each node it has heard of, directly or by way of others.
+/// A node's causal history: the number of events it has observed from each node, directly or
+/// indirectly.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VectorClock {
-    /// Sorted by node, so that two clocks can be walked in step. A node of which nothing was heard has no entry.
+    /// Sorted by node ID, so two clocks can be compared in one pass. Zero counters are not stored.
     counters: BTreeMap<NodeId, NonZeroU64>,
 }
 
-/// How two clocks, hence the events that they stamp, relate.
+/// The causal relation between two clocks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CausalOrder {
     /// The first happened before the second.
     Before,
     /// The second happened before the first.
     After,
-    /// Neither happened before the other: each knows of an event that the other does not.
+    /// Neither happened before the other: each has observed an event that the other has not.
     Concurrent,
-    /// The same past.
+    /// All counters are equal.
     Equal,
 }
 
 impl VectorClock {
-    /// A clock that has heard of nothing.
+    /// Creates a clock with all counters at zero.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -44,10 +45,10 @@ impl VectorClock {
         Self::default()
     }
 
-    /// Records an event of `node_id`: its counter grows by one.
+    /// Records a local event by incrementing the counter of `node_id`.
     ///
-    /// A counter at `u64::MAX` stays there. Ticks alone cannot reach it, but a forged message may carry it, and a
-    /// message must not stop the node that reads it.
+    /// The counter saturates at `u64::MAX`, so a forged message with that value cannot cause a
+    /// panic.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -66,8 +67,10 @@ impl VectorClock {
         }
     }
 
-    /// Records that `local_node` received a message stamped `other`: each counter becomes the larger of the two, then
-    /// `local_node` ticks, for the reception is an event of its own.
+    /// Records that `local_node` received a message with the clock `other`.
+    ///
+    /// Takes the maximum of each counter, then ticks `local_node`, because receiving is also an
+    /// event.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -94,7 +97,7 @@ impl VectorClock {
         );
     }
 
-    /// How many events of `node_id` this clock has heard of; none of a node it does not know.
+    /// Returns the counter of `node_id`, or 0 for an unknown node.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -105,10 +108,10 @@ impl VectorClock {
         count(self.counters.get(node_id))
     }
 
-    /// How this clock relates to `other`: over all nodes of either, a node that one of them does not know counting zero,
-    /// it is `Before` if no counter is larger and one is smaller (Fidge 1988).
+    /// Compares this clock with `other`, without allocating.
     ///
-    /// Nothing is copied or allocated.
+    /// Returns `Before` if no counter is larger and at least one is smaller (Fidge 1988). Missing
+    /// counters count as zero.
     ///
     /// ```
     /// use ex00::{CausalOrder, VectorClock};
@@ -135,7 +138,7 @@ impl VectorClock {
         }
     }
 
-    /// Whether this clock happened before `other`. Strict: a clock did not happen before itself.
+    /// Returns whether this clock happened strictly before `other`.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -150,7 +153,7 @@ impl VectorClock {
         self.compare(other) == CausalOrder::Before
     }
 
-    /// Whether each of the two clocks knows of an event that the other does not: a conflict, if both wrote.
+    /// Returns whether each clock has observed an event that the other has not.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -164,7 +167,7 @@ impl VectorClock {
         self.compare(other) == CausalOrder::Concurrent
     }
 
-    /// The nodes of which at least one event is known, sorted, each once.
+    /// Returns the sorted IDs of the nodes with a non-zero counter.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -178,8 +181,8 @@ impl VectorClock {
         self.counters.keys().cloned().collect()
     }
 
-    /// The clock as bytes for the network: JSON, whose closing brace makes every shorter prefix invalid. Equal clocks
-    /// have equal bytes.
+    /// Serializes the clock as JSON. Equal clocks produce equal bytes, and truncated output never
+    /// parses.
     ///
     /// ```
     /// use ex00::VectorClock;
@@ -193,11 +196,11 @@ impl VectorClock {
         serde_json::to_vec(self).expect("a map from strings to integers has a JSON form")
     }
 
-    /// The clock that was written as `bytes`.
+    /// Deserializes the output of [`Self::to_bytes`].
     ///
     /// # Errors
-    /// [`ClockError::DeserializationError`] if the bytes are no clock. A counter of zero is refused too: no clock writes
-    /// one.
+    ///
+    /// [`ClockError::DeserializationError`] if the input is malformed or contains a zero counter.
     ///
     /// ```
     /// use ex00::{ClockError, VectorClock};
@@ -209,7 +212,7 @@ impl VectorClock {
     }
 }
 
-/// The causal order as the partial order it is: `<` is happened-before, and concurrent clocks do not compare.
+/// Orders clocks by happened-before. Concurrent clocks are incomparable.
 impl PartialOrd for VectorClock {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         match self.compare(other) {
@@ -221,12 +224,12 @@ impl PartialOrd for VectorClock {
     }
 }
 
-/// A counter as a number; an absent one is zero.
+/// Returns the counter's value, or 0 if it is missing.
 fn count(counter: Option<&NonZeroU64>) -> u64 {
     counter.map_or(0, |counter| counter.get())
 }
 
-/// The two counters of each node that either clock knows. Both maps are sorted, so one walk sees every node once.
+/// Yields the `(left, right)` counters of every node in either clock, in one pass over both maps.
 fn components(left: &VectorClock, right: &VectorClock) -> impl Iterator<Item = (u64, u64)> {
     let mut left = left.counters.iter().peekable();
     let mut right = right.counters.iter().peekable();
@@ -250,7 +253,7 @@ fn components(left: &VectorClock, right: &VectorClock) -> impl Iterator<Item = (
 mod tests {
     use super::*;
 
-    /// The clock with these counters, by ticks alone.
+    /// Builds a clock with the given counters by calling `tick`.
     fn clock(counters: &[(&str, u64)]) -> VectorClock {
         let mut clock = VectorClock::new();
         for (node, count) in counters {

@@ -1,24 +1,24 @@
-//! Events that carry the clock of the moment they were made.
+//! Events stamped with a vector clock.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{NodeId, VectorClock};
 
-/// An event of a node: what happened, where, and everything that could have caused it.
+/// An event with its origin node and vector timestamp.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct TimestampedEvent<T> {
-    /// The clock of `origin` right after the event: the event itself is the last one counted for `origin`.
+    /// The clock of `origin` immediately after the event, so it includes the event itself.
     pub clock: VectorClock,
     /// The node on which the event happened.
     pub origin: NodeId,
-    /// What happened.
+    /// The application data.
     pub payload: T,
 }
 
 impl<T: Clone> TimestampedEvent<T> {
-    /// Records an event of `origin`: ticks the node's `clock`, then stamps the event with a copy of it.
+    /// Ticks `clock` for `origin`, then creates an event stamped with a copy of it.
     ///
-    /// Ticking comes first: stamped before its own tick, the first event of every node would carry the same empty clock.
+    /// Without ticking first, the first event of every node would have the same empty clock.
     ///
     /// ```
     /// use ex00::{TimestampedEvent, VectorClock};
@@ -37,7 +37,7 @@ impl<T: Clone> TimestampedEvent<T> {
         }
     }
 
-    /// Whether this event happened before `other`, hence may have caused it. No event causes itself.
+    /// Returns whether this event happened strictly before `other`, and so may have caused it.
     ///
     /// ```
     /// use ex00::{TimestampedEvent, VectorClock};

@@ -1,43 +1,50 @@
-//! Vector clocks: which of two events of a distributed system could have caused the other.
+//! Vector clocks, which track causality between events in a distributed system.
 //!
-//! # The idea
-//! No clock on the wall tells the nodes of a distributed system which event came first. Messages do: an event *happened
-//! before* another if it is earlier on the same node, if it is the sending of the message that the other receives, or by
-//! a chain of such steps (Lamport 1978, "Time, Clocks, and the Ordering of Events in a Distributed System", section "The
-//! Partial Ordering"). Events joined by no chain are *concurrent*: neither can have influenced the other.
+//! # Overview
 //!
-//! Lamport's scalar clock never contradicts this relation but cannot be read backwards: a smaller number proves nothing.
-//! A vector clock (Fidge 1988; Mattern 1989, "Virtual Time and Global States of Distributed Systems") keeps one counter
-//! per node: how many events of that node lie in the causal past. One past is part of another exactly when each of its
-//! counters is at most the other's, so comparing vectors *is* asking for happened-before.
+//! Wall clocks cannot reliably order events on different nodes. Instead, event A *happened before*
+//! event B if A came first on the same node, if A sent a message that B received, or if a chain of
+//! such steps links them (Lamport 1978, "Time, Clocks, and the Ordering of Events in a Distributed
+//! System", section "The Partial Ordering"). Events without such a chain are *concurrent*.
 //!
-//! # The contract
-//! - [`VectorClock::tick`] records a local event, [`VectorClock::merge`] the reception of a message.
-//! - [`VectorClock::compare`] answers one of the four cases of [`CausalOrder`]; [`VectorClock::happened_before`] and
-//!   [`VectorClock::is_concurrent_with`] ask for one of them.
-//! - [`VectorClock::to_bytes`] and [`VectorClock::from_bytes`] carry a clock over the network; bytes that are no clock
-//!   are a [`ClockError`].
-//! - [`TimestampedEvent`] is a payload with the clock of the moment it was made.
+//! Lamport's scalar clock respects this order, but a smaller timestamp does not imply
+//! happened-before. A vector clock (Fidge 1988; Mattern 1989, "Virtual Time and Global States of
+//! Distributed Systems") counts the events observed from each node. A happened before B exactly
+//! when their clocks differ and no counter of A exceeds that of B.
+//!
+//! # API
+//!
+//! - [`VectorClock::tick`] records a local event; [`VectorClock::merge`] records a received
+//!   message.
+//! - [`VectorClock::compare`] returns a [`CausalOrder`]. [`VectorClock::happened_before`] and
+//!   [`VectorClock::is_concurrent_with`] are shortcuts for it.
+//! - [`VectorClock::to_bytes`] and [`VectorClock::from_bytes`] serialize and deserialize a clock.
+//!   Invalid input gives a [`ClockError`].
+//! - [`TimestampedEvent`] pairs a payload with a clock.
 //!
 //! # Invariants
-//! - An absent node counts zero, and zero is never stored: a clock has exactly one representation, so the derived `==`
-//!   agrees with `compare`. The type of the counters (`NonZeroU64`) keeps this, also for bytes from outside.
-//! - Counters never decrease. After a merge, the clock that was received is never ahead.
-//! - The clock of a node is ahead of every stamp that it has given out or received.
 //!
-//! # Cost
-//! With `n` nodes in the larger clock: `tick` and `get` take `O(log n)`, `compare` walks both sorted maps in step in
-//! `O(n)` and allocates nothing, `merge` takes `O(log n)` per node of the message and copies only names that are new.
-//! `to_bytes`, `from_bytes` and `known_nodes` are `O(n)` up to the same logarithm.
+//! - Zero counters are never stored, so the derived `==` agrees with `compare`. `NonZeroU64`
+//!   enforces this for deserialized clocks too.
+//! - Counters never decrease.
+//! - A node's clock is at least as large as every timestamp it has issued or received.
+//!
+//! # Complexity
+//!
+//! With `n` nodes in the larger clock, `tick` and `get` take `O(log n)`. `compare` takes `O(n)` and
+//! does not allocate. `merge` takes `O(log n)` per received counter and clones only new IDs.
+//! `to_bytes`, `from_bytes` and `known_nodes` take at most `O(n log n)`.
 //!
 //! # Common mistakes
-//! - Comparing only the nodes of `self`: the clock that knows one node more then looks equal.
-//! - Merging without the final tick: the reception is an event too, and would be equal to the message's own stamp.
-//! - Adding counters in `merge` instead of taking the maximum: common history is counted twice.
-//! - Answering `Before` for equal clocks: happened-before is strict, no event causes itself.
-//! - Unwrapping in `from_bytes`: bytes from the network are never to be trusted.
+//!
+//! - Comparing only the nodes of `self`: a clock with an extra node then appears equal.
+//! - Omitting the tick after a merge: the receive event can get the same timestamp as the message.
+//! - Adding counters in `merge` instead of taking the maximum: shared history is counted twice.
+//! - Returning `Before` for equal clocks: happened-before is strict.
+//! - Unwrapping in `from_bytes`: network input is untrusted.
 //!
 //! # Example
+//!
 //! ```
 //! use ex00::{CausalOrder, VectorClock};
 //!

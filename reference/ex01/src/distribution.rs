@@ -1,4 +1,4 @@
-//! How keys are spread over the nodes, and what a change of the membership would move.
+//! Key distribution statistics and simulation of membership changes.
 
 use std::collections::HashMap;
 
@@ -7,16 +7,16 @@ use crate::{ConsistentHashRing, PhysicalNode};
 /// How evenly a set of keys is spread over the nodes of a ring.
 #[derive(Debug, Clone)]
 pub struct DistributionStats {
-    /// How many of the keys each node is the primary of. Every member has an entry, also one that holds none.
+    /// The number of keys per primary node. Includes nodes with no keys.
     pub keys_per_node: HashMap<String, usize>,
-    /// The population standard deviation of these numbers; 0 if there are none.
+    /// The population standard deviation of the key counts, or 0 if there are no nodes.
     pub standard_deviation: f64,
-    /// The standard deviation relative to the mean, so that rings of different sizes compare; 0 if there are no keys.
+    /// The standard deviation divided by the mean, or 0 if there are no keys.
     pub coefficient_of_variation: f64,
 }
 
 impl ConsistentHashRing {
-    /// Counts which node is the primary of how many of `keys`.
+    /// Computes how `keys` are distributed over their primary nodes.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
@@ -44,8 +44,8 @@ impl ConsistentHashRing {
         }
     }
 
-    /// The fraction of `sample_keys` whose primary would change if `node` joined, from 0.0 to 1.0. The ring stays as it
-    /// is.
+    /// Returns the fraction (0.0 to 1.0) of `sample_keys` whose primary would change if `node` were
+    /// added.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
@@ -64,8 +64,7 @@ impl ConsistentHashRing {
         self.moved(&changed, sample_keys)
     }
 
-    /// The fraction of `sample_keys` whose primary would change if the node named `node_id` left. The ring stays as it
-    /// is.
+    /// Returns the fraction of `sample_keys` whose primary would change if `node_id` were removed.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing};
@@ -79,7 +78,8 @@ impl ConsistentHashRing {
         self.moved(&changed, sample_keys)
     }
 
-    /// The fraction of `keys` that have another primary in `changed` than here; 0 of no keys.
+    /// Returns the fraction of `keys` with a different primary in `changed`, or 0 if `keys` is
+    /// empty.
     fn moved(&self, changed: &Self, keys: &[String]) -> f64 {
         let moved = keys.iter().filter(|key| self.owner(key) != changed.owner(key)).count();
         moved as f64 / keys.len().max(1) as f64

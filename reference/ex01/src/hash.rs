@@ -1,12 +1,11 @@
-//! Positions on the circle: SHA-256, cut to 64 bits.
+//! Ring positions, computed as SHA-256 truncated to 64 bits.
 //!
-//! A cryptographic digest is chosen for two of its properties: every implementation in every language agrees on it, for
-//! ever, so that all members of a cluster see the same ring; and its bits are as good as random, so that any eight bytes
-//! of it spread points evenly.
+//! SHA-256 is stable across languages and releases, so all cluster members compute the same ring.
+//! Its output is uniform, so positions stay evenly spread after truncation.
 
 use sha2::{Digest, Sha256};
 
-/// The position of a key: the first eight bytes of its SHA-256 digest, most significant first.
+/// Returns a key's ring position: the first eight bytes of its SHA-256 digest, big-endian.
 ///
 /// ```
 /// // FIPS 180-2, appendix B.1: the digest of "abc" begins with ba7816bf 8f01cfea.
@@ -16,9 +15,10 @@ pub fn hash_key(key: &str) -> u64 {
     truncate(Sha256::digest(key))
 }
 
-/// The position of the virtual node number `vnode_index` of the node `node_id`.
+/// Returns the ring position of virtual node `vnode_index` of `node_id`.
 ///
-/// The digest covers the index in a fixed width, then the id: no two pairs have the same bytes, whatever the id ends with.
+/// Hashes a fixed-width index followed by the ID, so distinct pairs always give distinct hash
+/// inputs.
 ///
 /// ```
 /// use ex01::hash_vnode;

@@ -1,46 +1,53 @@
-//! Consistent hashing: which nodes of an elastic cluster hold a key, with as few keys as possible moving when it changes.
+//! Consistent hashing: assigns keys to nodes so that few keys move when nodes join or leave.
 //!
-//! # The idea
-//! With `hash(key) % n`, one node more moves almost every key. Consistent hashing (Karger et al. 1997, "Consistent Hashing
-//! and Random Trees", section 4) hashes nodes and keys onto the same circle: a key belongs to the first node met when
-//! walking clockwise from it. A node that joins takes over the arc before it and nothing else; a node that leaves gives
-//! its arc to the next one. Of `K` keys on `n` nodes, about `K / n` move.
+//! # Overview
 //!
-//! One point per node cuts the circle very unevenly. Each *physical node* therefore stands on it many times, as *virtual
-//! nodes* (DeCandia et al. 2007, "Dynamo", section 4.2): with `v` points each, the loads differ by about `1 / √v`, and a
-//! node that is twice as strong gets twice as many points. The walk that finds the owner also finds the replicas: the next
-//! distinct physical nodes on the circle, Dynamo's preference list (section 4.3).
+//! With `hash(key) % n`, adding a node moves almost every key. Consistent hashing (Karger et al.
+//! 1997, "Consistent Hashing and Random Trees", section 4) hashes nodes and keys onto one ring. A
+//! key belongs to the next node clockwise. Adding or removing a node affects only the range before
+//! it, so about `K / n` of `K` keys move.
 //!
-//! # The contract
-//! - [`hash_key`] and [`hash_vnode`] place keys and virtual nodes on the circle of `u64` positions, by SHA-256.
-//! - [`ConsistentHashRing::add_node`] and [`ConsistentHashRing::remove_node`] change the membership;
-//!   [`ConsistentHashRing::nodes`] and [`ConsistentHashRing::node_count`] list it.
-//! - [`ConsistentHashRing::lookup`] names the primary and the replicas of a key, a [`LookupResult`].
-//! - [`ConsistentHashRing::distribution_stats`] tells how evenly keys are spread, a [`DistributionStats`];
-//!   [`ConsistentHashRing::simulate_add`] and [`ConsistentHashRing::simulate_remove`] what a change would move.
-//! - [`SharedRing`] is the ring behind an `Arc<RwLock<_>>`, for several threads.
+//! One point per node gives uneven ranges, so each *physical node* gets many points, called
+//! *virtual nodes* (DeCandia et al. 2007, "Dynamo", section 4.2). With `v` points per node, loads
+//! vary by about `1 / √v`. Doubling a node's weight doubles its points. A key's replicas are the
+//! next distinct physical nodes on the ring (Dynamo's preference list, section 4.3).
+//!
+//! # API
+//!
+//! - [`hash_key`] and [`hash_vnode`] compute `u64` ring positions with SHA-256.
+//! - [`ConsistentHashRing::add_node`] and [`ConsistentHashRing::remove_node`] change the
+//!   membership; [`ConsistentHashRing::nodes`] and [`ConsistentHashRing::node_count`] query it.
+//! - [`ConsistentHashRing::lookup`] returns a key's primary and replicas as a [`LookupResult`].
+//! - [`ConsistentHashRing::distribution_stats`] returns [`DistributionStats`] for a set of keys.
+//! - [`ConsistentHashRing::simulate_add`] and [`ConsistentHashRing::simulate_remove`] return the
+//!   fraction of keys that a change would move.
+//! - [`SharedRing`] wraps the ring in `Arc<RwLock<_>>` for use across threads.
 //!
 //! # Invariants
-//! - The ring is a function of its configuration and of the set of its nodes (unless two digests collide): neither the
-//!   order in which they came nor nodes that have left can be seen in it.
-//! - Each node stands on the ring `virtual_nodes × weight` times, and every point belongs to a node of the ring.
-//! - Adding a node moves keys to that node only; removing a node moves its keys only.
-//! - The primary and the replicas are pairwise distinct physical nodes.
 //!
-//! # Cost
-//! With `p` points on the ring and `r` replicas: `lookup` is one search of `O(log p)` and a walk over a handful of points
-//! per replica; it copies the nodes that it names. `add_node` and `remove_node` take `O(log p)` per point of the node.
-//! `distribution_stats` is a search per key. The simulations copy the ring once.
+//! - Unless hashes collide, the ring depends only on its configuration and current nodes, not on
+//!   the order of changes.
+//! - Each node has `virtual_nodes × weight` points, and every point belongs to a current node.
+//! - Adding a node moves keys only to that node. Removing a node moves only its keys.
+//! - The primary and replicas are distinct physical nodes.
+//!
+//! # Complexity
+//!
+//! With `p` points, `lookup` does one `O(log p)` search, scans a few points per replica and clones
+//! the returned nodes. `add_node` and `remove_node` take `O(log p)` per virtual node.
+//! `distribution_stats` does one search per key. Each simulation clones the ring once.
 //!
 //! # Common mistakes
-//! - Forgetting that the circle closes: behind the last point comes the first.
-//! - Taking the next `r` *points* as replicas: several of them belong to one physical node.
-//! - Labels that are ambiguous: `"n1" + "11"` is `"n11" + "1"`, and two virtual nodes become one.
-//! - Hashing with `DefaultHasher`: its algorithm may change with the next compiler, and all keys move.
-//! - Removing a node but not all of its points: the ring then answers with nodes that are gone.
-//! - Dividing by zero: statistics over no keys or no nodes.
+//!
+//! - Not wrapping around after the last point.
+//! - Using the next *points* as replicas: several may belong to the same physical node.
+//! - Ambiguous virtual node labels: `"n1" + "11"` collides with `"n11" + "1"`.
+//! - Using `DefaultHasher`: its algorithm may change between Rust releases, moving all keys.
+//! - Leaving points of a removed node on the ring: lookups then return that node.
+//! - Dividing by zero in statistics when there are no keys or no nodes.
 //!
 //! # Example
+//!
 //! ```
 //! use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
 //!

@@ -1,40 +1,38 @@
-//! The ring: virtual nodes on a circle, and the walk that finds who holds a key.
+//! The hash ring: membership and key lookup.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 use crate::{hash_key, hash_vnode};
 
-/// How a ring is cut and how often a key is stored.
+/// Virtual node and replication settings.
 #[derive(Debug, Clone)]
 pub struct ConsistentHashConfig {
-    /// How many virtual nodes a physical node of weight 1 has. The more, the more even the loads: they differ by about
-    /// `1 / √virtual_nodes`.
+    /// Virtual nodes per unit of weight. Node loads vary by about `1 / √virtual_nodes`.
     pub virtual_nodes: usize,
-    /// On how many physical nodes a key is stored, the primary included. 0 counts as 1.
+    /// The number of physical nodes that store each key, including the primary. 0 is treated as 1.
     pub replication_factor: usize,
 }
 
 /// A machine of the cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct PhysicalNode {
-    /// Its name, unique in the ring. Positions depend on the name alone.
+    /// The unique node ID, from which ring positions are derived.
     pub id: String,
-    /// Where it is reached. The ring only carries it.
+    /// The network address. The ring does not interpret it.
     pub address: String,
-    /// Its share of the keys, relative to the other nodes: it multiplies the number of virtual nodes. A node of weight 0
-    /// is a member that holds nothing.
+    /// The multiplier for the number of virtual nodes. A node with weight 0 receives no keys.
     pub weight: u32,
 }
 
-/// Who holds a key.
+/// The nodes that store a key.
 #[derive(Debug, Clone)]
 pub struct LookupResult {
     /// The node responsible for the key.
     pub primary: PhysicalNode,
-    /// The further nodes that keep a copy, in the order in which they would take over.
+    /// The other nodes that store a copy, in failover order.
     pub replicas: Vec<PhysicalNode>,
-    /// Where the key lies on the circle, from 0.0 to 1.0.
+    /// The key's position on the ring, scaled to 0.0 to 1.0.
     pub ring_position: f64,
 }
 
@@ -42,14 +40,14 @@ pub struct LookupResult {
 #[derive(Debug, Clone)]
 pub struct ConsistentHashRing {
     config: ConsistentHashConfig,
-    /// The members by id. The points share these values, so that a walk recognises a node by its pointer.
+    /// Nodes by ID. `points` shares these `Arc`s, so lookups can compare nodes by pointer.
     nodes: BTreeMap<String, Arc<PhysicalNode>>,
-    /// The virtual nodes by position, each with its physical node, which is a member.
+    /// Maps each virtual node's position to its physical node.
     points: BTreeMap<u64, Arc<PhysicalNode>>,
 }
 
 impl Default for ConsistentHashConfig {
-    /// 150 virtual nodes a node, three copies of a key.
+    /// Uses 150 virtual nodes and a replication factor of 3.
     fn default() -> Self {
         Self {
             virtual_nodes: 150,
@@ -59,7 +57,7 @@ impl Default for ConsistentHashConfig {
 }
 
 impl ConsistentHashRing {
-    /// A ring without nodes.
+    /// Creates an empty ring.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing};
@@ -75,13 +73,13 @@ impl ConsistentHashRing {
         }
     }
 
-    /// Lets `node` join, in place of the node with its id if there is one.
+    /// Adds `node`, replacing any node with the same ID.
     ///
-    /// The ring stores no keys, so the keys to migrate are given by the points where their arcs end: the positions of the
-    /// node's virtual nodes. Keys that lie between such a point and the point before it move to `node`.
+    /// Returns the positions of its virtual nodes. The caller must migrate the keys between each
+    /// position and the preceding point to `node`.
     ///
-    /// Two virtual nodes at one position would be a collision of truncated digests, which a ring of a million points has
-    /// with a probability of 3 in 100 million; the node that came last then holds the point.
+    /// If two positions collide (probability about 3e-8 with a million points), the node added last
+    /// owns the point.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
@@ -101,10 +99,10 @@ impl ConsistentHashRing {
         claimed
     }
 
-    /// Lets the node named `node_id` leave; nothing happens if there is none.
+    /// Removes the node `node_id`, if present.
     ///
-    /// Returns the positions of its virtual nodes: keys between such a point and the point before it are to be
-    /// redistributed, to the node that comes next on the ring.
+    /// Returns the positions of its virtual nodes. The caller must migrate the keys between each
+    /// position and the preceding point to the next node on the ring.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing};
@@ -123,7 +121,7 @@ impl ConsistentHashRing {
         released
     }
 
-    /// The nodes that hold `key`; none if the ring has no point.
+    /// Returns the nodes that store `key`, or `None` if the ring has no virtual nodes.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
@@ -138,8 +136,8 @@ impl ConsistentHashRing {
         self.lookup_hash(hash_key(key))
     }
 
-    /// The nodes that hold the keys at position `hash`; none if the ring has no point. A point owns its own position and
-    /// those before it.
+    /// Returns the nodes responsible for position `hash`, or `None` if the ring has no virtual
+    /// nodes. The primary owns the first point at or after `hash`.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
@@ -187,7 +185,7 @@ impl ConsistentHashRing {
         self.nodes.len()
     }
 
-    /// Every point of the ring in ascending order, with the id of the node it stands for.
+    /// Returns `(position, node ID)` for every virtual node, sorted by position.
     ///
     /// ```
     /// use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
@@ -212,14 +210,15 @@ impl ConsistentHashRing {
         Some(&node.id)
     }
 
-    /// The physical nodes of all points, clockwise once around from `hash`.
+    /// Yields the physical node of each point, going once around the ring clockwise from `hash`.
     fn walk(&self, hash: u64) -> impl Iterator<Item = &Arc<PhysicalNode>> {
         let ahead = self.points.range(hash..);
         let from_the_start = self.points.range(..hash);
         ahead.chain(from_the_start).map(|(_, node)| node)
     }
 
-    /// Where the virtual nodes of `node` stand: they depend on its id alone, and a larger weight only adds to them.
+    /// Yields the positions of the virtual nodes of `node`. Raising its weight adds positions
+    /// without moving existing ones.
     fn positions(&self, node: &PhysicalNode) -> impl Iterator<Item = u64> {
         let weight = usize::try_from(node.weight).unwrap_or(usize::MAX);
         let count = self.config.virtual_nodes.saturating_mul(weight);

@@ -1,11 +1,11 @@
-//! One ring for several threads.
+//! A thread-safe ring.
 
 use std::sync::{Arc, RwLock};
 
 use crate::ConsistentHashRing;
 
-/// A ring that several threads use at once: lookups run side by side, a change of the membership runs alone, and whoever
-/// holds the read lock sees one membership until letting go of it.
+/// A ring shared between threads. Lookups run concurrently under the read lock; membership changes
+/// take the write lock.
 ///
 /// ```
 /// use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode, SharedRing};

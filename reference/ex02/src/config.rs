@@ -1,4 +1,4 @@
-//! What a node knows of its cluster, and what follows from it: peers, majority and timeouts.
+//! Node configuration and derived values: peers, majority size and timeouts.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
@@ -8,7 +8,7 @@ use crate::{NodeId, Term};
 /// The configuration of one node. It does not change.
 #[derive(Debug, Clone)]
 pub struct RaftConfig {
-    /// This node.
+    /// This node's ID.
     pub node_id: NodeId,
     /// All nodes of the cluster, this one included.
     pub cluster: Vec<NodeId>,
@@ -26,15 +26,15 @@ impl RaftConfig {
         self.cluster.iter().copied().filter(|node| *node != self.node_id)
     }
 
-    /// The least number of nodes of which two groups always share one.
+    /// Returns the size of the smallest majority of the cluster.
     pub(crate) fn majority(&self) -> usize {
         self.cluster.len() / 2 + 1
     }
 
-    /// The election timeout of this node in a term, both bounds included.
+    /// Returns this node's election timeout for `term`, within the inclusive configured range.
     ///
-    /// Timeouts are random so that votes rarely split (section 5.2), and they follow from node and term, so that equal
-    /// histories give equal outputs. A new term is a new draw, which is when a draw matters.
+    /// Randomized timeouts make split votes rare (section 5.2). Hashing the node ID and term varies
+    /// the timeout between elections while keeping runs deterministic.
     pub(crate) fn election_timeout(&self, term: Term) -> Duration {
         let width = self.election_timeout_max.saturating_sub(self.election_timeout_min);
         let mut hasher = DefaultHasher::new();

@@ -1,12 +1,12 @@
-//! Leader election: who asks for votes, who gets them, who wins (sections 5.2 and 5.4.1).
+//! Leader election (sections 5.2 and 5.4.1).
 
 use crate::node::Progress;
 use crate::{LogIndex, NodeId, RaftCore, RaftOutput, RaftState, RequestVoteRequest, RequestVoteResponse, Term};
 
 impl<C: Clone + PartialEq> RaftCore<C> {
-    /// The election timer fired: this node heard of no leader, and stands for election in a new term (section 5.2).
+    /// Handles an election timeout by starting an election in a new term (section 5.2).
     ///
-    /// A leader has no such timer, so one that fires late means nothing to it.
+    /// A leader ignores the timeout, which can only come from a stale timer.
     pub fn on_election_timeout(&mut self) -> Vec<RaftOutput<C>> {
         if self.state == RaftState::Leader {
             return Vec::new();
@@ -35,10 +35,11 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         outputs
     }
 
-    /// A candidate asks for this node's vote.
+    /// Handles a candidate's vote request.
     ///
-    /// It is granted once a term, and only to a candidate whose log is at least as up to date (section 5.4.1): else a
-    /// leader could lack committed entries. The same candidate may ask again, if the answer was lost.
+    /// A node votes for at most one candidate per term, and only if the candidate's log is at least
+    /// as up to date as its own (section 5.4.1). Otherwise a leader could lack committed entries.
+    /// The same candidate may retry if the response was lost.
     pub fn handle_request_vote(&mut self, request: RequestVoteRequest) -> (RequestVoteResponse, Vec<RaftOutput<C>>) {
         let mut outputs = self.observe_term(request.term);
         let free = self.voted_for.is_none_or(|candidate| candidate == request.candidate_id);
@@ -52,7 +53,8 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         (RequestVoteResponse { term, vote_granted }, outputs)
     }
 
-    /// A node answers this candidate. Answers of older elections, and those to who is candidate no more, mean nothing.
+    /// Handles a vote response. The vote counts only if this node is still a candidate in that
+    /// term.
     pub fn handle_request_vote_response(&mut self, from: NodeId, response: RequestVoteResponse) -> Vec<RaftOutput<C>> {
         let outputs = self.observe_term(response.term);
         let counts = self.state == RaftState::Candidate
@@ -70,14 +72,14 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         }
     }
 
-    /// Whether a log that ends so is at least as up to date as this node's: the later last term, and with equal terms
-    /// the longer log (section 5.4.1).
+    /// Returns whether a log with this last entry is at least as up to date as the local log.
+    /// Compares terms first, then indices (section 5.4.1).
     fn is_up_to_date(&self, last_term: Term, last_index: LogIndex) -> bool {
         (last_term, last_index) >= (self.log.last_term(), self.log.last_index())
     }
 
-    /// Takes the lead of the current term and says so at once, before anybody else stands for election. Nothing is known
-    /// of the others, so their logs are tried from the end of this one.
+    /// Becomes leader and sends heartbeats immediately to prevent another election. Replication to
+    /// each follower starts at the end of the leader's log.
     fn lead(&mut self) -> Vec<RaftOutput<C>> {
         self.state = RaftState::Leader;
         self.leader = Some(self.config.node_id);

@@ -1,53 +1,65 @@
-//! The core of Raft: how a few nodes that may stop and messages that may be lost agree on one sequence of commands.
+//! The core of Raft, which lets nodes agree on a command log despite crashes and message loss.
 //!
-//! # The idea
-//! Nodes that apply the same commands in the same order stay alike, so it is enough to agree on a log. Raft (Ongaro and
-//! Ousterhout 2014, "In Search of an Understandable Consensus Algorithm", extended version) lets one node decide the order
-//! at a time: the *leader* appends commands to its log and copies them to the others. Time is cut into *terms*, each with
-//! at most one leader, because a leader needs the votes of a majority and nobody votes twice in a term (section 5.2).
-//! An entry is *committed* once a majority holds it. Any two majorities share a node, and nobody votes for a log older
-//! than its own (section 5.4.1): so the next leader holds every committed entry, whoever it is.
+//! # Overview
 //!
-//! This is the pure core, figure 2 of the paper: no clock, no network, no disk. Timers that fire and messages that arrive
-//! are calls; what is to be sent, applied or scheduled is returned.
+//! Nodes that apply the same commands in the same order reach the same state. In Raft (Ongaro and
+//! Ousterhout 2014, "In Search of an Understandable Consensus Algorithm", extended version), a
+//! *leader* appends commands to its log and replicates them. Each *term* has at most one leader,
+//! because a leader needs a majority of votes and each node votes once per term (section 5.2). An
+//! entry of the current term is *committed* once a majority stores it. Majorities overlap, and
+//! nodes reject candidates with a less up-to-date log (section 5.4.1), so every later leader has
+//! all committed entries.
 //!
-//! # The contract
-//! - [`RaftCore::on_election_timeout`] and [`RaftCore::on_heartbeat_timeout`] are the two timers.
-//! - [`RaftCore::handle_request_vote`] and [`RaftCore::handle_request_vote_response`] are the election,
-//!   [`RaftCore::handle_append_entries`] and [`RaftCore::handle_append_entries_response`] the replication.
-//! - [`RaftCore::propose`] appends a command on the leader; it travels with the next heartbeat. A new leader appends
-//!   nothing by itself: the first command has index 1.
-//! - Each committed entry is handed out once, in order, in [`RaftOutput::ApplyCommands`].
-//! - A reply to an append carries no index. An append carries all that follows its `prev_log_index`, and a success counts
-//!   for the leader's whole log: the caller must not deliver one that is older than the last proposal.
+//! This crate implements figure 2 of the paper without I/O. The caller passes in timeouts and
+//! messages, and performs the returned actions.
+//!
+//! # API
+//!
+//! - [`RaftCore::on_election_timeout`] and [`RaftCore::on_heartbeat_timeout`] handle timers.
+//! - [`RaftCore::handle_request_vote`] and [`RaftCore::handle_request_vote_response`] handle
+//!   elections.
+//! - [`RaftCore::handle_append_entries`] and [`RaftCore::handle_append_entries_response`] handle
+//!   replication.
+//! - [`RaftCore::propose`] appends a command on the leader, to be sent with the next heartbeat. A
+//!   new leader appends no no-op entry, so the first command has index 1.
+//! - Each committed entry is returned once, in order, in [`RaftOutput::ApplyCommands`].
+//! - Append requests contain all entries after `prev_log_index`. A success response has no index
+//!   and acknowledges the leader's whole log, so the caller must not deliver one for a request sent
+//!   before the latest proposal.
 //!
 //! # Invariants
-//! The five properties of figure 3, of which the last three follow from the first two and from the election rule:
-//! - *Election safety*: at most one leader a term.
-//! - *Leader append-only*: a leader never changes or removes an entry of its own log.
-//! - *Log matching*: two logs that agree on the term at an index agree on everything up to it.
-//! - *Leader completeness*: a committed entry is in the log of every leader of a later term.
+//!
+//! These are the properties of figure 3:
+//!
+//! - *Election safety*: each term has at most one leader.
+//! - *Leader append-only*: a leader never changes or removes an entry in its own log.
+//! - *Log matching*: two logs with the same term at an index are identical up to that index.
+//! - *Leader completeness*: every leader of a later term has all committed entries.
 //! - *State machine safety*: no two nodes apply different commands at the same index.
 //!
 //! Terms and commit indices never decrease, and `last_applied <= commit_index <= last index`.
 //!
-//! # Cost
-//! A heartbeat to followers that are up to date is a constant number of small messages, whatever the length of the log.
-//! A reply costs `O(n log n)` in the number of nodes, a proposal `O(1)`, and each entry is copied once for each follower
-//! and once to be applied. A follower that diverges is repaired in one exchange a conflicting term, not one an entry.
+//! # Complexity
+//!
+//! A heartbeat to an up-to-date follower has constant size. Handling a response takes `O(n log n)`
+//! for `n` nodes, and a proposal takes `O(1)`. Entries are cloned when sent and when applied.
+//! Repairing a diverged follower takes one round trip per conflicting term.
 //!
 //! # Common mistakes
-//! - Committing an entry of an older term because a majority holds it: it may still be overwritten (figure 8).
-//! - Cutting the log at `prev_log_index` before appending: an append that arrives late then removes newer entries.
-//! - Setting the commit index to `min(leader_commit, own last index)`: the tail beyond what the append carries was never
-//!   compared with the leader's log.
+//!
+//! - Committing an entry from an older term because a majority stores it: it can still be
+//!   overwritten (figure 8).
+//! - Always truncating at `prev_log_index`: a delayed request then removes newer entries.
+//! - Committing up to `min(leader_commit, own last index)`: entries beyond those in the request may
+//!   differ from the leader's.
 //! - Voting without comparing logs, or comparing lengths before terms.
-//! - Forgetting the vote when the term does not change, or keeping it when it does.
-//! - Counting votes instead of voters, or votes of an older term.
-//! - Keeping from one victory to the next what followers were known to hold: some of it may be overwritten by now.
-//! - Answering a higher term as leader or candidate instead of stepping down first.
+//! - Clearing the vote within a term, or keeping it in a new term.
+//! - Counting duplicate votes or votes from an older term.
+//! - Keeping followers' match indices after re-election: their entries may have been overwritten.
+//! - Not stepping down before handling a message with a higher term.
 //!
 //! # Example
+//!
 //! ```
 //! use ex02::{AppendEntriesResponse, RaftConfig, RaftCore, RaftOutput, RaftState, RequestVoteResponse};
 //!

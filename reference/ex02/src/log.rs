@@ -1,4 +1,4 @@
-//! The replicated log: entries by index, and how a follower makes its own agree with the leader's.
+//! The replicated log: indexing, the consistency check and conflict resolution.
 
 use crate::{LogIndex, Term};
 
@@ -7,18 +7,18 @@ use crate::{LogIndex, Term};
 pub struct LogEntry<C: Clone> {
     /// The term of the leader that appended it. Terms never decrease along a log.
     pub term: Term,
-    /// Its position, from 1.
+    /// The position in the log, starting at 1.
     pub index: LogIndex,
-    /// What to apply.
+    /// The state machine command.
     pub command: C,
 }
 
-/// Where a log and an append disagree.
+/// A mismatch between the local log and an append request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Conflict {
-    /// From where the leader should send.
+    /// The index from which the leader should resend.
     pub index: LogIndex,
-    /// The term that stands in the way, unless the log is just too short.
+    /// The term of the conflicting entry, or `None` if the log is too short.
     pub term: Option<Term>,
 }
 
@@ -43,7 +43,7 @@ impl<C: Clone> Log<C> {
         &self.entries[self.entries.len().min(index as usize)..]
     }
 
-    /// The entries after an index up to another, which exists.
+    /// Returns the entries with indices in `after + 1..=last`. Panics if `last` is out of range.
     pub(crate) fn between(&self, after: LogIndex, last: LogIndex) -> &[LogEntry<C>] {
         &self.entries[after as usize..last as usize]
     }
@@ -65,7 +65,7 @@ impl<C: Clone> Log<C> {
         }
     }
 
-    /// Appends a command of a leader.
+    /// Appends a command and returns its index.
     pub(crate) fn push(&mut self, term: Term, command: C) -> LogIndex {
         debug_assert!(self.last_term() <= term, "terms never decrease along a log");
         let index = self.last_index() + 1;
@@ -73,7 +73,8 @@ impl<C: Clone> Log<C> {
         index
     }
 
-    /// The consistency check of an append: the log must have an entry of that term at that index (section 5.3).
+    /// The consistency check of an append: the log must have an entry of that term at that index
+    /// (section 5.3).
     pub(crate) fn check(&self, index: LogIndex, term: Term) -> Result<(), Conflict> {
         match self.term_at(index) {
             Some(found) if found == term => Ok(()),
@@ -88,8 +89,10 @@ impl<C: Clone> Log<C> {
         }
     }
 
-    /// Puts entries after an index at which the logs agree. What is there already stays: only an entry of another term
-    /// removes itself and all that follow, so that an append that arrives late takes nothing back (figure 2).
+    /// Stores `entries` after index `after`, where the logs are known to match.
+    ///
+    /// Truncates only at an entry with a conflicting term, so a delayed request cannot remove newer
+    /// entries (figure 2).
     pub(crate) fn merge(&mut self, after: LogIndex, entries: Vec<LogEntry<C>>) {
         for (index, entry) in (after + 1..).zip(entries) {
             match self.term_at(index) {
@@ -111,7 +114,7 @@ impl<C: Clone> Log<C> {
 mod tests {
     use super::*;
 
-    /// The log with these terms; each command is its index.
+    /// Builds a log with the given terms. Each command equals its index.
     fn log(terms: &[Term]) -> Log<u64> {
         let mut log = Log::new();
         for (index, term) in (1..).zip(terms) {
@@ -124,7 +127,7 @@ mod tests {
         log.entries().iter().map(|entry| entry.term).collect()
     }
 
-    /// What a leader with these terms sends after an index.
+    /// Returns the entries that a leader with log `terms` would send after index `after`.
     fn sent(terms: &[Term], after: LogIndex) -> Vec<LogEntry<u64>> {
         log(terms).after(after).to_vec()
     }

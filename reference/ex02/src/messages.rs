@@ -1,4 +1,4 @@
-//! What nodes say to each other, and what a node asks of the program around it.
+//! RPC messages and the actions returned to the caller.
 
 use std::time::Duration;
 
@@ -7,10 +7,11 @@ use crate::LogEntry;
 /// The name of a node, unique in the cluster.
 pub type NodeId = u64;
 
-/// A logical period with at most one leader (section 5.1). Terms begin at 1; 0 is the term of an empty log.
+/// A logical period with at most one leader (section 5.1). Terms begin at 1; 0 is the term of an
+/// empty log.
 pub type Term = u64;
 
-/// A position in the log. The first entry has index 1; 0 stands before it.
+/// A position in the log, starting at 1. Index 0 means "before the first entry".
 pub type LogIndex = u64;
 
 /// A candidate asks for a vote.
@@ -18,7 +19,7 @@ pub type LogIndex = u64;
 pub struct RequestVoteRequest {
     /// The candidate's term.
     pub term: Term,
-    /// Who asks.
+    /// The candidate's ID.
     pub candidate_id: NodeId,
     /// The index of its last entry, 0 if it has none.
     pub last_log_index: LogIndex,
@@ -26,67 +27,68 @@ pub struct RequestVoteRequest {
     pub last_log_term: Term,
 }
 
-/// A node answers a candidate.
+/// The response to a vote request.
 #[derive(Debug, Clone)]
 pub struct RequestVoteResponse {
-    /// The voter's term, from which a candidate may learn that it is late.
+    /// The voter's term, which lets a stale candidate step down.
     pub term: Term,
-    /// Whether the candidate has the vote.
+    /// Whether the vote was granted.
     pub vote_granted: bool,
 }
 
-/// A leader sends entries, or none as a heartbeat.
+/// A request to replicate entries. Without entries, it is a heartbeat.
 #[derive(Debug, Clone)]
 pub struct AppendEntriesRequest<C: Clone> {
     /// The leader's term.
     pub term: Term,
-    /// Who leads.
+    /// The leader's ID.
     pub leader_id: NodeId,
     /// The index of the entry before the new ones.
     pub prev_log_index: LogIndex,
-    /// The term of that entry.
+    /// The term of the entry at `prev_log_index`.
     pub prev_log_term: Term,
-    /// All entries of the leader after it.
+    /// All of the leader's entries after `prev_log_index`.
     pub entries: Vec<LogEntry<C>>,
     /// The leader's commit index.
     pub leader_commit: LogIndex,
 }
 
-/// A node answers a leader.
+/// The response to an append request.
 #[derive(Debug, Clone)]
 pub struct AppendEntriesResponse {
-    /// The follower's term, from which a leader may learn that it is late.
+    /// The follower's term, which lets a stale leader step down.
     pub term: Term,
     /// Whether the follower's log matched and now holds the entries.
     pub success: bool,
-    /// After a mismatch: from where the leader should send (section 5.3, end). The first index of the conflicting term,
-    /// or the first index that is missing.
+    /// On a mismatch, the index to resend from: the first index of the conflicting term, or the
+    /// first missing index (end of section 5.3).
     pub conflict_index: Option<LogIndex>,
-    /// After a mismatch: the term that the follower has at `prev_log_index`, if it has an entry there.
+    /// After a mismatch: the term that the follower has at `prev_log_index`, if it has an entry
+    /// there.
     pub conflict_term: Option<Term>,
 }
 
-/// What the program around the core has to do.
+/// An action that the caller must perform.
 #[derive(Debug, Clone)]
 pub enum RaftOutput<C: Clone> {
     /// Send a request for a vote.
     SendRequestVote {
-        /// To whom.
+        /// The recipient.
         target: NodeId,
-        /// What.
+        /// The request to send.
         request: RequestVoteRequest,
     },
     /// Send entries or a heartbeat.
     SendAppendEntries {
-        /// To whom.
+        /// The recipient.
         target: NodeId,
-        /// What.
+        /// The request to send.
         request: AppendEntriesRequest<C>,
     },
     /// Apply these committed entries to the state machine, in this order.
     ApplyCommands(Vec<LogEntry<C>>),
-    /// Start the election timer anew: call [`crate::RaftCore::on_election_timeout`] after this time.
+    /// Reset the election timer: call [`crate::RaftCore::on_election_timeout`] after this delay.
     ScheduleElectionTimeout(Duration),
-    /// Start the heartbeat timer anew: call [`crate::RaftCore::on_heartbeat_timeout`] after this time.
+    /// Reset the heartbeat timer: call [`crate::RaftCore::on_heartbeat_timeout`] after this delay.
     ScheduleHeartbeat(Duration),
 }

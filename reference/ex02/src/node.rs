@@ -1,4 +1,4 @@
-//! The state of a node, and the rule that all its roles share: a higher term wins (section 5.1).
+//! Node state and the term handling shared by all roles (section 5.1).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,12 +16,12 @@ pub enum RaftState {
     Leader,
 }
 
-/// What a leader believes of a follower.
+/// A follower's replication progress, as tracked by the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Progress {
     /// The first entry to send.
     pub next: LogIndex,
-    /// The last entry that it is known to hold.
+    /// The highest index known to be replicated on the follower.
     pub matched: LogIndex,
 }
 
@@ -31,20 +31,21 @@ pub struct RaftCore<C: Clone> {
     pub(crate) config: RaftConfig,
     pub(crate) state: RaftState,
     pub(crate) term: Term,
-    /// The vote given in `term`: at most one.
+    /// The candidate that this node voted for in `term`.
     pub(crate) voted_for: Option<NodeId>,
     pub(crate) leader: Option<NodeId>,
     pub(crate) log: Log<C>,
     pub(crate) commit_index: LogIndex,
     pub(crate) last_applied: LogIndex,
-    /// As candidate: who granted a vote in `term`. Voters, not votes: a repeated answer counts once.
+    /// Candidate only: the nodes that granted a vote in `term`. The set ignores duplicate
+    /// responses.
     pub(crate) votes: BTreeSet<NodeId>,
-    /// As leader: the other nodes. Made anew with each victory.
+    /// Leader only: each follower's progress. Reset after every election win.
     pub(crate) progress: BTreeMap<NodeId, Progress>,
 }
 
 impl<C: Clone + PartialEq> RaftCore<C> {
-    /// A follower of term 0 with an empty log. The caller starts its first election timer.
+    /// Creates a follower in term 0 with an empty log. The caller starts the first election timer.
     ///
     /// ```
     /// use ex02::{RaftConfig, RaftCore, RaftState};
@@ -84,7 +85,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         self.term
     }
 
-    /// The leader of the current term, as soon as this node has heard of it. A leader answers itself.
+    /// Returns the leader of the current term, if known. A leader returns its own ID.
     pub fn leader_id(&self) -> Option<NodeId> {
         self.leader
     }
@@ -94,9 +95,9 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         self.commit_index
     }
 
-    /// Appends a command, if this node leads, and returns its index. It is sent with the next heartbeat.
+    /// Appends a command and returns its index, or `None` if this node is not the leader.
     ///
-    /// A leader never changes or removes entries of its own log (section 5.3, leader append-only).
+    /// The entry is sent with the next heartbeat.
     pub fn propose(&mut self, command: C) -> Option<LogIndex> {
         match self.state {
             RaftState::Leader => Some(self.log.push(self.term, command)),
@@ -104,7 +105,8 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         }
     }
 
-    /// Whether the entry of an index is known to be committed. Index 0 is before every entry, and counts as committed.
+    /// Whether the entry of an index is known to be committed. Index 0 is before every entry, and
+    /// counts as committed.
     pub fn is_committed(&self, index: LogIndex) -> bool {
         index <= self.commit_index
     }
@@ -114,9 +116,9 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         self.log.entries()
     }
 
-    /// "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (figure 2).
+    /// Adopts `term` and becomes a follower if `term` is higher than the current term (figure 2).
     ///
-    /// A leader has no election timer running, so one that steps down needs one.
+    /// A leader that steps down also starts an election timer, because it had none running.
     pub(crate) fn observe_term(&mut self, term: Term) -> Vec<RaftOutput<C>> {
         if term <= self.term {
             return Vec::new();
@@ -135,12 +137,12 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         self.votes.clear();
     }
 
-    /// The timer that makes this node stand for election, unless it is set anew before.
+    /// Returns the action that resets the election timer.
     pub(crate) fn schedule_election(&self, term: Term) -> RaftOutput<C> {
         RaftOutput::ScheduleElectionTimeout(self.config.election_timeout(term))
     }
 
-    /// Commits up to an index, and hands out what is newly committed: each entry once, in order.
+    /// Advances the commit index to `index` and returns any newly committed entries, in order.
     pub(crate) fn commit(&mut self, index: LogIndex) -> Option<RaftOutput<C>> {
         self.commit_index = self.commit_index.max(index);
         debug_assert!(

@@ -1,15 +1,16 @@
-//! Log replication: the leader's log is copied, and what a majority holds is committed (sections 5.3 and 5.4.2).
+//! Log replication and commitment (sections 5.3 and 5.4.2).
 
 use crate::node::Progress;
 use crate::{AppendEntriesRequest, AppendEntriesResponse, LogIndex, NodeId, RaftCore, RaftOutput, RaftState};
 
 impl<C: Clone + PartialEq> RaftCore<C> {
-    /// The heartbeat timer fired: a leader tells every other node that it leads, with what that node still lacks.
+    /// Handles a heartbeat timeout. A leader sends each follower its missing entries, or an empty
+    /// heartbeat.
     pub fn on_heartbeat_timeout(&mut self) -> Vec<RaftOutput<C>> {
         if self.state != RaftState::Leader {
             return Vec::new();
         }
-        // Alone in its cluster a leader gets no answer in which to commit.
+        // A single-node cluster receives no responses, so it has to commit here.
         let mut outputs: Vec<_> = self.commit_what_a_majority_holds().into_iter().collect();
         outputs.extend(
             self.progress
@@ -20,7 +21,8 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         outputs
     }
 
-    /// A leader sends entries, or none. They are taken if the log has the entry before them (section 5.3).
+    /// Handles an append request. Accepts the entries if the log matches at `prev_log_index`
+    /// (section 5.3).
     pub fn handle_append_entries(
         &mut self,
         request: AppendEntriesRequest<C>,
@@ -46,17 +48,17 @@ impl<C: Clone + PartialEq> RaftCore<C> {
             return (response, outputs);
         }
         response.success = true;
-        // What follows the last new entry was not compared with the leader's log, and may be wrong.
+        // Entries after the last new one may differ from the leader's, so must not be committed.
         let verified = request.prev_log_index + request.entries.len() as LogIndex;
         self.log.merge(request.prev_log_index, request.entries);
         outputs.extend(self.commit(request.leader_commit.min(verified)));
         (response, outputs)
     }
 
-    /// A node answers this leader.
+    /// Handles a follower's append response.
     ///
-    /// A success counts for the whole log, since every append carries all up to its end; see the crate's contract. After
-    /// a mismatch the next append begins earlier and is sent at once.
+    /// Success acknowledges the whole log (see the crate docs). On a mismatch, retries immediately
+    /// from an earlier index.
     pub fn handle_append_entries_response(
         &mut self,
         from: NodeId,
@@ -85,14 +87,14 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         }
     }
 
-    /// Where to begin after a mismatch: where the follower says, which skips a whole term at a time (section 5.3, end). At least one
-    /// step back, whatever the hint.
+    /// Returns the index to resend from after a mismatch. Uses the follower's hint to skip a whole
+    /// term (end of section 5.3). Moves back by at least one entry, but never below index 1.
     fn retreat(next: LogIndex, response: &AppendEntriesResponse) -> LogIndex {
         let back = next.saturating_sub(1);
         response.conflict_index.unwrap_or(back).min(back).max(1)
     }
 
-    /// All that a node may lack, or nothing but news of the commit index.
+    /// Builds an append request with all entries from `progress.next` onwards.
     fn append_to(&self, target: NodeId, progress: Progress) -> RaftOutput<C> {
         let prev_log_index = progress.next - 1;
         let request = AppendEntriesRequest {
@@ -106,8 +108,11 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         RaftOutput::SendAppendEntries { target, request }
     }
 
-    /// Commits what a majority holds, if it ends in an entry of this term. Entries of older terms are only committed
-    /// together with one: a majority alone does not keep them from being overwritten (section 5.4.2, figure 8).
+    /// Commits up to the highest index stored on a majority, if that entry is from the current
+    /// term.
+    ///
+    /// Entries from older terms are committed only indirectly, because they can be overwritten even
+    /// when a majority stores them (section 5.4.2, figure 8).
     fn commit_what_a_majority_holds(&mut self) -> Option<RaftOutput<C>> {
         let mut held: Vec<LogIndex> = self.progress.values().map(|progress| progress.matched).collect();
         held.push(self.log.last_index());
@@ -136,7 +141,7 @@ mod tests {
         })
     }
 
-    /// An append whose entries have these terms; each command is its term.
+    /// Builds an append request with entries of the given terms. Each command equals its term.
     fn append(
         term: Term,
         (prev_log_index, prev_log_term): (LogIndex, Term),
@@ -167,7 +172,7 @@ mod tests {
         }
     }
 
-    /// A node that leads after an append of these terms.
+    /// Builds a leader whose log has entries of the given terms.
     fn leader(terms: &[Term]) -> RaftCore<u32> {
         let mut node = node(1);
         let last = terms.last().copied().unwrap_or_default();

@@ -1,16 +1,16 @@
-//! Counters: every replica counts on its own, and the value is the sum.
+//! Replicated counters, stored as one count per replica.
 
 use std::collections::HashMap;
 
 use crate::{CRDT, ReplicaId};
 
-/// A counter that only grows (Shapiro et al. 2011, "A comprehensive study of CRDTs", specification 6).
+/// A grow-only counter (Shapiro et al. 2011, "A comprehensive study of CRDTs", specification 6).
 ///
-/// A replica increments under its own name only. Of two counts for one name the larger is then the later one, since
-/// nobody else writes there: merging takes the maximum.
+/// Each replica increments only its own count. The larger of two counts for a replica is therefore
+/// newer, so merging takes the maximum.
 #[derive(Debug, Clone, Default)]
 pub struct GCounter {
-    /// How much each replica has added, as far as this one has heard. A replica without an entry has added nothing.
+    /// The latest known count of each replica. Missing entries count as zero.
     counts: HashMap<ReplicaId, u64>,
 }
 
@@ -24,7 +24,7 @@ impl GCounter {
         Self::default()
     }
 
-    /// Adds one in the name of `replica`.
+    /// Adds 1 on behalf of `replica`.
     ///
     /// ```
     /// let mut visits = ex03::GCounter::new();
@@ -35,7 +35,7 @@ impl GCounter {
         self.increment_by(replica, 1);
     }
 
-    /// Adds `n` in the name of `replica`.
+    /// Adds `n` on behalf of `replica`.
     ///
     /// ```
     /// let mut visits = ex03::GCounter::new();
@@ -52,7 +52,7 @@ impl GCounter {
         }
     }
 
-    /// What all replicas have added together, as far as this one has heard.
+    /// Returns the sum of all known replica counts.
     ///
     /// ```
     /// let mut visits = ex03::GCounter::new();
@@ -64,7 +64,7 @@ impl GCounter {
         self.counts.values().sum()
     }
 
-    /// What one replica has added.
+    /// Returns the count of `replica`, or 0 if it is unknown.
     ///
     /// ```
     /// let mut visits = ex03::GCounter::new();
@@ -78,7 +78,7 @@ impl GCounter {
 }
 
 impl CRDT for GCounter {
-    /// For each replica, the larger of the two counts.
+    /// Keeps the larger count for each replica.
     fn merge(&mut self, other: &Self) {
         for (replica, &theirs) in &other.counts {
             match self.counts.get_mut(replica) {
@@ -91,10 +91,11 @@ impl CRDT for GCounter {
     }
 }
 
-/// A counter that goes up and down: two that only grow, one for each direction (the same study, specification 7).
+/// A counter that supports decrements, built from two grow-only counters (Shapiro et al. 2011, "A
+/// comprehensive study of CRDTs", specification 7).
 ///
-/// A single signed count per replica would not do: after +1 and −1 it is back where it was, and the maximum of two counts
-/// is no longer the later one.
+/// One signed count per replica would not work, because the larger count would not always be the
+/// newer one.
 #[derive(Debug, Clone, Default)]
 pub struct PNCounter {
     positive: GCounter,
@@ -111,7 +112,7 @@ impl PNCounter {
         Self::default()
     }
 
-    /// Adds one in the name of `replica`.
+    /// Adds 1 on behalf of `replica`.
     ///
     /// ```
     /// let mut stock = ex03::PNCounter::new();
@@ -122,7 +123,7 @@ impl PNCounter {
         self.positive.increment(replica);
     }
 
-    /// Takes one away in the name of `replica`.
+    /// Subtracts 1 on behalf of `replica`.
     ///
     /// ```
     /// let mut stock = ex03::PNCounter::new();
@@ -133,7 +134,7 @@ impl PNCounter {
         self.negative.increment(replica);
     }
 
-    /// Adds `n` in the name of `replica`.
+    /// Adds `n` on behalf of `replica`.
     ///
     /// ```
     /// let mut stock = ex03::PNCounter::new();
@@ -144,7 +145,7 @@ impl PNCounter {
         self.positive.increment_by(replica, n);
     }
 
-    /// Takes `n` away in the name of `replica`.
+    /// Subtracts `n` on behalf of `replica`.
     ///
     /// ```
     /// let mut stock = ex03::PNCounter::new();
@@ -155,7 +156,7 @@ impl PNCounter {
         self.negative.increment_by(replica, n);
     }
 
-    /// What was added less what was taken away; below zero if more was taken away.
+    /// Returns total increments minus total decrements, which may be negative.
     ///
     /// ```
     /// let mut stock = ex03::PNCounter::new();
@@ -164,13 +165,14 @@ impl PNCounter {
     /// assert_eq!(stock.value(), -3);
     /// ```
     pub fn value(&self) -> i64 {
-        // In two's complement this is exact whenever the difference fits, also for totals that do not.
+        // Wrapping subtraction is exact if the difference fits in an `i64`, even if the totals do
+        // not.
         self.positive.value().wrapping_sub(self.negative.value()).cast_signed()
     }
 }
 
 impl CRDT for PNCounter {
-    /// Merges either direction.
+    /// Merges the increment and decrement counters separately.
     fn merge(&mut self, other: &Self) {
         self.positive.merge(&other.positive);
         self.negative.merge(&other.negative);

@@ -1,9 +1,9 @@
-//! What all replicated types have in common.
+//! The trait shared by all replicated types.
 
-/// A state that can take in the state of another replica.
+/// A replicated state that can be merged with another replica's state.
 ///
-/// `merge` is a least upper bound: commutative, associative and idempotent. Hence states may be delivered in any order,
-/// late, and more than once; a lost one is made up for by any later one.
+/// `merge` is commutative, associative and idempotent, so states may be reordered, delayed or
+/// duplicated in transit. A later state includes all updates of a lost one.
 ///
 /// ```
 /// use ex03::{CRDT, GCounter};
@@ -21,6 +21,6 @@
 /// assert_eq!(replicas[0].value(), 1);
 /// ```
 pub trait CRDT: Clone {
-    /// Takes in everything that `other` has heard of.
+    /// Merges all updates in `other` into `self`.
     fn merge(&mut self, other: &Self);
 }

@@ -1,45 +1,53 @@
-//! Conflict-free replicated data types: replicas that everyone may write to, and that merge without asking anyone.
+//! Conflict-free replicated data types (CRDTs), whose replicas converge without coordination.
 //!
-//! # The idea
-//! Replicas of a shared object answer at once, also while the network is cut, if each takes writes on its own and hears
-//! of the others' later. What they then need is a *merge* for which neither order nor repetition matters: commutative,
-//! associative and idempotent. The states form a join semilattice, merging is its least upper bound, every write moves
-//! up in it, and replicas that have heard of the same writes are equal, however the news travelled (Shapiro, Preguiça,
-//! Baquero and Zawirski 2011, "Conflict-free Replicated Data Types", section 2: strong eventual consistency).
+//! # Overview
 //!
-//! Five types show the ways to get there. Counters give each replica a number of its own and merge by maximum. A register
-//! puts all writes in one total order, and the last one wins. A set tells insertions apart by tags and removes only those
-//! it has observed. A map is a register per key, and removing is one more write.
+//! Each replica accepts writes locally, even during a network partition, and merges other replicas'
+//! states later. Merging is commutative, associative and idempotent: it is the least upper bound in
+//! a join semilattice. Replicas that have seen the same writes are therefore equal, regardless of
+//! delivery order (Shapiro, Preguiça, Baquero and Zawirski 2011, "Conflict-free Replicated Data
+//! Types", section 2: strong eventual consistency).
 //!
-//! # The contract
-//! - [`CRDT::merge`] takes in the state of another replica. A clone is such a state on its way: a message.
-//! - [`GCounter`] only grows, [`PNCounter`] goes both ways.
-//! - [`LWWRegister`] holds the value of the write with the largest [`Timestamp`], [`LWWMap`] one for each key.
-//! - [`ORSet`] has the elements with an insertion that no removal has observed, each a [`Tagged`] value.
-//! - A [`ReplicaId`] belongs to one replica, for ever: two writers under one name are the one thing no merge can repair.
+//! Counters store one count per replica and merge by maximum. The register orders writes by
+//! timestamp and keeps the last. The set tags each insertion and removes only observed tags. The
+//! map has one register per key and treats removal as a write.
+//!
+//! # API
+//!
+//! - [`CRDT::merge`] merges another replica's state. Clone a state to send it as a message.
+//! - [`GCounter`] supports increments; [`PNCounter`] also supports decrements.
+//! - [`LWWRegister`] keeps the write with the largest [`Timestamp`]; [`LWWMap`] does so per key.
+//! - [`ORSet`] contains a value while at least one of its [`Tagged`] insertions has not been
+//!   removed.
+//! - A [`ReplicaId`] must never be shared or reused, or merging gives wrong results.
 //!
 //! # Invariants
-//! - Merging never loses a write: counts grow, timestamps grow, the tags that a set has heard of grow.
-//! - A write comes after every write that its replica had heard of: its timestamp is the larger one, its tag is new.
-//! - No two writes have the same timestamp, no two insertions the same tag.
-//! - What a merge gives depends on the two states only, not on who merges, when, or how often.
 //!
-//! # Cost
-//! With `r` replicas, counters merge in `O(r)`. A register is `O(1)`. Sets and maps of `n` entries merge in `O(n + r)`
-//! and answer `contains`, `insert`, `remove` in `O(1)`. The set keeps no tombstones: its size is that of its elements
-//! plus one number for each replica, whatever was removed before ([`ORSet`] says how). The map keeps one timestamp for
-//! each key that was ever written: a register cannot tell an old write from a new one without it.
+//! - Merging never decreases a count or timestamp, and never shrinks the set of observed tags.
+//! - A write is ordered after all writes that its replica has observed.
+//! - Write timestamps and insertion tags are unique.
+//! - The result of a merge depends only on the two states.
+//!
+//! # Complexity
+//!
+//! With `r` replicas, counters merge in `O(r)` and registers in `O(1)`. Sets and maps of `n`
+//! entries merge in `O(n + r)`; lookup, insertion and removal take `O(1)`. [`ORSet`] stores its
+//! elements and one counter per replica, with no tombstones. The map keeps a timestamp for every
+//! key ever written, to detect stale writes.
 //!
 //! # Common mistakes
-//! - Adding counters in `merge`: what two replicas had both heard of is counted twice.
-//! - Stamping writes with the clock on the wall alone: two writes within one tick have the same timestamp, and a clock
-//!   that is behind makes a replica lose against what it has just read.
-//! - Keeping the winner's timestamp as the only field: the next write is signed with somebody else's name.
-//! - Remembering removed *values*: they can never be inserted again. Removing concerns insertions.
-//! - Dropping removed entries without a trace: the next old state that is merged brings them back.
-//! - Applying the removals of the other replica, but not passing them on: a third replica brings the element back.
+//!
+//! - Adding counts in `merge`: shared increments are counted twice.
+//! - Using only the wall clock for timestamps: quick writes tie, and with a slow clock a new write
+//!   loses to the value it replaced.
+//! - Storing the local replica ID only in the timestamp: after a merge, writes use another
+//!   replica's ID.
+//! - Tracking removed *values* instead of removed insertions: a value can never be inserted again.
+//! - Keeping no record of removals: merging a stale state restores the entry.
+//! - Applying removals without propagating them: a third replica restores the element.
 //!
 //! # Example
+//!
 //! ```
 //! use ex03::{CRDT, ORSet};
 //!
@@ -48,11 +56,11 @@
 //! paris.insert("milk");
 //! tokyo.merge(&paris);
 //!
-//! // The network is cut. Tokyo removes what it has seen; Paris inserts the same value again.
+//! // During a partition, Tokyo removes the value while Paris inserts it again.
 //! tokyo.remove(&"milk");
 //! paris.insert("milk");
 //!
-//! // It is back: Tokyo's removal had not observed the second insertion, so that one stays, on both sides.
+//! // The removal did not observe the second insertion, so the value survives the merge.
 //! let message = paris.clone();
 //! paris.merge(&tokyo);
 //! tokyo.merge(&message);

@@ -5,23 +5,23 @@ use std::hash::Hash;
 
 use crate::{CRDT, LWWRegister, ReplicaId};
 
-/// A map in which the last write of a key wins, be it an insertion or a removal.
+/// A map in which the last insertion or removal of each key wins.
 ///
-/// # Why removed keys leave something behind
-/// Removing a key writes "nothing" into its register, and the register stays: an old state may still arrive with the
-/// value, and only the timestamp tells that it is old. The map therefore grows with the keys ever written, but not with
-/// the number of writes. Dropping such registers would be safe once *every* replica has merged the removal (it is then
-/// causally stable); nobody here knows who the replicas are, so none is dropped.
+/// # Tombstones
+///
+/// Removing a key clears its register but keeps the timestamp, so a stale state cannot restore the
+/// value. Memory therefore grows with the number of keys ever written. A tombstone could be dropped
+/// once every replica has merged it, but the map does not know the set of replicas.
 #[derive(Debug, Clone)]
 pub struct LWWMap<K: Clone + Eq + Hash, V: Clone> {
-    /// A register for each key that was ever written here or heard of. All of them write under `replica_id`.
+    /// One register per key ever written or merged. All use `replica_id` for local writes.
     entries: HashMap<K, LWWRegister<V>>,
-    /// In whose name this replica writes.
+    /// The local replica's ID.
     replica_id: ReplicaId,
 }
 
 impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {
-    /// An empty map of this replica.
+    /// Creates an empty map for `replica_id`.
     ///
     /// ```
     /// assert!(ex03::LWWMap::<String, u32>::new("A".to_string()).keys().is_empty());
@@ -45,7 +45,7 @@ impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {
         self.register(key).set(value);
     }
 
-    /// Writes that there is nothing under a key. A later insertion brings it back.
+    /// Removes `key` by writing a tombstone. The key can be inserted again.
     ///
     /// ```
     /// let mut map = ex03::LWWMap::new("A".to_string());
@@ -57,7 +57,7 @@ impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {
         self.register(key.clone()).clear();
     }
 
-    /// The value that the last write left under a key.
+    /// Returns the current value of `key`.
     ///
     /// ```
     /// let mut map = ex03::LWWMap::new("A".to_string());
@@ -92,7 +92,7 @@ impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {
         present.map(|(key, _)| key).collect()
     }
 
-    /// The register of a key, made when first needed: one that writes in the name of this replica.
+    /// Returns the register for `key`, creating it with the local replica ID if needed.
     fn register(&mut self, key: K) -> &mut LWWRegister<V> {
         self.entries
             .entry(key)
@@ -101,8 +101,8 @@ impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {
 }
 
 impl<K: Clone + Eq + Hash, V: Clone> CRDT for LWWMap<K, V> {
-    /// Merges the registers key by key. An unknown one is not copied as it is: it would go on writing under the name of
-    /// the other replica.
+    /// Merges the registers key by key. A new key gets a fresh register, because a clone would keep
+    /// the other replica's ID.
     fn merge(&mut self, other: &Self) {
         for (key, register) in &other.entries {
             self.register(key.clone()).merge(register);

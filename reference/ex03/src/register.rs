@@ -3,22 +3,22 @@
 use crate::timestamp::wall_clock;
 use crate::{CRDT, ReplicaId, Timestamp};
 
-/// A value that anyone may overwrite; of concurrent writes the one with the largest timestamp stays (Shapiro et al. 2011,
-/// "A comprehensive study of CRDTs", specification 8).
+/// A register that keeps the write with the largest timestamp (Shapiro et al. 2011, "A
+/// comprehensive study of CRDTs", specification 8).
 ///
-/// The other writes are lost. Where they must not be, keep all concurrent values and let the reader choose.
+/// Other concurrent writes are lost. Use a multi-value register if that is unacceptable.
 #[derive(Debug, Clone)]
 pub struct LWWRegister<T: Clone> {
-    /// What the winning write wrote: nothing, if it removed the value, or if there was no write.
+    /// The current value, or `None` if it was cleared or never set.
     value: Option<T>,
-    /// Of the winning write, by whomever. Its time is the largest that this register has heard of.
+    /// The largest timestamp seen, which may come from another replica.
     timestamp: Timestamp,
-    /// In whose name this replica writes; merging never changes it.
+    /// The local replica's ID. Merging never changes it.
     replica: ReplicaId,
 }
 
 impl<T: Clone> LWWRegister<T> {
-    /// A register of this replica that was never written.
+    /// Creates an empty register for `replica`.
     ///
     /// ```
     /// use ex03::LWWRegister;
@@ -33,7 +33,7 @@ impl<T: Clone> LWWRegister<T> {
         }
     }
 
-    /// Writes a value, with a timestamp above all that this register has heard of.
+    /// Writes a value with a timestamp larger than any this register has seen.
     ///
     /// ```
     /// use ex03::LWWRegister;
@@ -47,8 +47,8 @@ impl<T: Clone> LWWRegister<T> {
         self.write(Some(value));
     }
 
-    /// Takes the value away. That is a write like any other, and leaves its timestamp behind: without it, the next old
-    /// state would bring the value back.
+    /// Clears the value and advances the timestamp, so merging a stale state cannot restore the
+    /// value.
     pub(crate) fn clear(&mut self) {
         self.write(None);
     }
@@ -88,7 +88,8 @@ impl<T: Clone> LWWRegister<T> {
 }
 
 impl<T: Clone> CRDT for LWWRegister<T> {
-    /// The write with the larger timestamp wins. Equal timestamps are the same write; time 0, no write, loses to all.
+    /// Keeps the write with the larger timestamp. An unwritten register has time 0 and loses to any
+    /// write.
     fn merge(&mut self, other: &Self) {
         if self.timestamp < other.timestamp {
             self.value.clone_from(&other.value);

@@ -8,39 +8,39 @@ use crate::{CRDT, ReplicaId, Timestamp};
 /// One insertion of a value.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Tagged<T> {
-    /// What was inserted.
+    /// The inserted value.
     pub value: T,
-    /// Which insertion it is: no other one has this tag. Its time counts the insertions of its replica, from 1.
+    /// The unique tag of this insertion. Its `time` is a per-replica sequence number starting at 1.
     pub tag: Timestamp,
 }
 
-/// A set in which an insertion wins over removals that are concurrent with it.
+/// A set in which an insertion wins over concurrent removals.
 ///
-/// Every insertion has a tag of its own. Removing a value removes the tags that the replica has *observed*; an insertion
-/// elsewhere that it had not heard of has another tag, and stays (Shapiro et al. 2011, "A comprehensive study of CRDTs",
-/// specification 15).
+/// Each insertion has a unique tag. A removal deletes only the tags that the replica has
+/// *observed*, so concurrent insertions survive (Shapiro et al. 2011, "A comprehensive study of
+/// CRDTs", specification 15).
 ///
-/// # Why no tombstones
-/// The textbook set remembers removed tags for ever, so it grows with every insertion there ever was. This one need not
-/// (Bieniusa et al. 2012, "An optimized conflict-free replicated set"). A replica numbers its insertions 1, 2, 3.., and
-/// states travel whole, so what a state has heard of a replica is always its insertions up to some number: one number a
-/// replica says it all. A tag that a state has heard of and no longer holds was removed there. That is what a tombstone
-/// would say, without the tombstone.
+/// # Avoiding tombstones
 ///
-/// It also lets an insertion replace the tags that its value had at this replica: whoever hears of the new tag has heard
-/// of those. A value never holds more than one tag for each replica.
+/// The basic OR-Set stores removed tags forever. This one uses a version vector instead (Bieniusa
+/// et al. 2012, "An optimized conflict-free replicated set"). Replicas number their insertions
+/// consecutively and exchange whole states, so one counter per replica describes all observed
+/// insertions. A tag that was observed but is no longer stored must have been removed.
+///
+/// An insertion can also replace the value's existing tags, because any replica that observes the
+/// new tag has observed the old ones. Each value therefore has at most one tag per replica.
 #[derive(Debug, Clone)]
 pub struct ORSet<T: Clone + Eq + Hash> {
-    /// The insertions that no removal has observed, by value. No value is without tags.
+    /// The live tags of each value. No list is empty.
     elements: HashMap<T, Vec<Timestamp>>,
-    /// How many insertions of each replica were heard of, removed ones included. Every tag in `elements` is among them.
+    /// The version vector: the number of observed insertions per replica, including removed ones.
     heard: HashMap<ReplicaId, u64>,
-    /// In whose name this replica inserts.
+    /// The local replica's ID.
     replica_id: ReplicaId,
 }
 
 impl<T: Clone + Eq + Hash> ORSet<T> {
-    /// An empty set of this replica.
+    /// Creates an empty set for `replica_id`.
     ///
     /// ```
     /// assert!(ex03::ORSet::<u32>::new("A".to_string()).is_empty());
@@ -53,7 +53,8 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
         }
     }
 
-    /// Inserts a value. That is news also if the set has it: a concurrent removal has not observed this insertion.
+    /// Inserts a value. Creates a new tag even if the value is present, so it survives concurrent
+    /// removals.
     ///
     /// ```
     /// let mut set = ex03::ORSet::new("A".to_string());
@@ -70,7 +71,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
         self.elements.insert(value, vec![tag]);
     }
 
-    /// Removes all observed insertions of a value. Whether there were any.
+    /// Removes all observed insertions of `value`. Returns whether it was present.
     ///
     /// ```
     /// let mut set = ex03::ORSet::new("A".to_string());
@@ -82,7 +83,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
         self.elements.remove(value).is_some()
     }
 
-    /// Whether the set has a value.
+    /// Returns whether the set contains `value`.
     ///
     /// ```
     /// assert!(!ex03::ORSet::new("A".to_string()).contains(&"x"));
@@ -91,7 +92,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
         self.elements.contains_key(value)
     }
 
-    /// The values, each once.
+    /// Returns a copy of the values.
     ///
     /// ```
     /// let mut set = ex03::ORSet::new("A".to_string());
@@ -103,7 +104,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
         self.elements.keys().cloned().collect()
     }
 
-    /// How many values the set has, each counted once.
+    /// Returns the number of distinct values.
     ///
     /// ```
     /// let mut set = ex03::ORSet::new("A".to_string());
@@ -115,7 +116,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
         self.elements.len()
     }
 
-    /// Whether the set has no value.
+    /// Returns whether the set is empty.
     ///
     /// ```
     /// let mut set = ex03::ORSet::new("A".to_string());
@@ -126,17 +127,17 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
         self.elements.is_empty()
     }
 
-    /// Whether an insertion was heard of, be it removed since or not.
+    /// Returns whether the insertion `tag` was observed, even if it was later removed.
     fn has_heard_of(&self, tag: &Timestamp) -> bool {
         self.heard.get(&tag.replica).is_some_and(|count| tag.time <= *count)
     }
 
-    /// Whether an insertion was heard of and is not removed.
+    /// Returns whether `tag` is a live tag of `value`.
     fn holds(&self, value: &T, tag: &Timestamp) -> bool {
         self.elements.get(value).is_some_and(|tags| tags.contains(tag))
     }
 
-    /// The insertions of this set that `other` has not heard of.
+    /// Returns the live insertions that `other` has not observed.
     fn news_for(&self, other: &Self) -> Vec<Tagged<T>> {
         let insertions = self
             .elements
@@ -153,7 +154,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
 }
 
 impl<T: Clone + Eq + Hash> CRDT for ORSet<T> {
-    /// Drops what the other state has removed, takes in what it has inserted, and remembers having heard of all of it.
+    /// Applies the removals and insertions of `other`, then merges the version vectors.
     fn merge(&mut self, other: &Self) {
         self.elements.retain(|value, tags| {
             tags.retain(|tag| !other.has_heard_of(tag) || other.holds(value, tag));

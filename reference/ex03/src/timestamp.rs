@@ -1,21 +1,21 @@
-//! Timestamps: a total order on writes that no two writes share.
+//! Unique, totally ordered write timestamps.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// The name of a replica. It belongs to one replica only, and for ever.
+/// A replica ID. It must be unique and never reused.
 pub type ReplicaId = String;
 
-/// When a write happened, and where. Ordered by time, then by replica, so that writes of different replicas never tie.
+/// The timestamp of a write. Ordered by time, with the replica ID as a tiebreaker.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Timestamp {
-    /// The time: 0 before the first write. What it counts is for its user to say.
+    /// The logical time, or 0 before the first write. The unit depends on the CRDT.
     pub time: u64,
     /// The replica that wrote.
     pub replica: ReplicaId,
 }
 
 impl Timestamp {
-    /// The timestamp of a replica that has not written yet: before every write.
+    /// Creates a timestamp at time 0, which is ordered before every write.
     ///
     /// ```
     /// use ex03::Timestamp;
@@ -26,7 +26,7 @@ impl Timestamp {
         Self { time: 0, replica }
     }
 
-    /// Moves the time on by one.
+    /// Advances the time by 1.
     ///
     /// ```
     /// use ex03::Timestamp;
@@ -40,9 +40,10 @@ impl Timestamp {
         self.time += 1;
     }
 
-    /// The timestamp of a write of `replica` that has heard of this one, at `now` by the clock on the wall: not before
-    /// `now`, and in any case after this one. A clock that stands still, or is behind, cannot make a write lose against
-    /// what its writer had seen (the idea of hybrid clocks: Kulkarni et al. 2014, "Logical Physical Clocks", section 3).
+    /// Returns the timestamp for the next write by `replica`, with time `max(self.time + 1, now)`.
+    ///
+    /// The new write wins over `self` even if the wall clock `now` is stalled or slow, as in a
+    /// hybrid logical clock (Kulkarni et al. 2014, "Logical Physical Clocks", section 3).
     pub(crate) fn followed_by(&self, replica: &ReplicaId, now: u64) -> Self {
         let mut next = Self {
             time: self.time,
@@ -55,10 +56,10 @@ impl Timestamp {
     }
 }
 
-/// The time on the wall, in milliseconds since 1970; a clock set to before that tells nothing.
+/// Returns the milliseconds since the Unix epoch, or 0 if the system clock is set before it.
 ///
-/// The contract gives writes no time, so it is read here, in this one place. Nothing depends on it for convergence: it
-/// only makes the *last* writer the likely winner.
+/// The API takes no time argument, so the clock is read here. Convergence does not depend on it; it
+/// only makes the most recent write likely to win.
 pub(crate) fn wall_clock() -> u64 {
     let since_1970 = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since_1970.as_millis()).unwrap_or(u64::MAX)

@@ -1,14 +1,14 @@
-//! News on their way: each is passed on for about log n rounds, the least told first (SWIM, section 4.1).
+//! The gossip queue. Each update is sent for O(log n) rounds, least-sent first (SWIM, section 4.1).
 
 use std::collections::HashMap;
 
 use crate::{MemberId, MemberUpdate};
 
-/// News to pass on, the latest about each member.
+/// Updates waiting to be gossiped. Keeps only the latest update per member.
 #[derive(Debug, Default)]
 pub(crate) struct Rumours {
     rumours: HashMap<MemberId, Rumour>,
-    /// Numbers rumours in the order in which they were heard.
+    /// A sequence counter that records the arrival order of updates.
     heard: u64,
 }
 
@@ -19,14 +19,14 @@ struct Rumour {
     heard: u64,
 }
 
-/// In how many rounds a member of a cluster of so many passes on what it heard.
+/// Returns the number of rounds to gossip an update in a cluster of `cluster` members.
 fn rounds(cluster: usize) -> u32 {
-    // log2, rounded up, of one more than there are; twice, to survive a few losses.
+    // ceil(log2(cluster + 1)), doubled to tolerate message loss.
     2 * (usize::BITS - cluster.leading_zeros())
 }
 
 impl Rumours {
-    /// Something is to be passed on, in place of what was to be told of the same member.
+    /// Queues an update, replacing any queued update for the same member.
     pub(crate) fn hear(&mut self, update: MemberUpdate) {
         self.heard += 1;
         let rumour = Rumour {
@@ -37,7 +37,8 @@ impl Rumours {
         self.rumours.insert(rumour.update.id.clone(), rumour);
     }
 
-    /// Up to `most` updates for a round in a cluster of so many; those told often enough are forgotten.
+    /// Returns up to `most` updates for the next round. Drops updates that have reached the round
+    /// limit for `cluster` members.
     pub(crate) fn next(&mut self, most: usize, cluster: usize) -> Vec<MemberUpdate> {
         let limit = rounds(cluster);
         self.rumours.retain(|_, rumour| rumour.rounds < limit);

@@ -1,4 +1,4 @@
-//! Members of a cluster, and how the protocol is tuned.
+//! Member records and protocol configuration.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -8,47 +8,47 @@ use std::time::Instant;
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct MemberId(pub String);
 
-/// How a member is.
+/// The liveness state of a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum MemberState {
-    /// It answers.
+    /// The member is believed to be running.
     Alive,
-    /// It did not answer, and may refute that it failed.
+    /// The member missed a probe, but can still refute the suspicion.
     Suspect,
-    /// It failed.
+    /// The member was declared failed.
     Dead,
-    /// It left.
+    /// The member left voluntarily.
     Left,
 }
 
 impl MemberState {
-    /// Whether it takes part: it is probed and gossiped with.
+    /// Returns whether members in this state are active, that is, receive probes and gossip.
     pub(crate) fn takes_part(self) -> bool {
         matches!(self, Self::Alive | Self::Suspect)
     }
 }
 
-/// A number that only the member itself raises: of two stories about it, the one of the higher incarnation is newer.
+/// A version number that only the member itself increments. Updates with a higher number are newer.
 pub type Incarnation = u64;
 
-/// What is known of a member.
+/// The local record of a cluster member.
 #[derive(Debug, Clone)]
 pub struct Member {
-    /// Its name.
+    /// The member's ID.
     pub id: MemberId,
-    /// Where it is reached.
+    /// The member's network address.
     pub address: SocketAddr,
-    /// How it is.
+    /// The last known state.
     pub state: MemberState,
-    /// Since which of its incarnations.
+    /// The incarnation that `state` applies to.
     pub incarnation: Incarnation,
-    /// What it says of itself.
+    /// Key-value data published by the member.
     pub metadata: HashMap<String, String>,
-    /// When this was heard. For people only: no decision rests on it.
+    /// The time of the last update. Informational only; the protocol does not read it.
     pub last_update: Instant,
 }
 
-/// How the protocol is tuned.
+/// Protocol settings.
 #[derive(Debug, Clone)]
 pub struct GossipConfig {
     /// Time between two calls of `tick`, in ms.
@@ -57,13 +57,14 @@ pub struct GossipConfig {
     pub probe_timeout: u64,
     /// How many others are asked to probe a member that does not answer.
     pub indirect_probes: usize,
-    /// How many intervals a suspicion lasts, in a cluster of ten or fewer.
+    /// The suspicion timeout in probe intervals. Scaled by log10(n) in clusters of more than ten
+    /// members.
     pub suspicion_multiplier: u32,
-    /// How many members are gossiped with in a round.
+    /// The number of members to gossip to per round.
     pub fanout: usize,
-    /// How many updates a gossip has at most.
+    /// The maximum number of updates per gossip message.
     pub max_piggyback: usize,
-    /// How long members that are dead or left are kept, in ms.
+    /// How long to keep records of dead or departed members, in ms.
     pub dead_retention: u64,
 }
 

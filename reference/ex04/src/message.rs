@@ -1,4 +1,4 @@
-//! What members tell each other, and what they ask their surroundings to do.
+//! Protocol messages and the actions returned to the caller.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -6,61 +6,61 @@ use std::time::Duration;
 
 use crate::{Incarnation, Member, MemberId, MemberState};
 
-/// A message.
+/// A message between members.
 #[derive(Debug, Clone)]
 pub enum GossipMessage {
-    /// Are you there?
+    /// A direct probe.
     Ping {
-        /// Names the question.
+        /// The probe's sequence number.
         seq: u64,
-        /// Who asks.
+        /// The sender.
         from: MemberId,
     },
-    /// Yes, or: it is.
+    /// A direct or relayed response to a probe.
     Ack {
-        /// The question.
+        /// The sequence number of the acknowledged probe.
         seq: u64,
-        /// Who is there.
+        /// The probed member.
         from: MemberId,
     },
-    /// Is that member there? Ask it for me.
+    /// A request to probe `target` on the sender's behalf.
     PingReq {
-        /// Names the question.
+        /// The sequence number to use in the relayed `Ack`.
         seq: u64,
-        /// Who asks.
+        /// The sender.
         from: MemberId,
-        /// About whom.
+        /// The member to probe.
         target: MemberId,
     },
-    /// News.
+    /// A batch of membership updates.
     Gossip {
-        /// About members.
+        /// The updates to apply.
         updates: Vec<MemberUpdate>,
     },
-    /// All that is known.
+    /// The sender's full member list.
     Sync {
-        /// Of all members, the sender included.
+        /// All known members, including the sender.
         members: Vec<Member>,
     },
-    /// Tell me all that is known.
+    /// A request for the full member list.
     SyncRequest {
-        /// Who asks.
+        /// The sender.
         from: MemberId,
     },
 }
 
-/// News about a member.
+/// An update to a member's record.
 #[derive(Debug, Clone)]
 pub struct MemberUpdate {
-    /// Who.
+    /// The affected member.
     pub id: MemberId,
-    /// How it is.
+    /// The new state.
     pub state: MemberState,
-    /// Since which of its incarnations.
+    /// The incarnation that `state` applies to.
     pub incarnation: Incarnation,
-    /// Where it is reached, if that is said.
+    /// The new address, or `None` to keep the current one.
     pub address: Option<SocketAddr>,
-    /// What it says of itself, if that is said.
+    /// The new metadata, or `None` to keep the current metadata.
     pub metadata: Option<HashMap<String, String>>,
 }
 
@@ -76,30 +76,30 @@ impl From<&Member> for MemberUpdate {
     }
 }
 
-/// What the surroundings are to do.
+/// An action that the caller must perform.
 #[derive(Debug)]
 pub enum GossipAction {
     /// Send a message.
     Send {
-        /// Where to.
+        /// The destination address.
         to: SocketAddr,
-        /// What.
+        /// The message to send.
         message: GossipMessage,
     },
-    /// Call `handle_timer` later. A timer of the same name that runs is replaced.
+    /// Call `handle_timer` after a delay. Replaces any running timer with the same name.
     ScheduleTimer {
-        /// Its name.
+        /// The name to pass to `handle_timer`.
         name: String,
-        /// When.
+        /// The time until the timer fires.
         delay: Duration,
     },
-    /// Tell the application of a change.
+    /// Notify the application that a member's state changed.
     MembershipChange {
-        /// Who.
+        /// The affected member.
         member: MemberId,
-        /// How it was.
+        /// The previous state, or `Dead` for a new member.
         old_state: MemberState,
-        /// How it is.
+        /// The new state.
         new_state: MemberState,
     },
 }

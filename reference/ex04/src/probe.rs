@@ -1,4 +1,4 @@
-//! Whom to probe next, and which answers are awaited (SWIM, sections 3.1 and 4.3).
+//! Probe target selection and tracking of pending probes (SWIM, sections 3.1 and 4.3).
 
 use std::collections::{BTreeMap, HashMap};
 use std::net::SocketAddr;
@@ -8,37 +8,38 @@ use rand::seq::SliceRandom;
 
 use crate::MemberId;
 
-/// An answer that is awaited.
+/// A probe that has not been acknowledged yet.
 #[derive(Debug)]
 pub(crate) enum Awaited {
-    /// To a probe of our own.
+    /// A probe started by the local member.
     Own(MemberId),
-    /// To a probe for somebody else: where it is to go, and which question it answers there.
+    /// A probe sent on behalf of another member.
     Relayed {
-        /// About whom.
+        /// The probed member.
         target: MemberId,
-        /// Who asked.
+        /// The address to relay the `Ack` to.
         asker: SocketAddr,
-        /// Its question.
+        /// The requester's sequence number.
         seq: u64,
     },
 }
 
-/// Probes in turn: each member once, in an order drawn anew for each turn, so that nobody waits longer than two turns.
+/// Selects probe targets round-robin, reshuffling after each pass. Every active member is probed
+/// within two passes.
 #[derive(Debug, Default)]
 pub(crate) struct Prober {
     turn: Vec<MemberId>,
     seq: u64,
     awaited: BTreeMap<u64, Awaited>,
-    /// Members whose probe was not answered yet, with the questions that ask for it.
+    /// The sequence number of the pending local probe for each target.
     open: HashMap<MemberId, u64>,
 }
 
-/// No more answers for others are awaited at a time: old ones will not come any more.
+/// The maximum number of pending probes. Beyond it, the oldest is assumed lost and dropped.
 const MOST: usize = 1024;
 
 impl Prober {
-    /// Whom to probe next, of these; `takes_part` tells who still does.
+    /// Returns the next probe target, skipping members for which `takes_part` is false.
     pub(crate) fn next(
         &mut self,
         active: &[MemberId],
@@ -60,11 +61,11 @@ impl Prober {
         }
     }
 
-    /// The number of a question whose answer is awaited.
+    /// Registers a pending probe and returns its sequence number.
     pub(crate) fn ask(&mut self, awaited: Awaited) -> u64 {
         self.seq += 1;
         if let Awaited::Own(target) = &awaited {
-            // A new probe takes the place of the last one.
+            // A new probe replaces any pending probe of the same target.
             if let Some(old) = self.open.insert(target.clone(), self.seq) {
                 self.awaited.remove(&old);
             }
@@ -76,7 +77,7 @@ impl Prober {
         self.seq
     }
 
-    /// An answer came: what it answers.
+    /// Removes and returns the pending probe that matches an `Ack`, if any.
     pub(crate) fn answered(&mut self, seq: u64, from: &MemberId) -> Option<Awaited> {
         let (Awaited::Own(target) | Awaited::Relayed { target, .. }) = self.awaited.get(&seq)?;
         if target != from {
@@ -86,12 +87,12 @@ impl Prober {
         self.awaited.remove(&seq)
     }
 
-    /// The question about a member that is not answered, if there is one.
+    /// Returns the sequence number of the pending local probe of `target`, if any.
     pub(crate) fn unanswered(&self, target: &MemberId) -> Option<u64> {
         self.open.get(target).copied()
     }
 
-    /// Nobody waits for an answer of a member any more.
+    /// Cancels the pending local probe of `target`.
     pub(crate) fn give_up(&mut self, target: &MemberId) {
         if let Some(seq) = self.open.remove(target) {
             self.awaited.remove(&seq);

@@ -1,4 +1,4 @@
-//! A member: what it does when something arrives, and when time passes.
+//! The protocol state machine: message and timer handling for one member.
 
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -15,18 +15,19 @@ use crate::probe::{Awaited, Prober};
 use crate::roster::Roster;
 use crate::{GossipAction, GossipConfig, GossipMessage, Member, MemberId, MemberState, MemberUpdate};
 
-/// The timer of a probe: no answer came.
+/// Timer name prefix for the direct probe timeout.
 const PROBE: &str = "probe_timeout_";
-/// The timer of the questions to others: no answer came that way either.
+/// Timer name prefix for the indirect probe timeout.
 const INDIRECT: &str = "indirect_timeout_";
-/// The timer of a suspicion: it was not refuted.
+/// Timer name prefix for declaring a suspected member dead.
 const SUSPICION: &str = "suspicion_timeout_";
-/// The timer of a member that is gone: it is forgotten.
+/// Timer name prefix for removing a dead or departed member.
 const RETENTION: &str = "retention_timeout_";
 
-/// Draws members to talk to.
+/// Selects random peers.
 pub trait MemberSelector {
-    /// Up to `count` different members that take part, at random: none of `exclude`, and not the local one.
+    /// Returns up to `count` distinct random members that are alive or suspected, excluding the
+    /// local member and those in `exclude`.
     fn select_random(&self, exclude: &HashSet<MemberId>, count: usize) -> Vec<MemberId>;
 }
 
@@ -42,10 +43,10 @@ pub struct GossipProtocol {
 }
 
 impl GossipProtocol {
-    /// A member that knows nobody.
+    /// Creates a member with no known peers.
     #[must_use]
     pub fn new(self_id: MemberId, self_addr: SocketAddr, config: GossipConfig) -> Self {
-        // Different for each member, the same in each run.
+        // Seed the RNG from the ID, so that members differ but runs are reproducible.
         let mut hasher = DefaultHasher::new();
         self_id.hash(&mut hasher);
         let local = Member {
@@ -66,7 +67,7 @@ impl GossipProtocol {
         }
     }
 
-    /// Asks members at some addresses for all that they know.
+    /// Requests the full member list from each seed address.
     pub fn bootstrap(&mut self, seeds: Vec<SocketAddr>) -> Vec<GossipAction> {
         let ask = |to| GossipAction::Send {
             to,
@@ -77,7 +78,7 @@ impl GossipProtocol {
         seeds.into_iter().map(ask).collect()
     }
 
-    /// A probe interval has passed: probes the next member and passes on what is new.
+    /// Probes the next member and gossips queued updates. Call once per probe interval.
     pub fn tick(&mut self) -> Vec<GossipAction> {
         if self.local.state == MemberState::Left {
             return Vec::new();
@@ -92,7 +93,7 @@ impl GossipProtocol {
         actions
     }
 
-    /// A message arrived from an address.
+    /// Handles a message received from the address `from`.
     pub fn handle_message(&mut self, from: SocketAddr, message: GossipMessage) -> Vec<GossipAction> {
         let mut actions = Vec::new();
         match message {
@@ -132,7 +133,7 @@ impl GossipProtocol {
         actions
     }
 
-    /// A timer ran out. One that has lost its reason does nothing.
+    /// Handles an expired timer. Ignores timers that no longer apply.
     pub fn handle_timer(&mut self, timer_name: &str) -> Vec<GossipAction> {
         let mut actions = Vec::new();
         let of = |prefix| timer_name.strip_prefix(prefix).map(|id| MemberId(id.to_owned()));
@@ -154,14 +155,14 @@ impl GossipProtocol {
         actions
     }
 
-    /// Changes what this member says of itself, and tells.
+    /// Sets a metadata entry of the local member and gossips the change.
     pub fn update_metadata(&mut self, key: String, value: String) -> Vec<GossipAction> {
         self.local.metadata.insert(key, value);
         self.local.incarnation += 1;
         self.announce(self.local.address)
     }
 
-    /// Leaves, and tells.
+    /// Marks the local member as `Left` and gossips the change.
     pub fn leave(&mut self) -> Vec<GossipAction> {
         self.local.state = MemberState::Left;
         self.announce(self.local.address)
@@ -180,7 +181,7 @@ impl GossipProtocol {
         self.roster.all().collect()
     }
 
-    /// How many members are alive, as `alive_members` counts.
+    /// Returns the number of alive members, excluding the local one.
     #[must_use]
     pub fn cluster_size(&self) -> usize {
         self.alive_members().len()
@@ -192,7 +193,7 @@ impl GossipProtocol {
         self.member(id).is_some_and(|member| member.state == MemberState::Alive)
     }
 
-    /// What a member says of itself.
+    /// Returns a member's metadata, or `None` if the member is unknown.
     #[must_use]
     pub fn get_metadata(&self, id: &MemberId) -> Option<&HashMap<String, String>> {
         self.member(id).map(|member| &member.metadata)
@@ -220,7 +221,7 @@ impl GossipProtocol {
         actions.push(timer(PROBE, target, Duration::from_millis(self.config.probe_timeout)));
     }
 
-    /// Probes a member for somebody else; the answer is passed on when it comes.
+    /// Probes `target` on behalf of `asker`. The `Ack` is relayed when it arrives.
     fn probe_for(&mut self, asker: SocketAddr, seq: u64, target: &MemberId, actions: &mut Vec<GossipAction>) {
         if *target == self.local.id {
             let from = self.local.id.clone();
@@ -237,7 +238,8 @@ impl GossipProtocol {
         }
     }
 
-    /// No direct answer: others are asked, and if there are none the member is suspected.
+    /// Starts indirect probes after a direct probe times out. Suspects `target` immediately if no
+    /// other member is available.
     fn probe_timed_out(&mut self, target: &MemberId, actions: &mut Vec<GossipAction>) {
         let Some(seq) = self.prober.unanswered(target) else {
             return;
@@ -267,7 +269,7 @@ impl GossipProtocol {
         }
     }
 
-    /// Decides on a member: that is news as if it had been heard.
+    /// Sets the state of `target`, using the same code path as a received update.
     fn declare(&mut self, target: &MemberId, state: MemberState, actions: &mut Vec<GossipAction>) {
         if let Some(member) = self.roster.get(target) {
             let update = MemberUpdate {
@@ -278,7 +280,7 @@ impl GossipProtocol {
         }
     }
 
-    /// Hears news about somebody, perhaps about the local member.
+    /// Handles a received update. Refutes it if it marks the local member as suspected or dead.
     fn hear(&mut self, update: &MemberUpdate, from: SocketAddr, actions: &mut Vec<GossipAction>) {
         if update.id != self.local.id {
             self.take(update, actions);
@@ -291,7 +293,8 @@ impl GossipProtocol {
         }
     }
 
-    /// Takes news into the roster, passes them on, and starts the timers that they need.
+    /// Applies an update if it is newer, queues it for gossip and starts any timer for the new
+    /// state.
     fn take(&mut self, update: &MemberUpdate, actions: &mut Vec<GossipAction>) {
         let Some(change) = self.roster.take(update) else {
             return;
@@ -302,7 +305,7 @@ impl GossipProtocol {
         if change.old != Some(change.new) {
             actions.push(GossipAction::MembershipChange {
                 member: update.id.clone(),
-                // A newcomer was nothing; dead comes closest.
+                // A new member has no previous state; `Dead` is the closest match.
                 old_state: change.old.unwrap_or(MemberState::Dead),
                 new_state: change.new,
             });
@@ -318,19 +321,21 @@ impl GossipProtocol {
         }
     }
 
-    /// How many take part, this member included.
+    /// Returns the number of active members, including the local one.
     fn everybody(&self) -> usize {
         self.roster.active().len() + 1
     }
 
-    /// How long a suspicion lasts: longer in a larger cluster, where a refutation takes longer to arrive.
+    /// Returns the suspicion timeout. It grows with cluster size, because refutations take longer
+    /// to spread.
     fn suspicion(&self) -> Duration {
         let members = self.everybody() as f64;
         let interval = Duration::from_millis(self.config.probe_interval);
         (interval * self.config.suspicion_multiplier).mul_f64(members.log10().max(1.0))
     }
 
-    /// Tells about the local member at once; to `otherwise` if nobody is known.
+    /// Gossips the local member's record immediately. Sends it to `otherwise` if no peer is
+    /// available.
     fn announce(&mut self, otherwise: SocketAddr) -> Vec<GossipAction> {
         self.local.last_update = Instant::now();
         let update = MemberUpdate::from(&self.local);
@@ -344,7 +349,7 @@ impl GossipProtocol {
         actions
     }
 
-    /// Sends updates to as many members as a round reaches.
+    /// Sends `updates` to up to `fanout` random members.
     fn spread(&self, updates: &[MemberUpdate], actions: &mut Vec<GossipAction>) {
         if updates.is_empty() {
             return;
@@ -360,7 +365,7 @@ impl GossipProtocol {
 impl MemberSelector for GossipProtocol {
     fn select_random(&self, exclude: &HashSet<MemberId>, count: usize) -> Vec<MemberId> {
         let active = self.roster.active();
-        // A few more than needed, so that those excluded leave enough; no walk over all members.
+        // Oversample to allow for excluded members, which avoids scanning the whole list.
         let drawn = active.len().min(count.saturating_add(exclude.len()));
         index::sample(&mut *self.rng.borrow_mut(), active.len(), drawn)
             .into_iter()

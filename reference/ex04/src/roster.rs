@@ -1,4 +1,4 @@
-//! Who is known, and which news is newer (SWIM, section 4.2).
+//! The membership table and update precedence rules (SWIM, section 4.2).
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -6,26 +6,26 @@ use std::time::Instant;
 
 use crate::{Member, MemberId, MemberState, MemberUpdate};
 
-/// The other members, by name and in a list to draw from.
+/// The remote members, indexed by ID, with a list of active members for random sampling.
 #[derive(Debug, Default)]
 pub(crate) struct Roster {
     members: HashMap<MemberId, Member>,
-    /// Names of members that take part. Unordered: removal swaps.
+    /// IDs of alive and suspected members. Unordered, because removal uses `swap_remove`.
     active: Vec<MemberId>,
     places: HashMap<MemberId, usize>,
 }
 
-/// What an update changed.
+/// The state transition caused by an update.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Change {
-    /// How the member was before; a newcomer was nothing.
+    /// The previous state, or `None` for a new member.
     pub old: Option<MemberState>,
-    /// How it is.
+    /// The new state.
     pub new: MemberState,
 }
 
-/// Whether an update is newer than what is known. On equal incarnations the worse story wins, since only the member itself can
-/// raise the number and so refute it.
+/// Returns whether `update` overrides `known`. At equal incarnations the more severe state wins, so
+/// only the member itself can refute it, by raising its incarnation.
 fn is_news(known: &Member, update: &MemberUpdate) -> bool {
     use MemberState::{Alive, Dead, Left, Suspect};
     let (new, old) = (update.incarnation, known.incarnation);
@@ -39,7 +39,7 @@ fn is_news(known: &Member, update: &MemberUpdate) -> bool {
 }
 
 impl Roster {
-    /// What is known of a member.
+    /// Returns the record of member `id`.
     pub(crate) fn get(&self, id: &MemberId) -> Option<&Member> {
         self.members.get(id)
     }
@@ -49,12 +49,13 @@ impl Roster {
         self.members.values()
     }
 
-    /// The names of members that take part.
+    /// Returns the IDs of alive and suspected members.
     pub(crate) fn active(&self) -> &[MemberId] {
         &self.active
     }
 
-    /// Takes an update if it is news. Who is not known and does not take part is not worth knowing.
+    /// Applies `update` if it overrides the current record. Adds an unknown member only if it is
+    /// active and has an address.
     pub(crate) fn take(&mut self, update: &MemberUpdate) -> Option<Change> {
         let change = match self.members.get_mut(&update.id) {
             Some(known) => {
@@ -89,7 +90,7 @@ impl Roster {
         Some(change)
     }
 
-    /// Forgets a member.
+    /// Removes a member.
     pub(crate) fn remove(&mut self, id: &MemberId) {
         self.members.remove(id);
         self.list(id, false);
@@ -107,7 +108,7 @@ impl Roster {
         self.members.insert(update.id.clone(), member);
     }
 
-    /// Keeps the list of those that take part.
+    /// Adds `id` to the active list or removes it, depending on `takes_part`.
     fn list(&mut self, id: &MemberId, takes_part: bool) {
         match (self.places.get(id).copied(), takes_part) {
             (None, true) => {

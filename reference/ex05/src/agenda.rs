@@ -1,11 +1,11 @@
-//! What is to be done when: locks by time, the earliest first.
+//! A priority queue of lock deadlines.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
 
 use crate::{FencingToken, LockId};
 
-/// Appointments with locks. The token tells those of the same moment apart, as it belongs to one lock alone.
+/// Lock IDs ordered by deadline. The unique fencing token distinguishes equal deadlines.
 #[derive(Debug, Default)]
 pub(crate) struct Agenda {
     appointments: BTreeMap<(Instant, FencingToken), LockId>,
@@ -20,7 +20,7 @@ impl Agenda {
         self.appointments.remove(&(at, token));
     }
 
-    /// Takes out the earliest appointment whose time has come.
+    /// Removes the earliest entry and returns its lock ID, if it is due at `now`.
     pub(crate) fn next_due(&mut self, now: Instant) -> Option<LockId> {
         let first = self.appointments.first_entry()?;
         let (at, _) = first.key();

@@ -1,4 +1,4 @@
-//! Clients that need not think of their leases: a guard holds its lock as long as it lives.
+//! A client whose locks are renewed automatically until their guards are dropped.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -13,7 +13,7 @@ pub struct LockClient {
     client_id: ClientId,
 }
 
-/// A lock that is held until this is dropped, as long as the service ticks.
+/// Holds a lock until dropped. Renewal requires regular calls to [`LockService::tick`].
 #[derive(Debug)]
 pub struct LockGuard {
     shared: Shared,
@@ -23,16 +23,17 @@ pub struct LockGuard {
 }
 
 impl LockClient {
-    /// A client of this name.
+    /// Creates a client with the given ID.
     pub fn new(client_id: ClientId) -> Self {
         Self { client_id }
     }
 
-    /// Takes a lock if it is free, to be renewed by [`LockService::tick`] until the guard is dropped.
+    /// Acquires a lock without waiting. [`LockService::tick`] renews it until the guard is dropped.
     ///
     /// # Errors
-    /// [`LockError::Timeout`] if somebody holds the lock, as this does not wait; [`LockError::LeaseTooLong`] beyond the
-    /// configured maximum.
+    ///
+    /// - [`LockError::Timeout`] if the lock is already held.
+    /// - [`LockError::LeaseTooLong`] if the duration exceeds the configured maximum.
     pub fn acquire_with_auto_renew(
         &self,
         service: &mut LockService,
@@ -61,17 +62,17 @@ impl LockClient {
 }
 
 impl LockGuard {
-    /// The token of the grant, to be shown with everything that is done under the lock.
+    /// Returns the fencing token to send with every operation that the lock protects.
     pub fn fencing_token(&self) -> FencingToken {
         self.fencing_token
     }
 
-    /// Which lock.
+    /// Returns the lock's ID.
     pub fn lock_id(&self) -> &LockId {
         &self.lock_id
     }
 
-    /// What remains of the lease; nothing if the lock was lost.
+    /// Returns the remaining lease time, or zero if the lock was lost.
     pub fn time_remaining(&self) -> Duration {
         let now = Instant::now();
         let table = self.shared.table();
@@ -83,7 +84,7 @@ impl LockGuard {
 }
 
 impl Drop for LockGuard {
-    /// Frees the lock. If it was lost in the meantime and belongs to somebody else, it is refused, and rightly so.
+    /// Releases the lock. Has no effect if the lease expired and the lock was acquired again.
     fn drop(&mut self) {
         let mut table = self.shared.table();
         let _ = table.release(&self.lock_id, &self.client_id, self.fencing_token, Instant::now());

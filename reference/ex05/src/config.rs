@@ -1,17 +1,17 @@
-//! What the owner of a service decides.
+//! Lock service configuration.
 
 use std::time::Duration;
 
 /// The settings of a lock service; times are in milliseconds.
 #[derive(Debug, Clone)]
 pub struct LockServiceConfig {
-    /// What a lease lasts if its client does not say.
+    /// The lease duration used when the client specifies none.
     pub default_lease_duration: u64,
-    /// What a client may ask for at most.
+    /// The longest lease that a client may request.
     pub max_lease_duration: u64,
-    /// The least time between two looks of [`tick`](crate::LockService::tick) for expired locks.
+    /// The minimum time between scans for expired locks in [`tick`](crate::LockService::tick).
     pub cleanup_interval: u64,
-    /// The last part of a lease in which it should be renewed, as a fraction of the whole.
+    /// The fraction of the lease that remains when renewal becomes due.
     pub renewal_margin: f64,
 }
 
@@ -35,7 +35,8 @@ impl LockServiceConfig {
         Duration::from_millis(self.cleanup_interval)
     }
 
-    /// The last part of a lease. A fraction that is none counts as the nearest one that is.
+    /// Returns how long before expiry `lease` is due for renewal. Clamps `renewal_margin` to
+    /// `0.0..=1.0` and treats NaN as 0.
     pub(crate) fn margin(&self, lease: Duration) -> Duration {
         let fraction = if self.renewal_margin > 0.0 {
             self.renewal_margin.min(1.0)

@@ -1,36 +1,37 @@
-//! Why a service refuses.
+//! Lock service errors.
 
 use crate::{ClientId, LockId};
 
-/// The reasons for which an operation changes nothing.
+/// An error from a lock operation. The failed operation has no effect.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LockError {
-    /// Nobody holds the lock, and the token was never given to anybody.
+    /// The lock does not exist. `release` returns this only for a token that was never issued.
     #[error("Lock not found: {0}")]
     NotFound(LockId),
-    /// Somebody else holds the lock.
+    /// Another client holds the lock.
     #[error("Lock not held by client: {0}")]
     NotHolder(ClientId),
-    /// The lease is over.
+    /// The lease has expired.
     #[error("Lock expired")]
     Expired,
-    /// The client holds the lock, but by another token.
+    /// The client holds the lock, but supplied the wrong token.
     #[error("Invalid fencing token: expected >= {expected}, got {actual}")]
     InvalidFencingToken {
-        /// The token by which the lock is held.
+        /// The lock's current token.
         expected: u64,
-        /// The token that was shown.
+        /// The supplied token.
         actual: u64,
     },
-    /// A lease may not last that long.
+    /// The requested lease exceeds the configured maximum.
     #[error("Lease duration exceeds maximum: {requested}ms > {max}ms")]
     LeaseTooLong {
-        /// What was asked for, in milliseconds.
+        /// The requested duration, in milliseconds.
         requested: u64,
-        /// What may be asked for, in milliseconds.
+        /// The maximum duration, in milliseconds.
         max: u64,
     },
-    /// The lock was not free in the time that the client could wait; a guard does not wait at all.
+    /// The lock could not be acquired in time. `acquire_with_auto_renew` returns this without
+    /// waiting.
     #[error("Operation timeout")]
     Timeout,
 }

@@ -1,35 +1,38 @@
-//! A lock service for a distributed system: leases that end by themselves, and tokens that unmask who was too late.
+//! A distributed lock service with expiring leases and fencing tokens.
 //!
-//! # The idea
+//! # Overview
 //!
-//! A lock that is held until it is released is held for ever when its holder dies. So a distributed lock is granted for
-//! a time only, a *lease* (Gray and Cheriton, *Leases*, SOSP 1989, section 2): a client that wants it for longer renews
-//! it, and the lock of a client that fell silent becomes free.
+//! A lock without a timeout is never released if its holder crashes. Locks are therefore granted
+//! for a limited time, called a *lease* (Gray and Cheriton, *Leases*, SOSP 1989, section 2). The
+//! holder must renew the lease to keep the lock.
 //!
-//! But the client may be alive, and only slow: stopped by a page fault or cut off from the network, it wakes up after
-//! its lease ended and writes to the storage as if nothing had happened. No lease prevents that. The *fencing token*
-//! does: each grant carries a number greater than all before it, the client shows it with each write, and storage that
-//! has seen a greater number refuses (Burrows, *The Chubby lock service*, OSDI 2006, section 2.4, "sequencers";
-//! Kleppmann, *Designing Data-Intensive Applications*, chapter 8, "The leader and the lock").
+//! A paused or partitioned client can still write to storage after its lease expires. *Fencing
+//! tokens* prevent this: each acquisition gets a higher number, the client sends it with every
+//! write, and storage rejects tokens lower than one it has seen (Burrows, *The Chubby lock
+//! service*, OSDI 2006, section 2.4, "sequencers"; Kleppmann, *Designing Data-Intensive
+//! Applications*, chapter 8, "The leader and the lock").
 //!
-//! # The contract
+//! # API
 //!
-//! - [`LockService::try_acquire`] grants a free lock, with a new token, or says who holds it and until when.
-//! - [`LockService::renew`] and [`LockService::release`] want the holder and its token, both.
-//! - A lock whose lease is over is held by nobody, whether or not somebody has tidied up:
-//!   [`LockService::is_valid`], the lists and the next acquisition all look at the clock.
-//! - [`LockService::cleanup_expired`] and [`LockService::tick`] tell each expiry once; `tick` also warns before it.
-//! - [`LockClient::acquire_with_auto_renew`] gives a [`LockGuard`], whose lock is renewed by `tick` as long as the
-//!   guard lives, and released when it is dropped.
+//! - [`LockService::try_acquire`] grants a free lock with a new token, or returns the current
+//!   holder and expiry time.
+//! - [`LockService::renew`] and [`LockService::release`] require both the holder's ID and its
+//!   token.
+//! - An expired lock is free even before cleanup: [`LockService::is_valid`], listing and
+//!   acquisition all check the expiry time.
+//! - [`LockService::cleanup_expired`] and [`LockService::tick`] report each expiry once. `tick`
+//!   also warns before expiry.
+//! - [`LockClient::acquire_with_auto_renew`] returns a [`LockGuard`]. `tick` renews its lock, and
+//!   dropping it releases the lock.
 //!
 //! # Invariants
 //!
-//! - The tokens of all locks together are strictly increasing; none is given twice.
-//! - A lock has at most one holder at any moment: the one whose lease is not over.
-//! - Each lock of the table is entered in the agenda of deadlines exactly once, at the end of its lease.
-//! - All state is behind one mutex, and each operation takes it once: an operation happens at one moment.
+//! - Tokens increase strictly across all locks.
+//! - A lock has at most one holder with an unexpired lease.
+//! - Each lock has exactly one entry in the deadline queue, at its expiry time.
+//! - Operations are atomic, because one mutex protects all state and each operation locks it once.
 //!
-//! # Cost
+//! # Complexity
 //!
 //! | operation | cost with n locks |
 //! |---|---|
@@ -40,12 +43,12 @@
 //!
 //! # Common mistakes
 //!
-//! - Counting tokens per lock, or starting again after a release: a token then says nothing about who came later.
-//! - Believing the table instead of the clock: until the next cleanup an expired lock would still be valid.
-//! - Releasing by name alone: a client whose lease was over frees the lock of its successor.
-//! - Reviving an expired lock by `renew`: somebody else may have held it in between.
-//! - Erasing the deadline of a lock only when it is due, not when it is renewed or released: the old deadline then ends
-//!   the new lease.
+//! - Using a token counter per lock, or resetting it on release: tokens no longer order
+//!   acquisitions.
+//! - Not checking the expiry time: an expired lock stays valid until the next cleanup.
+//! - Releasing by lock ID alone: a client with an expired lease can release the next holder's lock.
+//! - Renewing an expired lock: another client may have held it in between.
+//! - Keeping the old deadline after a renewal or release: it then expires the new lease.
 //!
 //! # Example
 //!

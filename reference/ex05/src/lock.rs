@@ -1,4 +1,4 @@
-//! Locks as their clients see them.
+//! Public types that describe locks.
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -9,65 +9,65 @@ pub type LockId = String;
 /// The name of a client, unique in the distributed system.
 pub type ClientId = String;
 
-/// The number of a grant: greater than that of every grant before it.
+/// A number that increases with every lock acquisition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FencingToken(pub u64);
 
-/// What can be said of a lock that is held.
+/// Information about a held lock.
 #[derive(Debug, Clone)]
 pub struct LockInfo {
-    /// Which lock.
+    /// The lock's ID.
     pub lock_id: LockId,
-    /// Who holds it.
+    /// The client that holds the lock.
     pub holder: ClientId,
-    /// By which grant.
+    /// The token issued for this acquisition.
     pub fencing_token: FencingToken,
-    /// Since when.
+    /// The acquisition time.
     pub acquired_at: Instant,
-    /// Until when, if it is not renewed.
+    /// The time at which the lease expires unless renewed.
     pub expires_at: Instant,
-    /// What the holder wanted to be known.
+    /// Key-value data supplied by the holder.
     pub metadata: HashMap<String, String>,
 }
 
 impl LockInfo {
-    /// Whether the lock is held at this moment: at its end, a lease is over. What stands in a table does not matter.
+    /// Returns whether the lease is valid at `now`. It is already expired at exactly `expires_at`.
     pub(crate) fn is_in_force(&self, now: Instant) -> bool {
         now < self.expires_at
     }
 }
 
-/// The answer to a client that asked for a lock.
+/// The result of trying to acquire a lock.
 #[derive(Debug, Clone)]
 pub enum AcquireResult {
-    /// It is the client's now.
+    /// The client acquired the lock.
     Acquired {
-        /// To be shown with everything that is done under the lock.
+        /// The token to send with every operation that the lock protects.
         fencing_token: FencingToken,
         /// The end of the lease, if it is not renewed.
         expires_at: Instant,
     },
-    /// Somebody holds it.
+    /// The lock is already held.
     AlreadyHeld {
-        /// Who.
+        /// The current holder.
         holder: ClientId,
-        /// Until when, if it is not renewed.
+        /// The time at which the lease expires unless renewed.
         expires_at: Instant,
     },
-    /// The client stands in a queue. A service that never blocks, as this one, never answers so.
+    /// The client is queued for the lock. This non-blocking service never returns this variant.
     Waiting {
-        /// How many clients come before it.
+        /// The number of clients ahead in the queue.
         position_in_queue: usize,
     },
 }
 
-/// What a client keeps of a lock that it acquired.
+/// A client's record of an acquired lock.
 #[derive(Debug, Clone)]
 pub struct LockHandle {
-    /// Which lock.
+    /// The lock's ID.
     pub lock_id: LockId,
-    /// By which grant.
+    /// The token issued for this acquisition.
     pub fencing_token: FencingToken,
-    /// Until when, as far as the client knows.
+    /// The last expiry time known to the client.
     pub expires_at: Instant,
 }

@@ -1,4 +1,4 @@
-//! The service: the table behind a mutex, and the clock.
+//! The public service, which wraps the lock table in a mutex and supplies the current time.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,33 +13,33 @@ pub struct LockService {
     shared: Shared,
 }
 
-/// What [`LockService::tick`] has to tell.
+/// An event returned by [`LockService::tick`].
 #[derive(Debug, Clone)]
 pub enum LockServiceEvent {
-    /// The lease of a lock is over; told once.
+    /// A lease expired. Reported once.
     LockExpired {
-        /// Which lock.
+        /// The expired lock.
         lock_id: LockId,
-        /// Who held it.
+        /// The former holder.
         holder: ClientId,
     },
-    /// The last part of a lease has begun; told once for each grant and each renewal.
+    /// A lease is due for renewal. Reported once per acquisition or renewal.
     LockExpiringSoon {
-        /// Which lock.
+        /// The expiring lock.
         lock_id: LockId,
-        /// Who should renew it.
+        /// The client that should renew the lease.
         holder: ClientId,
-        /// What remains of the lease.
+        /// The time until expiry.
         remaining: Duration,
     },
 }
 
-/// The table, of the service and its guards together.
+/// The lock table, shared between the service and its guards.
 #[derive(Debug, Clone)]
 pub(crate) struct Shared(Arc<Mutex<Table>>);
 
 impl LockService {
-    /// A service that has granted nothing.
+    /// Creates a service with no locks.
     pub fn new(config: LockServiceConfig) -> Self {
         let table = Table::new(config, Instant::now());
         Self {
@@ -47,10 +47,12 @@ impl LockService {
         }
     }
 
-    /// Grants a lock to a client if it is free, for the time asked for or else the default. Never waits.
+    /// Acquires the lock if it is free, without waiting. Uses the default lease if `lease_duration`
+    /// is `None`.
     ///
     /// # Errors
-    /// [`LockError::LeaseTooLong`] beyond the configured maximum.
+    ///
+    /// [`LockError::LeaseTooLong`] if the duration exceeds the configured maximum.
     pub fn try_acquire(
         &mut self,
         lock_id: LockId,
@@ -68,11 +70,13 @@ impl LockService {
         self.shared.table().acquire(request, Instant::now())
     }
 
-    /// Frees a lock. Doing so again, as long as nobody else has it, is no error.
+    /// Releases a lock. Repeating the call succeeds while the lock stays free.
     ///
     /// # Errors
-    /// [`LockError::NotHolder`] if somebody else holds the lock, [`LockError::InvalidFencingToken`] if the client holds
-    /// it by another token, [`LockError::NotFound`] if it is free and the token was never given out.
+    ///
+    /// - [`LockError::NotHolder`] if another client holds the lock.
+    /// - [`LockError::InvalidFencingToken`] if the client holds it with a different token.
+    /// - [`LockError::NotFound`] if the lock is free and the token was never issued.
     pub fn release(
         &mut self,
         lock_id: &LockId,
@@ -84,13 +88,14 @@ impl LockService {
             .release(lock_id, client_id, fencing_token, Instant::now())
     }
 
-    /// Has a lease last for the extension, or else the default, from now on, and never shorter than before. The new end
-    /// is returned.
+    /// Extends a lease to `extension` (or the default duration) from now, and returns the new
+    /// expiry time. Never shortens the lease.
     ///
     /// # Errors
-    /// [`LockError::NotHolder`] and [`LockError::InvalidFencingToken`] as for a release, [`LockError::Expired`] or
-    /// [`LockError::NotFound`] if the lease is over: nothing brings it back. [`LockError::LeaseTooLong`] beyond the
-    /// configured maximum.
+    ///
+    /// - [`LockError::NotHolder`] or [`LockError::InvalidFencingToken`], as for [`Self::release`].
+    /// - [`LockError::Expired`] or [`LockError::NotFound`] if the lock is no longer held.
+    /// - [`LockError::LeaseTooLong`] if `extension` exceeds the configured maximum.
     pub fn renew(
         &mut self,
         lock_id: &LockId,
@@ -103,41 +108,42 @@ impl LockService {
             .renew(lock_id, client_id, fencing_token, extension, Instant::now())
     }
 
-    /// Whether the lock is held by this very grant, now.
+    /// Returns whether the lock is currently held with `fencing_token`.
     ///
     /// # Errors
-    /// None: a lock that nobody holds is held by no token.
+    ///
+    /// Never fails. A free or unknown lock gives `Ok(false)`.
     pub fn is_valid(&self, lock_id: &LockId, fencing_token: FencingToken) -> Result<bool, LockError> {
         let table = self.shared.table();
         let info = table.get(lock_id, Instant::now());
         Ok(info.is_some_and(|info| info.fencing_token == fencing_token))
     }
 
-    /// What can be said of a lock, if somebody holds it.
+    /// Returns information about a lock, or `None` if it is not held.
     pub fn get_lock_info(&self, lock_id: &LockId) -> Option<LockInfo> {
         self.shared.table().get(lock_id, Instant::now()).cloned()
     }
 
-    /// The locks that somebody holds, in no order.
+    /// Returns all held locks, in arbitrary order.
     pub fn list_locks(&self) -> Vec<LockInfo> {
         self.shared.table().in_force(Instant::now()).cloned().collect()
     }
 
-    /// The locks that a client holds, in no order.
+    /// Returns the locks held by `client_id`, in arbitrary order.
     pub fn list_client_locks(&self, client_id: &ClientId) -> Vec<LockInfo> {
         let table = self.shared.table();
         let locks = table.in_force(Instant::now());
         locks.filter(|info| info.holder == *client_id).cloned().collect()
     }
 
-    /// Takes away the locks whose lease is over, and tells those that were not told before.
+    /// Removes expired locks and returns the IDs of those not yet reported.
     pub fn cleanup_expired(&mut self) -> Vec<LockId> {
         let expired = self.shared.table().clean_up(Instant::now());
         expired.into_iter().map(|(lock_id, _)| lock_id).collect()
     }
 
-    /// To be called from time to time, several times a lease: renews the locks of living guards, tells which locks have
-    /// expired (once in a `cleanup_interval` at most) and warns whose lease is about to end.
+    /// Renews guarded locks, reports expired locks (at most once per `cleanup_interval`) and warns
+    /// about leases that expire soon. Call this several times per lease duration.
     pub fn tick(&mut self) -> Vec<LockServiceEvent> {
         self.shared.table().tick(Instant::now())
     }
@@ -148,8 +154,7 @@ impl LockService {
 }
 
 impl Shared {
-    /// Waits for its turn. A panic elsewhere cannot have left the table half changed in a way that matters: better a
-    /// service that goes on.
+    /// Locks the table. Ignores mutex poisoning, so one panic does not stop the whole service.
     pub(crate) fn table(&self) -> MutexGuard<'_, Table> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -1,4 +1,4 @@
-//! Who holds what until when. The table is told the time and never asks for it, so its rules can be tested at any hour.
+//! The lock table. Methods take the current time as an argument, so tests can control it.
 
 use std::collections::HashMap;
 use std::iter;
@@ -11,15 +11,15 @@ use crate::{AcquireResult, ClientId, FencingToken, LockError, LockId, LockInfo, 
 #[derive(Debug)]
 pub(crate) struct Table {
     config: LockServiceConfig,
-    /// The token of the latest grant, of whichever lock.
+    /// The last token issued for any lock.
     last_token: u64,
-    /// Locks whose lease is in force, and those whose expiry nobody has noticed yet.
+    /// Held locks, and expired locks that have not been cleaned up yet.
     locks: HashMap<LockId, Lock>,
-    /// The locks by the end of their lease.
+    /// Locks ordered by expiry time.
     deadlines: Agenda,
-    /// The locks by the moment at which the margin of their lease begins, until that was noticed.
+    /// Locks ordered by the time at which renewal is due. `tick` removes due entries.
     margins: Agenda,
-    /// Expired locks that were taken away, but not yet told.
+    /// Expired locks that were removed but not yet reported.
     lapsed: Vec<(LockId, ClientId)>,
     last_cleanup: Instant,
 }
@@ -33,23 +33,23 @@ struct Lock {
     renewal: Renewal,
 }
 
-/// What a client asks for.
+/// A request to acquire a lock.
 #[derive(Debug)]
 pub(crate) struct Request {
     pub(crate) lock_id: LockId,
     pub(crate) client_id: ClientId,
-    /// The default, if it does not say.
+    /// The lease duration, or `None` for the default.
     pub(crate) lease: Option<Duration>,
     pub(crate) metadata: HashMap<String, String>,
     pub(crate) renewal: Renewal,
 }
 
-/// Who renews a lock.
+/// The renewal mode of a lock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Renewal {
-    /// Its holder, who is warned.
+    /// The holder renews the lock and is warned before expiry.
     ByHolder,
-    /// The service, as long as a guard lives.
+    /// The service renews the lock until its guard is dropped.
     Automatic,
 }
 
@@ -66,7 +66,7 @@ impl Table {
         }
     }
 
-    /// Grants a lock that nobody holds. Nobody is asked who he is: a client that holds the lock already is told so.
+    /// Grants the lock if it is free. Locks are not reentrant: the holder also gets `AlreadyHeld`.
     pub(crate) fn acquire(&mut self, request: Request, now: Instant) -> Result<AcquireResult, LockError> {
         let lease = self.allowed(request.lease)?;
         let lock_id = request.lock_id;
@@ -76,7 +76,7 @@ impl Table {
                 expires_at: info.expires_at,
             });
         }
-        // It may still be there, expired: that remains to be told.
+        // An expired entry may remain. Record its expiry before replacing it.
         self.expire(&lock_id);
         self.last_token += 1;
         let (fencing_token, expires_at) = (FencingToken(self.last_token), now + lease);
@@ -105,8 +105,8 @@ impl Table {
         })
     }
 
-    /// Frees a lock. One that is free already was released before, or has expired: as long as the token is one that was
-    /// given out, the client has what it wants.
+    /// Releases a lock. Also succeeds if the lock is already free, provided that the token has been
+    /// issued.
     pub(crate) fn release(
         &mut self,
         lock_id: &LockId,
@@ -127,7 +127,7 @@ impl Table {
         Ok(())
     }
 
-    /// Has a lease last until `extension` after now, or as long as it lasts already if that is longer.
+    /// Extends the lease to `now + extension`, unless it already expires later.
     pub(crate) fn renew(
         &mut self,
         lock_id: &LockId,
@@ -148,7 +148,7 @@ impl Table {
         Ok(expires_at)
     }
 
-    /// The lock, if its lease is in force.
+    /// Returns the lock if it has not expired.
     pub(crate) fn get(&self, lock_id: &LockId, now: Instant) -> Option<&LockInfo> {
         self.locks
             .get(lock_id)
@@ -156,7 +156,7 @@ impl Table {
             .filter(|info| info.is_in_force(now))
     }
 
-    /// The locks whose lease is in force, in no order.
+    /// Yields all unexpired locks, in arbitrary order.
     pub(crate) fn in_force(&self, now: Instant) -> impl Iterator<Item = &LockInfo> {
         self.locks
             .values()
@@ -164,7 +164,7 @@ impl Table {
             .filter(move |info| info.is_in_force(now))
     }
 
-    /// Takes away the locks whose lease is over; each is told once, with who held it.
+    /// Removes expired locks and returns the lock ID and holder of each unreported expiry.
     pub(crate) fn clean_up(&mut self, now: Instant) -> Vec<(LockId, ClientId)> {
         self.last_cleanup = now;
         while let Some(lock_id) = self.deadlines.next_due(now) {
@@ -173,7 +173,7 @@ impl Table {
         std::mem::take(&mut self.lapsed)
     }
 
-    /// What is to be done from time to time: renew what a guard holds, tell what has expired, warn before the rest does.
+    /// Reports expired locks, renews guarded locks and warns about other locks that expire soon.
     pub(crate) fn tick(&mut self, now: Instant) -> Vec<LockServiceEvent> {
         let mut events = Vec::new();
         if now - self.last_cleanup >= self.config.cleanup_interval() {
@@ -200,7 +200,7 @@ impl Table {
         events
     }
 
-    /// The duration of a lease that was asked for, if it may last that long.
+    /// Returns the requested or default lease duration, or an error if it exceeds the maximum.
     fn allowed(&self, lease: Option<Duration>) -> Result<Duration, LockError> {
         let lease = lease.unwrap_or_else(|| self.config.default_lease());
         let max = self.config.max_lease_duration;
@@ -225,14 +225,14 @@ impl Table {
         self.margins.enter(lock.margin_at, token, lock_id);
     }
 
-    /// Takes an expired lock away; that is to be told.
+    /// Removes an expired lock and queues it for reporting.
     fn expire(&mut self, lock_id: &LockId) {
         if let Some(lock) = self.remove(lock_id) {
             self.lapsed.push((lock.info.lock_id, lock.info.holder));
         }
     }
 
-    /// Takes a lock away, with its appointments.
+    /// Removes a lock and its entries in both deadline queues.
     fn remove(&mut self, lock_id: &LockId) -> Option<Lock> {
         let lock = self.locks.remove(lock_id)?;
         self.deadlines.cancel(lock.info.expires_at, lock.info.fencing_token);
@@ -241,8 +241,8 @@ impl Table {
     }
 }
 
-/// Whether a client may dispose of a lock: it must hold it, and by this very grant. A client that comes back after its
-/// lease ended and was granted again fails by the token.
+/// Checks that the client ID and token match the lock. The token check rejects requests from an
+/// earlier acquisition by the same client.
 fn authorize(info: &LockInfo, client_id: &ClientId, token: FencingToken) -> Result<(), LockError> {
     if info.holder != *client_id {
         return Err(LockError::NotHolder(client_id.clone()));

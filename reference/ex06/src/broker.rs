@@ -1,4 +1,4 @@
-//! The broker's own side: topics, publishing, retention, statistics. What consumers do is in `consuming`.
+//! Topic management, publishing, retention and statistics. See `consuming` for consumer operations.
 
 use std::collections::{BTreeMap, HashMap};
 use std::time::{Duration, Instant};
@@ -15,18 +15,18 @@ pub struct MessageBroker {
     pub(crate) groups: BTreeMap<ConsumerGroupId, Group>,
 }
 
-/// What a broker holds at the moment.
+/// A snapshot of broker statistics.
 #[derive(Debug, Clone)]
 pub struct BrokerStats {
-    /// The messages that are kept.
+    /// The number of retained messages.
     pub total_messages: u64,
-    /// The topics.
+    /// The number of topics.
     pub total_topics: usize,
-    /// The partitions of all topics.
+    /// The number of partitions across all topics.
     pub total_partitions: usize,
-    /// The groups that were ever joined.
+    /// The number of consumer groups, including empty ones.
     pub total_consumer_groups: usize,
-    /// The messages that are kept, of each topic.
+    /// The number of retained messages per topic.
     pub messages_per_topic: HashMap<TopicId, u64>,
 }
 
@@ -63,7 +63,7 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// Deletes a topic with its messages, and all that groups know of it.
+    /// Deletes a topic with its messages, subscriptions and group offsets.
     pub fn delete_topic(&mut self, topic: &TopicId) -> Result<(), BrokerError> {
         if self.topics.remove(topic).is_none() {
             return Err(BrokerError::TopicNotFound(topic.clone()));
@@ -79,12 +79,12 @@ impl MessageBroker {
         self.topics.keys().cloned().collect()
     }
 
-    /// How a topic was created, with the number of partitions that it has.
+    /// Returns a topic's configuration, with the actual partition count filled in.
     pub fn get_topic_config(&self, topic: &TopicId) -> Option<TopicConfig> {
         self.topics.get(topic).map(|topic| topic.config.clone())
     }
 
-    /// Stores a message in the partition that its key chooses, or in any if it has none.
+    /// Publishes a message. The partition is chosen by key hash, or round-robin if there is no key.
     pub fn publish(&mut self, topic: &TopicId, message: Message) -> Result<PublishResult, BrokerError> {
         let max_size = self.config.max_message_size;
         let found = self.find(topic)?;
@@ -92,7 +92,7 @@ impl MessageBroker {
         Ok(store(found, message))
     }
 
-    /// Stores messages in their order; all of them, or none if one is too large.
+    /// Publishes messages in order. Publishes none if any message is too large.
     pub fn publish_batch(
         &mut self,
         topic: &TopicId,
@@ -106,7 +106,7 @@ impl MessageBroker {
         Ok(messages.into_iter().map(|message| store(found, message)).collect())
     }
 
-    /// Removes the messages that are older than their topic keeps them, and says how many.
+    /// Removes messages older than their topic's retention period and returns the number removed.
     pub fn cleanup_expired(&mut self) -> usize {
         let now = Instant::now();
         let mut removed = 0;
@@ -118,7 +118,7 @@ impl MessageBroker {
         removed
     }
 
-    /// Counts what the broker holds.
+    /// Returns the current statistics.
     pub fn stats(&self) -> BrokerStats {
         let messages_per_topic: HashMap<_, _> = self
             .topics
@@ -134,14 +134,14 @@ impl MessageBroker {
         }
     }
 
-    /// A topic to be changed, or the error that there is none.
+    /// Returns the topic, or `TopicNotFound`.
     fn find(&mut self, topic: &TopicId) -> Result<&mut Topic, BrokerError> {
         let found = self.topics.get_mut(topic);
         found.ok_or_else(|| BrokerError::TopicNotFound(topic.clone()))
     }
 }
 
-/// Whether a topic takes a message of this size. `max` is what it takes if it says nothing itself.
+/// Checks the payload size against the topic's limit, or against `max` if the topic has none.
 fn check_size(topic: &Topic, message: &Message, max: usize) -> Result<(), BrokerError> {
     let max = topic.config.max_message_size.unwrap_or(max);
     let size = message.payload.len();

@@ -1,11 +1,11 @@
-//! What can be set: for the broker, for a topic, for a consumer.
+//! Broker, topic and consumer settings.
 
 use crate::TopicId;
 
-/// The settings of a broker, which a topic may replace by its own.
+/// Broker settings. Topics can override the partition count, retention and message size.
 #[derive(Debug, Clone)]
 pub struct BrokerConfig {
-    /// How many partitions a topic has that asks for 0.
+    /// The partition count for topics created with `partitions: 0`.
     pub default_partitions: u32,
     /// How long messages are kept, in milliseconds.
     pub retention_ms: u64,
@@ -17,32 +17,33 @@ pub struct BrokerConfig {
     pub max_unacked_messages: usize,
 }
 
-/// What a consumer may be told twice, and what it may miss.
+/// The delivery guarantee for a consumer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeliverySemantics {
-    /// A message may be lost but never comes twice: it is settled when it is delivered.
+    /// Messages may be lost but are never redelivered. The offset is committed on delivery.
     AtMostOnce,
-    /// A message may come twice but is never lost: it is settled when it is acknowledged.
+    /// Messages may be redelivered but are never lost. The offset is committed on acknowledgement.
     AtLeastOnce,
-    /// Like at least once for the broker; the consumer recognises repetitions by their message id.
+    /// The broker treats this as `AtLeastOnce`. The consumer must deduplicate by message ID.
     ExactlyOnce,
 }
 
-/// A topic as it is created.
+/// Topic settings.
 #[derive(Debug, Clone)]
 pub struct TopicConfig {
-    /// Its name.
+    /// The topic name.
     pub name: TopicId,
     /// How many partitions it has; 0 for the broker's default.
     pub partitions: u32,
-    /// How long its messages are kept, if not as long as the broker says.
+    /// The retention period in milliseconds, or `None` for the broker's default.
     pub retention_ms: Option<u64>,
-    /// The largest payload, if not the one that the broker allows.
+    /// The maximum payload size in bytes, or `None` for the broker's default.
     pub max_message_size: Option<usize>,
 }
 
 impl Default for BrokerConfig {
-    /// Four partitions, a day, 1 MiB, half a minute, 1000 messages.
+    /// Uses 4 partitions, 1 day of retention, a 1 MiB payload limit, a 30 s acknowledgement timeout
+    /// and at most 1000 unacknowledged messages.
     fn default() -> Self {
         Self {
             default_partitions: 4,

@@ -1,4 +1,4 @@
-//! What consumers do: join, poll, acknowledge, refuse, commit, seek, leave.
+//! Consumer operations: join, poll, acknowledge, nack, commit, seek and leave.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -10,13 +10,13 @@ use crate::{
     TopicId,
 };
 
-/// What follows the name of a topic in the name of its dead letter topic.
+/// The suffix appended to a topic's name to get its dead-letter topic.
 const DEAD_LETTERS: &str = ".dlq";
 
 impl MessageBroker {
-    /// Joins a group, which is created if there is none of this name, and shares its partitions out again.
+    /// Adds a consumer to a group, creating the group if needed, and rebalances.
     ///
-    /// A group begins at the first message of a partition that it has never read.
+    /// The group reads a new partition from its oldest retained message.
     pub fn join_group(
         &mut self,
         group_id: ConsumerGroupId,
@@ -33,19 +33,21 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// Leaves a group, and shares its partitions out again. What the consumer held is delivered to others.
+    /// Removes a consumer from a group and rebalances. Its unacknowledged messages are redelivered.
     pub fn leave_group(&mut self, group_id: &ConsumerGroupId, consumer_id: &ConsumerId) -> Result<(), BrokerError> {
         self.group(group_id)?.leave(consumer_id)?;
         self.rebalance_group(group_id)
     }
 
-    /// Messages for a consumer, at most `max_messages` and as many as there are.
+    /// Returns up to `max_messages` available messages, without exceeding the consumer's limit of
+    /// unacknowledged messages.
     ///
-    /// It does not wait for the `timeout`: nobody else can publish while the broker is borrowed.
+    /// The timeout is ignored, because nothing can be published while the broker is mutably
+    /// borrowed.
     ///
     /// # Errors
-    /// `TooManyUnacked` if the consumer holds as many messages as it may; it gets fewer than it asks for if it would hold
-    /// more.
+    ///
+    /// `TooManyUnacked` if the consumer is already at that limit.
     pub fn poll(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -91,8 +93,8 @@ impl MessageBroker {
         Ok(messages)
     }
 
-    /// Settles messages: in each partition the one at the offset and all before it. A consumer can settle only what
-    /// lies in its own partitions; what a former owner says comes too late.
+    /// Acknowledges all messages up to and including the given offset in each partition. Ignores
+    /// partitions that are not currently assigned to the consumer.
     pub fn acknowledge(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -108,7 +110,8 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// Refuses messages: they are delivered again, or become dead letters.
+    /// Rejects messages. They are redelivered, or moved to the dead-letter topic after too many
+    /// rejections.
     pub fn nack(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -130,7 +133,7 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// Says where each partition is to be read from when it changes hands.
+    /// Commits the offsets at which reading resumes when the partitions are reassigned.
     pub fn commit_offsets(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -146,7 +149,8 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// The next offset to read of each partition that the group has ever owned; nothing for an unknown group.
+    /// Returns the committed offset (the next to read) of each partition ever assigned to the
+    /// group. The map is empty for an unknown group.
     pub fn get_committed_offsets(&self, group_id: &ConsumerGroupId) -> HashMap<(TopicId, PartitionId), Offset> {
         let cursors = self.groups.get(group_id).into_iter().flat_map(|group| &group.cursors);
         cursors
@@ -154,7 +158,7 @@ impl MessageBroker {
             .collect()
     }
 
-    /// Goes on from an offset, forwards or backwards.
+    /// Moves the group's read position in a partition to `offset`.
     pub fn seek(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -173,7 +177,7 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// Goes on from the first message that is kept.
+    /// Seeks to the oldest retained message.
     pub fn seek_to_beginning(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -185,7 +189,7 @@ impl MessageBroker {
         self.seek(group_id, consumer_id, topic, partition, first)
     }
 
-    /// Goes on with what is published from now on.
+    /// Seeks past the last message, so only new messages are delivered.
     pub fn seek_to_end(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -197,7 +201,7 @@ impl MessageBroker {
         self.seek(group_id, consumer_id, topic, partition, end)
     }
 
-    /// Shares the partitions of a group out again. Joining and leaving do this by themselves.
+    /// Reassigns the group's partitions. Joining and leaving do this automatically.
     pub fn rebalance_group(&mut self, group_id: &ConsumerGroupId) -> Result<(), BrokerError> {
         let group = self.groups.get_mut(group_id);
         group
@@ -206,13 +210,13 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// A group to be changed, or the error that there is none.
+    /// Returns the group, or `GroupNotFound`.
     fn group(&mut self, group_id: &ConsumerGroupId) -> Result<&mut Group, BrokerError> {
         let group = self.groups.get_mut(group_id);
         group.ok_or_else(|| BrokerError::GroupNotFound(group_id.clone()))
     }
 
-    /// The offsets that a member may seek to: from the first message that is kept to behind the last.
+    /// Returns the inclusive seek range: from the oldest retained offset to one past the newest.
     fn range(
         &self,
         group_id: &ConsumerGroupId,
@@ -229,7 +233,8 @@ impl MessageBroker {
         Ok((log.first(), log.end()))
     }
 
-    /// Moves a message to the dead letter topic, if there is one; if not, it stays where it is.
+    /// Copies a message to the dead-letter topic and stops delivering it to the group. Does nothing
+    /// if that topic does not exist.
     fn bury(
         &mut self,
         group_id: &ConsumerGroupId,

@@ -1,4 +1,7 @@
-//! The place of a group in one partition: what is settled, what is on its way, what comes next.
+//! A group's delivery state in one partition.
+//!
+//! A delivered message is *settled* (committed), *in flight* (awaiting acknowledgement) or
+//! *returned* (awaiting redelivery).
 //!
 //! ```text
 //! offsets   0 1 2 3 4 5 6 7 8 9
@@ -7,7 +10,7 @@
 //!         committed       next
 //! ```
 //!
-//! Time is a parameter: a cursor reads no clock.
+//! The caller supplies the current time.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
@@ -15,36 +18,36 @@ use std::time::{Duration, Instant};
 use crate::log::Log;
 use crate::{DeliverySemantics, Offset};
 
-/// How often a group may refuse a message before it is given up.
+/// The number of rejections after which a message goes to the dead-letter topic.
 const REFUSALS: u32 = 5;
 
-/// The place of a group in one partition.
+/// A group's delivery state in one partition.
 #[derive(Debug, Default)]
 pub(crate) struct Cursor {
-    /// The first offset that is not settled: where the next owner of the partition begins.
+    /// The offset at which reading resumes when the partition is reassigned.
     committed: Offset,
-    /// The first offset that the present owner was never given.
+    /// The first offset not yet delivered to the current consumer.
     next: Offset,
-    /// What was delivered and not acknowledged, with the end of its owner's time.
+    /// Unacknowledged offsets and their acknowledgement deadlines.
     in_flight: BTreeMap<Offset, Instant>,
-    /// The ends of time in their order; those of messages that are no longer in flight mean nothing.
+    /// Deadlines in chronological order. Entries that no longer match `in_flight` are ignored.
     deadlines: VecDeque<(Instant, Offset)>,
-    /// What has to be delivered again.
+    /// Offsets awaiting redelivery.
     returned: BTreeSet<Offset>,
-    /// How often messages that are not settled were refused.
+    /// The rejection count of each unacknowledged offset.
     refusals: BTreeMap<Offset, u32>,
-    /// What was given up and is in the dead letter topic.
+    /// Offsets sent to the dead-letter topic.
     given_up: BTreeSet<Offset>,
 }
 
-/// What becomes of a message that a consumer refuses.
+/// The result of rejecting a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Refused {
-    /// It was not in flight: nothing.
+    /// The message was not in flight, so nothing changed.
     Ignored,
-    /// It is delivered again.
+    /// The message will be redelivered.
     Returned,
-    /// It was refused too often.
+    /// The message reached the rejection limit.
     TooOften,
 }
 
@@ -53,12 +56,12 @@ impl Cursor {
         self.committed
     }
 
-    /// How many messages its owner holds.
+    /// Returns the number of in-flight messages.
     pub(crate) fn unacked(&self) -> usize {
         self.in_flight.len()
     }
 
-    /// Takes back what was not acknowledged in time.
+    /// Queues messages for redelivery if their acknowledgement deadline has passed.
     pub(crate) fn expire(&mut self, now: Instant) {
         while let Some((deadline, offset)) = self.deadlines.pop_front_if(|(deadline, _)| *deadline <= now) {
             if self.in_flight.get(&offset) == Some(&deadline) {
@@ -68,9 +71,10 @@ impl Cursor {
         }
     }
 
-    /// Delivers up to `max` messages, in order: first what was returned, then what is new.
+    /// Returns up to `max` offsets to deliver, in order, with redeliveries first.
     ///
-    /// At most once, a message is settled now; otherwise its owner has until `now + patience` to acknowledge it.
+    /// `AtMostOnce` commits them immediately. Otherwise they must be acknowledged before
+    /// `now + patience`.
     pub(crate) fn deliver(
         &mut self,
         log: &Log,
@@ -95,7 +99,7 @@ impl Cursor {
         delivered
     }
 
-    /// The offset to deliver now, if there is one.
+    /// Takes the next offset to deliver, if any.
     fn advance(&mut self, log: &Log) -> Option<Offset> {
         while let Some(offset) = self.returned.pop_first() {
             if log.first() <= offset {
@@ -113,7 +117,8 @@ impl Cursor {
         })
     }
 
-    /// Settles a message and all before it. What was never delivered cannot be settled.
+    /// Acknowledges all messages up to and including `offset`. Does nothing if `offset` has not
+    /// been delivered.
     pub(crate) fn acknowledge(&mut self, offset: Offset) {
         let Some(settled) = offset.checked_add(1).filter(|settled| *settled <= self.next) else {
             return;
@@ -124,7 +129,7 @@ impl Cursor {
         self.refusals = self.refusals.split_off(&settled);
     }
 
-    /// Returns a message that its consumer refuses.
+    /// Counts a rejection and queues the message for redelivery.
     pub(crate) fn refuse(&mut self, offset: Offset) -> Refused {
         if self.in_flight.remove(&offset).is_none() {
             return Refused::Ignored;
@@ -139,18 +144,18 @@ impl Cursor {
         }
     }
 
-    /// Never delivers a message again.
+    /// Excludes a message from future deliveries.
     pub(crate) fn give_up(&mut self, offset: Offset) {
         self.returned.remove(&offset);
         self.given_up.insert(offset);
     }
 
-    /// Says where the next owner begins.
+    /// Sets the committed offset.
     pub(crate) fn commit(&mut self, offset: Offset) {
         self.committed = offset;
     }
 
-    /// Goes on from `offset`, and forgets what was on its way.
+    /// Moves the read position to `offset` and clears in-flight messages and pending redeliveries.
     pub(crate) fn seek(&mut self, offset: Offset) {
         self.in_flight.clear();
         self.deadlines.clear();
@@ -158,7 +163,7 @@ impl Cursor {
         self.next = offset;
     }
 
-    /// The partition changes hands: its new owner begins at what is committed.
+    /// Resets the read position to the committed offset when the partition is reassigned.
     pub(crate) fn hand_over(&mut self) {
         self.seek(self.committed);
     }

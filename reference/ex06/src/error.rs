@@ -1,8 +1,8 @@
-//! Why the broker refuses.
+//! Broker errors.
 
 use crate::{ConsumerGroupId, ConsumerId, Offset, PartitionId, TopicId};
 
-/// The reasons for which an operation does nothing.
+/// An error from a broker operation.
 #[derive(Debug, thiserror::Error)]
 pub enum BrokerError {
     /// No topic has this name.
@@ -11,34 +11,34 @@ pub enum BrokerError {
     /// A topic has this name already.
     #[error("Topic already exists: {0}")]
     TopicAlreadyExists(TopicId),
-    /// The topic has fewer partitions.
+    /// The partition number is out of range for the topic.
     #[error("Partition not found: {0}:{1}")]
     PartitionNotFound(TopicId, PartitionId),
-    /// Nobody ever joined a group of this name.
+    /// The consumer group does not exist.
     #[error("Consumer group not found: {0}")]
     GroupNotFound(ConsumerGroupId),
-    /// The consumer is no member of the group.
+    /// The consumer is not a member of the group.
     #[error("Consumer not registered: {0}")]
     ConsumerNotRegistered(ConsumerId),
     /// The payload is larger than the topic allows.
     #[error("Message too large: {size} > {max}")]
     MessageTooLarge {
-        /// The bytes of the payload.
+        /// The payload size, in bytes.
         size: usize,
-        /// The bytes that are allowed.
+        /// The maximum size, in bytes.
         max: usize,
     },
-    /// There is no such place in the partition.
+    /// The offset is out of range for the partition.
     #[error("Invalid offset: {requested}, valid range: [{min}, {max}]")]
     InvalidOffset {
         /// The offset asked for.
         requested: Offset,
-        /// The first message that is still there.
+        /// The offset of the oldest retained message.
         min: Offset,
-        /// The place behind the last message.
+        /// One past the offset of the newest message.
         max: Offset,
     },
-    /// The consumer has to acknowledge before it gets more.
+    /// The consumer has reached its limit of unacknowledged messages.
     #[error("Too many unacked messages")]
     TooManyUnacked,
 }

@@ -1,4 +1,4 @@
-//! A consumer group: who belongs to it, who owns which partition, and how far each partition is read.
+//! Consumer groups: membership, partition assignment and read positions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,11 +9,11 @@ use crate::{BrokerError, ConsumerId, DeliverySemantics, PartitionId, TopicId};
 /// A partition of a topic.
 pub(crate) type Place = (TopicId, PartitionId);
 
-/// The members of a group, and its place in each partition.
+/// A group's members and its read position in each partition.
 #[derive(Debug, Default)]
 pub(crate) struct Group {
     members: BTreeMap<ConsumerId, Member>,
-    /// How far the group is in each partition it ever read. They outlive the members.
+    /// The delivery state of each partition. Kept when members leave.
     pub(crate) cursors: BTreeMap<Place, Cursor>,
 }
 
@@ -22,14 +22,15 @@ pub(crate) struct Group {
 pub(crate) struct Member {
     topics: BTreeSet<TopicId>,
     pub(crate) semantics: DeliverySemantics,
-    /// The partitions that it reads.
+    /// The partitions assigned to this member.
     pub(crate) owned: Vec<Place>,
-    /// Which of them is read first at the next poll, so that a busy one does not starve the others.
+    /// The index in `owned` at which the next poll starts. Rotates so that a busy partition cannot
+    /// starve the others.
     turn: usize,
 }
 
 impl Member {
-    /// Its partitions, each poll beginning with another one.
+    /// Yields the assigned partitions, rotating the starting partition on each call.
     pub(crate) fn take_turns(&mut self) -> impl Iterator<Item = &Place> + use<'_> {
         let start = self.turn % self.owned.len().max(1);
         self.turn = start + 1;
@@ -39,13 +40,13 @@ impl Member {
 }
 
 impl Group {
-    /// A member, or the error that it is none.
+    /// Returns the member, or `ConsumerNotRegistered`.
     pub(crate) fn member(&self, consumer: &ConsumerId) -> Result<&Member, BrokerError> {
         let member = self.members.get(consumer);
         member.ok_or_else(|| BrokerError::ConsumerNotRegistered(consumer.clone()))
     }
 
-    /// A member and the cursors, both to be changed.
+    /// Mutably borrows a member and the group's cursors at the same time.
     pub(crate) fn at_work(
         &mut self,
         consumer: &ConsumerId,
@@ -55,7 +56,7 @@ impl Group {
         Ok((member, &mut self.cursors))
     }
 
-    /// Takes a member in. Who belongs to the group already changes its topics and semantics.
+    /// Adds a member, or updates the topics and semantics of an existing one.
     pub(crate) fn join(&mut self, consumer: ConsumerId, topics: Vec<TopicId>, semantics: DeliverySemantics) {
         let topics = topics.into_iter().collect();
         match self.members.get_mut(&consumer) {
@@ -75,7 +76,8 @@ impl Group {
         }
     }
 
-    /// Lets a member go. What it held goes back, also if it is the next to come.
+    /// Removes a member. Its uncommitted messages are redelivered, even if the same consumer
+    /// rejoins.
     pub(crate) fn leave(&mut self, consumer: &ConsumerId) -> Result<(), BrokerError> {
         let member = self.members.remove(consumer);
         let member = member.ok_or_else(|| BrokerError::ConsumerNotRegistered(consumer.clone()))?;
@@ -85,8 +87,10 @@ impl Group {
         Ok(())
     }
 
-    /// Gives each partition to the subscriber that has the fewest so far: the numbers differ by at most one where all
-    /// subscribe to the same topics. A partition that changes hands begins at its committed offset.
+    /// Assigns each partition to the subscriber with the fewest partitions so far.
+    ///
+    /// Counts differ by at most one if all members subscribe to the same topics. A reassigned
+    /// partition resumes at its committed offset.
     pub(crate) fn rebalance(&mut self, topics: &BTreeMap<TopicId, Topic>) {
         let mut owners = BTreeMap::new();
         for (consumer, member) in &mut self.members {
@@ -109,7 +113,7 @@ impl Group {
         }
     }
 
-    /// Forgets all about a topic.
+    /// Removes the cursors, subscriptions and assignments for `topic`.
     pub(crate) fn forget(&mut self, topic: &TopicId) {
         self.cursors.retain(|(name, _), _| name != topic);
         for member in self.members.values_mut() {

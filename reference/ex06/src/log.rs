@@ -1,4 +1,4 @@
-//! One partition: a log that grows at its end and is forgotten from its beginning.
+//! The append-only message log of one partition.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -14,7 +14,7 @@ pub(crate) struct Log {
 }
 
 impl Log {
-    /// The offset of the first message that is kept; of the next one, if there is none.
+    /// Returns the oldest retained offset, or the next offset if the log is empty.
     pub(crate) fn first(&self) -> Offset {
         self.first
     }
@@ -29,22 +29,22 @@ impl Log {
         self.messages.len()
     }
 
-    /// Stores a message and says where.
+    /// Appends a message and returns its offset.
     pub(crate) fn append(&mut self, message: Message) -> Offset {
         let offset = self.end();
         self.messages.push_back(message);
         offset
     }
 
-    /// The message at an offset, unless it is forgotten or yet to come.
+    /// Returns the message at `offset`, or `None` if it is outside the retained range.
     pub(crate) fn get(&self, offset: Offset) -> Option<&Message> {
         let at = usize::try_from(offset.checked_sub(self.first)?).ok()?;
         self.messages.get(at)
     }
 
-    /// Forgets messages from the beginning on as long as they are older than `retention`, and says how many.
+    /// Removes messages older than `retention` from the front and returns the number removed.
     ///
-    /// A log has no holes: an old message behind a young one waits until that one is old as well.
+    /// Stops at the first unexpired message, so offsets stay contiguous.
     pub(crate) fn forget(&mut self, retention: Duration, now: Instant) -> usize {
         let is_old = |message: &mut Message| now.saturating_duration_since(message.timestamp) > retention;
         let mut forgotten = 0;

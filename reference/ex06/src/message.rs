@@ -1,4 +1,4 @@
-//! Messages, and how they are named and found again.
+//! Message types and identifiers.
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -13,25 +13,25 @@ pub type ConsumerGroupId = String;
 pub type ConsumerId = String;
 /// The number of a message in its partition, from 0.
 pub type Offset = u64;
-/// What identifies a message, chosen by its producer.
+/// A message ID, chosen by the producer.
 pub type MessageId = String;
 
-/// A message, as its producer made it.
+/// A message created by a producer.
 #[derive(Debug, Clone)]
 pub struct Message {
-    /// What identifies it.
+    /// The message ID.
     pub id: MessageId,
-    /// What it is about: messages of one key stay in order.
+    /// The partitioning key. Messages with the same key stay in order.
     pub key: Option<Vec<u8>>,
-    /// What it says.
+    /// The message body.
     pub payload: Vec<u8>,
-    /// What is said about it.
+    /// Application-defined metadata.
     pub headers: HashMap<String, String>,
-    /// When it was made; its age counts from there.
+    /// The creation time, from which retention is measured.
     pub timestamp: Instant,
 }
 
-/// A message, as a consumer gets it.
+/// A delivered message and its location.
 #[derive(Debug, Clone)]
 pub struct ConsumedMessage {
     /// The message.
@@ -40,7 +40,7 @@ pub struct ConsumedMessage {
     pub topic: TopicId,
     /// Its partition.
     pub partition: PartitionId,
-    /// Its place in the partition.
+    /// The message's offset in the partition.
     pub offset: Offset,
 }
 
@@ -51,8 +51,8 @@ pub struct PublishResult {
     pub topic: TopicId,
     /// Its partition.
     pub partition: PartitionId,
-    /// Its place in the partition.
+    /// The message's offset in the partition.
     pub offset: Offset,
-    /// Which message it was.
+    /// The ID of the published message.
     pub message_id: MessageId,
 }

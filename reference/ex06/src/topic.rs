@@ -1,4 +1,4 @@
-//! A topic: some partitions, and the rule that chooses one for each message.
+//! Topics and the routing of messages to partitions.
 
 use crate::log::Log;
 use crate::{BrokerError, Message, Offset, PartitionId, TopicConfig};
@@ -6,10 +6,10 @@ use crate::{BrokerError, Message, Offset, PartitionId, TopicConfig};
 /// A topic and its partitions.
 #[derive(Debug)]
 pub(crate) struct Topic {
-    /// As it was created, but with the number of partitions that it really has.
+    /// The topic's configuration, with the actual partition count filled in.
     pub(crate) config: TopicConfig,
     partitions: Vec<Log>,
-    /// Where the next message without a key goes.
+    /// The partition for the next message without a key.
     turn: PartitionId,
 }
 
@@ -23,35 +23,35 @@ impl Topic {
         }
     }
 
-    /// Its partitions in order.
+    /// Iterates over the partition logs in order.
     pub(crate) fn logs(&self) -> impl Iterator<Item = &Log> {
         self.partitions.iter()
     }
 
-    /// Its partitions in order, to be changed.
+    /// Iterates mutably over the partition logs in order.
     pub(crate) fn logs_mut(&mut self) -> impl Iterator<Item = &mut Log> {
         self.partitions.iter_mut()
     }
 
-    /// One of its partitions.
+    /// Returns a partition's log, or `PartitionNotFound`.
     pub(crate) fn log(&self, partition: PartitionId) -> Result<&Log, BrokerError> {
         let log = self.partitions.get(partition as usize);
         log.ok_or_else(|| BrokerError::PartitionNotFound(self.config.name.clone(), partition))
     }
 
-    /// How many messages it keeps.
+    /// Returns the number of retained messages.
     pub(crate) fn len(&self) -> u64 {
         self.partitions.iter().map(|log| log.len() as u64).sum()
     }
 
-    /// Stores a message in the partition that its key chooses.
+    /// Appends a message and returns its partition and offset.
     pub(crate) fn append(&mut self, message: Message) -> (PartitionId, Offset) {
         let partition = self.route(message.key.as_deref());
         let offset = self.partitions[partition as usize].append(message);
         (partition, offset)
     }
 
-    /// The partition of a key; without one the partitions take turns.
+    /// Chooses a partition by key hash, or round-robin if there is no key.
     fn route(&mut self, key: Option<&[u8]>) -> PartitionId {
         let count = self.config.partitions;
         match key {
@@ -65,8 +65,8 @@ impl Topic {
     }
 }
 
-/// FNV-1a, with both halves mixed since its low bits alone vary little. Unlike the standard library's hasher it is the
-/// same in every process and every release, and so are the partitions of keys.
+/// Computes FNV-1a and XORs the high half into the poorly distributed low bits. Unlike the standard
+/// hasher, it is stable across processes and releases, so keys keep their partitions.
 fn hash(key: &[u8]) -> u64 {
     let hash = key.iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
@@ -80,7 +80,7 @@ mod tests {
 
     #[test]
     fn the_hash_is_the_published_one() {
-        // The vector of the empty input and of `a`, before the halves are mixed.
+        // The FNV-1a test vectors for `""` and `"a"`, with the final XOR applied.
         let mixed = |hash: u64| hash ^ (hash >> 32);
         assert_eq!(hash(b""), mixed(0xcbf2_9ce4_8422_2325));
         assert_eq!(hash(b"a"), mixed(0xaf63_dc4c_8601_ec8c));

@@ -1,7 +1,7 @@
-//! A span that has not ended: a guard.
+//! The guard for a span in progress.
 //!
-//! Whatever way the code leaves the operation, by its last line, by `?` or by a panic, the guard is dropped, and that ends
-//! the span. Ending takes the span out of the guard, so it cannot happen twice.
+//! Dropping the guard ends the span, including on an early return or panic. Ending moves the span
+//! out of the guard, so it cannot end twice.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,16 +12,16 @@ use crate::{AttributeValue, Span, SpanEvent, SpanStatus, TraceContext};
 
 /// A span in progress. It ends when it is dropped, or by [`ActiveSpan::end`].
 pub struct ActiveSpan {
-    /// Present until it ends.
+    /// The span data, or `None` once the span has ended.
     span: Option<Span>,
-    /// When it started, on the clock that never steps back.
+    /// The start time on the monotonic clock.
     started: Instant,
-    /// Where it goes in the end, if it is sampled.
+    /// The pipeline that receives the finished span, or `None` if it will not be exported.
     pipeline: Option<Arc<Pipeline>>,
 }
 
 impl ActiveSpan {
-    /// A span that starts now.
+    /// Starts a span, passing the current time to the `span` constructor.
     pub(crate) fn started(span: impl FnOnce(SystemTime) -> Span, pipeline: Option<Arc<Pipeline>>) -> Self {
         Self {
             span: Some(span(SystemTime::now())),
@@ -30,7 +30,7 @@ impl ActiveSpan {
         }
     }
 
-    /// What other spans and other services need to know of it.
+    /// Returns the context to pass to child spans and other services.
     ///
     /// ```
     /// use ex07::SpanBuilder;
@@ -42,17 +42,17 @@ impl ActiveSpan {
         &self.span.as_ref().expect(PRESENT).context
     }
 
-    /// Adds an attribute, in place of one of the same name.
+    /// Sets an attribute, replacing any previous value.
     pub fn set_attribute(&mut self, key: impl Into<String>, value: impl Into<AttributeValue>) {
         self.span().attributes.insert(key.into(), value.into());
     }
 
-    /// Notes that something happens now.
+    /// Records an event at the current time.
     pub fn add_event(&mut self, name: impl Into<String>) {
         self.add_event_with_attrs(name, HashMap::new());
     }
 
-    /// Notes that something happens now, and what is known about it.
+    /// Records an event with attributes at the current time.
     pub fn add_event_with_attrs(&mut self, name: impl Into<String>, attrs: HashMap<String, AttributeValue>) {
         let timestamp = self.now();
         self.span().events.push(SpanEvent {
@@ -63,19 +63,19 @@ impl ActiveSpan {
         });
     }
 
-    /// Says how it went. Who speaks last is right.
+    /// Sets the status, replacing the previous one.
     pub fn set_status(&mut self, status: SpanStatus) {
         self.span().status = status;
     }
 
-    /// Says that it failed, and why.
+    /// Sets the status to an error with the given message.
     pub fn set_error(&mut self, message: impl Into<String>) {
         self.set_status(SpanStatus::Error {
             message: message.into(),
         });
     }
 
-    /// Ends the span, and gives its data to the caller too.
+    /// Ends the span, queues it for export if it is sampled, and returns its data.
     ///
     /// ```
     /// use ex07::SpanBuilder;
@@ -95,13 +95,13 @@ impl ActiveSpan {
         self.span.as_mut().expect(PRESENT)
     }
 
-    /// The time of day, from the start and what has passed since: the clock on the wall may be set back meanwhile, and a
-    /// span must not end before it began.
+    /// Returns the start time plus the elapsed monotonic time, so a system clock change cannot make
+    /// the span end before it started.
     fn now(&self) -> SystemTime {
         self.span.as_ref().expect(PRESENT).start_time + self.started.elapsed()
     }
 
-    /// Takes the span out, ended; `None` if that has happened before.
+    /// Takes the span and sets its end time. Returns `None` if it has already ended.
     fn close(&mut self) -> Option<Span> {
         let end_time = self.span.is_some().then(|| self.now());
         let span = self.span.take()?;
@@ -109,7 +109,7 @@ impl ActiveSpan {
     }
 }
 
-/// Why the span of a guard is there.
+/// The `expect` message for accessing `ActiveSpan::span`.
 const PRESENT: &str = "only `end` and `drop` take the span, and nothing comes after them";
 
 impl Drop for ActiveSpan {

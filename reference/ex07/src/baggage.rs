@@ -1,21 +1,21 @@
-//! What an application sends along for its own use.
+//! Application data propagated with a request.
 
 use std::collections::HashMap;
 
-/// Names and values that travel with a request: the user, the tenant, an experiment. They are for services to read, and
-/// unlike the attributes of a span nobody records them.
+/// Key-value pairs for downstream services, such as a user or tenant ID. Unlike span attributes,
+/// they are not exported.
 #[derive(Debug, Clone, Default)]
 pub struct Baggage {
     items: HashMap<String, String>,
 }
 
 impl Baggage {
-    /// Nothing.
+    /// Creates empty baggage.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds an item, in place of one of the same name.
+    /// Sets an item, replacing any previous value.
     ///
     /// ```
     /// use ex07::Baggage;
@@ -33,7 +33,7 @@ impl Baggage {
         self.items.get(key).map(String::as_str)
     }
 
-    /// Takes an item away. One that is not there is away already.
+    /// Removes an item, if present.
     pub fn remove(&mut self, key: &str) {
         self.items.remove(key);
     }

@@ -1,4 +1,4 @@
-//! What is known about a span before it starts.
+//! The span builder.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -6,19 +6,20 @@ use std::sync::Arc;
 use crate::pipeline::Pipeline;
 use crate::{ActiveSpan, AttributeValue, SpanKind, SpanLink, SpanStatus, TraceContext, TraceFlags};
 
-/// Collects what a span starts with. Nothing begins before [`SpanBuilder::start`].
+/// Configures a span. Timing begins at [`SpanBuilder::start`].
 pub struct SpanBuilder {
     name: String,
     kind: SpanKind,
     attributes: HashMap<String, AttributeValue>,
     links: Vec<SpanLink>,
     parent: Option<TraceContext>,
-    /// Where the span goes in the end; a builder of its own has nowhere to send it.
+    /// The tracer's export pipeline, or `None` for a standalone builder.
     pipeline: Option<Arc<Pipeline>>,
 }
 
 impl SpanBuilder {
-    /// A span of no tracer: whoever ends it gets its data, and nobody else does.
+    /// Creates a builder without a tracer. The span is returned by [`ActiveSpan::end`] but never
+    /// exported.
     ///
     /// ```
     /// use ex07::SpanBuilder;
@@ -40,12 +41,12 @@ impl SpanBuilder {
         }
     }
 
-    /// Says which part the service has in it; `Internal` unless said.
+    /// Sets the span kind. The default is `Internal`.
     pub fn with_kind(self, kind: SpanKind) -> Self {
         Self { kind, ..self }
     }
 
-    /// Adds an attribute, in place of one of the same name.
+    /// Sets an attribute, replacing any previous value.
     pub fn with_attribute(mut self, key: impl Into<String>, value: impl Into<AttributeValue>) -> Self {
         self.attributes.insert(key.into(), value.into());
         self
@@ -60,7 +61,7 @@ impl SpanBuilder {
         self
     }
 
-    /// Says which span causes it, here or in another service. Without one it is the root of a new trace.
+    /// Sets a local or remote parent. A span without a parent starts a new trace.
     pub fn with_parent(self, parent: &TraceContext) -> Self {
         Self {
             parent: Some(parent.clone()),
@@ -68,8 +69,8 @@ impl SpanBuilder {
         }
     }
 
-    /// Starts the span. Whether it is recorded is decided here and never again: what comes later happens to a span that
-    /// is recorded, or to one that is not, and the context that other services are told says which.
+    /// Starts the span. The sampling decision is made once, here, and stored in the context's
+    /// flags.
     pub fn start(self) -> ActiveSpan {
         let mut context = self
             .parent

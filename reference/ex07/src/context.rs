@@ -1,26 +1,27 @@
-//! What travels from service to service, and its standard form `traceparent`.
+//! The trace context and its `traceparent` header encoding.
 //!
-//! W3C Trace Context (level 1 of 2021, level 2 a candidate), section 3.2 "Traceparent Header":
+//! The format is defined in W3C Trace Context (level 1, 2021, and the level 2 candidate), section
+//! 3.2 "Traceparent Header":
 //!
 //! ```text
 //! 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01
 //! version  trace-id                   parent-id        trace-flags
 //! ```
 //!
-//! Every version after 00 promises to begin with these four fields and to go on, if at all, with another `-` (section
-//! "Versioning of traceparent"): that is how a service understands a caller that is newer than itself.
+//! Later versions start with the same four fields and may append more after a `-`, so older
+//! services can still parse them (section "Versioning of traceparent").
 
 use crate::{SpanId, TraceId};
 
-/// The flags of a trace: one bit each, of which this version of the standard reads one.
+/// The trace flags bit field. Only the sampled bit is used.
 #[derive(Debug, Clone, Copy)]
 pub struct TraceFlags(u8);
 
 impl TraceFlags {
-    /// The bit of a trace that the caller records.
+    /// The bit that marks a trace as sampled.
     pub const SAMPLED: u8 = 0x01;
 
-    /// No flag: the trace is not sampled, as far as anybody knows.
+    /// Creates flags with the sampled bit cleared.
     ///
     /// ```
     /// use ex07::TraceFlags;
@@ -35,7 +36,7 @@ impl TraceFlags {
         Self::with_sampled(false)
     }
 
-    /// The flags of a trace that is sampled, or not.
+    /// Creates flags with the given sampling decision.
     ///
     /// ```
     /// use ex07::TraceFlags;
@@ -46,7 +47,7 @@ impl TraceFlags {
         Self(if sampled { Self::SAMPLED } else { 0 })
     }
 
-    /// Whether the trace is sampled. Other bits do not matter: a later version may set them.
+    /// Returns whether the sampled bit is set, ignoring all other bits.
     ///
     /// ```
     /// use ex07::TraceFlags;
@@ -58,23 +59,23 @@ impl TraceFlags {
     }
 }
 
-/// Where in which trace something happens: a span, as others may know it.
+/// The identity of a span, as propagated to child spans and other services.
 #[derive(Debug, Clone)]
 pub struct TraceContext {
-    /// The trace.
+    /// The trace ID.
     pub trace_id: TraceId,
-    /// The span.
+    /// The span ID.
     pub span_id: SpanId,
-    /// The span that caused it. None for the root of a trace, and for a context from outside, which does not tell.
+    /// The parent's span ID. `None` for a root span or a context parsed from a header.
     pub parent_span_id: Option<SpanId>,
     /// Whether the trace is recorded.
     pub flags: TraceFlags,
-    /// What vendors added: the members of `tracestate`, separated by commas; empty if there are none.
+    /// Vendor data: the comma-separated `tracestate` entries. May be empty.
     pub trace_state: String,
 }
 
 impl TraceContext {
-    /// The root of a new trace. Nobody decided yet whether it is recorded, so it is not.
+    /// Creates the root context of a new, unsampled trace.
     ///
     /// ```
     /// use ex07::TraceContext;
@@ -91,7 +92,7 @@ impl TraceContext {
         }
     }
 
-    /// A new span that this one causes: of the same trace, with the same decision and the same additions of vendors.
+    /// Creates a child context with a new span ID and the same trace ID, flags and trace state.
     ///
     /// ```
     /// use ex07::TraceContext;
@@ -109,7 +110,7 @@ impl TraceContext {
         }
     }
 
-    /// The header that tells another service about this span, in version 00.
+    /// Formats the context as a version 00 `traceparent` header.
     ///
     /// ```
     /// use ex07::{SpanId, TraceContext, TraceFlags, TraceId};
@@ -133,10 +134,9 @@ impl TraceContext {
         format!("00-{}-{}-{:02x}", trace_id.to_hex(), span_id.to_hex(), flags.0)
     }
 
-    /// The span of another service, from its header. Unknown flags are forgotten, as the standard asks of a service that
-    /// does not know what they mean.
+    /// Parses a `traceparent` header of version 00 or later. Returns `None` if it is malformed.
     ///
-    /// `None` for anything but a header of version 00, or one of a later version that begins like it.
+    /// Unknown flags are cleared, as the standard requires.
     ///
     /// ```
     /// use ex07::TraceContext;
@@ -152,7 +152,7 @@ impl TraceContext {
         let span_id = field(fields.next()?, 16).filter(|id| *id != 0)?;
         let flags = field(fields.next()?, 2)?;
         let more = fields.next();
-        // Version ff is the one that will never be; 00 has four fields and no more.
+        // Version ff is invalid, and version 00 has exactly four fields.
         if version == 0xff || (version == 0 && more.is_some()) {
             return None;
         }
@@ -166,7 +166,7 @@ impl TraceContext {
     }
 }
 
-/// The number in a field of so many lower-case hexadecimal digits; the standard knows no upper case ("HEXDIGLC").
+/// Parses exactly `digits` lowercase hex digits. The standard forbids uppercase ("HEXDIGLC").
 fn field(text: &str, digits: usize) -> Option<u128> {
     let is_field = text.len() == digits && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
     is_field.then(|| u128::from_str_radix(text, 16).ok()).flatten()
@@ -179,7 +179,7 @@ mod tests {
     const TRACE: &str = "12345678901234567890123456789012";
     const SPAN: &str = "1234567890123456";
 
-    /// Whether the header is understood.
+    /// Returns whether the header parses.
     fn reads(header: &str) -> bool {
         TraceContext::from_traceparent(header).is_some()
     }

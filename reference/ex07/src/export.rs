@@ -1,4 +1,4 @@
-//! Where spans go.
+//! The exporter trait and a stdout exporter.
 
 use std::io::{self, Write};
 
@@ -13,7 +13,7 @@ pub trait SpanExporter: Send + Sync {
 /// Why spans could not be sent.
 #[derive(Debug, thiserror::Error)]
 pub enum ExportError {
-    /// They could not be handed over; the reason as text.
+    /// The export failed for the given reason.
     #[error("Export failed: {0}")]
     Failed(String),
 }
@@ -24,12 +24,12 @@ impl From<io::Error> for ExportError {
     }
 }
 
-/// Prints spans to standard output, one a line, for who wants to see what happens.
+/// Prints one line per span to standard output, for debugging.
 pub struct StdoutExporter;
 
 impl SpanExporter for StdoutExporter {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
-        // Not `println!`, which panics when nobody reads any more.
+        // Avoid `println!`, which panics on a broken pipe.
         let mut out = io::stdout().lock();
         for Span {
             context,

@@ -1,17 +1,17 @@
-//! The names of traces and spans, and their hexadecimal form.
+//! Trace and span IDs and their hex encoding.
 
 use crate::random;
 
-/// The name of a trace: 128 bits that all its spans share, in all services.
+/// A 128-bit ID shared by all spans of a trace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct TraceId(pub u128);
 
-/// The name of a span within its trace.
+/// A 64-bit ID that identifies a span within its trace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct SpanId(pub u64);
 
 impl TraceId {
-    /// A name that no other trace has, but for a coincidence that nobody will live to see; never zero.
+    /// Generates a random, non-zero trace ID.
     ///
     /// ```
     /// use ex07::TraceId;
@@ -22,7 +22,7 @@ impl TraceId {
         Self(random::id128().get())
     }
 
-    /// 32 hexadecimal digits in lower case, leading zeros included.
+    /// Formats the ID as 32 lowercase hex digits, padded with zeros.
     ///
     /// ```
     /// use ex07::TraceId;
@@ -33,7 +33,7 @@ impl TraceId {
         format!("{:032x}", self.0)
     }
 
-    /// The name that is written so, if it is 32 hexadecimal digits.
+    /// Parses an ID. Returns `None` unless `s` is exactly 32 hex digits.
     ///
     /// ```
     /// use ex07::TraceId;
@@ -47,7 +47,7 @@ impl TraceId {
 }
 
 impl SpanId {
-    /// A name that no other span of the trace has; never zero.
+    /// Generates a random, non-zero span ID.
     ///
     /// ```
     /// use ex07::SpanId;
@@ -58,7 +58,7 @@ impl SpanId {
         Self(random::id64().get())
     }
 
-    /// 16 hexadecimal digits in lower case, leading zeros included.
+    /// Formats the ID as 16 lowercase hex digits, padded with zeros.
     ///
     /// ```
     /// use ex07::SpanId;
@@ -69,7 +69,7 @@ impl SpanId {
         format!("{:016x}", self.0)
     }
 
-    /// The name that is written so, if it is 16 hexadecimal digits.
+    /// Parses an ID. Returns `None` unless `s` is exactly 16 hex digits.
     ///
     /// ```
     /// use ex07::SpanId;
@@ -82,9 +82,9 @@ impl SpanId {
     }
 }
 
-/// The number that is written with exactly so many hexadecimal digits of either case.
+/// Parses exactly `count` hex digits of either case.
 ///
-/// That each byte is a digit is asked first: `from_str_radix` alone takes a sign as well.
+/// Validates the bytes first, because `from_str_radix` also accepts a leading `+`.
 fn digits(text: &str, count: usize) -> Option<u128> {
     let is_number = text.len() == count && text.bytes().all(|byte| byte.is_ascii_hexdigit());
     is_number.then(|| u128::from_str_radix(text, 16).ok()).flatten()

@@ -7,7 +7,7 @@ use std::time::Duration;
 use crate::otlp::Document;
 use crate::{ExportError, Span, SpanExporter};
 
-/// How long a collector may take for each step. An exporter that waits for ever would hold up every flush.
+/// The connect, read and write timeout. Without it, a stalled collector would block every flush.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 /// Sends each batch with one HTTP request.
@@ -16,8 +16,8 @@ pub struct JaegerExporter {
 }
 
 impl JaegerExporter {
-    /// Sends to the collector at this address, such as `http://localhost:4318/v1/traces`. Nothing is looked up or
-    /// connected before there are spans.
+    /// Creates an exporter for a collector URL, such as `http://localhost:4318/v1/traces`. Does not
+    /// resolve or connect to it until an export.
     pub fn new(endpoint: impl Into<String>) -> Self {
         Self {
             endpoint: endpoint.into(),
@@ -36,7 +36,7 @@ impl SpanExporter for JaegerExporter {
     }
 }
 
-/// Posts a document; an error unless the answer is that all is well.
+/// Sends `body` in an HTTP POST. Fails unless the response status is 2xx.
 fn post(host: &str, path: &str, body: &str) -> io::Result<()> {
     let address = host.to_socket_addrs()?.next().ok_or(io::ErrorKind::NotFound)?;
     let mut stream = TcpStream::connect_timeout(&address, PATIENCE)?;
@@ -50,7 +50,7 @@ fn post(host: &str, path: &str, body: &str) -> io::Result<()> {
     )?;
     let mut status = String::new();
     BufReader::new(stream).read_line(&mut status)?;
-    // `HTTP/1.1 200 OK`: all of 2xx is well.
+    // The status code is the second word, as in `HTTP/1.1 200 OK`.
     if status
         .split_whitespace()
         .nth(1)
@@ -69,7 +69,8 @@ mod tests {
     use std::net::TcpListener;
     use std::thread;
 
-    /// A collector that answers one request so; the exporter's result, and the request.
+    /// Exports a span to a mock collector that replies with `answer`. Returns the export result and
+    /// the received request.
     fn export(answer: &'static str) -> (Result<(), ExportError>, String) {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let endpoint = format!("http://{}/v1/traces", listener.local_addr().unwrap());

@@ -1,48 +1,55 @@
-//! Distributed tracing: what one request caused, across all the services that it went through.
+//! Distributed tracing: follows a request across services.
 //!
-//! # The idea
-//! A *span* is one operation: what it was, when it began and ended, and which operation caused it. The spans that one
-//! request caused form a tree, the *trace*. No service sees the tree: each makes its own spans and hands them to a
-//! collector, which joins them by identifiers that nobody had to agree upon. Three decisions make this work (Sigelman et
-//! al. 2010, "Dapper, a Large-Scale Distributed Systems Tracing Infrastructure", section 2):
+//! # Overview
 //!
-//! - *Identifiers are drawn at random.* A trace has 128 bits, a span 64; no two services have to ask each other.
-//! - *Context travels in band.* Who calls another service sends along which trace and which span the call belongs to:
-//!   the header `traceparent` of W3C Trace Context, and `tracestate` for what vendors want to add.
-//! - *Data travels out of band.* Spans are kept, sent in batches and off the request's path. Recording all of them costs
-//!   too much, so whether a trace is *sampled* is decided once, at its start, and travels with the context.
+//! A *span* records one operation's name, start time, end time and parent. The spans of one request
+//! form a tree, called a *trace*. Each service sends its spans to a collector, which joins them by
+//! ID. The design follows Sigelman et al. 2010, "Dapper, a Large-Scale Distributed Systems Tracing
+//! Infrastructure", section 2:
 //!
-//! # The contract
-//! - [`TraceId`] and [`SpanId`] name, [`TraceContext`] is what travels; [`TraceContext::to_traceparent`] and
-//!   [`TraceContext::from_traceparent`] are its standard form.
-//! - A [`Propagator`] carries a context through a [`Carrier`]: [`W3CTraceContextPropagator`] as the standard says,
-//!   [`CompositePropagator`] in several ways at once. [`Baggage`] is what an application adds.
-//! - [`Tracer::span`] makes a [`SpanBuilder`], whose [`start`](SpanBuilder::start) gives an [`ActiveSpan`]: a guard that
-//!   ends the [`Span`] when it is dropped, however that comes about.
-//! - A [`Sampler`] decides at the start, a [`SpanExporter`] gets what has ended: [`StdoutExporter`] prints it,
-//!   [`JaegerExporter`] sends it to a collector.
+//! - IDs are random (128 bits for traces, 64 for spans), so services need no coordination.
+//! - Each request carries its trace and span IDs in the W3C `traceparent` header, and vendor data
+//!   in `tracestate`.
+//! - Spans are buffered and exported in batches, separately from requests. To limit overhead, only
+//!   *sampled* traces are recorded. The sampling decision is propagated with the context.
+//!
+//! # API
+//!
+//! - [`TraceContext`] holds a [`TraceId`] and a [`SpanId`]. [`TraceContext::to_traceparent`] and
+//!   [`TraceContext::from_traceparent`] convert it to and from a header.
+//! - A [`Propagator`] writes a context to a [`Carrier`] and reads it back.
+//!   [`W3CTraceContextPropagator`] uses the standard format; [`CompositePropagator`] combines
+//!   several formats. [`Baggage`] holds application data.
+//! - [`Tracer::span`] returns a [`SpanBuilder`]. Its [`start`](SpanBuilder::start) method returns
+//!   an [`ActiveSpan`], which ends the [`Span`] when dropped.
+//! - A [`Sampler`] selects the spans to record, and a [`SpanExporter`] receives them after they
+//!   end. [`StdoutExporter`] prints them; [`JaegerExporter`] sends them to a collector.
 //!
 //! # Invariants
-//! - An identifier that this crate makes is never zero: the standard reserves zero for "none".
-//! - The spans of a trace have its identifier, and each names its parent; only a root has none.
-//! - A span ends once, and is handed to the exporter at most once. What had ended before [`Tracer::flush`] was called has
-//!   been handed over when it returns.
-//! - A header from outside is checked completely before any of it is believed.
 //!
-//! # Cost
-//! Starting and ending a span takes constant time and no lock but for one push onto the buffer; exporting `n` spans is
-//! `O(n)`, and no lock that a span needs is held meanwhile. Reading `traceparent` is one pass over 55 bytes without an
-//! allocation.
+//! - Generated IDs are never zero, which the standard defines as invalid.
+//! - All spans of a trace share its ID, and all except the root have a parent.
+//! - A span ends once and is exported at most once. When [`Tracer::flush`] returns, the exporter
+//!   has received all sampled spans that ended before the call.
+//! - Incoming headers are fully validated before use.
+//!
+//! # Complexity
+//!
+//! Starting and ending a span take constant time, with one short lock to buffer it. Exporting `n`
+//! spans takes `O(n)` and does not hold the buffer lock. Parsing `traceparent` does not allocate.
 //!
 //! # Common mistakes
-//! - Reading hexadecimal digits with `from_str_radix` alone, which takes `+1` and upper case too.
-//! - Cutting a header by byte positions without asking first whether it is ASCII: the next `é` is a panic.
-//! - Refusing an unknown version of the header: every later version promises to begin as this one does.
-//! - Dropping the trace because `tracestate` is malformed: only `tracestate` is dropped then.
-//! - Drawing lots for each span: half of the spans of a trace are of no use. The trace identifier is the lot.
-//! - Exporting in both `end` and `drop`, or in neither when a panic unwinds.
+//!
+//! - Parsing hex with only `from_str_radix`, which also accepts `+1` and uppercase.
+//! - Slicing a header by byte index without checking for ASCII: a multi-byte character causes a
+//!   panic.
+//! - Rejecting unknown header versions, although they start with the same fields.
+//! - Discarding the whole context when only `tracestate` is malformed.
+//! - Sampling each span at random instead of by trace ID, which gives incomplete traces.
+//! - Exporting in both `end` and `drop`, or not exporting during a panic.
 //!
 //! # Example
+//!
 //! ```
 //! use ex07::*;
 //! use std::sync::Arc;
@@ -51,7 +58,7 @@
 //! let mut order = tracer.span("order").with_kind(SpanKind::Server).start();
 //! order.set_attribute("items", 3_i64);
 //!
-//! // What the shop would send along with its call of the payment service, and what that would make of it.
+//! // The shop sends this header, and the payment service parses it to continue the trace.
 //! let header = order.context().to_traceparent();
 //! let caller = TraceContext::from_traceparent(&header).expect("it was just written");
 //! let payment = tracer.span_with_parent("pay", &caller).start();

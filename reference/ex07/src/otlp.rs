@@ -1,8 +1,8 @@
-//! Spans as a document that collectors read: OTLP/JSON, the JSON form of OpenTelemetry's protocol. Jaeger takes it on port
-//! 4318 at `/v1/traces`.
+//! Encodes spans as OTLP/JSON (OpenTelemetry protocol). Jaeger accepts it at `/v1/traces` on port
+//! 4318.
 //!
-//! As protobuf's JSON mapping has it, 64-bit numbers are texts, and other numbers may be; identifiers are hexadecimal, an
-//! exception of OTLP.
+//! Following protobuf's JSON mapping, 64-bit integers are written as strings, and other numbers may
+//! be too. OTLP departs from that mapping by using hex for IDs.
 
 use std::collections::HashMap;
 use std::fmt::{self, Display, Formatter};
@@ -10,7 +10,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::{AttributeValue, Span, SpanKind, SpanStatus};
 
-/// The document for a batch of spans.
+/// Formats a batch of spans as an OTLP/JSON document.
 pub(crate) struct Document<'a>(pub(crate) &'a [Span]);
 
 impl Display for Document<'_> {
@@ -31,7 +31,7 @@ impl Display for OneSpan<'_> {
         let nanos = |time: SystemTime| time.duration_since(UNIX_EPOCH).unwrap_or_default().as_nanos();
         let (span, context) = (self.0, &self.0.context);
         let (trace, id) = (context.trace_id.to_hex(), context.span_id.to_hex());
-        // An empty parent is none.
+        // An empty string means that the span has no parent.
         let parent = context.parent_span_id.map(|parent| parent.to_hex()).unwrap_or_default();
         write!(f, r#"{{"traceId":"{trace}","spanId":"{id}","parentSpanId":"{parent}""#)?;
         let kind = match span.kind {
@@ -67,7 +67,7 @@ impl Display for OneSpan<'_> {
     }
 }
 
-/// What is known about something, key by key.
+/// Formats attributes as an OTLP key-value list.
 struct Attributes<'a>(&'a HashMap<String, AttributeValue>);
 
 impl Display for Attributes<'_> {
@@ -93,7 +93,7 @@ impl Display for Attributes<'_> {
     }
 }
 
-/// A text between quotation marks.
+/// Formats text as a quoted, escaped JSON string.
 struct Text<'a>(&'a str);
 
 impl Display for Text<'_> {

@@ -1,25 +1,26 @@
-//! The way of a span from its end to the exporter.
+//! Buffers finished spans and passes them to the exporter.
 //!
-//! Two locks, so that spans never wait for the network: `pending` is held for one push or one take, `exporting` while the
-//! exporter works. A span that fills the buffer starts an export if nobody else is at it, and otherwise leaves the spans
-//! to whoever is; a flush waits for its turn, so that what others are exporting has arrived when it returns.
+//! Separate locks let threads buffer spans during an export: `pending` is held briefly, and
+//! `exporting` for a whole export. The thread that fills a batch exports it, unless an export is
+//! already running. A flush first waits for any running export to finish.
 
 use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, TryLockError};
 
 use crate::{Sampler, Span, SpanExporter};
 
-/// Spans that make a batch.
+/// The number of buffered spans that triggers an export.
 const BATCH: usize = 256;
 
-/// What all spans of a tracer share. They keep it alive, so a span may outlive its tracer.
+/// State shared by a tracer and its spans. It is reference-counted, so a span may outlive its
+/// tracer.
 pub(crate) struct Pipeline {
     pub(crate) service_name: String,
     pub(crate) sampler: Arc<dyn Sampler>,
     exporter: Arc<dyn SpanExporter>,
-    /// Spans that ended and wait.
+    /// Finished spans awaiting export.
     pending: Mutex<Vec<Span>>,
-    /// Held by who exports.
+    /// Held for the duration of an export.
     exporting: Mutex<()>,
 }
 
@@ -34,7 +35,7 @@ impl Pipeline {
         }
     }
 
-    /// Takes a span that has ended.
+    /// Buffers a finished span. Exports the buffer if it is full and no export is running.
     pub(crate) fn accept(&self, span: Span) {
         let waiting = {
             let mut pending = lock(&self.pending);
@@ -50,13 +51,13 @@ impl Pipeline {
         }
     }
 
-    /// Exports all that waits, after whoever is at it.
+    /// Waits for any running export, then exports all buffered spans.
     pub(crate) fn flush(&self) {
         self.export(lock(&self.exporting));
     }
 
-    /// Exports what waits. Spans that cannot be exported are lost: telling about the work must not stop it, and keeping
-    /// them all for later would fill the memory while the collector is down.
+    /// Exports the buffered spans. A failed batch is dropped, so a collector outage cannot stop the
+    /// application or exhaust its memory.
     fn export(&self, _turn: MutexGuard<'_, ()>) {
         let batch = mem::take(&mut *lock(&self.pending));
         if !batch.is_empty() {
@@ -65,7 +66,7 @@ impl Pipeline {
     }
 }
 
-/// Locks, also after a panic of an exporter: the lists behind the locks are whole at every moment.
+/// Locks `mutex`, ignoring poisoning. An exporter panic cannot leave the buffer inconsistent.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

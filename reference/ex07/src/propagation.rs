@@ -1,29 +1,29 @@
-//! How a context is written into a message, and read from one.
+//! Injection and extraction of trace contexts in messages.
 
 use std::sync::Arc;
 
 use crate::{TraceContext, tracestate};
 
-/// A message that can carry a context: the headers of a request, the attributes of a record. How names are compared, with
-/// or without regard to case, is the carrier's business.
+/// Key-value storage for a context, such as HTTP headers. The implementation decides whether keys
+/// are case-sensitive.
 pub trait Carrier {
     /// The value of a header.
     fn get(&self, key: &str) -> Option<&str>;
-    /// Writes a header, in place of another of that name.
+    /// Sets a header, replacing any previous value.
     fn set(&mut self, key: &str, value: String);
     /// The names of all headers.
     fn keys(&self) -> Vec<&str>;
 }
 
-/// A way to carry contexts.
+/// A format for propagating trace contexts.
 pub trait Propagator: Send + Sync {
     /// Writes a context into a message.
     fn inject(&self, context: &TraceContext, carrier: &mut dyn Carrier);
-    /// Reads the context of a message, if it carries a good one.
+    /// Reads a context from a message. Returns `None` if it is missing or invalid.
     fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext>;
 }
 
-/// The way of W3C Trace Context: the headers `traceparent` and `tracestate`.
+/// Propagates contexts in the W3C `traceparent` and `tracestate` headers.
 pub struct W3CTraceContextPropagator;
 
 const TRACEPARENT: &str = "traceparent";
@@ -32,7 +32,7 @@ const TRACESTATE: &str = "tracestate";
 impl Propagator for W3CTraceContextPropagator {
     fn inject(&self, context: &TraceContext, carrier: &mut dyn Carrier) {
         carrier.set(TRACEPARENT, context.to_traceparent());
-        // An empty list is allowed, but best not sent. One that the carrier has already belongs to another context.
+        // Write an empty `tracestate` only to overwrite a stale one in the carrier.
         if !context.trace_state.is_empty() || carrier.get(TRACESTATE).is_some() {
             carrier.set(TRACESTATE, context.trace_state.clone());
         }
@@ -41,7 +41,7 @@ impl Propagator for W3CTraceContextPropagator {
     fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext> {
         let header = carrier.get(TRACEPARENT)?.trim_matches([' ', '\t']);
         let context = TraceContext::from_traceparent(header)?;
-        // A malformed list is as good as none.
+        // Treat a malformed `tracestate` as absent.
         let trace_state = carrier.get(TRACESTATE).and_then(tracestate::normalized);
         Some(TraceContext {
             trace_state: trace_state.unwrap_or_default(),
@@ -50,27 +50,27 @@ impl Propagator for W3CTraceContextPropagator {
     }
 }
 
-/// Several ways at once, for services that changed from one to another at different times.
+/// Combines several propagators, for systems whose services use different formats.
 pub struct CompositePropagator {
     propagators: Vec<Arc<dyn Propagator>>,
 }
 
 impl CompositePropagator {
-    /// All these, the best first.
+    /// Combines `propagators`, listed from highest to lowest extraction priority.
     pub fn new(propagators: Vec<Arc<dyn Propagator>>) -> Self {
         Self { propagators }
     }
 }
 
 impl Propagator for CompositePropagator {
-    /// Writes in every way.
+    /// Injects the context with every propagator.
     fn inject(&self, context: &TraceContext, carrier: &mut dyn Carrier) {
         for propagator in &self.propagators {
             propagator.inject(context, carrier);
         }
     }
 
-    /// Reads in the first way that finds a context.
+    /// Returns the context from the first propagator that finds one.
     fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext> {
         self.propagators
             .iter()

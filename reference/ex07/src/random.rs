@@ -1,8 +1,7 @@
-//! Random numbers for identifiers, from what the standard library has.
+//! Random ID generation using only the standard library.
 //!
-//! A keyed hash of a counter: the key is drawn from the system once, when a process asks for its first number, and no
-//! number of the counter is used twice. Without the key the next identifier cannot be guessed, and processes that started
-//! at the same moment still draw different ones, which a clock or a counter alone would not give.
+//! IDs are keyed hashes of a counter, with a random key chosen once per process. This makes them
+//! hard to predict, and different even in processes that start at the same time.
 
 use std::collections::hash_map::RandomState;
 use std::hash::BuildHasher;
@@ -14,11 +13,11 @@ static KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 static NEXT: AtomicU64 = AtomicU64::new(0);
 
 fn bits() -> u64 {
-    // Only that no two callers get the same number matters, not what else they have seen: `Relaxed`.
+    // `Relaxed` is enough: the values must be unique, but do not synchronize other memory.
     KEY.hash_one(NEXT.fetch_add(1, Ordering::Relaxed))
 }
 
-/// A number for a span.
+/// Generates a random span ID.
 pub(crate) fn id64() -> NonZero<u64> {
     loop {
         if let Some(id) = NonZero::new(bits()) {
@@ -27,7 +26,7 @@ pub(crate) fn id64() -> NonZero<u64> {
     }
 }
 
-/// A number for a trace.
+/// Generates a random trace ID.
 pub(crate) fn id128() -> NonZero<u128> {
     loop {
         if let Some(id) = NonZero::new((u128::from(bits()) << u64::BITS) | u128::from(bits())) {

@@ -1,10 +1,11 @@
-//! Which traces are worth their cost.
+//! Samplers, which decide which traces are recorded.
 
 use crate::TraceContext;
 
 /// Decides at the start of a span whether it is recorded.
 pub trait Sampler: Send + Sync {
-    /// Whether the span of this context and this name is recorded. Its flags tell what was decided before, if anything.
+    /// Returns whether to record the span. `context.flags` holds the parent's decision, if there is
+    /// a parent.
     fn should_sample(&self, context: &TraceContext, name: &str) -> bool;
 }
 
@@ -26,14 +27,14 @@ impl Sampler for AlwaysOffSampler {
     }
 }
 
-/// Records a share of all traces, and those completely: the identifier of a trace is the lot that it drew, so every
-/// service comes to the same decision without asking.
+/// Records a fraction of traces. The decision depends only on the trace ID, so services with the
+/// same ratio agree without coordination.
 pub struct RatioSampler {
     ratio: f64,
 }
 
 impl RatioSampler {
-    /// Records this share: nothing from 0 down, everything from 1 up.
+    /// Creates a sampler. A `ratio` of 0 or less records nothing; 1 or more records everything.
     ///
     /// ```
     /// use ex07::{RatioSampler, Sampler, TraceContext};
@@ -45,12 +46,14 @@ impl RatioSampler {
     }
 }
 
-/// As many bits as an `f64` holds exactly. They are taken from the right: level 2 of the standard promises randomness for
-/// the last seven bytes only ("Random Trace ID Flag"), and some services put a time into the first ones.
+/// The number of trace ID bits used for sampling: as many as an `f64` represents exactly.
+///
+/// The low bits are used because level 2 of the standard guarantees randomness only in the last
+/// seven bytes ("Random Trace ID Flag"). Some services put a timestamp in the first bytes.
 const LOT_BITS: u32 = f64::MANTISSA_DIGITS;
 
 impl Sampler for RatioSampler {
-    /// The lot is in `0.0..1.0`, so that comparing strictly is right at both ends.
+    /// Maps the trace ID to `0.0..1.0`. The strict comparison makes ratios 0 and 1 exact.
     fn should_sample(&self, context: &TraceContext, _: &str) -> bool {
         let lots = 1_u128 << LOT_BITS;
         let lot = (context.trace_id.0 % lots) as f64 / lots as f64;

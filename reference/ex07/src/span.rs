@@ -1,116 +1,116 @@
-//! One operation of a trace, as it is recorded and exported. Plain data.
+//! Span data types.
 
 use std::collections::HashMap;
 use std::time::SystemTime;
 
 use crate::TraceContext;
 
-/// One operation: when it began and ended, what it was about, what caused it.
+/// The record of one operation in a trace.
 #[derive(Debug, Clone)]
 pub struct Span {
-    /// Which span of which trace this is, and which span caused it.
+    /// The trace, span and parent IDs.
     pub context: TraceContext,
-    /// What is done, in few words and without values: `GET /orders/{id}`.
+    /// A short operation name without request-specific values, such as `GET /orders/{id}`.
     pub name: String,
-    /// Which part the service has in it.
+    /// The service's role in the operation.
     pub kind: SpanKind,
-    /// When it began.
+    /// The start time.
     pub start_time: SystemTime,
-    /// When it ended; none while it is active.
+    /// The end time, or `None` while the span is active.
     pub end_time: Option<SystemTime>,
-    /// What is known about it.
+    /// Key-value data describing the operation.
     pub attributes: HashMap<String, AttributeValue>,
-    /// What happened meanwhile, in order.
+    /// Events recorded during the operation, in order.
     pub events: Vec<SpanEvent>,
-    /// How it went.
+    /// The outcome of the operation.
     pub status: SpanStatus,
-    /// Spans that have to do with it and are not its parent.
+    /// Related spans other than the parent.
     pub links: Vec<SpanLink>,
 }
 
-/// Which part a service has in an operation.
+/// A service's role in an operation.
 #[derive(Debug, Clone, Copy)]
 pub enum SpanKind {
-    /// Nobody else takes part in it.
+    /// Performs work within the service.
     Internal,
-    /// It answers a request.
+    /// Handles a request.
     Server,
-    /// It makes a request.
+    /// Sends a request.
     Client,
-    /// It sends a message that somebody will receive later.
+    /// Sends an asynchronous message.
     Producer,
-    /// It receives such a message.
+    /// Receives an asynchronous message.
     Consumer,
 }
 
-/// How an operation went.
+/// The outcome of an operation.
 #[derive(Debug, Clone)]
 pub enum SpanStatus {
-    /// Nobody said.
+    /// No status was set.
     Unset,
-    /// Well.
+    /// The operation succeeded.
     Ok,
-    /// Not well.
+    /// The operation failed.
     Error {
-        /// Why.
+        /// A description of the error.
         message: String,
     },
 }
 
-/// What happened at one moment of an operation.
+/// A timestamped event within a span.
 #[derive(Debug, Clone)]
 pub struct SpanEvent {
-    /// What.
+    /// The event name.
     pub name: String,
-    /// When.
+    /// The time of the event.
     pub timestamp: SystemTime,
-    /// What is known about it.
+    /// Key-value data describing the event.
     pub attributes: HashMap<String, AttributeValue>,
-    /// How grave it is, if that makes sense.
+    /// The event's severity, if any.
     pub severity: Option<Severity>,
 }
 
-/// How grave an event is.
+/// The severity of an event.
 #[derive(Debug, Clone, Copy)]
 pub enum Severity {
-    /// Every detail.
+    /// Fine-grained diagnostic detail.
     Trace,
-    /// For who looks for a mistake.
+    /// Debugging information.
     Debug,
-    /// As it should be.
+    /// Normal operation.
     Info,
-    /// Odd, and no error yet.
+    /// A possible problem.
     Warn,
     /// Something failed.
     Error,
-    /// All failed.
+    /// An unrecoverable failure.
     Fatal,
 }
 
-/// Another span that has to do with this one. A worker that handles a batch of messages links to the spans that sent
-/// them: it has many causes, and a span has only one parent.
+/// A link to a related span. For example, a span that processes a batch can have only one parent,
+/// so it links to the producer span of each message.
 #[derive(Debug, Clone)]
 pub struct SpanLink {
     /// The other span.
     pub context: TraceContext,
-    /// What is known about the relation.
+    /// Key-value data describing the link.
     pub attributes: HashMap<String, AttributeValue>,
 }
 
 /// The value of an attribute.
 #[derive(Debug, Clone)]
 pub enum AttributeValue {
-    /// A text.
+    /// A string.
     String(String),
-    /// A whole number.
+    /// An integer.
     Int(i64),
-    /// A number.
+    /// A floating-point number.
     Float(f64),
-    /// Yes or no.
+    /// A boolean.
     Bool(bool),
-    /// Several texts.
+    /// A list of strings.
     StringArray(Vec<String>),
-    /// Several whole numbers.
+    /// A list of integers.
     IntArray(Vec<i64>),
 }
 

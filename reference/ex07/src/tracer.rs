@@ -1,36 +1,36 @@
-//! Where spans of a service come from.
+//! The tracer, which is the entry point for creating spans.
 
 use std::sync::Arc;
 
 use crate::pipeline::Pipeline;
 use crate::{Sampler, SpanBuilder, SpanExporter, TraceContext};
 
-/// Makes the spans of one service, decides which are recorded, and exports those that ended. Threads share it freely.
+/// Creates, samples and exports the spans of one service. Can be shared between threads.
 pub struct Tracer {
     pipeline: Arc<Pipeline>,
 }
 
 impl Tracer {
-    /// A tracer for the service of this name, which every span bears as the attribute `service.name`.
+    /// Creates a tracer that adds `service_name` to its spans as the `service.name` attribute.
     pub fn new(service_name: impl Into<String>, sampler: Arc<dyn Sampler>, exporter: Arc<dyn SpanExporter>) -> Self {
         Self {
             pipeline: Arc::new(Pipeline::new(service_name.into(), sampler, exporter)),
         }
     }
 
-    /// A span of this service: the root of a new trace, unless it is given a parent.
+    /// Returns a span builder. The span starts a new trace unless it is given a parent.
     pub fn span(&self, name: impl Into<String>) -> SpanBuilder {
         SpanBuilder::within(name.into(), Some(Arc::clone(&self.pipeline)))
     }
 
-    /// A span that another one causes, here or in another service.
+    /// Returns a builder for a child of the local or remote span `parent`.
     pub fn span_with_parent(&self, name: impl Into<String>, parent: &TraceContext) -> SpanBuilder {
         self.span(name).with_parent(parent)
     }
 
-    /// Exports the spans that have ended. When it returns, each span that ended before has been handed to the exporter.
+    /// Blocks until the exporter has received all sampled spans that have already ended.
     ///
-    /// A service calls it before it stops: what has not been exported then is lost.
+    /// Call this before shutdown, or buffered spans are lost.
     pub fn flush(&self) {
         self.pipeline.flush();
     }

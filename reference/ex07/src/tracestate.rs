@@ -1,17 +1,17 @@
-//! `tracestate`: what vendors add to a context, and what is well-formed.
+//! Validation of the `tracestate` header, which carries vendor data.
 //!
-//! W3C Trace Context, section 3.3 "Tracestate Header": a list of `key=value` members, separated by commas, with optional
-//! blanks around each and empty members allowed. One bad member spoils the whole list, since nobody can tell where it
-//! begins and ends; `traceparent` stays good.
+//! The header is a comma-separated list of `key=value` members, with optional whitespace and empty
+//! members (W3C Trace Context, section 3.3 "Tracestate Header"). One invalid member invalidates the
+//! whole list, but does not affect `traceparent`.
 
-/// Members of a list, at most.
+/// The maximum number of list members.
 const MEMBERS: usize = 32;
-/// Characters of a key, and of a value, at most.
+/// The maximum length of a key or value.
 const LONGEST: usize = 256;
 
-/// The list in its plainest form, `a=1,b=2`, in the same order; `None` if it is malformed.
+/// Returns the list without padding or empty members (`a=1,b=2`), or `None` if it is malformed.
 ///
-/// A key may stand twice: the standard asks those who change the list to keep keys apart, not those who pass it on.
+/// Duplicate keys are accepted, because only services that modify the list must keep keys unique.
 pub(crate) fn normalized(header: &str) -> Option<String> {
     let blank = [' ', '\t'];
     let members: Vec<&str> = header
@@ -29,15 +29,15 @@ fn is_member(member: &str) -> bool {
         .is_some_and(|(key, value)| is_key(key) && is_value(value))
 }
 
-/// Level 2 of the standard: a small letter or a digit, then those and `_ - * / @`. Level 1 allowed a single `@`, between
-/// the parts of a key; all its keys are keys of level 2.
+/// Validates a key against level 2 of the standard: a lowercase letter or digit, followed by
+/// lowercase letters, digits or `_ - * / @`. This includes all level 1 keys.
 fn is_key(key: &str) -> bool {
     let starts_well = key.starts_with(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
     let is_key_byte = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-' | b'*' | b'/' | b'@');
     starts_well && key.len() <= LONGEST && key.bytes().all(is_key_byte)
 }
 
-/// Printable ASCII but comma and equals sign. Blanks at the end were taken off with those around the member.
+/// Validates a value: printable ASCII except `,` and `=`. Trailing whitespace is already trimmed.
 fn is_value(value: &str) -> bool {
     let is_value_byte = |byte: u8| matches!(byte, b' '..=b'~') && !matches!(byte, b',' | b'=');
     !value.is_empty() && value.len() <= LONGEST && value.bytes().all(is_value_byte)

@@ -1,4 +1,4 @@
-//! Who calls.
+//! Bearer token authentication.
 
 use std::sync::Arc;
 
@@ -7,33 +7,35 @@ use tonic::{Request, Response, Status};
 use crate::error::AuthError;
 use crate::interceptor::Interceptor;
 
-/// Knows which tokens are good.
+/// Validates bearer tokens.
 pub trait TokenValidator: Send + Sync {
-    /// What the token says.
+    /// Validates `token` and returns its claims.
     ///
     /// # Errors
-    /// Why it is not accepted.
+    ///
+    /// Returns the reason if the token is rejected.
     fn validate(&self, token: &str) -> Result<Claims, AuthError>;
 }
 
-/// What a token says.
+/// The claims of a validated token.
 #[derive(Debug, Clone)]
 pub struct Claims {
-    /// Who.
+    /// The caller's identity.
     pub subject: String,
-    /// With which roles.
+    /// The caller's roles.
     pub roles: Vec<String>,
-    /// Until when, in seconds since 1970.
+    /// The expiry time, in seconds since the Unix epoch.
     pub expires_at: i64,
 }
 
-/// Lets pass only requests with a good token, and adds its claims to their extensions.
+/// Rejects requests without a valid token. Adds the token's [`Claims`] to the extensions of
+/// accepted requests.
 pub struct AuthInterceptor {
     validator: Arc<dyn TokenValidator>,
 }
 
 impl AuthInterceptor {
-    /// One that asks this validator.
+    /// Creates an interceptor that checks tokens with `validator`.
     #[must_use]
     pub fn new(validator: Arc<dyn TokenValidator>) -> Self {
         Self { validator }

@@ -1,21 +1,22 @@
-//! Which server gets the next call.
+//! Client-side load balancing.
 
 use std::collections::hash_map::RandomState;
 use std::hash::BuildHasher;
 
 use crate::config::LoadBalancingStrategy;
 
-/// Chooses among servers by number.
+/// Selects a server index for each call.
 pub(crate) struct Balancer {
     strategy: LoadBalancingStrategy,
-    /// How often it chose.
+    /// The number of selections so far.
     turn: u64,
-    /// For each server, how many connections of it are in use.
+    /// The number of connections in use per server.
     in_use: Vec<usize>,
 }
 
 impl Balancer {
-    /// One over so many servers; none if the weights do not fit.
+    /// Creates a balancer. Returns `None` if there are no servers, the weight count differs from
+    /// `servers`, or all weights are zero.
     pub(crate) fn new(strategy: LoadBalancingStrategy, servers: usize) -> Option<Self> {
         let fits = match &strategy {
             LoadBalancingStrategy::WeightedRoundRobin(weights) => {
@@ -30,12 +31,12 @@ impl Balancer {
         })
     }
 
-    /// The next one, which is in use from now on.
+    /// Selects a server and increments its count of connections in use.
     pub(crate) fn take(&mut self) -> usize {
         let servers = self.in_use.len() as u64;
         let chosen = match &self.strategy {
             LoadBalancingStrategy::RoundRobin => (self.turn % servers) as usize,
-            // The keys of a new state are not those of another.
+            // Each `RandomState` has different keys, so the hash serves as a random number.
             LoadBalancingStrategy::Random => (RandomState::new().hash_one(self.turn) % servers) as usize,
             LoadBalancingStrategy::LeastConnections => (0..self.in_use.len())
                 .min_by_key(|server| self.in_use[*server])
@@ -47,13 +48,14 @@ impl Balancer {
         chosen
     }
 
-    /// The server has one connection less in use.
+    /// Decrements the server's count of connections in use.
     pub(crate) fn give_back(&mut self, server: usize) {
         self.in_use[server] -= 1;
     }
 }
 
-/// The server whose share of the round holds this turn.
+/// Returns the server for selection number `turn`. In each cycle, server `i` gets `weights[i]`
+/// consecutive turns.
 fn weighted(weights: &[u32], turn: u64) -> usize {
     let round: u64 = weights.iter().map(|weight| u64::from(*weight)).sum();
     let mut left = turn % round;

@@ -1,4 +1,4 @@
-//! A service behind interceptors.
+//! Middleware that runs interceptors around a service.
 
 use std::convert::Infallible;
 use std::pin::Pin;
@@ -17,7 +17,7 @@ use crate::interceptor::Interceptor;
 /// Interceptors in the order in which they were added.
 pub(crate) type Interceptors = Arc<[Box<dyn Interceptor>]>;
 
-/// A service whose calls pass interceptors: requests in order, responses backwards.
+/// Wraps a service with interceptors. They run in order for requests and in reverse for responses.
 #[derive(Clone)]
 pub(crate) struct Chain<S> {
     inner: S,
@@ -34,7 +34,8 @@ impl<S: NamedService> NamedService for Chain<S> {
     const NAME: &'static str = S::NAME;
 }
 
-/// Tells those who let a request pass how the call ended, also if it was given up.
+/// A drop guard that calls `completed` on each interceptor that accepted the request, even if the
+/// call is cancelled.
 struct Running {
     interceptors: Interceptors,
     passed: usize,
@@ -65,7 +66,8 @@ where
     }
 
     fn call(&mut self, request: http::Request<Body>) -> Self::Future {
-        // The clone takes the place of the one that is ready.
+        // Only the original service was polled for readiness, so call it and leave the clone in
+        // `self`.
         let fresh = self.inner.clone();
         let ready = std::mem::replace(&mut self.inner, fresh);
         let interceptors = Arc::clone(&self.interceptors);
@@ -87,7 +89,7 @@ where
     }
 }
 
-/// In, through the service, and out.
+/// Runs the request interceptors, then the service, then the response interceptors.
 async fn pass<S>(
     mut service: S,
     request: http::Request<Body>,

@@ -1,4 +1,4 @@
-//! The client: connections to several servers, and calls that are tried again.
+//! A client with connection pooling, load balancing and retries.
 
 use std::marker::PhantomData;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -28,7 +28,7 @@ pub struct GrpcClient<T> {
     _phantom: PhantomData<T>,
 }
 
-/// A connection in use, until it is dropped.
+/// A pooled connection. The load balancer counts it as in use until it is dropped.
 pub struct Connection {
     pool: Arc<Pool>,
     channel: Channel,
@@ -37,13 +37,13 @@ pub struct Connection {
 }
 
 impl Connection {
-    /// What a generated client is made of.
+    /// Returns a channel for constructing a generated tonic client.
     #[must_use]
     pub fn channel(&self) -> Channel {
         self.channel.clone()
     }
 
-    /// The server, as the configuration calls it.
+    /// Returns the server's URL as given in the configuration.
     #[must_use]
     pub fn endpoint(&self) -> &str {
         &self.pool.endpoint
@@ -61,10 +61,11 @@ fn locked(balancer: &Mutex<Balancer>) -> MutexGuard<'_, Balancer> {
 }
 
 impl<T> GrpcClient<T> {
-    /// A client of these servers. Connections are made when they are needed first.
+    /// Creates a client. Connections are opened on first use.
     ///
     /// # Errors
-    /// If there is no endpoint, one is no address, or weights do not fit.
+    ///
+    /// Fails if there are no endpoints, an endpoint is not a valid URI, or the weights are invalid.
     pub async fn connect(config: GrpcClientConfig) -> Result<Self, ClientError> {
         let balancer = Balancer::new(config.load_balancing.clone(), config.endpoints.len())
             .ok_or_else(|| ClientError::ConnectionFailed("no endpoint, or weights that do not fit".to_owned()))?;
@@ -106,10 +107,12 @@ impl<T> GrpcClient<T> {
         }
     }
 
-    /// Calls, and calls again after errors that the policy names.
+    /// Runs `call`, retrying with backoff according to the retry policy.
     ///
     /// # Errors
-    /// The status of an error that is not tried again, or that all attempts failed.
+    ///
+    /// Returns the first non-retryable error, or [`ClientError::RetriesExhausted`] if all attempts
+    /// fail.
     pub async fn call_with_retry<Req, Res, F, Fut>(&self, request: Req, call: F) -> Result<Res, ClientError>
     where
         F: Fn(Req) -> Fut + Clone,

@@ -1,23 +1,23 @@
-//! What can be set.
+//! Server, client and retry configuration.
 
 use std::time::Duration;
 
 use tonic::Code;
 
-/// What a server does.
+/// Server settings.
 #[derive(Debug, Clone)]
 pub struct GrpcServerConfig {
-    /// Where it listens; port 0 lets the machine choose.
+    /// The address to listen on. With port 0, the OS picks a free port.
     pub listen_addr: String,
-    /// Whether it describes its services.
+    /// Whether to enable gRPC server reflection.
     pub enable_reflection: bool,
-    /// Whether it tells its health.
+    /// Whether to enable the gRPC health service.
     pub enable_health_check: bool,
-    /// The largest message it reads or writes, in bytes.
+    /// The maximum size of a sent or received message, in bytes.
     pub max_message_size: usize,
-    /// How long it may take until a response begins.
+    /// The time limit for starting a response, in milliseconds.
     pub request_timeout_ms: u64,
-    /// How many connections are open at the same time; others wait.
+    /// The maximum number of open connections. Further connections wait.
     pub max_concurrent_connections: usize,
 }
 
@@ -34,48 +34,48 @@ impl Default for GrpcServerConfig {
     }
 }
 
-/// What a client does.
+/// Client settings.
 #[derive(Debug, Clone)]
 pub struct GrpcClientConfig {
     /// The servers, as `http://host:port`.
     pub endpoints: Vec<String>,
-    /// Which server gets the next call.
+    /// The strategy for choosing a server.
     pub load_balancing: LoadBalancingStrategy,
-    /// How many connections go to each server.
+    /// The number of connections per server.
     pub connection_pool_size: usize,
-    /// How long connecting may take.
+    /// The connection timeout, in milliseconds.
     pub connect_timeout_ms: u64,
-    /// How long an attempt may take.
+    /// The timeout per attempt, in milliseconds.
     pub request_timeout_ms: u64,
-    /// What is tried again.
+    /// The policy for retrying failed calls.
     pub retry_policy: RetryPolicy,
 }
 
 /// How calls are spread over servers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LoadBalancingStrategy {
-    /// One after the other.
+    /// Picks each server in turn.
     RoundRobin,
-    /// Any.
+    /// Picks a random server.
     Random,
-    /// The one with the fewest connections in use.
+    /// Picks the server with the fewest connections in use.
     LeastConnections,
-    /// One after the other, each as often as its weight says.
+    /// Picks servers in turn, in proportion to their weights (one per endpoint).
     WeightedRoundRobin(Vec<u32>),
 }
 
-/// What is tried again, how often and when.
+/// Settings for retries with exponential backoff.
 #[derive(Debug, Clone)]
 pub struct RetryPolicy {
-    /// How often it is tried again after the first time.
+    /// The maximum number of retries after the first attempt.
     pub max_retries: u32,
-    /// The first wait.
+    /// The delay before the first retry, in milliseconds.
     pub initial_backoff_ms: u64,
-    /// The longest wait.
+    /// The maximum delay between attempts, in milliseconds.
     pub max_backoff_ms: u64,
-    /// How waits grow.
+    /// The factor by which the delay grows after each retry.
     pub backoff_multiplier: f64,
-    /// After which errors.
+    /// The status codes that trigger a retry.
     pub retryable_codes: Vec<Code>,
 }
 
@@ -92,7 +92,7 @@ impl Default for RetryPolicy {
 }
 
 impl RetryPolicy {
-    /// How long to wait before the retry of this number, from 0 on.
+    /// Returns the delay before retry number `retry`, counted from 0.
     pub(crate) fn wait(&self, retry: u32) -> Duration {
         let grown = self.initial_backoff_ms as f64 * self.backoff_multiplier.powf(f64::from(retry));
         Duration::from_millis(grown.min(self.max_backoff_ms as f64) as u64)

@@ -1,20 +1,20 @@
-//! What can go wrong.
+//! Authentication, server and client errors.
 
 use tonic::Status;
 
 /// Why a token is not accepted.
 #[derive(Debug, thiserror::Error)]
 pub enum AuthError {
-    /// There is none.
+    /// The request has no bearer token.
     #[error("Token missing")]
     MissingToken,
-    /// It is no good.
+    /// The token is invalid.
     #[error("Invalid token: {0}")]
     InvalidToken(String),
-    /// It was good once.
+    /// The token has expired.
     #[error("Token expired")]
     TokenExpired,
-    /// It is good, but not for this.
+    /// The token is valid but does not permit this operation.
     #[error("Insufficient permissions")]
     InsufficientPermissions,
 }
@@ -31,24 +31,24 @@ impl From<AuthError> for Status {
     }
 }
 
-/// Why there is no server.
+/// An error from starting or running the server.
 #[derive(Debug, thiserror::Error)]
 pub enum ServerError {
-    /// The address cannot be taken.
+    /// The listen address could not be bound.
     #[error("Failed to bind: {0}")]
     BindError(String),
     /// The transport failed.
     #[error("Transport error: {0}")]
     TransportError(String),
-    /// The configuration makes no sense.
+    /// The configuration is invalid.
     #[error("Configuration error: {0}")]
     ConfigError(String),
 }
 
-/// Why a call has no answer.
+/// An error from creating a client or making a call.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
-    /// There is no connection.
+    /// The connection could not be set up.
     #[error("Connection failed: {0}")]
     ConnectionFailed(String),
     /// All attempts failed.
@@ -57,7 +57,7 @@ pub enum ClientError {
     /// An attempt took too long.
     #[error("Request timeout")]
     Timeout,
-    /// The server refused.
+    /// The call failed with a gRPC status.
     #[error("gRPC error: {0}")]
     GrpcError(#[from] Status),
 }

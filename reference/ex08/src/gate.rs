@@ -1,4 +1,4 @@
-//! Only so many connections at the same time.
+//! Limits the number of concurrent connections.
 
 use std::io;
 use std::pin::Pin;
@@ -11,13 +11,14 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::server::{Connected, TcpConnectInfo};
 
-/// A connection, which keeps its place until it is closed.
+/// A connection that holds a semaphore permit until it is dropped.
 pub(crate) struct Guest {
     stream: TcpStream,
     _place: OwnedSemaphorePermit,
 }
 
-/// Lets connections in while there are places. It ends when the receiver is dropped.
+/// Returns a stream of accepted connections, with at most `places` open at once. Stops accepting
+/// when the stream is dropped.
 pub(crate) fn guests(listener: TcpListener, places: usize) -> ReceiverStream<io::Result<Guest>> {
     let places = Arc::new(Semaphore::new(places.clamp(1, Semaphore::MAX_PERMITS)));
     let (sender, receiver) = mpsc::channel(1);
@@ -25,7 +26,7 @@ pub(crate) fn guests(listener: TcpListener, places: usize) -> ReceiverStream<io:
         let letting_in = async {
             while let Ok(place) = Arc::clone(&places).acquire_owned().await {
                 let guest = listener.accept().await.and_then(|(stream, _)| {
-                    // Small answers must not wait for the acknowledgement of those before.
+                    // Disable Nagle's algorithm, which would delay small responses.
                     stream.set_nodelay(true)?;
                     Ok(Guest { stream, _place: place })
                 });

@@ -1,25 +1,25 @@
-//! The health of services, and its changes.
+//! Service health tracking and change notifications.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::broadcast;
 
-/// How a service is.
+/// The health of a service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HealthStatus {
-    /// Nobody said.
+    /// No status has been set.
     Unknown,
-    /// Well.
+    /// The service can handle requests.
     Serving,
-    /// Not well.
+    /// The service cannot handle requests.
     NotServing,
 }
 
-/// How many changes a slow watcher may be behind.
+/// The number of status updates buffered for a slow watcher.
 const BEHIND: usize = 256;
 
-/// A service and those who watch it.
+/// A service's status and the channel to its watchers.
 struct Entry {
     status: HealthStatus,
     changes: broadcast::Sender<HealthStatus>,
@@ -34,14 +34,14 @@ impl Entry {
     }
 }
 
-/// Knows how services are. `watch` is not async, so the lock is not either.
+/// Tracks the health of services. Uses a blocking mutex because `watch` is not async.
 #[derive(Default)]
 pub struct HealthCheckService {
     services: Mutex<HashMap<String, Entry>>,
 }
 
 impl HealthCheckService {
-    /// One that knows of no service.
+    /// Creates a tracker with no services.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -56,7 +56,7 @@ impl HealthCheckService {
         let mut entries = self.entries();
         let entry = entries.entry(service.to_owned()).or_insert_with(Entry::new);
         entry.status = status;
-        // Nobody has to listen.
+        // Sending fails only if there are no watchers, which is fine.
         let _ = entry.changes.send(status);
     }
 
@@ -67,7 +67,7 @@ impl HealthCheckService {
             .map_or(HealthStatus::Unknown, |entry| entry.status)
     }
 
-    /// Each status that is set from now on.
+    /// Subscribes to future status updates of `service`.
     #[must_use]
     pub fn watch(&self, service: &str) -> broadcast::Receiver<HealthStatus> {
         let mut entries = self.entries();

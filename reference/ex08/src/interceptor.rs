@@ -1,41 +1,44 @@
-//! What stands between the wire and the service.
+//! The interceptor trait and a logging interceptor.
 
 use std::time::Duration;
 
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Request, Response, Status};
 
-/// Looks at calls before and after the service.
+/// Hooks that run before and after the service handles a call.
 ///
-/// A server keeps interceptors behind a pointer. A generic method cannot be called there, so a server calls
-/// [`intercept_metadata`](Self::intercept_metadata) for responses.
+/// The server stores interceptors as trait objects, so it cannot call the generic
+/// `intercept_response`. It calls [`intercept_metadata`](Self::intercept_metadata) instead.
 pub trait Interceptor: Send + Sync {
-    /// Sees a request, may change its metadata, or refuse it.
+    /// Inspects a request and may modify its metadata.
     ///
     /// # Errors
-    /// The refusal.
+    ///
+    /// Returns a status to reject the request.
     fn intercept_request(&self, request: &mut Request<()>) -> Result<(), Status>;
 
-    /// Sees a whole response.
+    /// Inspects or modifies a typed response.
     ///
     /// # Errors
-    /// The refusal.
+    ///
+    /// Returns a status to reject the response.
     fn intercept_response<T>(&self, response: &mut Response<T>) -> Result<(), Status>
     where
         Self: Sized;
 
-    /// Its name in logs.
+    /// Returns the interceptor's name for logging.
     fn name(&self) -> &str;
 
-    /// Sees the metadata of a successful response, and may change them or refuse.
+    /// Inspects or modifies the metadata of a successful response.
     ///
     /// # Errors
-    /// The refusal.
+    ///
+    /// Returns a status to send instead of the response.
     fn intercept_metadata(&self, _metadata: &mut MetadataMap) -> Result<(), Status> {
         Ok(())
     }
 
-    /// Hears of the end of a call whose request it let pass.
+    /// Called when a call ends, if this interceptor accepted its request.
     fn completed(&self, _method: &str, _status: Code, _duration: Duration) {}
 }
 
@@ -44,7 +47,7 @@ pub trait Interceptor: Send + Sync {
 pub struct LoggingInterceptor {}
 
 impl LoggingInterceptor {
-    /// A new one.
+    /// Creates a logging interceptor.
     #[must_use]
     pub fn new() -> Self {
         Self {}

@@ -1,8 +1,9 @@
-//! A gRPC service of tasks, with what surrounds one in earnest: interceptors, authentication, metrics, health, reflection, limits,
-//! a graceful end, and a client that balances its calls over several servers and tries again.
+//! A gRPC task service with interceptors, authentication, metrics, health checks, reflection,
+//! resource limits and graceful shutdown.
 //!
-//! The server is built by [`GrpcServerBuilder`]: each call of the task service passes the [chain](chain) of interceptors.
-//! The client, [`GrpcClient`], hands out connections by its strategy and repeats calls by its [`RetryPolicy`].
+//! [`GrpcServerBuilder`] builds the server, which runs each task service call through a chain of
+//! [`Interceptor`]s. [`GrpcClient`] balances calls across servers and retries them according to its
+//! [`RetryPolicy`].
 
 mod auth;
 mod balance;
@@ -27,7 +28,7 @@ mod tasks;
 pub mod proto {
     tonic::include_proto!("taskservice");
 
-    /// What the reflection service tells.
+    /// The encoded file descriptor set for the reflection service.
     pub const DESCRIPTORS: &[u8] = tonic::include_file_descriptor_set!("task_service");
 }
 
@@ -43,5 +44,5 @@ pub use metrics::{MetricsCollector, MetricsInterceptor};
 pub use server::{GrpcServer, GrpcServerBuilder};
 pub use tasks::TaskServiceImpl;
 
-/// A stream of answers.
+/// The response stream of a streaming RPC.
 pub type ResponseStream<T> = Pin<Box<dyn tokio_stream::Stream<Item = Result<T, tonic::Status>> + Send>>;

@@ -1,4 +1,4 @@
-//! How many calls there are, and how they end.
+//! Request metrics.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,23 +7,23 @@ use tonic::{Code, Request, Response, Status};
 
 use crate::interceptor::Interceptor;
 
-/// Takes note of calls.
+/// Collects metrics about calls.
 pub trait MetricsCollector: Send + Sync {
-    /// A call ended.
+    /// Records the status and duration of a finished call.
     fn record_request(&self, method: &str, status: Code, duration_ms: u64);
-    /// A call began.
+    /// Increments the number of calls in progress.
     fn increment_active_requests(&self);
-    /// It runs no more.
+    /// Decrements the number of calls in progress.
     fn decrement_active_requests(&self);
 }
 
-/// Tells a collector of each call.
+/// Reports each call to a [`MetricsCollector`].
 pub struct MetricsInterceptor {
     metrics: Arc<dyn MetricsCollector>,
 }
 
 impl MetricsInterceptor {
-    /// One that tells this collector.
+    /// Creates an interceptor that reports to `metrics`.
     #[must_use]
     pub fn new(metrics: Arc<dyn MetricsCollector>) -> Self {
         Self { metrics }

@@ -1,4 +1,4 @@
-//! The server and how it is put together.
+//! The gRPC server and its builder.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -16,14 +16,14 @@ use crate::proto::DESCRIPTORS;
 use crate::proto::task_service_server::TaskServiceServer;
 use crate::tasks::TaskServiceImpl;
 
-/// Puts a server together.
+/// Builds a [`GrpcServer`].
 pub struct GrpcServerBuilder {
     config: GrpcServerConfig,
     interceptors: Vec<Box<dyn Interceptor>>,
 }
 
 impl GrpcServerBuilder {
-    /// A server by this configuration.
+    /// Creates a builder with the given configuration.
     #[must_use]
     pub fn new(config: GrpcServerConfig) -> Self {
         Self {
@@ -32,31 +32,32 @@ impl GrpcServerBuilder {
         }
     }
 
-    /// Adds an interceptor behind those there are.
+    /// Appends an interceptor to the chain.
     #[must_use]
     pub fn with_interceptor(mut self, interceptor: impl Interceptor + 'static) -> Self {
         self.interceptors.push(Box::new(interceptor));
         self
     }
 
-    /// Lets the server describe its services, whatever the configuration says.
+    /// Enables server reflection, overriding the configuration.
     #[must_use]
     pub fn with_reflection(mut self) -> Self {
         self.config.enable_reflection = true;
         self
     }
 
-    /// Lets the server tell its health, whatever the configuration says.
+    /// Enables the health service, overriding the configuration.
     #[must_use]
     pub fn with_health_check(mut self) -> Self {
         self.config.enable_health_check = true;
         self
     }
 
-    /// Takes the address: from now on connections wait for the server.
+    /// Binds the listen address. Incoming connections are queued until serving starts.
     ///
     /// # Errors
-    /// If the address is none, or cannot be taken.
+    ///
+    /// Fails if the address is invalid or cannot be bound.
     pub async fn build(self) -> Result<GrpcServer, ServerError> {
         let config = self.config;
         let address: SocketAddr = config
@@ -93,7 +94,7 @@ impl GrpcServerBuilder {
     }
 }
 
-/// A server that has its address.
+/// A server that is bound to an address and ready to serve.
 pub struct GrpcServer {
     router: Router,
     listener: TcpListener,
@@ -102,24 +103,26 @@ pub struct GrpcServer {
 }
 
 impl GrpcServer {
-    /// The address it took.
+    /// Returns the bound address.
     #[must_use]
     pub fn local_addr(&self) -> SocketAddr {
         self.local
     }
 
-    /// Serves for ever.
+    /// Serves requests indefinitely.
     ///
     /// # Errors
-    /// If the transport fails.
+    ///
+    /// Returns an error if the transport fails.
     pub async fn serve(self) -> Result<(), ServerError> {
         self.serve_with_shutdown(std::future::pending()).await
     }
 
-    /// Serves until `shutdown` ends, and then until the calls that run have ended.
+    /// Serves requests until `shutdown` completes, then waits for calls in progress to finish.
     ///
     /// # Errors
-    /// If the transport fails.
+    ///
+    /// Returns an error if the transport fails.
     pub async fn serve_with_shutdown<F>(self, shutdown: F) -> Result<(), ServerError>
     where
         F: Future<Output = ()> + Send + 'static,

@@ -1,4 +1,4 @@
-//! The service of tasks, in memory.
+//! The in-memory task service.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -15,18 +15,18 @@ use crate::proto::{
     WatchTaskRequest,
 };
 
-/// How many answers of a stream wait for a slow reader before the server waits too.
+/// The number of responses buffered per stream before the server waits for the reader.
 const AHEAD: usize = 16;
-/// How many changes a slow watcher may be behind.
+/// The number of changes that a watcher may lag behind before its stream fails.
 const BEHIND: usize = 1024;
 
-/// All tasks.
+/// An in-memory `TaskService`. Clones share the same tasks.
 #[derive(Clone, Default)]
 pub struct TaskServiceImpl {
     state: Arc<Mutex<Vec<Entry>>>,
 }
 
-/// A task and those who watch it.
+/// A task and the channel to its watchers.
 struct Entry {
     task: Task,
     changes: broadcast::Sender<Task>,
@@ -53,7 +53,7 @@ fn checked(request: CreateTaskRequest) -> Result<CreateTaskRequest, Status> {
 }
 
 impl TaskServiceImpl {
-    /// One without tasks.
+    /// Creates a service with no tasks.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -91,7 +91,7 @@ impl TaskServiceImpl {
             .ok_or_else(|| unknown(&update.id))?;
         entry.task.status = status.into();
         entry.task.updated_at = now().max(entry.task.updated_at);
-        // Nobody has to watch.
+        // Sending fails only if there are no watchers, which is fine.
         let _ = entry.changes.send(entry.task.clone());
         Ok(entry.task.clone())
     }
@@ -148,7 +148,7 @@ impl TaskService for TaskServiceImpl {
         request: Request<Streaming<TaskUpdate>>,
     ) -> Result<Response<ResponseStream<TaskEvent>>, Status> {
         let service = self.clone();
-        // The first error ends the stream: tonic sees to it.
+        // tonic ends the stream after the first error.
         let events = request
             .into_inner()
             .map(move |update| service.update(&update?).map(event));

@@ -1,11 +1,11 @@
-//! What an operator can set.
+//! Registry configuration.
 
 /// The limits and intervals of a registry.
 #[derive(Debug, Clone)]
 pub struct RegistryConfig {
-    /// Watchers that one key, or one prefix, may have at a time.
+    /// The maximum number of concurrent watchers per key or prefix.
     pub max_watchers_per_key: usize,
-    /// Responses that may wait for a slow watcher.
+    /// The maximum number of buffered responses per watcher.
     pub event_buffer_size: usize,
     /// Seconds between two automatic compactions.
     pub compaction_interval_secs: u64,

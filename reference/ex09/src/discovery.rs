@@ -1,64 +1,64 @@
-//! Services: who offers what, where, and how it fares.
+//! Service registration and discovery.
 
 use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
 
 use crate::LeaseId;
 
-/// The heartbeat expected of a service that names none.
+/// The lease TTL for a service without a TTL check.
 const DEFAULT_HEARTBEAT: Duration = Duration::from_secs(30);
 
-/// How to find out whether a service is well.
+/// A health check for a service.
 #[derive(Debug, Clone)]
 pub enum HealthCheckDef {
-    /// A request must be answered with a status.
+    /// An HTTP request must return the expected status code.
     Http {
         /// The address, `http://host:port/path`.
         url: String,
-        /// The method.
+        /// The HTTP method.
         method: String,
-        /// The status of a healthy service.
+        /// The status code that a healthy service returns.
         expected_status: u16,
-        /// The time it may take.
+        /// The request timeout.
         timeout: Duration,
     },
     /// A connection must be accepted.
     Tcp {
         /// The address, `host:port`.
         address: String,
-        /// The time it may take.
+        /// The connection timeout.
         timeout: Duration,
     },
     /// A gRPC health service must be reachable.
     Grpc {
         /// The address, `host:port`.
         address: String,
-        /// The service asked about; the whole server without one.
+        /// The service to check, or `None` for the whole server.
         service: Option<String>,
-        /// The time it may take.
+        /// The connection timeout.
         timeout: Duration,
     },
     /// The service must renew its lease.
     Ttl {
-        /// The time between two renewals.
+        /// The maximum time between renewals.
         timeout: Duration,
     },
 }
 
-/// How a service fares.
+/// The health of a service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ServiceStatus {
     /// All checks pass.
     Passing,
-    /// It is reachable but its answer is not the expected one.
+    /// The service is reachable but returned an unexpected status code.
     Warning,
-    /// It is not reachable.
+    /// The service is unreachable.
     Critical,
-    /// Nobody has looked yet.
+    /// The service has not been checked yet, or a check was inconclusive.
     Unknown,
 }
 
-/// A service that wants to be found.
+/// A request to register a service instance.
 #[derive(Debug, Clone)]
 pub struct ServiceRegistration {
     /// Its id, unique in the namespace.
@@ -71,17 +71,17 @@ pub struct ServiceRegistration {
     pub address: String,
     /// Its port.
     pub port: u16,
-    /// Labels to select it by.
+    /// Tags for filtering discovery results.
     pub tags: Vec<String>,
-    /// Anything else.
+    /// Application-defined key-value data.
     pub metadata: HashMap<String, String>,
-    /// How to find out whether it is well.
+    /// The health checks to run.
     pub health_checks: Vec<HealthCheckDef>,
-    /// Its share of the load.
+    /// The relative weight for load balancing.
     pub weight: u32,
 }
 
-/// A service that was found.
+/// A service instance returned by discovery.
 #[derive(Debug, Clone)]
 pub struct ServiceInstance {
     /// Its id, unique in the namespace.
@@ -94,18 +94,18 @@ pub struct ServiceInstance {
     pub address: String,
     /// Its port.
     pub port: u16,
-    /// Labels to select it by.
+    /// Tags for filtering discovery results.
     pub tags: Vec<String>,
-    /// Anything else.
+    /// Application-defined key-value data.
     pub metadata: HashMap<String, String>,
-    /// How it fares.
+    /// The latest health status.
     pub status: ServiceStatus,
-    /// Its share of the load.
+    /// The relative weight for load balancing.
     pub weight: u32,
 }
 
 impl ServiceRegistration {
-    /// The time the service has between two heartbeats: the shortest of its TTL checks.
+    /// Returns the service's lease TTL: the shortest timeout among its TTL checks, or the default.
     pub(crate) fn heartbeat(&self) -> Duration {
         let timeouts = self.health_checks.iter().filter_map(|check| {
             let HealthCheckDef::Ttl { timeout } = check else {
@@ -117,7 +117,7 @@ impl ServiceRegistration {
     }
 }
 
-/// The services in force, by namespace and id.
+/// The registered services, keyed by namespace and ID.
 #[derive(Debug, Default)]
 pub(crate) struct Services {
     services: BTreeMap<(String, String), Entry>,
@@ -130,7 +130,7 @@ struct Entry {
 }
 
 impl Services {
-    /// Adds a service, in the place of one with the same id. How it fares is known once somebody has looked.
+    /// Adds a service with status `Unknown`, replacing any with the same namespace and ID.
     pub(crate) fn insert(&mut self, registration: ServiceRegistration, lease: LeaseId) {
         let ServiceRegistration {
             id,
@@ -170,13 +170,14 @@ impl Services {
         self.services.retain(|_, entry| entry.lease != lease);
     }
 
-    /// Notes how the service with this lease fares. False if it is no more.
+    /// Sets the status of the service that owns `lease`. Returns `false` if it is no longer
+    /// registered.
     pub(crate) fn set_status(&mut self, lease: LeaseId, status: ServiceStatus) -> bool {
         let entry = self.services.values_mut().find(|entry| entry.lease == lease);
         entry.map(|entry| entry.instance.status = status).is_some()
     }
 
-    /// The services that match, by id.
+    /// Returns the matching instances, sorted by ID.
     pub(crate) fn find(
         &self,
         name: &str,

@@ -1,25 +1,25 @@
-//! Why the registry refuses.
+//! Registry errors.
 
 use crate::{LeaseId, Revision};
 
-/// The reasons for which an operation does nothing.
+/// An error from a registry operation. The failed operation has no effect.
 #[derive(Debug, thiserror::Error)]
 pub enum RegistryError {
-    /// A single key was asked for and has no value at that revision.
+    /// The key does not exist at the requested revision. Not returned for prefix reads.
     #[error("Key not found: {0}")]
     KeyNotFound(String),
     /// No such lease, or it has ended.
     #[error("Lease not found: {0}")]
     LeaseNotFound(LeaseId),
-    /// The lease has just run out.
+    /// The lease has expired.
     #[error("Lease expired: {0}")]
     LeaseExpired(LeaseId),
-    /// The revision was forgotten by a compaction.
+    /// The requested revision has been compacted.
     #[error("Revision compacted: requested {requested}, current compact {compact}")]
     RevisionCompacted {
         /// The revision asked for.
         requested: Revision,
-        /// The revision up to which history was forgotten.
+        /// The oldest revision that can still be read.
         compact: Revision,
     },
     /// The key or prefix has as many watchers as the configuration allows.
@@ -31,7 +31,7 @@ pub enum RegistryError {
     /// No service of that id in that namespace.
     #[error("Service not found: {0}")]
     ServiceNotFound(String),
-    /// A request that makes no sense, such as a revision of the future.
+    /// The request is invalid, for example because it refers to a future revision.
     #[error("Internal error: {0}")]
     Internal(String),
 }

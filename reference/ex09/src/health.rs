@@ -1,9 +1,11 @@
-//! Active health checks: the registry knocks at the services' doors.
+//! Active health checks.
 //!
-//! Each service has one task that goes round its checks and notes the worst result, until the registration is gone.
-//! HTTP is spoken as far as the status line. gRPC needs HTTP/2, which no crate of this exercise offers, so a gRPC
-//! service that accepts connections is `Unknown`, and `Critical` if it does not. A TTL check needs no knocking: who
-//! misses it loses its lease, and with that its registration.
+//! One task per registered service runs its checks periodically and stores the worst result.
+//!
+//! - HTTP checks read only the status line.
+//! - gRPC checks only open a TCP connection, because the exercise allows no HTTP/2 crate. They
+//!   report `Unknown` on success and `Critical` on failure.
+//! - TTL checks need no probe: a service that misses its TTL loses its lease and is deregistered.
 
 use std::io;
 use std::sync::Weak;
@@ -19,7 +21,7 @@ use crate::{HealthCheckDef, LeaseId, ServiceStatus};
 /// The longest status line that is read.
 const STATUS_LINE: u64 = 1024;
 
-/// Checks a service again and again until its registration, which its lease stands for, is gone.
+/// Runs `checks` periodically until the service that owns `lease` is deregistered.
 pub(crate) async fn watch_over(shared: Weak<Shared>, checks: Vec<HealthCheckDef>, lease: LeaseId, every: Duration) {
     loop {
         let mut results = Vec::new();
@@ -90,7 +92,7 @@ async fn request(url: &str, method: &str) -> io::Result<u16> {
     status.ok_or_else(|| io::Error::other("the answer has no status line"))
 }
 
-/// Which of two results counts: the more severe.
+/// Ranks a status by severity. Higher is worse.
 fn severity(status: &ServiceStatus) -> u8 {
     match status {
         ServiceStatus::Passing => 0,

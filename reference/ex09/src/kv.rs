@@ -1,11 +1,11 @@
-//! Keys, values, and how they are read and written.
+//! Key-value types, with the options and responses for reads and writes.
 
 use crate::{LeaseId, RegistryError};
 
-/// The number of a commit. Rises by one with each, the first is 1.
+/// A commit's sequence number, starting at 1.
 pub type Revision = u64;
 
-/// A key as it stood after some commit.
+/// A key's value and metadata at one revision.
 #[derive(Debug, Clone)]
 pub struct KeyValue {
     /// The key.
@@ -18,11 +18,11 @@ pub struct KeyValue {
     pub mod_revision: Revision,
     /// How many times it was written since it was created.
     pub version: u64,
-    /// The lease it hangs on, if it is ephemeral.
+    /// The lease that the key is attached to, if any.
     pub lease: Option<LeaseId>,
 }
 
-/// How to read.
+/// Options for a read.
 #[derive(Debug, Clone, Default)]
 pub struct GetOptions {
     /// Read all keys that start with the given one.
@@ -49,54 +49,55 @@ pub enum SortOrder {
     Descend,
 }
 
-/// How to write.
+/// Options for a write.
 #[derive(Debug, Clone, Default)]
 pub struct PutOptions {
-    /// The lease the key shall hang on; without one it is permanent.
+    /// The lease to attach the key to. Without a lease, the key never expires.
     pub lease: Option<LeaseId>,
     /// Return the value that was replaced.
     pub prev_kv: bool,
-    /// Write nothing when the value is the same already.
+    /// Skip the write if the value is unchanged.
     pub ignore_value: bool,
-    /// Write nothing when the key exists and hangs on another lease.
+    /// Skip the write if the key exists with a different lease.
     pub ignore_lease: bool,
 }
 
-/// What a read found.
+/// The result of a read.
 #[derive(Debug)]
 pub struct GetResponse {
     /// The keys, at most `limit` of them.
     pub kvs: Vec<KeyValue>,
-    /// How many keys there are, whatever the limit.
+    /// The number of matching keys before `limit` is applied.
     pub count: usize,
     /// The registry's revision when it was read.
     pub revision: Revision,
 }
 
-/// What a write did.
+/// The result of a write.
 #[derive(Debug)]
 pub struct PutResponse {
-    /// What was replaced, if it was asked for.
+    /// The previous entry, if one existed and `prev_kv` was set.
     pub prev_kv: Option<KeyValue>,
     /// The registry's revision after the write.
     pub revision: Revision,
 }
 
-/// What a deletion did.
+/// The result of a deletion.
 #[derive(Debug)]
 pub struct DeleteResponse {
-    /// How many keys are gone.
+    /// The number of deleted keys.
     pub deleted: usize,
-    /// What they held.
+    /// The deleted entries.
     pub prev_kvs: Vec<KeyValue>,
     /// The registry's revision after the deletion.
     pub revision: Revision,
 }
 
 impl GetOptions {
-    /// Puts what was found at some revision into the form that was asked for.
+    /// Builds a response by applying these options to `found`, which must be in ascending key
+    /// order.
     ///
-    /// `found` is in ascending order. A single key that is missing is an error, a prefix without keys is not.
+    /// An empty `found` gives `KeyNotFound`, except for prefix reads.
     pub(crate) fn respond(
         &self,
         key: &str,
@@ -120,7 +121,7 @@ impl GetOptions {
 
     fn shape(&self, kv: &KeyValue) -> KeyValue {
         if self.keys_only {
-            // Field by field, so that the value is not copied only to be thrown away.
+            // Avoid `kv.clone()`, which would also copy the value.
             KeyValue {
                 key: kv.key.clone(),
                 value: Vec::new(),

@@ -1,7 +1,7 @@
-//! Leases: promises that end unless they are renewed.
+//! Leases, which expire unless they are renewed.
 //!
-//! The table knows which keys hang on which lease and when each lease ends. It is told the time, and leaves
-//! the deletion of keys to whoever asks it what has run out.
+//! The table tracks each lease's deadline and attached keys. The caller supplies the current time
+//! and deletes the keys of expired leases.
 
 use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
@@ -10,28 +10,28 @@ use tokio::time::Instant;
 
 use crate::RegistryError;
 
-/// The number of a lease; never 0.
+/// A lease ID. Never 0.
 pub type LeaseId = u64;
 
-/// What can be said of a lease.
+/// Information about a lease.
 #[derive(Debug, Clone)]
 pub struct LeaseInfo {
-    /// Its number.
+    /// The lease ID.
     pub id: LeaseId,
-    /// What remains of it.
+    /// The time until expiry.
     pub ttl: Duration,
-    /// What it lasts from each renewal on.
+    /// The full TTL, which each renewal restores.
     pub granted_ttl: Duration,
-    /// The keys that hang on it, in ascending order.
+    /// The attached keys, in ascending order.
     pub keys: Vec<String>,
 }
 
-/// The leases in force.
+/// The active leases.
 #[derive(Debug, Default)]
 pub(crate) struct Leases {
     last: LeaseId,
     leases: HashMap<LeaseId, Lease>,
-    /// The same leases by the time at which they end.
+    /// Lease IDs ordered by expiry time.
     deadlines: BTreeSet<(Instant, LeaseId)>,
 }
 
@@ -43,7 +43,7 @@ struct Lease {
 }
 
 impl Leases {
-    /// A new lease.
+    /// Creates a lease that expires at `now + ttl` and returns its ID.
     pub(crate) fn grant(&mut self, ttl: Duration, now: Instant) -> LeaseId {
         self.last += 1;
         let deadline = now + ttl;
@@ -59,7 +59,7 @@ impl Leases {
         self.last
     }
 
-    /// Starts the lease's time again.
+    /// Renews a lease for its full TTL, starting at `now`.
     pub(crate) fn keep_alive(&mut self, id: LeaseId, now: Instant) -> Result<LeaseInfo, RegistryError> {
         let lease = self.leases.get_mut(&id).ok_or(RegistryError::LeaseNotFound(id))?;
         self.deadlines.remove(&(lease.deadline, id));
@@ -68,7 +68,7 @@ impl Leases {
         self.info(id, now)
     }
 
-    /// What can be said of a lease.
+    /// Returns information about a lease, or `LeaseNotFound`.
     pub(crate) fn info(&self, id: LeaseId, now: Instant) -> Result<LeaseInfo, RegistryError> {
         let lease = self.leases.get(&id).ok_or(RegistryError::LeaseNotFound(id))?;
         Ok(LeaseInfo {
@@ -79,7 +79,7 @@ impl Leases {
         })
     }
 
-    /// Refuses a lease that is not in force.
+    /// Returns `LeaseNotFound` if `id` refers to an unknown lease. Accepts `None`.
     pub(crate) fn check(&self, id: Option<LeaseId>) -> Result<(), RegistryError> {
         match id {
             Some(id) if !self.leases.contains_key(&id) => Err(RegistryError::LeaseNotFound(id)),
@@ -87,7 +87,7 @@ impl Leases {
         }
     }
 
-    /// Moves a key from the lease it hung on to another.
+    /// Detaches `key` from the lease `from` and attaches it to the lease `to`.
     pub(crate) fn attach(&mut self, key: &str, from: Option<LeaseId>, to: Option<LeaseId>) {
         if let Some(lease) = from.and_then(|id| self.leases.get_mut(&id)) {
             lease.keys.remove(key);
@@ -97,12 +97,12 @@ impl Leases {
         }
     }
 
-    /// When the lease ends.
+    /// Returns the lease's expiry time.
     pub(crate) fn deadline(&self, id: LeaseId) -> Option<Instant> {
         self.leases.get(&id).map(|lease| lease.deadline)
     }
 
-    /// A lease that has run out, if there is one.
+    /// Returns the earliest expired lease, if any.
     pub(crate) fn due(&self, now: Instant) -> Option<LeaseId> {
         self.deadlines
             .first()
@@ -110,7 +110,7 @@ impl Leases {
             .map(|(_, id)| *id)
     }
 
-    /// Ends a lease and returns the keys that hung on it.
+    /// Removes a lease and returns its attached keys.
     pub(crate) fn end(&mut self, id: LeaseId) -> Result<BTreeSet<String>, RegistryError> {
         let lease = self.leases.remove(&id).ok_or(RegistryError::LeaseNotFound(id))?;
         self.deadlines.remove(&(lease.deadline, id));

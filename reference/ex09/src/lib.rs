@@ -1,50 +1,50 @@
-//! A service registry in the manner of etcd: keys with revisions, leases, watches, transactions, discovery.
+//! An etcd-style service registry with versioned keys, leases, watches, transactions and discovery.
 //!
-//! # The idea
+//! # Overview
 //!
-//! Every change of the registry is a *commit* and has a number, the revision. A key is not a cell but a list
-//! of versions, one for each commit that touched it, so the state at any revision can still be read. The
-//! same commits, kept in order, are what a watcher reads: a watch is a replay of the history that goes on
-//! into the future. Ephemeral keys hang on a lease, a promise that its owner renews; when the owner goes
-//! silent the lease ends and its keys are deleted by a commit like any other. Multi-version storage is from
-//! Reed, *Naming and Synchronization in a Decentralized Computer System* (1978, chapter 3); leases are from
-//! Gray and Cheriton, *Leases* (SOSP 1989, section 2).
+//! Every change is a *commit*, numbered by a *revision*. Each key keeps its earlier versions, so
+//! past revisions can be read. A watch replays past commits in order and then streams new ones. A
+//! key can be attached to a lease; if the lease is not renewed in time, an ordinary commit deletes
+//! the key.
 //!
-//! # The contract
+//! Multi-version storage follows Reed, *Naming and Synchronization in a Decentralized Computer
+//! System* (1978, chapter 3). Leases follow Gray and Cheriton, *Leases* (SOSP 1989, section 2).
 //!
-//! - [`ServiceRegistry::put`], [`get`](ServiceRegistry::get), [`delete`](ServiceRegistry::delete) and
-//!   [`txn`](ServiceRegistry::txn) are linearizable; a transaction is one commit, all of it or nothing.
-//! - A key that is created has version 1; each further put adds 1; a key that is created again after a
-//!   deletion starts again at 1, with a new creation revision. An absent key compares as version 0.
-//! - [`ServiceRegistry::watch`] delivers each event once, in the order of revisions, from `start_revision`
-//!   included. A reader that is slower than its buffer sees its stream end, never a hole in it.
-//! - [`ServiceRegistry::compact`] forgets what only older revisions can show.
+//! # API
+//!
+//! - [`ServiceRegistry::put`], [`get`](ServiceRegistry::get), [`delete`](ServiceRegistry::delete)
+//!   and [`txn`](ServiceRegistry::txn) are linearizable. A transaction is one atomic commit.
+//! - A key's version starts at 1 and increases with each put. A deleted and recreated key restarts
+//!   at 1 with a new creation revision. A missing key compares as version 0.
+//! - [`ServiceRegistry::watch`] delivers each event once, in revision order, from `start_revision`
+//!   inclusive. If a watcher's buffer overflows, its stream ends instead of skipping events.
+//! - [`ServiceRegistry::compact`] discards the history before a given revision.
 //!
 //! # Invariants
 //!
-//! - The revision rises with each commit and never otherwise.
-//! - The newest version of a key in the history is the one in the current map, or a tombstone if there is none.
-//! - A key is listed by at most one lease, the one its current version names.
-//! - Events leave for the watchers while the commit's lock is held, so their order is the order of commits.
+//! - Only commits increase the revision.
+//! - A key's newest version in the history is its current value, or a tombstone if it was deleted.
+//! - A key is attached only to the lease named in its current version.
+//! - Events are sent while the write lock is held, so they arrive in commit order.
 //!
-//! # Cost
+//! # Complexity
 //!
 //! | operation | cost |
 //! |---|---|
 //! | `get`, `put` of a key | O(log n) |
 //! | `get` of a prefix with k keys | O(log n + k) |
-//! | an event | O(length of the key + watchers that want it) |
-//! | `compact` | O(keys + versions forgotten) |
+//! | dispatching an event | O(key length + matching watchers) |
+//! | `compact` | O(keys + discarded versions) |
 //!
 //! # Common mistakes
 //!
-//! - Taking the character after `/a` as the end of the keys under `/a`: `/a0` or `/a/` are the end of another
-//!   interval. Walk from the prefix on while keys start with it.
-//! - Releasing the lock between the comparisons of a transaction and its operations.
-//! - Dropping events when a watcher's channel is full, which no later event repairs.
-//! - Compacting to a revision by dropping every version before it: the newest of them is still what a read
-//!   at a later revision must show.
-//! - Ending a lease by erasing its keys from the map, without a commit: watchers never hear of it.
+//! - Using the wrong upper bound for a prefix scan, such as `/a0` or `/a/` for `/a`. Instead,
+//!   iterate from the prefix while keys start with it.
+//! - Releasing the lock between a transaction's comparisons and its operations.
+//! - Silently dropping events when a watcher's channel is full.
+//! - Dropping every version before the compaction revision: later reads may still need the newest
+//!   one.
+//! - Deleting an expired lease's keys without a commit: watchers are not notified.
 //!
 //! # Example
 //!

@@ -1,7 +1,7 @@
-//! The registry: the operations of the contract over one state behind one lock.
+//! The public registry API.
 //!
-//! The lock is a plain one and is never held across an `await`: every operation is short, and its commit
-//! takes effect at one moment while the lock is held, which is what makes the operations linearizable.
+//! One blocking lock protects all state and is never held across an `await`. Each operation takes
+//! effect while holding it, which makes operations linearizable.
 
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard, Weak};
 use std::time::Duration;
@@ -22,7 +22,7 @@ pub struct ServiceRegistry {
     shared: Arc<Shared>,
 }
 
-/// What the registry shares with the tasks that watch over leases and services.
+/// State shared with the background tasks for lease expiry and health checks.
 #[derive(Debug)]
 pub(crate) struct Shared(RwLock<State>);
 
@@ -36,11 +36,12 @@ impl ServiceRegistry {
         }
     }
 
-    /// Reads a key, or all keys that start with it.
+    /// Reads a key, or all keys with that prefix if `options.prefix` is set.
     ///
     /// # Errors
-    /// [`RegistryError::KeyNotFound`] for a single key without value, [`RegistryError::RevisionCompacted`] for
-    /// a revision that was forgotten.
+    ///
+    /// - [`RegistryError::KeyNotFound`] if a single-key read finds nothing.
+    /// - [`RegistryError::RevisionCompacted`] if the requested revision has been compacted.
     pub async fn get(&self, key: &str, options: GetOptions) -> Result<GetResponse, RegistryError> {
         self.shared.read().store.get(key, &options)
     }
@@ -48,32 +49,38 @@ impl ServiceRegistry {
     /// Writes a key.
     ///
     /// # Errors
-    /// [`RegistryError::LeaseNotFound`] if the key shall hang on a lease that is not in force.
+    ///
+    /// [`RegistryError::LeaseNotFound`] if `options.lease` is unknown or expired.
     pub async fn put(&self, key: &str, value: Vec<u8>, options: PutOptions) -> Result<PutResponse, RegistryError> {
         self.shared.write(|state, now| state.put(key, value, &options, now))
     }
 
-    /// Deletes a key, or all keys that start with it. Deleting nothing is no error and no commit.
+    /// Deletes a key, or all keys with that prefix if `prefix` is set. The revision is unchanged if
+    /// no key matches.
     ///
     /// # Errors
-    /// None.
+    ///
+    /// Never fails.
     pub async fn delete(&self, key: &str, prefix: bool) -> Result<DeleteResponse, RegistryError> {
         Ok(self.shared.write(|state, now| state.delete(key, prefix, now)))
     }
 
-    /// Carries out a transaction as one commit.
+    /// Runs a transaction as one commit.
     ///
     /// # Errors
-    /// What an operation of the chosen branch would be refused for; then none of them is done.
+    ///
+    /// Fails without any effect if an operation in the chosen branch uses an invalid lease or
+    /// revision.
     pub async fn txn(&self, txn: Transaction) -> Result<TxnResponse, RegistryError> {
         self.shared.write(|state, now| state.txn(txn, now))
     }
 
-    /// Watches a key, or all keys that start with it.
+    /// Watches a key, or all keys with that prefix if `options.prefix` is set.
     ///
     /// # Errors
-    /// [`RegistryError::RevisionCompacted`] if events from the start on were forgotten,
-    /// [`RegistryError::TooManyWatchers`] if the key has as many as it may have.
+    ///
+    /// - [`RegistryError::RevisionCompacted`] if the start revision has been compacted.
+    /// - [`RegistryError::TooManyWatchers`] if the key has reached its watcher limit.
     pub async fn watch(&self, key: &str, options: WatchOptions) -> Result<WatchHandle, RegistryError> {
         self.shared.write(|state, _| state.watch(key, options))
     }
@@ -88,37 +95,41 @@ impl ServiceRegistry {
         Ok(id)
     }
 
-    /// Ends a lease and deletes the keys that hang on it.
+    /// Revokes a lease and deletes its attached keys.
     ///
     /// # Errors
-    /// [`RegistryError::LeaseNotFound`] if it is not in force.
+    ///
+    /// [`RegistryError::LeaseNotFound`] if the lease is unknown or expired.
     pub async fn lease_revoke(&self, id: LeaseId) -> Result<(), RegistryError> {
         self.shared.write(|state, now| state.revoke(id, now))
     }
 
-    /// Starts the time of a lease again.
+    /// Renews a lease for its full TTL.
     ///
     /// # Errors
-    /// [`RegistryError::LeaseNotFound`] if it is not in force.
+    ///
+    /// [`RegistryError::LeaseNotFound`] if the lease is unknown or expired.
     pub async fn lease_keepalive(&self, id: LeaseId) -> Result<LeaseInfo, RegistryError> {
         self.shared.write(|state, now| state.leases.keep_alive(id, now))
     }
 
-    /// What can be said of a lease.
+    /// Returns a lease's TTL and attached keys.
     ///
     /// # Errors
-    /// [`RegistryError::LeaseNotFound`] if it is not in force.
+    ///
+    /// [`RegistryError::LeaseNotFound`] if the lease is unknown or expired.
     pub async fn lease_info(&self, id: LeaseId) -> Result<LeaseInfo, RegistryError> {
         self.shared.read().leases.info(id, Instant::now())
     }
 
-    /// Registers a service, in the place of one with the same id and namespace if there is one.
+    /// Registers a service and starts its health checks. Replaces any service with the same ID and
+    /// namespace.
     ///
-    /// The lease returned is the service's heartbeat: the service is gone when it ends. Its checks are carried out from
-    /// now on.
+    /// Returns a lease that the service must renew to stay registered.
     ///
     /// # Errors
-    /// None.
+    ///
+    /// Never fails.
     pub async fn register_service(&self, registration: ServiceRegistration) -> Result<LeaseId, RegistryError> {
         let checks = registration.health_checks.clone();
         let lease = self.shared.write(|state, now| {
@@ -146,18 +157,21 @@ impl ServiceRegistry {
         })
     }
 
-    /// The services of that name in the namespace, by id.
+    /// Returns the instances of `service_name` in `namespace`, sorted by ID.
     ///
     /// # Errors
-    /// None: no service is an empty list.
+    ///
+    /// Never fails. The list is empty if nothing matches.
     pub async fn discover(&self, service_name: &str, namespace: &str) -> Result<Vec<ServiceInstance>, RegistryError> {
         self.discover_with_filters(service_name, namespace, &[], None).await
     }
 
-    /// The services of that name in the namespace that have all of the tags and, if one is given, the status.
+    /// Like [`Self::discover`], but returns only instances that have all `tags` and, if given,
+    /// `status`.
     ///
     /// # Errors
-    /// None: no service is an empty list.
+    ///
+    /// Never fails. The list is empty if nothing matches.
     pub async fn discover_with_filters(
         &self,
         service_name: &str,
@@ -168,22 +182,23 @@ impl ServiceRegistry {
         Ok(self.shared.read().services.find(service_name, namespace, tags, status))
     }
 
-    /// Forgets what only revisions below `revision` can show.
+    /// Discards the history before `revision`.
     ///
     /// # Errors
-    /// [`RegistryError::Internal`] for a revision of the future.
+    ///
+    /// [`RegistryError::Internal`] if `revision` is greater than the current revision.
     pub async fn compact(&self, revision: Revision) -> Result<(), RegistryError> {
         self.shared.write(|state, _| state.compact(revision))
     }
 
-    /// The last commit.
+    /// Returns the revision of the latest commit.
     pub async fn current_revision(&self) -> Revision {
         self.shared.read().store.revision()
     }
 }
 
 impl Shared {
-    /// The state, without anything that has run out.
+    /// Revokes any expired leases, then takes the read lock.
     fn read(&self) -> RwLockReadGuard<'_, State> {
         if self.locked().leases.due(Instant::now()).is_some() {
             self.write(|_, _| ());
@@ -191,9 +206,9 @@ impl Shared {
         self.locked()
     }
 
-    /// Works on the state alone, after ending what has run out.
+    /// Takes the write lock, revokes any expired leases and runs `work`.
     pub(crate) fn write<T>(&self, work: impl FnOnce(&mut State, Instant) -> T) -> T {
-        // A poisoned lock means that a commit panicked, which none does; the state is as good as it was.
+        // Ignore poisoning: commits do not panic, so the state stays consistent.
         let mut state: RwLockWriteGuard<'_, State> = self.0.write().unwrap_or_else(PoisonError::into_inner);
         let now = Instant::now();
         state.expire(now);
@@ -204,14 +219,15 @@ impl Shared {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Starts the task that ends a lease on time, so that watchers hear of it though nobody asks.
+    /// Spawns a task that expires the lease, so watchers are notified even when the registry is
+    /// idle.
     fn watch_over(self: &Arc<Self>, id: LeaseId) {
         tokio::spawn(end_on_time(Arc::downgrade(self), id));
     }
 }
 
-/// Sleeps until the lease's deadline, again if it was renewed meanwhile, and has it ended. If it was revoked before,
-/// there is nothing left to end.
+/// Sleeps until the lease's deadline and triggers expiry. Repeats if the lease was renewed, and
+/// returns once the lease or registry no longer exists.
 async fn end_on_time(shared: Weak<Shared>, id: LeaseId) {
     while let Some(deadline) = shared.upgrade().and_then(|shared| shared.locked().leases.deadline(id)) {
         sleep_until(deadline).await;

@@ -1,7 +1,7 @@
-//! Automatic compaction: which revision is old enough to be forgotten.
+//! Chooses the revision for automatic compaction.
 //!
-//! Not every commit's time is kept, only one mark for each interval, so the memory needed is
-//! `retention / interval` marks however many commits there are.
+//! Only one commit time is stored per interval, so about `retention / interval` entries are needed
+//! regardless of the commit rate.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -10,12 +10,12 @@ use tokio::time::Instant;
 
 use crate::{RegistryConfig, Revision};
 
-/// The age of revisions, as far as automatic compaction needs it.
+/// Tracks the approximate age of revisions.
 #[derive(Debug)]
 pub(crate) struct Retention {
     interval: Duration,
     retention: Duration,
-    /// A commit for each interval, oldest first.
+    /// The time and revision of one commit per interval, oldest first.
     marks: VecDeque<(Instant, Revision)>,
 }
 
@@ -28,7 +28,8 @@ impl Retention {
         }
     }
 
-    /// Takes note of a commit and returns the newest revision that is past its retention, if another one is.
+    /// Records a commit. Returns the newest tracked revision that has passed the retention period
+    /// since the last call, if any.
     pub(crate) fn note(&mut self, revision: Revision, now: Instant) -> Option<Revision> {
         if self
             .marks

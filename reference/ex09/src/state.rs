@@ -1,7 +1,7 @@
-//! Everything behind the registry's lock, and what keeps its parts in agreement.
+//! The state protected by the registry's lock.
 //!
-//! The parts do not know each other: a deletion must be heard by the store, by the lease the key hung on and
-//! by the watchers. Every change goes through [`State::commit`], which sees to that.
+//! This module keeps the store, leases and watchers consistent with each other. Every key change
+//! goes through [`State::commit`].
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -69,7 +69,7 @@ impl State {
             .iter()
             .all(|compare| compare.holds(self.store.current(&compare.key).map(AsRef::as_ref)));
         let operations = if succeeded { txn.success } else { txn.failure };
-        // Whatever can be refused is refused before anything is done: there is nothing to roll back.
+        // Validate all operations first, so that no rollback is needed.
         for operation in &operations {
             match operation {
                 TxnOp::Put { options, .. } => self.leases.check(options.lease)?,
@@ -121,13 +121,13 @@ impl State {
             .add(key, options, from, self.config.event_buffer_size, backlog))
     }
 
-    /// Grants a lease that is not shorter than the configuration wants it.
+    /// Grants a lease, raising `ttl` to the configured minimum if needed.
     pub(crate) fn grant(&mut self, ttl: Duration, now: Instant) -> LeaseId {
         self.leases
             .grant(ttl.max(Duration::from_secs(self.config.min_lease_ttl_secs)), now)
     }
 
-    /// Ends a lease: its keys are deleted by one commit, its service is gone.
+    /// Revokes a lease, deletes its keys in one commit and deregisters its service.
     pub(crate) fn revoke(&mut self, id: LeaseId, now: Instant) -> Result<(), RegistryError> {
         let keys = self.leases.end(id)?;
         self.services.remove_of_lease(id);
@@ -139,15 +139,15 @@ impl State {
         Ok(())
     }
 
-    /// Ends all leases that have run out.
+    /// Revokes all expired leases.
     pub(crate) fn expire(&mut self, now: Instant) {
         while let Some(id) = self.leases.due(now) {
-            // The lease is in the table, or it would not be due.
+            // This cannot fail, because `due` only returns existing leases.
             let _ = self.revoke(id, now);
         }
     }
 
-    /// Forgets what only revisions below `revision` can show.
+    /// Discards the history before `revision`. Fails for a future revision.
     pub(crate) fn compact(&mut self, revision: Revision) -> Result<(), RegistryError> {
         if revision > self.store.revision() {
             return Err(RegistryError::Internal(format!("revision {revision} is in the future")));
@@ -156,7 +156,7 @@ impl State {
         Ok(())
     }
 
-    /// Makes what `change` does one commit, and tells the watchers.
+    /// Runs `change` as one commit, notifies watchers and compacts old history if due.
     fn commit<T>(&mut self, now: Instant, change: impl FnOnce(&mut Self, &mut Commit) -> T) -> T {
         let mut commit = self.store.begin();
         let answer = change(self, &mut commit);
@@ -218,7 +218,7 @@ impl State {
 }
 
 impl PutOptions {
-    /// Whether the options say to leave the key as it is.
+    /// Returns whether `ignore_value` or `ignore_lease` requires skipping the write.
     fn spares(&self, before: &KeyValue, value: &[u8]) -> bool {
         (self.ignore_value && before.value == value) || (self.ignore_lease && before.lease != self.lease)
     }

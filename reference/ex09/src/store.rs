@@ -1,9 +1,10 @@
-//! The multi-version map: what is, what was, and in which order it changed.
+//! The multi-version key-value store.
 //!
-//! Three views of the same commits. `current` answers ordinary reads without stepping over old versions or
-//! tombstones. `history` has every version of every key since the last compaction, for reads in the past.
-//! `log` has the changes in the order of commits, for watches that start in the past. Values are shared
-//! between the three.
+//! Three indexes share the same values:
+//!
+//! - `current` holds the latest values, for ordinary reads.
+//! - `history` holds each key's versions since the last compaction, for reads at past revisions.
+//! - `log` holds the changes in commit order, for watches that start at a past revision.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -11,31 +12,31 @@ use std::sync::Arc;
 
 use crate::{GetOptions, GetResponse, KeyValue, LeaseId, RegistryError, Revision};
 
-/// One key's part in a commit.
+/// A change to one key in a commit.
 #[derive(Debug, Clone)]
 pub(crate) struct Change {
     pub(crate) key: String,
-    /// What the key held before.
+    /// The previous entry, or `None` if the key was created.
     pub(crate) before: Option<Arc<KeyValue>>,
-    /// What it holds since; nothing if it was deleted.
+    /// The new entry, or `None` if the key was deleted.
     pub(crate) after: Option<Arc<KeyValue>>,
 }
 
-/// A commit in the making: its revision and what it has changed so far.
+/// A commit in progress, with its changes so far.
 #[derive(Debug)]
 pub(crate) struct Commit {
     pub(crate) revision: Revision,
     pub(crate) changes: Vec<Change>,
 }
 
-/// A key's value from one commit on; a tombstone if there is none.
+/// The value written to a key at `revision`. `None` is a tombstone.
 #[derive(Debug)]
 struct Version {
     revision: Revision,
     value: Option<Arc<KeyValue>>,
 }
 
-/// The map. At most one commit is in the making at a time, which `&mut` ensures.
+/// The versioned key-value map. Only one commit may be in progress at a time.
 #[derive(Debug, Default)]
 pub(crate) struct Store {
     revision: Revision,
@@ -46,12 +47,12 @@ pub(crate) struct Store {
 }
 
 impl Store {
-    /// The last commit.
+    /// Returns the revision of the latest commit.
     pub(crate) fn revision(&self) -> Revision {
         self.revision
     }
 
-    /// The revision below which nothing can be read.
+    /// Returns the oldest readable revision.
     pub(crate) fn compacted(&self) -> Revision {
         self.compacted
     }
@@ -61,7 +62,8 @@ impl Store {
         self.current.get(key)
     }
 
-    /// The keys that a request with this key means, in ascending order.
+    /// Returns the existing keys that equal `key`, or start with it if `prefix` is set, in
+    /// ascending order.
     pub(crate) fn keys(&self, key: &str, prefix: bool) -> Vec<String> {
         if prefix {
             under(&self.current, key).map(|(key, _)| key.clone()).collect()
@@ -74,7 +76,7 @@ impl Store {
         }
     }
 
-    /// Reads now or in the past.
+    /// Reads at `options.revision`, or at the current revision by default.
     pub(crate) fn get(&self, key: &str, options: &GetOptions) -> Result<GetResponse, RegistryError> {
         let Some(revision) = options.revision.filter(|revision| *revision != self.revision) else {
             let found: Vec<&KeyValue> = if options.prefix {
@@ -99,7 +101,7 @@ impl Store {
         options.respond(key, &found, self.revision)
     }
 
-    /// Refuses revisions that were compacted or are yet to come.
+    /// Returns an error if `revision` is compacted or in the future.
     pub(crate) fn readable(&self, revision: Revision) -> Result<(), RegistryError> {
         if revision < self.compacted {
             return Err(RegistryError::RevisionCompacted {
@@ -113,8 +115,8 @@ impl Store {
         Ok(())
     }
 
-    /// Starts the next commit. Its writes are visible to reads at once; whoever holds the store alone until
-    /// [`Store::finish`] makes them one.
+    /// Starts a commit. Writes are visible immediately, so the caller must keep exclusive access
+    /// until [`Store::finish`] to make the commit atomic.
     pub(crate) fn begin(&self) -> Commit {
         Commit {
             revision: self.revision + 1,
@@ -158,7 +160,7 @@ impl Store {
         Some(before)
     }
 
-    /// Ends a commit: it takes its revision if it changed anything.
+    /// Finishes a commit. Advances the revision only if the commit changed something.
     pub(crate) fn finish(&mut self, commit: &Commit) {
         if !commit.changes.is_empty() {
             debug_assert_eq!(commit.revision, self.revision + 1, "commits follow each other");
@@ -174,9 +176,10 @@ impl Store {
             .map(|(revision, changes)| (*revision, changes.as_slice()))
     }
 
-    /// Forgets what only revisions below `revision` can show.
+    /// Discards the history before `revision`.
     ///
-    /// The newest version at or below it stays, as later reads still see it. A tombstone shows nothing and goes.
+    /// Keeps each key's newest version at or below `revision` for later reads, unless it is a
+    /// tombstone.
     pub(crate) fn compact(&mut self, revision: Revision) {
         if revision <= self.compacted {
             return;
@@ -207,16 +210,16 @@ impl Store {
     }
 }
 
-/// The entries whose keys start with `prefix`.
+/// Yields the entries whose keys start with `prefix`.
 ///
-/// Keys with a common prefix are neighbours, so the walk ends at the first that lacks it: no upper bound has
-/// to be computed, which is where mistakes are made.
+/// Matching keys are contiguous, so the scan stops at the first mismatch and needs no computed
+/// upper bound.
 fn under<'a, V>(map: &'a BTreeMap<String, V>, prefix: &'a str) -> impl Iterator<Item = (&'a String, &'a V)> {
     map.range::<str, _>((Bound::Included(prefix), Bound::Unbounded))
         .take_while(move |(key, _)| key.starts_with(prefix))
 }
 
-/// What the key held after the commit `revision`.
+/// Returns the key's entry as of `revision`, if it existed then.
 fn at(versions: &[Version], revision: Revision) -> Option<&KeyValue> {
     let newer = versions.partition_point(|version| version.revision <= revision);
     versions[..newer].last()?.value.as_deref()

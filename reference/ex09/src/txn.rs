@@ -1,32 +1,33 @@
 //! Transactions: comparisons, then one of two lists of operations, as one commit.
 //!
-//! This is the mini-transaction of etcd, after Aguilera and others, *Sinfonia* (SOSP 2007, section 3.2).
+//! This is the mini-transaction of etcd, after Aguilera and others, *Sinfonia* (SOSP 2007, section
+//! 3.2).
 
 use crate::{DeleteResponse, GetOptions, GetResponse, KeyValue, LeaseId, PutOptions, PutResponse, Revision};
 
-/// If every comparison holds do `success`, otherwise `failure`.
+/// Runs `success` if all comparisons are true, and `failure` otherwise.
 #[derive(Debug, Default)]
 pub struct Transaction {
-    /// All must hold; without any, they do.
+    /// The conditions to check. An empty list counts as true.
     pub compare: Vec<Compare>,
-    /// Operations when they hold.
+    /// The operations to run if all comparisons are true.
     pub success: Vec<TxnOp>,
-    /// Operations when one does not.
+    /// The operations to run if any comparison is false.
     pub failure: Vec<TxnOp>,
 }
 
-/// A question about one key: is its `target` equal to, greater than, ... the one given?
+/// A condition that compares one field of a key with a given value.
 #[derive(Debug, Clone)]
 pub struct Compare {
     /// The key.
     pub key: String,
-    /// What of it is compared, and with what.
+    /// The field and the value to compare it with.
     pub target: CompareTarget,
-    /// How.
+    /// The comparison operator.
     pub result: CompareResult,
 }
 
-/// The field that is compared. Of an absent key all numbers are 0 and the value is empty.
+/// The field to compare. For a missing key, numeric fields are 0 and the value is empty.
 #[derive(Debug, Clone)]
 pub enum CompareTarget {
     /// The number of writes since creation.
@@ -35,33 +36,33 @@ pub enum CompareTarget {
     CreateRevision(Revision),
     /// The last commit that wrote it.
     ModRevision(Revision),
-    /// The value, in the order of bytes.
+    /// The value, compared bytewise.
     Value(Vec<u8>),
     /// The lease; 0 without one.
     Lease(LeaseId),
 }
 
-/// How the key's field (on the left) relates to the one given (on the right).
+/// A comparison operator, with the key's field on the left and the given value on the right.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CompareResult {
-    /// The same.
+    /// The field equals the given value.
     Equal,
-    /// The key's is greater.
+    /// The field is greater than the given value.
     Greater,
-    /// The key's is less.
+    /// The field is less than the given value.
     Less,
-    /// Not the same.
+    /// The field differs from the given value.
     NotEqual,
 }
 
-/// One operation of a transaction. They run in order and each sees what those before it did.
+/// An operation in a transaction. Operations run in order and see the effects of earlier ones.
 #[derive(Debug, Clone)]
 pub enum TxnOp {
     /// Read.
     Get {
         /// The key or prefix.
         key: String,
-        /// How.
+        /// The read options.
         options: GetOptions,
     },
     /// Write.
@@ -70,42 +71,42 @@ pub enum TxnOp {
         key: String,
         /// Its new value.
         value: Vec<u8>,
-        /// How.
+        /// The write options.
         options: PutOptions,
     },
     /// Delete.
     Delete {
         /// The key or prefix.
         key: String,
-        /// Whether all keys that start with it go.
+        /// Whether to delete all keys that start with `key`.
         prefix: bool,
     },
 }
 
-/// What a transaction did.
+/// The result of a transaction.
 #[derive(Debug)]
 pub struct TxnResponse {
-    /// Whether the comparisons held.
+    /// Whether all comparisons were true.
     pub succeeded: bool,
-    /// The registry's revision after it; every key it wrote carries this one.
+    /// The revision after the transaction, shared by all of its writes.
     pub revision: Revision,
-    /// One answer for each operation that ran, in order.
+    /// One response per executed operation, in order.
     pub responses: Vec<TxnOpResponse>,
 }
 
-/// The answer to one operation.
+/// The result of one operation in a transaction.
 #[derive(Debug)]
 pub enum TxnOpResponse {
-    /// To a read; without keys if there were none.
+    /// The result of a read. A missing key gives an empty result.
     Get(GetResponse),
-    /// To a write.
+    /// The result of a write.
     Put(PutResponse),
-    /// To a deletion.
+    /// The result of a deletion.
     Delete(DeleteResponse),
 }
 
 impl Compare {
-    /// Whether the comparison holds for what the key holds now.
+    /// Evaluates the comparison against `kv`, which is `None` for a missing key.
     pub(crate) fn holds(&self, kv: Option<&KeyValue>) -> bool {
         let ordering = match &self.target {
             CompareTarget::Version(version) => kv.map_or(0, |kv| kv.version).cmp(version),

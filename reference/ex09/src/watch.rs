@@ -1,8 +1,8 @@
-//! Watches: commits turned into events and brought to those who want them.
+//! Watches, which deliver committed changes as events.
 //!
-//! Watchers are found by the key of a change, or by one of its prefixes, so an event costs nothing to those
-//! it does not concern. Each has a channel of bounded size. When it is full the watcher is let go: it reads
-//! what it has and then sees the end, and can start again at the revision after the last one it saw.
+//! Watchers are indexed by key or prefix, so dispatch visits only matching watchers. A watcher is
+//! dropped when its bounded channel overflows. Its reader receives the buffered events and then the
+//! end of the stream, and can start a new watch from the next revision.
 
 use std::collections::{HashMap, VecDeque};
 
@@ -14,36 +14,36 @@ use crate::{KeyValue, Revision};
 /// A change of one key.
 #[derive(Debug, Clone)]
 pub enum WatchEvent {
-    /// It was written.
+    /// The key was written.
     Put(KeyValue),
-    /// It was deleted.
+    /// The key was deleted.
     Delete {
         /// The key.
         key: String,
-        /// What it held, if the watch asked for it.
+        /// The deleted entry, if `prev_kv` was set.
         prev_value: Option<KeyValue>,
     },
 }
 
-/// The events of one commit that a watch wants.
+/// The events of one commit that match a watch.
 #[derive(Debug, Clone)]
 pub struct WatchResponse {
-    /// The commit.
+    /// The commit's revision.
     pub revision: Revision,
     /// Its events, in the order in which the commit made them.
     pub events: Vec<WatchEvent>,
-    /// The revision below which history was forgotten when the response was made.
+    /// The oldest readable revision when this response was created.
     pub compact_revision: Revision,
 }
 
-/// What to watch.
+/// Options for a watch.
 #[derive(Debug, Clone)]
 pub struct WatchOptions {
-    /// The first revision whose events are wanted; those to come, if there is none.
+    /// The first revision to deliver, or `None` for future changes only.
     pub start_revision: Option<Revision>,
     /// Watch all keys that start with the given one.
     pub prefix: bool,
-    /// Tell what deleted keys held.
+    /// Include the deleted entry in delete events.
     pub prev_kv: bool,
     /// Kinds of events that are not wanted.
     pub filters: Vec<WatchFilter>,
@@ -61,13 +61,14 @@ pub enum WatchFilter {
 /// The reading end of a watch. Dropping it cancels the watch.
 #[derive(Debug)]
 pub struct WatchHandle {
-    /// What had happened before the watch began.
+    /// Replayed responses for commits made before the watch started.
     backlog: VecDeque<WatchResponse>,
     receiver: mpsc::Receiver<WatchResponse>,
 }
 
 impl WatchHandle {
-    /// The next events, or nothing if the watch has ended because its buffer ran over or the registry is gone.
+    /// Waits for the next response. Returns `None` once the stream has ended because the buffer
+    /// overflowed or the registry was dropped.
     pub async fn next(&mut self) -> Option<WatchResponse> {
         match self.backlog.pop_front() {
             Some(response) => Some(response),
@@ -75,16 +76,16 @@ impl WatchHandle {
         }
     }
 
-    /// Ends the watch and frees its place.
+    /// Cancels the watch, so it no longer counts towards the watcher limit.
     pub fn cancel(self) {}
 }
 
 /// All watchers.
 #[derive(Debug, Default)]
 pub(crate) struct Watchers {
-    /// Those of one key.
+    /// Single-key watchers, by key.
     exact: HashMap<String, Vec<Watcher>>,
-    /// Those of a prefix.
+    /// Prefix watchers, by prefix.
     prefix: HashMap<String, Vec<Watcher>>,
 }
 
@@ -93,7 +94,7 @@ struct Watcher {
     from: Revision,
     options: WatchOptions,
     sender: mpsc::Sender<WatchResponse>,
-    /// What the commit under way has for it.
+    /// Events collected from the commit being published.
     pending: Vec<WatchEvent>,
 }
 
@@ -110,7 +111,8 @@ impl Watchers {
             .sum()
     }
 
-    /// Adds a watcher that wants what `backlog` has, then what commits from `from` on will have.
+    /// Adds a watcher that receives `backlog`, followed by new commits with revision `from` or
+    /// later.
     pub(crate) fn add(
         &mut self,
         key: &str,
@@ -134,10 +136,10 @@ impl Watchers {
         WatchHandle { backlog, receiver }
     }
 
-    /// Brings a commit to those who want it.
+    /// Sends a commit's events to the matching watchers.
     pub(crate) fn publish(&mut self, revision: Revision, changes: &[Change], compacted: Revision) {
-        // A watcher of a prefix may want several changes of one commit; they go out as one response. So
-        // changes are handed out first, and the places they went to are visited again to send.
+        // Collect first and send in a second pass, so a watcher that matches several changes gets
+        // one response per commit.
         for change in changes {
             self.each(&change.key, |watcher| watcher.take(revision, change));
         }
@@ -146,7 +148,8 @@ impl Watchers {
         }
     }
 
-    /// Visits the watchers of a key and drops those that `visit` says are done for.
+    /// Calls `visit` on each watcher that matches `key`, and removes those for which it returns
+    /// `false`.
     fn each(&mut self, key: &str, visit: impl Fn(&mut Watcher) -> bool) {
         retain(&mut self.exact, key, &visit);
         if self.prefix.is_empty() {
@@ -158,7 +161,8 @@ impl Watchers {
     }
 }
 
-/// Visits the watchers at one place; an empty place is removed.
+/// Keeps the watchers under `key` for which `visit` returns `true`. Removes the map entry if none
+/// remain.
 fn retain(places: &mut HashMap<String, Vec<Watcher>>, key: &str, visit: impl Fn(&mut Watcher) -> bool) {
     if let Some(watchers) = places.get_mut(key) {
         watchers.retain_mut(&visit);
@@ -169,7 +173,7 @@ fn retain(places: &mut HashMap<String, Vec<Watcher>>, key: &str, visit: impl Fn(
 }
 
 impl Watcher {
-    /// Notes a change if it is wanted.
+    /// Queues an event if `change` passes the filters. Returns `false` if the reader was dropped.
     fn take(&mut self, revision: Revision, change: &Change) -> bool {
         if revision >= self.from {
             self.pending.extend(self.options.event(change));
@@ -177,7 +181,7 @@ impl Watcher {
         !self.sender.is_closed()
     }
 
-    /// Sends what was noted. False when the reader is gone or too slow.
+    /// Sends the queued events. Returns `false` if the channel is closed or full.
     fn send(&mut self, revision: Revision, compact_revision: Revision) -> bool {
         if self.pending.is_empty() {
             return true;
@@ -194,7 +198,7 @@ impl Watcher {
 }
 
 impl WatchOptions {
-    /// The responses for commits of the past, as they would have been sent.
+    /// Builds this watch's responses for past commits.
     pub(crate) fn replay<'a>(
         &self,
         key: &str,
@@ -223,7 +227,7 @@ impl WatchOptions {
         }
     }
 
-    /// The event for a change, unless it is of a kind that is not wanted.
+    /// Converts a change to an event, or returns `None` if it is filtered out.
     fn event(&self, change: &Change) -> Option<WatchEvent> {
         match &change.after {
             Some(kv) if !self.filters.contains(&WatchFilter::NoPut) => Some(WatchEvent::Put(KeyValue::clone(kv))),

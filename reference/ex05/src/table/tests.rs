@@ -1,4 +1,4 @@
-//! The rules of the table, at times of our choosing.
+//! Lock table tests with simulated time.
 
 use super::*;
 
@@ -98,7 +98,7 @@ fn a_guarded_lock_is_renewed_in_its_margin() {
     assert_eq!(expiry(&table, margin), Some(start + HOUR));
     assert!(table.told(margin).is_empty());
     assert_eq!(expiry(&table, margin), Some(margin + HOUR));
-    // Too late: what nobody renewed in time is over.
+    // A guarded lock still expires if `tick` is not called in time.
     assert_eq!(
         table.told(margin + HOUR),
         [r#"LockExpired { lock_id: "lock", holder: "a" }"#]

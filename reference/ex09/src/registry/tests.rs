@@ -1,4 +1,4 @@
-//! The parts together: what no part can be asked alone. Time is tokio's, paused, so nothing sleeps.
+//! Tests of the whole registry. Time-dependent tests use tokio's paused clock.
 
 use std::collections::HashMap;
 use std::pin::pin;
@@ -41,7 +41,7 @@ async fn write(registry: &ServiceRegistry, key: &str) -> Revision {
         .revision
 }
 
-/// What is there to read now, in short.
+/// Drains the ready responses, formatting puts as `+key` and deletions as `-key`.
 fn arrived(watch: &mut WatchHandle) -> Vec<(Revision, Vec<String>)> {
     let mut responses = Vec::new();
     let mut context = Context::from_waker(Waker::noop());
