@@ -6,7 +6,8 @@ use std::collections::HashMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-/// Simulated time: `time_scale` simulated seconds pass in a real one, and `advance` adds more.
+/// A simulated clock that runs at `time_scale` simulated seconds per real second and can also be
+/// advanced manually.
 #[derive(Debug)]
 pub struct ClockSimulator {
     real_start: Instant,
@@ -16,23 +17,23 @@ pub struct ClockSimulator {
 }
 
 impl ClockSimulator {
-    /// A clock at zero. With a scale of 0 time passes only by `advance` and `sleep`.
+    /// Creates a clock at zero. With a scale of 0, only `advance` and `sleep` move it.
     pub fn new(time_scale: f64) -> Self {
         Self {
             real_start: Instant::now(),
             advanced: Mutex::default(),
             skews: Mutex::default(),
-            // Also makes 0 of what is no number.
+            // `max` also turns NaN into 0.
             time_scale: time_scale.max(0.0),
         }
     }
 
-    /// The simulated time.
+    /// Returns the simulated time.
     pub async fn now(&self) -> Duration {
         self.reading()
     }
 
-    /// The time as a node sees it, never before zero.
+    /// Returns the simulated time plus the node's skew, saturating at zero.
     pub async fn now_for_node(&self, node: &NodeId) -> Duration {
         let skew = lock(&self.skews).get(node).copied().unwrap_or(0);
         let distance = Duration::from_millis(skew.unsigned_abs());
@@ -53,7 +54,7 @@ impl ClockSimulator {
         lock(&self.skews).insert(node.clone(), skew_ms);
     }
 
-    /// Sleeps in simulated time: the clock moves, the caller does not wait.
+    /// Advances the clock by `duration` and yields, without waiting in real time.
     pub async fn sleep(&self, duration: Duration) {
         self.forward(duration);
         tokio::task::yield_now().await;

@@ -1,14 +1,14 @@
-//! What is told of a run.
+//! Events, reports and errors of a scenario run.
 
 use crate::invariant::InvariantViolation;
 use std::time::Duration;
 
-/// Something that happened.
+/// An entry in the event log.
 #[derive(Debug, Clone)]
 pub struct ChaosEvent {
-    /// When, on the simulated clock.
+    /// The simulated time of the event.
     pub timestamp: Duration,
-    /// What kind of event.
+    /// The kind of event.
     pub event_type: ChaosEventType,
     /// The name of the scenario, of the action or of the invariant, or the id of the fault.
     pub details: String,
@@ -21,48 +21,48 @@ pub enum ChaosEventType {
     FaultInjected,
     /// A fault ends.
     FaultRemoved,
-    /// An invariant was looked at.
+    /// An invariant was checked.
     InvariantChecked,
-    /// It did not hold.
+    /// An invariant check failed.
     InvariantViolated,
     /// A scenario begins.
     ScenarioStarted,
-    /// It has ended.
+    /// A scenario ended.
     ScenarioCompleted,
     /// A step was carried out.
     StepExecuted,
 }
 
-/// What a run came to.
+/// The result of running a scenario.
 #[derive(Debug)]
 pub struct ChaosReport {
-    /// The scenario.
+    /// The scenario's name.
     pub scenario_name: String,
-    /// How long it took, on the simulated clock.
+    /// The duration of the run, in simulated time.
     pub duration: Duration,
-    /// The seed that repeats it.
+    /// The seed that reproduces the run.
     pub seed: u64,
-    /// What happened, in order.
+    /// The events, in chronological order.
     pub events: Vec<ChaosEvent>,
-    /// The invariants that did not hold, one for each time.
+    /// One entry per failed invariant check.
     pub invariant_violations: Vec<InvariantViolation>,
-    /// Whether there were none.
+    /// Whether all invariant checks passed.
     pub success: bool,
 }
 
-/// A run that could not be carried out.
+/// An error that prevents a scenario from completing.
 #[derive(Debug, thiserror::Error)]
 pub enum ChaosError {
-    /// A step makes no sense.
+    /// A step is invalid.
     #[error("Scenario failed: {0}")]
     ScenarioFailed(String),
     /// An invariant did not hold.
     #[error("Invariant violated: {0}")]
     InvariantViolated(String),
-    /// It took too long.
+    /// The scenario timed out.
     #[error("Timeout during scenario")]
     Timeout,
-    /// Our own fault.
+    /// An internal error in the runner.
     #[error("Internal error: {0}")]
     Internal(String),
 }

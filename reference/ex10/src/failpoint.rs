@@ -1,4 +1,4 @@
-//! Named places in the code where failures can be ordered.
+//! Failpoints: named locations in the code where a test can inject failures.
 
 use crate::sync::{Boxed, lock};
 use std::collections::HashMap;
@@ -7,47 +7,47 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-/// A failpoint.
+/// The configuration of a failpoint.
 #[derive(Debug, Clone)]
 pub struct Failpoint {
-    /// Its name.
+    /// The name that identifies the failpoint in the registry.
     pub name: String,
-    /// What happens there.
+    /// The action to run when the failpoint triggers.
     pub action: FailpointAction,
-    /// When it happens; always if `None`.
+    /// The trigger condition, or `None` to trigger on every hit.
     pub condition: Option<FailpointCondition>,
-    /// How many times it happens; no limit if `None`.
+    /// The maximum number of times to trigger, or `None` for no limit.
     pub count: Option<u32>,
 }
 
-/// What happens at a failpoint.
+/// The action a failpoint runs when it triggers.
 #[derive(Clone)]
 pub enum FailpointAction {
-    /// Nothing.
+    /// Does nothing.
     Off,
-    /// An error.
+    /// Returns [`FailpointError::Triggered`] with this message.
     Return(String),
-    /// The error that stands for a panic.
+    /// Simulates a panic by returning [`FailpointError::Panic`].
     Panic(String),
-    /// A delay.
+    /// Sleeps for this duration.
     Sleep(Duration),
-    /// Another action, now and then.
+    /// Runs an action with a given probability.
     Probability {
-        /// In how many of a hundred cases.
+        /// The probability, from 0 to 100.
         percent: u8,
-        /// What happens then.
+        /// The action to run.
         action: Box<FailpointAction>,
     },
-    /// Another action, so many times.
+    /// Runs an action a limited number of times.
     CountedAction {
-        /// How many times it is still done.
+        /// The number of runs left.
         remaining: u32,
-        /// What happens then.
+        /// The action to run.
         action: Box<FailpointAction>,
     },
-    /// Actions in order, up to the first error.
+    /// Runs actions in order, stopping at the first error.
     Sequence(Vec<FailpointAction>),
-    /// What the function says.
+    /// Calls a function and returns its error, if any, as [`FailpointError::Triggered`].
     Callback(Arc<dyn Fn() -> Result<(), String> + Send + Sync>),
 }
 
@@ -74,24 +74,24 @@ impl fmt::Debug for FailpointAction {
     }
 }
 
-/// When a failpoint acts.
+/// The condition under which a failpoint triggers.
 #[derive(Debug, Clone)]
 pub enum FailpointCondition {
-    /// Always.
+    /// Triggers on every hit.
     Always,
-    /// On the thread of this name.
+    /// Triggers only on a thread with this name.
     OnThread(String),
-    /// With this probability, from 0 to 1.
+    /// Triggers with this probability, from 0 to 1.
     WithProbability(f64),
-    /// From the hit after this one on.
+    /// Skips this many hits, then triggers on every hit.
     AfterCount(u32),
-    /// Up to this hit, it included.
+    /// Triggers while the hit count is at most this number.
     BeforeCount(u32),
-    /// From `start` on, before `end`.
+    /// Triggers during `start..end`.
     TimeWindow {
-        /// The first moment.
+        /// The start of the window (inclusive).
         start: Instant,
-        /// The first moment that is too late.
+        /// The end of the window (exclusive).
         end: Instant,
     },
 }
@@ -99,15 +99,15 @@ pub enum FailpointCondition {
 /// The error of a failpoint.
 #[derive(Debug, thiserror::Error)]
 pub enum FailpointError {
-    /// An error was ordered.
+    /// An injected error.
     #[error("Failpoint triggered: {0}")]
     Triggered(String),
-    /// A panic was ordered.
+    /// A simulated panic.
     #[error("Failpoint panic: {0}")]
     Panic(String),
 }
 
-/// An action with the counters that its executions share.
+/// The runtime form of a [`FailpointAction`], with counters shared between executions.
 enum Armed {
     Leaf(FailpointAction),
     Probability(u8, Box<Armed>),
@@ -129,12 +129,12 @@ pub struct FailpointRegistry {
 }
 
 impl FailpointRegistry {
-    /// No failpoints.
+    /// Creates an empty registry.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds a failpoint, or replaces the one of that name. Its hits go on.
+    /// Adds a failpoint, or replaces the one with the same name and keeps its hit count.
     pub async fn register(&self, failpoint: Failpoint) {
         let mut entries = lock(&self.entries);
         let hits = entries.get(&failpoint.name).map_or(0, |entry| entry.hits);
@@ -147,22 +147,23 @@ impl FailpointRegistry {
         entries.insert(failpoint.name, entry);
     }
 
-    /// Changes what happens at a failpoint; makes one that always acts if there is none.
+    /// Sets a failpoint's action. Creates an unconditional failpoint if `name` is unknown.
     pub async fn set(&self, name: &str, action: FailpointAction) {
         self.arm(name, action);
     }
 
-    /// Lets nothing happen any more.
+    /// Sets a failpoint's action to [`FailpointAction::Off`].
     pub async fn disable(&self, name: &str) {
         if let Some(entry) = lock(&self.entries).get_mut(name) {
             entry.action = Arc::new(Armed::Leaf(FailpointAction::Off));
         }
     }
 
-    /// Hits a failpoint: does what is ordered there.
+    /// Records a hit and runs the failpoint's action if it triggers.
     ///
     /// # Errors
-    /// Those that are ordered.
+    ///
+    /// Returns the error injected by the action.
     pub async fn check(&self, name: &str) -> Result<(), FailpointError> {
         match self.hit(name) {
             Some(action) => action.perform().await,
@@ -170,20 +171,21 @@ impl FailpointRegistry {
         }
     }
 
-    /// The same as [`check`](Self::check), for use with `?`.
+    /// An alias of [`check`](Self::check), for use with `?`.
     ///
     /// # Errors
-    /// Those that are ordered.
+    ///
+    /// Returns the error injected by the action.
     pub async fn maybe_fail(&self, name: &str) -> Result<(), FailpointError> {
         self.check(name).await
     }
 
-    /// How many times a failpoint was hit, whether it acted or not.
+    /// Returns how many times a failpoint was reached, whether or not it triggered.
     pub async fn hit_count(&self, name: &str) -> u64 {
         lock(&self.entries).get(name).map_or(0, |entry| entry.hits)
     }
 
-    /// Sets all hits to zero.
+    /// Resets all hit counts to zero.
     pub async fn reset_counts(&self) {
         lock(&self.entries).values_mut().for_each(|entry| entry.hits = 0);
     }
@@ -205,7 +207,7 @@ impl FailpointRegistry {
         }
     }
 
-    /// Counts a hit. The action, if one is to be done.
+    /// Records a hit and returns the action if the failpoint triggers.
     fn hit(&self, name: &str) -> Option<Arc<Armed>> {
         let mut entries = lock(&self.entries);
         let entry = entries.get_mut(name)?;
@@ -226,7 +228,7 @@ impl FailpointRegistry {
 }
 
 impl FailpointCondition {
-    /// Whether it holds at this hit, the first being 1.
+    /// Evaluates the condition for hit number `hit`, counted from 1.
     fn holds(&self, hit: u64) -> bool {
         match self {
             Self::Always => true,
@@ -253,7 +255,8 @@ impl Armed {
         }
     }
 
-    /// Does it. No lock is held: an action may sleep, and a function may call anything.
+    /// Runs the action. The registry must be unlocked, because the action may sleep or call back
+    /// into it.
     fn perform(&self) -> Boxed<'_, Result<(), FailpointError>> {
         Box::pin(async move {
             match self {
@@ -291,7 +294,7 @@ async fn perform_leaf(action: &FailpointAction) -> Result<(), FailpointError> {
             Ok(())
         }
         FailpointAction::Callback(function) => function().map_err(FailpointError::Triggered),
-        // The others are not leaves.
+        // `Off` does nothing, and `Armed::perform` handles the composite actions.
         _ => Ok(()),
     }
 }

@@ -1,4 +1,4 @@
-//! What a scenario can break.
+//! Faults that a scenario can inject.
 
 use crate::latency::LatencyConfig;
 use crate::network::{NodeId, PartitionType};
@@ -8,13 +8,13 @@ use std::time::Duration;
 /// A fault to inject.
 #[derive(Debug, Clone)]
 pub struct FaultSpec {
-    /// The name by which it is removed.
+    /// The ID used to remove the fault.
     pub id: String,
-    /// What breaks.
+    /// The kind of fault.
     pub fault_type: FaultType,
-    /// Where.
+    /// The affected nodes.
     pub target: FaultTarget,
-    /// For how long; until it is removed if `None`.
+    /// How long the fault lasts. With `None`, it lasts until removed.
     pub duration: Option<Duration>,
     /// How likely the injection is, from 0 to 1.
     pub probability: f64,
@@ -23,46 +23,48 @@ pub struct FaultSpec {
 /// The kind of a fault.
 #[derive(Debug, Clone)]
 pub enum FaultType {
-    /// The first target node and the others are cut from each other.
+    /// Partitions the first target node from the other targets.
     NetworkPartition(PartitionType),
-    /// What the targets send takes longer.
+    /// Delays messages sent by the targets.
     NetworkLatency(LatencyConfig),
-    /// What the targets send is lost at this rate.
+    /// Drops messages sent by the targets with this probability.
     NetworkDrop(f64),
-    /// The failpoint of the fault's id returns an error.
+    /// Simulates a crash: the failpoint named by the fault ID returns an error.
     ProcessCrash,
-    /// The same, for a process that answers nobody.
+    /// Simulates a paused process: the failpoint named by the fault ID returns an error.
     ProcessPause,
-    /// The same, for a disk without room.
+    /// Simulates a full disk: the failpoint named by the fault ID returns an error.
     DiskFull,
-    /// The failpoint of the fault's id sleeps.
+    /// Simulates a slow disk: the failpoint named by the fault ID sleeps for this duration.
     DiskSlow(Duration),
-    /// The failpoint of the fault's id returns an error: so many bytes are missing.
+    /// Simulates a shortage of this many bytes: the failpoint named by the fault ID returns an
+    /// error.
     MemoryPressure(u64),
-    /// The failpoint of the fault's id sleeps, the longer the less of the processor is left.
+    /// Simulates losing this fraction of the CPU (0 to 1): the failpoint named by the fault ID
+    /// sleeps for that fraction of 10 ms.
     CpuThrottle(f64),
-    /// The clocks of the targets are off by so many milliseconds.
+    /// Offsets the targets' clocks by this many milliseconds.
     ClockSkew(i64),
 }
 
-/// Where a fault strikes.
+/// The nodes affected by a fault.
 #[derive(Debug, Clone)]
 pub enum FaultTarget {
     /// One node.
     Node(NodeId),
-    /// These nodes.
+    /// A list of nodes.
     Nodes(Vec<NodeId>),
-    /// So many of the nodes that the scenario names.
+    /// A random sample of the nodes named in the scenario.
     Random {
-        /// How many.
+        /// The sample size.
         count: usize,
     },
-    /// All nodes.
+    /// All nodes named in the scenario.
     All,
 }
 
 impl FaultTarget {
-    /// The nodes it names.
+    /// Returns the nodes that this target lists explicitly.
     pub(crate) fn named(&self) -> Vec<NodeId> {
         match self {
             Self::Node(node) => vec![node.clone()],
@@ -71,7 +73,7 @@ impl FaultTarget {
         }
     }
 
-    /// The nodes it means among those that are known.
+    /// Resolves the target to a list of nodes. `Random` and `All` select from `known`.
     pub(crate) fn among(&self, known: &BTreeSet<NodeId>, rng: &mut rand::rngs::StdRng) -> Vec<NodeId> {
         match self {
             Self::Random { count } => {

@@ -1,31 +1,33 @@
-//! What has to hold, whatever fails.
+//! Invariants checked during a scenario.
 
 use std::collections::HashMap;
 
-/// Something that has to hold.
+/// A condition that must remain true despite injected faults.
 pub trait Invariant: Send + Sync {
-    /// Looks whether it holds. May block.
+    /// Checks the invariant. May block.
     ///
     /// # Errors
-    /// If it does not.
+    ///
+    /// Returns the violation if the condition is false.
     fn check(&self) -> Result<(), InvariantViolation>;
 
-    /// Its name.
+    /// Returns the invariant's name.
     fn name(&self) -> &str;
 }
 
 /// An invariant that did not hold.
 #[derive(Debug)]
 pub struct InvariantViolation {
-    /// Its name.
+    /// The invariant's name.
     pub invariant: String,
-    /// What was wrong.
+    /// A description of the violation.
     pub message: String,
-    /// What else is known.
+    /// Additional diagnostic information.
     pub context: HashMap<String, String>,
 }
 
-/// Checks on a thread that may block: `blocking_read` and the like panic on a thread of the runtime.
+/// Checks an invariant on a blocking thread, because calls such as `blocking_read` panic in an
+/// async context.
 pub(crate) async fn check(invariant: std::sync::Arc<dyn Invariant>) -> Result<(), InvariantViolation> {
     let name = invariant.name().to_owned();
     let checked = tokio::task::spawn_blocking(move || invariant.check()).await;

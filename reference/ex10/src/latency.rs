@@ -1,10 +1,10 @@
-//! How long a message takes.
+//! Message latency rules and distributions.
 
 use crate::network::{NodeId, concerns};
 use rand::{Rng, rngs::StdRng};
 use std::time::Duration;
 
-/// A delay of some messages.
+/// A rule that delays matching messages.
 #[derive(Debug, Clone)]
 pub struct LatencyRule {
     /// The sender, any if `None`.
@@ -13,30 +13,30 @@ pub struct LatencyRule {
     pub to: Option<NodeId>,
     /// The delay.
     pub latency: LatencyConfig,
-    /// How many of the messages it concerns, from 0 to 1.
+    /// The probability that a matching message is delayed, from 0 to 1.
     pub probability: f64,
 }
 
 /// The distribution of a delay.
 #[derive(Debug, Clone)]
 pub enum LatencyConfig {
-    /// Always the same.
+    /// A constant delay.
     Fixed(Duration),
-    /// Anything between two bounds, all equally likely.
+    /// A uniform distribution between two bounds.
     Uniform {
-        /// The least.
+        /// The minimum delay.
         min: Duration,
-        /// The most.
+        /// The maximum delay.
         max: Duration,
     },
-    /// A bell around the mean, cut off at zero.
+    /// A normal distribution, with negative samples clamped to zero.
     Normal {
         /// The mean.
         mean: Duration,
         /// The standard deviation.
         std_dev: Duration,
     },
-    /// Mostly short, now and then long.
+    /// An exponential distribution.
     Exponential {
         /// The mean.
         mean: Duration,
@@ -44,7 +44,7 @@ pub enum LatencyConfig {
 }
 
 impl LatencyRule {
-    /// What the rule adds to a message.
+    /// Samples the extra delay for a message. Returns zero if the rule does not apply.
     pub(crate) fn delay(&self, from: &NodeId, to: &NodeId, rng: &mut StdRng) -> Duration {
         if concerns(&self.from, &self.to, from, to) && chance(self.probability, rng) {
             self.latency.draw(rng)
@@ -62,18 +62,20 @@ impl LatencyConfig {
             Self::Normal { mean, std_dev } => {
                 seconds(mean.as_secs_f64() + std_dev.as_secs_f64() * standard_normal(rng))
             }
-            // The inverse of the distribution; the argument of the logarithm is in (0, 1].
+            // Inverse transform sampling. The logarithm's argument is in (0, 1], so it is never
+            // zero.
             Self::Exponential { mean } => seconds(mean.as_secs_f64() * -(1.0 - rng.r#gen::<f64>()).ln()),
         }
     }
 }
 
-/// Whether something with this probability happens.
+/// Returns `true` with the given probability.
 pub(crate) fn chance(probability: f64, rng: &mut StdRng) -> bool {
     rng.r#gen::<f64>() < probability
 }
 
-/// Box and Muller, *A Note on the Generation of Random Normal Deviates* (1958).
+/// Samples the standard normal distribution (Box and Muller, *A Note on the Generation of Random
+/// Normal Deviates*, 1958).
 fn standard_normal(rng: &mut StdRng) -> f64 {
     let radius = (-2.0 * (1.0 - rng.r#gen::<f64>()).ln()).sqrt();
     radius * (std::f64::consts::TAU * rng.r#gen::<f64>()).cos()

@@ -1,36 +1,39 @@
-//! Chaos testing: failpoints, an unreliable network, a clock that can be moved, and scenarios that use them.
+//! Chaos testing with failpoints, a simulated network and clock, and scripted scenarios.
 //!
 //! # The idea
 //!
-//! A distributed system is only known to survive a failure that it has met. Instead of waiting for failures, a test
-//! makes them: a *failpoint* is a named place in the code where an error can be ordered, the *network* loses, delays
-//! and cuts what passes through it, the *clock* jumps. A *scenario* says in which order, and *invariants* say what has
-//! to hold all the same. One seed decides everything that is random, so that a failure can be met again.
+//! A chaos test injects failures to check that a system tolerates them. A *failpoint* is a named
+//! location in the code where an error can be injected. The *network* drops, delays and blocks
+//! messages, and the *clock* can jump. A *scenario* schedules the faults, and *invariants* state
+//! the conditions that must remain true. The network and the runner take a seed so that failures
+//! can be reproduced.
 //!
 //! # The contract
 //!
-//! - A failpoint acts if its condition holds and its count is not used up; every call is a hit.
-//! - A partition that has expired separates nobody, also before it is healed.
-//! - The latency rules that concern a message add up; losses are drawn independently, one draw a rule.
-//! - The steps of a scenario run in order; the fault that a step injects lasts until it is removed or expires.
-//! - A violated invariant is no error of the run: it is reported, and the report is no success.
+//! - A failpoint triggers if its condition is true and its count is not exhausted. Every call
+//!   counts as a hit.
+//! - An expired partition blocks no messages, even before it is healed.
+//! - The delays of all matching latency rules add up. Each drop rule is sampled independently.
+//! - Scenario steps run in order. An injected fault lasts until it is removed or expires.
+//! - An invariant violation does not abort the run. The report lists it and has `success` set to
+//!   `false`.
 //!
 //! # Invariants
 //!
-//! - The same seed and the same calls in the same order give the same answers.
-//! - No lock is held while something is waited for or while code of the user runs.
-//! - The timestamps of the event log never decrease.
+//! - The same seed and call sequence give the same random choices in the network and the runner.
+//! - No lock is held across an `.await` or while user code runs.
+//! - Timestamps in the event log never decrease.
 //!
 //! # Cost
 //!
-//! A failpoint that is off costs a look-up in a map; a message without rules costs one lock.
+//! A disabled failpoint costs one map lookup. With no rules, sending a message takes one lock.
 //!
 //! # Common mistakes
 //!
-//! - Counting the executions of an action on a clone of it: the registered one never runs out.
-//! - Treating `A -> B` as if it also cut `B -> A`.
-//! - Holding the lock of the registry while a failpoint sleeps: every other failpoint sleeps too.
-//! - Calling an invariant on the runtime's own thread: one that blocks stops or panics.
+//! - Decrementing the count on a clone of an action, so the registered action never runs out.
+//! - Blocking `B -> A` when only `A -> B` is partitioned.
+//! - Holding the registry lock while a failpoint sleeps, which blocks all other failpoints.
+//! - Checking invariants on a runtime thread, where a blocking check stalls the runtime or panics.
 //!
 //! # Example
 //!

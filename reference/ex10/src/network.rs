@@ -1,4 +1,4 @@
-//! A network that cuts, loses, spoils and delays messages.
+//! A simulated network with partitions, message loss, corruption and latency.
 
 use crate::latency::{LatencyRule, chance};
 use crate::sync::lock;
@@ -10,16 +10,16 @@ use std::time::{Duration, Instant};
 /// The name of a node.
 pub type NodeId = String;
 
-/// What holds for all messages.
+/// Settings that apply to all messages.
 #[derive(Debug, Clone)]
 pub struct NetworkConfig {
-    /// How long a message takes.
+    /// The latency before jitter and rules are applied.
     pub base_latency: Duration,
-    /// How far from that it may be.
+    /// The maximum random deviation from `base_latency`, in either direction.
     pub jitter: Duration,
-    /// How many messages are lost, from 0 to 1.
+    /// The probability that a message is dropped, from 0 to 1.
     pub base_drop_rate: f64,
-    /// Bytes a second, no limit if `None`.
+    /// The bandwidth in bytes per second, or `None` for no limit.
     pub bandwidth: Option<u64>,
 }
 
@@ -37,22 +37,22 @@ impl Default for NetworkConfig {
 /// Two groups of nodes that cannot reach each other.
 #[derive(Debug, Clone)]
 pub struct NetworkPartition {
-    /// One group.
+    /// The nodes on side A.
     pub group_a: HashSet<NodeId>,
-    /// The other.
+    /// The nodes on side B.
     pub group_b: HashSet<NodeId>,
-    /// The directions that are cut.
+    /// The blocked directions.
     pub partition_type: PartitionType,
-    /// For how long, from `created_at` on; for ever if `None`.
+    /// How long the partition lasts after `created_at`, or `None` if it never expires.
     pub duration: Option<Duration>,
-    /// When it began.
+    /// The start time of the partition.
     pub created_at: Instant,
 }
 
-/// The directions that a partition cuts.
+/// The directions that a partition blocks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PartitionType {
-    /// Both.
+    /// Both directions.
     Bidirectional,
     /// From A to B.
     AsymmetricAtoB,
@@ -60,16 +60,16 @@ pub enum PartitionType {
     AsymmetricBtoA,
 }
 
-/// A loss of some messages.
+/// A rule that drops or corrupts matching messages.
 #[derive(Debug, Clone)]
 pub struct DropRule {
     /// The sender, any if `None`.
     pub from: Option<NodeId>,
     /// The receiver, any if `None`.
     pub to: Option<NodeId>,
-    /// How many are lost.
+    /// The probability that a message is dropped, from 0 to 1.
     pub drop_rate: f64,
-    /// How many are spoilt.
+    /// The probability that a message is corrupted if not dropped, from 0 to 1.
     pub corrupt_rate: f64,
 }
 
@@ -84,18 +84,18 @@ pub enum NetworkError {
         /// The receiver.
         to: NodeId,
     },
-    /// It was lost.
+    /// The message was dropped.
     #[error("Packet dropped")]
     Dropped,
-    /// It was spoilt.
+    /// The message was corrupted.
     #[error("Packet corrupted")]
     Corrupted,
-    /// It took too long.
+    /// Delivery timed out.
     #[error("Timeout")]
     Timeout,
 }
 
-/// A rule and the fault that made it.
+/// A rule and the ID of the fault that installed it, if any.
 #[derive(Debug)]
 struct Ruled<T> {
     rule: T,
@@ -118,7 +118,7 @@ pub struct NetworkSimulator {
 }
 
 impl NetworkSimulator {
-    /// A network without partitions and rules. What is random follows from the seed, if there is one.
+    /// Creates a network with no partitions or rules. Uses a random seed if `seed` is `None`.
     pub fn new(config: NetworkConfig, seed: Option<u64>) -> Self {
         let state = State {
             partitions: Vec::new(),
@@ -132,7 +132,7 @@ impl NetworkSimulator {
         }
     }
 
-    /// Cuts the network.
+    /// Adds a partition.
     pub async fn partition(&self, partition: NetworkPartition) {
         self.cut(partition, None);
     }
@@ -142,26 +142,27 @@ impl NetworkSimulator {
         lock(&self.state).partitions.clear();
     }
 
-    /// Forgets the partitions that have expired.
+    /// Removes expired partitions.
     pub async fn heal_expired(&self) {
         let now = Instant::now();
         lock(&self.state).partitions.retain(|cut| cut.rule.is_active(now));
     }
 
-    /// Delays messages.
+    /// Adds a latency rule.
     pub async fn add_latency(&self, rule: LatencyRule) {
         self.delay(rule, None);
     }
 
-    /// Loses messages.
+    /// Adds a drop rule.
     pub async fn add_drop_rule(&self, rule: DropRule) {
         self.lose(rule, None);
     }
 
-    /// Sends a message: what arrives, after the time it takes.
+    /// Simulates delivery: waits for the latency and transfer time, then returns the message.
     ///
     /// # Errors
-    /// If it does not arrive.
+    ///
+    /// Fails if the message is blocked by a partition, dropped or corrupted.
     pub async fn send<M: Clone>(&self, from: &NodeId, to: &NodeId, message: M) -> Result<M, NetworkError> {
         let latency = {
             let mut state = lock(&self.state);
@@ -179,12 +180,12 @@ impl NetworkSimulator {
         Ok(message)
     }
 
-    /// Whether no partition cuts this direction.
+    /// Returns whether no active partition blocks messages from `from` to `to`.
     pub async fn can_communicate(&self, from: &NodeId, to: &NodeId) -> bool {
         lock(&self.state).connects(from, to)
     }
 
-    /// How long a message takes, drawn anew each time.
+    /// Samples the latency of one message.
     pub async fn get_latency(&self, from: &NodeId, to: &NodeId) -> Duration {
         lock(&self.state).latency(&self.config, from, to)
     }
@@ -201,7 +202,7 @@ impl NetworkSimulator {
         lock(&self.state).drops.push(Ruled { rule, fault });
     }
 
-    /// Takes back what a fault did, and nothing else.
+    /// Removes the partitions and rules installed by `fault`.
     pub(crate) fn undo(&self, fault: &str) {
         let mut state = lock(&self.state);
         state.partitions.retain(|cut| cut.fault.as_deref() != Some(fault));
@@ -216,7 +217,7 @@ impl State {
         !self.partitions.iter().any(|cut| cut.rule.separates(from, to, now))
     }
 
-    /// Whether a message arrives.
+    /// Applies partitions and drop rules to one message. Returns `Ok` if it is delivered.
     fn pass(&mut self, config: &NetworkConfig, from: &NodeId, to: &NodeId) -> Result<(), NetworkError> {
         if !self.partitions.is_empty() && !self.connects(from, to) {
             return Err(NetworkError::Partitioned {
@@ -254,7 +255,7 @@ impl State {
 
 impl NetworkPartition {
     fn is_active(&self, now: Instant) -> bool {
-        // An end that no clock can show never comes.
+        // If the end time overflows `Instant`, the partition never expires.
         let end = self.duration.and_then(|duration| self.created_at.checked_add(duration));
         end.is_none_or(|end| now < end)
     }
@@ -271,7 +272,7 @@ impl NetworkPartition {
     }
 }
 
-/// Whether a rule for these ends concerns a message between those nodes.
+/// Returns whether a rule's sender and receiver filters match a message. `None` matches any node.
 pub(crate) fn concerns(rule_from: &Option<NodeId>, rule_to: &Option<NodeId>, from: &NodeId, to: &NodeId) -> bool {
     rule_from.as_ref().is_none_or(|node| node == from) && rule_to.as_ref().is_none_or(|node| node == to)
 }

@@ -1,4 +1,4 @@
-//! Carries out scenarios.
+//! Scenario execution.
 
 use crate::clock::ClockSimulator;
 use crate::event::{ChaosError, ChaosEvent, ChaosEventType, ChaosReport};
@@ -14,36 +14,36 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-/// How scenarios are carried out.
+/// Settings of a [`ChaosRunner`].
 #[derive(Debug, Clone)]
 pub struct ChaosConfig {
-    /// What decides everything that is random; drawn if `None`.
+    /// The seed for the runner's random choices, or `None` for a new seed on each run.
     pub seed: Option<u64>,
-    /// Whether waiting takes time.
+    /// Whether waits use real or simulated time.
     pub mode: SimulationMode,
     /// Whether events are also kept in the log of the runner.
     pub enable_tracing: bool,
-    /// Whether the steps that look at invariants do.
+    /// Whether to run `CheckInvariant` steps.
     pub check_invariants: bool,
 }
 
-/// Whether waiting takes time.
+/// Whether waits use real or simulated time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SimulationMode {
-    /// It does.
+    /// Waits sleep in real time.
     RealTime,
-    /// The simulated clock jumps.
+    /// Waits advance the simulated clock and return immediately.
     Simulated,
 }
 
-/// A fault that lasts.
+/// A fault that is currently injected.
 struct Active {
     fault: FaultType,
     nodes: Vec<NodeId>,
     ends: Option<Duration>,
 }
 
-/// Carries out scenarios on a network, a clock and failpoints.
+/// Runs scenarios against a network, a clock and a failpoint registry.
 pub struct ChaosRunner {
     config: ChaosConfig,
     network: Arc<NetworkSimulator>,
@@ -64,7 +64,7 @@ struct Run<'a> {
 }
 
 impl ChaosRunner {
-    /// A runner without invariants.
+    /// Creates a runner with no invariants.
     pub fn new(
         config: ChaosConfig,
         network: Arc<NetworkSimulator>,
@@ -87,10 +87,12 @@ impl ChaosRunner {
         lock(&self.invariants).insert(name.to_owned(), Arc::new(invariant));
     }
 
-    /// Carries out a scenario. Violated invariants are told by the report.
+    /// Runs a scenario and returns a report that lists any invariant violations.
     ///
     /// # Errors
-    /// None: a step that names what is not there does nothing. The type leaves room for scenarios that cannot be carried out.
+    ///
+    /// Currently never fails. Removing an unknown fault or checking an unknown invariant does
+    /// nothing.
     pub async fn run(&self, scenario: ChaosScenario) -> Result<ChaosReport, ChaosError> {
         let seed = self.config.seed.unwrap_or_else(rand::random);
         let mut nodes = BTreeSet::new();
@@ -118,10 +120,11 @@ impl ChaosRunner {
         })
     }
 
-    /// Looks at all invariants.
+    /// Checks all invariants in name order.
     ///
     /// # Errors
-    /// The first that does not hold, by name.
+    ///
+    /// Returns the first violation.
     pub async fn check_all_invariants(&self) -> Result<(), InvariantViolation> {
         let all: Vec<_> = lock(&self.invariants).values().cloned().collect();
         for one in all {
@@ -130,7 +133,7 @@ impl ChaosRunner {
         Ok(())
     }
 
-    /// What happened in all runs.
+    /// Returns the events of all runs. The log is empty unless `enable_tracing` is set.
     pub async fn event_log(&self) -> Vec<ChaosEvent> {
         lock(&self.event_log).clone()
     }
@@ -146,7 +149,7 @@ impl ChaosRunner {
                         group_a: first.into_iter().collect(),
                         group_b: nodes.iter().skip(1).cloned().collect(),
                         partition_type: *kind,
-                        // The runner ends it, on the simulated clock.
+                        // The runner expires the partition itself, using simulated time.
                         duration: None,
                         created_at: Instant::now(),
                     },
@@ -180,7 +183,7 @@ impl ChaosRunner {
         }
     }
 
-    /// Takes a fault back. False if there is none.
+    /// Removes an active fault. Returns `false` if no active fault has this ID.
     async fn remove(&self, id: &str) -> bool {
         let Some(active) = lock(&self.active).remove(id) else {
             return false;
@@ -198,7 +201,7 @@ impl ChaosRunner {
         true
     }
 
-    /// The fault that ends first, if it ends by then.
+    /// Returns the end time and ID of the next fault to expire, if it expires at or before `by`.
     fn next_end(&self, by: Duration) -> Option<(Duration, String)> {
         let active = lock(&self.active);
         let ending = active
@@ -208,7 +211,7 @@ impl ChaosRunner {
     }
 }
 
-/// What a failpoint does for a fault of one machine.
+/// Returns the failpoint action that simulates a process, disk, memory or CPU fault.
 fn local_failure(fault: &FaultType) -> FailpointAction {
     match fault {
         FaultType::DiskSlow(time) => FailpointAction::Sleep(*time),
@@ -232,7 +235,8 @@ impl Run<'_> {
         lock(&self.events).push(event);
     }
 
-    /// Carries out steps in order. The moment at which they end: branches that run at the same time have each their own.
+    /// Runs steps in order, starting at simulated time `from`, and returns their end time. The time
+    /// is passed explicitly because each parallel branch tracks its own.
     fn steps<'a>(&'a self, steps: &'a [ChaosStep], from: Duration) -> Boxed<'a, Duration> {
         Box::pin(async move {
             let mut now = from;
@@ -279,7 +283,7 @@ impl Run<'_> {
         now
     }
 
-    /// Carries out branches at the same time. The end of the last.
+    /// Runs branches concurrently and returns the latest end time.
     async fn together(&self, branches: &[ChaosStep], from: Duration) -> Duration {
         let last = Mutex::new(from);
         let branch = |step| -> Boxed<'_, ()> {
@@ -294,7 +298,7 @@ impl Run<'_> {
         *lock(&last)
     }
 
-    /// Lets time pass up to a moment, and faults end on the way.
+    /// Advances time to `moment`, removing faults as they expire.
     async fn wait_until(&self, moment: Duration) {
         while let Some((end, _)) = self.runner.next_end(moment) {
             self.pass_to(end).await;
@@ -329,7 +333,7 @@ impl Run<'_> {
             }
             fault.target.among(&self.nodes, &mut rng)
         };
-        // A fault of the same id gives way.
+        // Replace any active fault with the same ID.
         self.remove(&fault.id).await;
         self.runner.inject(fault, nodes.clone());
         if let FaultType::ClockSkew(skew) = fault.fault_type {

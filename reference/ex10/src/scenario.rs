@@ -1,54 +1,54 @@
-//! Scenarios: what shall happen, in which order.
+//! Scenarios and their builder.
 
 use crate::fault::FaultSpec;
 use crate::network::NodeId;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-/// A scenario.
+/// A named sequence of steps.
 #[derive(Debug, Clone)]
 pub struct ChaosScenario {
-    /// Its name.
+    /// The name used in events and in the report.
     pub name: String,
-    /// Its steps, in order.
+    /// The steps, in execution order.
     pub steps: Vec<ChaosStep>,
 }
 
 /// A step of a scenario.
 #[derive(Debug, Clone)]
 pub enum ChaosStep {
-    /// Lets time pass.
+    /// Waits for this duration.
     Wait(Duration),
-    /// Breaks something.
+    /// Injects a fault.
     InjectFault(FaultSpec),
-    /// Repairs what the fault of this id broke.
+    /// Removes the fault with this ID.
     RemoveFault(String),
-    /// Looks at an invariant.
+    /// Checks the invariant with this name.
     CheckInvariant(String),
-    /// A named action, told in the log.
+    /// Records a named action in the event log.
     Action(String),
-    /// One of two ways.
+    /// Branches on the result of an invariant check.
     If {
-        /// The invariant that decides.
+        /// The name of the invariant to check.
         condition: String,
-        /// The way if it holds.
+        /// The steps to run if the check passes.
         then: Vec<ChaosStep>,
-        /// The way if not.
+        /// The steps to run if the check fails or the invariant is unknown.
         else_: Vec<ChaosStep>,
     },
-    /// The same again.
+    /// Repeats a sequence of steps.
     Loop {
-        /// How many times.
+        /// The number of iterations.
         count: u32,
-        /// What.
+        /// The loop body.
         steps: Vec<ChaosStep>,
     },
-    /// Steps at the same time.
+    /// Runs steps concurrently.
     Parallel(Vec<ChaosStep>),
 }
 
 impl ChaosStep {
-    /// Adds the nodes that the step names.
+    /// Adds every node named by this step or its nested steps to `nodes`.
     pub(crate) fn name_nodes(&self, nodes: &mut BTreeSet<NodeId>) {
         match self {
             Self::InjectFault(fault) => nodes.extend(fault.target.named()),
@@ -67,7 +67,7 @@ pub struct ScenarioBuilder {
 }
 
 impl ScenarioBuilder {
-    /// A scenario without steps.
+    /// Starts an empty scenario.
     pub fn new(name: impl Into<String>) -> Self {
         Self {
             name: name.into(),
@@ -75,44 +75,44 @@ impl ScenarioBuilder {
         }
     }
 
-    /// Lets time pass.
+    /// Adds a step that waits for `duration`.
     pub fn wait(self, duration: Duration) -> Self {
         self.then(ChaosStep::Wait(duration))
     }
 
-    /// Breaks something.
+    /// Adds a step that injects `fault`.
     pub fn inject(self, fault: FaultSpec) -> Self {
         self.then(ChaosStep::InjectFault(fault))
     }
 
-    /// Repairs something.
+    /// Adds a step that removes the fault `id`.
     pub fn remove_fault(self, id: impl Into<String>) -> Self {
         self.then(ChaosStep::RemoveFault(id.into()))
     }
 
-    /// Looks at an invariant.
+    /// Adds a step that checks the invariant `name`.
     pub fn check_invariant(self, name: impl Into<String>) -> Self {
         self.then(ChaosStep::CheckInvariant(name.into()))
     }
 
-    /// A named action.
+    /// Adds a step that records `name` in the event log.
     pub fn action(self, name: impl Into<String>) -> Self {
         self.then(ChaosStep::Action(name.into()))
     }
 
-    /// The steps that the function adds to an empty builder, so many times.
+    /// Adds a loop of `count` iterations. `steps` builds the loop body from an empty builder.
     pub fn repeat(self, count: u32, steps: impl FnOnce(Self) -> Self) -> Self {
         let inner = steps(Self::new(self.name.clone())).steps;
         self.then(ChaosStep::Loop { count, steps: inner })
     }
 
-    /// Branches at the same time, the steps of each in order.
+    /// Adds concurrent branches. The steps within each branch run in order.
     pub fn parallel(self, branches: Vec<Vec<ChaosStep>>) -> Self {
         let branch = |steps| ChaosStep::Loop { count: 1, steps };
         self.then(ChaosStep::Parallel(branches.into_iter().map(branch).collect()))
     }
 
-    /// The scenario.
+    /// Returns the finished scenario.
     pub fn build(self) -> ChaosScenario {
         ChaosScenario {
             name: self.name,

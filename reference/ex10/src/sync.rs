@@ -1,4 +1,4 @@
-//! A lock that ignores poison, and the joining of futures.
+//! Helpers for locking mutexes and joining futures.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -8,7 +8,8 @@ use std::task::Poll;
 /// A future with its type erased.
 pub(crate) type Boxed<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// Locks. Nothing in this crate panics half-way through a change, so a poisoned lock guards a sound value.
+/// Locks `mutex`, ignoring poisoning. This crate never panics partway through an update, so the
+/// value stays valid.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

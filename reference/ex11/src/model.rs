@@ -1,4 +1,4 @@
-//! The words of the theorem, and how an operation may fail.
+//! CAP and PACELC classifications, consistency levels and errors.
 
 /// A property of the CAP theorem.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -7,23 +7,23 @@ pub enum CapProperty {
     Consistency,
     /// Every request is answered.
     Availability,
-    /// The system goes on though the network is split.
+    /// The system keeps operating during a network partition.
     PartitionTolerance,
 }
 
-/// The two properties that a system keeps.
+/// The two CAP properties that a system guarantees.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CapClassification {
     /// Consistent, and unavailable where a partition leaves no quorum.
     CP,
     /// Available, and inconsistent during a partition.
     AP,
-    /// Both, as long as there is no partition.
+    /// Consistent and available as long as there is no partition.
     CA,
 }
 
 impl CapClassification {
-    /// The two properties, in the order of the name.
+    /// Returns the two properties, in the order of the letters in the variant name.
     pub fn properties(self) -> [CapProperty; 2] {
         match self {
             Self::CP => [CapProperty::Consistency, CapProperty::PartitionTolerance],
@@ -33,44 +33,45 @@ impl CapClassification {
     }
 }
 
-/// PACELC: what is chosen under a partition, and what without one.
+/// The PACELC trade-off: during a partition (P), availability (A) or consistency (C); else (E), low
+/// latency (L) or consistency (C).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[expect(non_camel_case_types, reason = "the names of the literature")]
 pub enum PacelcBehavior {
-    /// Consistency in both cases.
+    /// Always favors consistency.
     PC_EC,
-    /// Availability, else latency.
+    /// Favors availability during a partition, and low latency otherwise.
     PA_EL,
-    /// Consistency, else latency.
+    /// Favors consistency during a partition, and low latency otherwise.
     PC_EL,
-    /// Availability, else consistency.
+    /// Favors availability during a partition, and consistency otherwise.
     PA_EC,
 }
 
-/// What a read asks for, from the weakest to the strongest.
+/// The consistency level of a read, ordered from weakest to strongest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ConsistencyLevel {
-    /// Whatever a replica has.
+    /// Reads may return stale data.
     Eventual,
-    /// What one client may rely on.
+    /// Guarantees apply within one client's session.
     Session,
-    /// Causes before effects.
+    /// A write is visible only after the writes it depends on.
     Causal,
-    /// One order for all.
+    /// All clients observe operations in the same order.
     Sequential,
-    /// The latest write.
+    /// Reads return the latest completed write.
     Linearizable,
 }
 
 /// Why an operation is refused.
 #[derive(Debug, thiserror::Error)]
 pub enum CapError {
-    /// The client's side is too small.
+    /// The client cannot reach enough nodes for a quorum.
     #[error("Quorum not met: needed {needed}, got {got}")]
     QuorumNotMet {
-        /// The nodes that the operation needs.
+        /// The number of nodes required.
         needed: u32,
-        /// The nodes that can be reached.
+        /// The number of reachable nodes.
         got: u32,
     },
     /// The partition forbids the operation.

@@ -3,7 +3,7 @@
 /// Of `n` replicas, `w` take part in a write and `r` in a read.
 #[derive(Debug, Clone)]
 pub struct QuorumConfig {
-    /// The replicas.
+    /// The number of replicas.
     pub n: u32,
     /// The size of a write quorum.
     pub w: u32,
@@ -12,12 +12,12 @@ pub struct QuorumConfig {
 }
 
 impl QuorumConfig {
-    /// Whether each read quorum meets each write quorum: `w + r > n`.
+    /// Returns whether every read quorum overlaps every write quorum: `w + r > n`.
     pub fn is_strongly_consistent(&self) -> bool {
         u64::from(self.w) + u64::from(self.r) > u64::from(self.n)
     }
 
-    /// Majorities.
+    /// Creates a configuration in which reads and writes each need a majority.
     pub fn strong(n: u32) -> Self {
         let majority = n / 2 + 1;
         Self {
@@ -27,7 +27,7 @@ impl QuorumConfig {
         }
     }
 
-    /// One replica is enough.
+    /// Creates a configuration in which reads and writes each need one replica.
     pub fn available(n: u32) -> Self {
         Self { n, w: 1, r: 1 }
     }

@@ -1,4 +1,4 @@
-//! What one client is guaranteed, whichever nodes it talks to.
+//! Session guarantees, which apply to one client even when it switches nodes.
 
 use std::collections::HashMap;
 
@@ -7,15 +7,15 @@ use crate::{CapError, CapSimulator, ConsistencyLevel, ReadResult, WriteResult};
 /// The guarantees of a session.
 #[derive(Debug)]
 pub struct SessionGuarantees {
-    /// Its reads show its own writes, or later ones.
+    /// A read is at least as recent as the session's last write to that key.
     pub read_your_writes: bool,
-    /// Its reads never show less than earlier ones.
+    /// A read is at least as recent as the session's earlier reads of that key.
     pub monotonic_reads: bool,
-    /// Its writes go only where its earlier ones have arrived.
+    /// A write succeeds only if the session's earlier writes are visible.
     pub monotonic_writes: bool,
 }
 
-/// A client with guarantees.
+/// A client that tracks the versions it reads and writes to enforce session guarantees.
 #[derive(Debug)]
 pub struct ClientSession {
     guarantees: SessionGuarantees,
@@ -24,7 +24,7 @@ pub struct ClientSession {
 }
 
 impl ClientSession {
-    /// A client that has neither read nor written.
+    /// Creates a session with an empty history.
     pub fn new(guarantees: SessionGuarantees) -> Self {
         Self {
             guarantees,
@@ -33,12 +33,13 @@ impl ClientSession {
         }
     }
 
-    /// Writes in the name of the client.
+    /// Writes a value and records its version in the session.
     ///
     /// # Errors
     ///
-    /// Those of the simulator, and [`CapError::PartitionUnavailable`] if writes must be monotonic and an earlier one is
-    /// unknown on the client's side.
+    /// Propagates simulator errors. Returns [`CapError::PartitionUnavailable`] if
+    /// `monotonic_writes` is set and an earlier write is missing on the client's side of the
+    /// partition.
     pub async fn write(&mut self, sim: &mut CapSimulator, key: &str, value: Vec<u8>) -> Result<WriteResult, CapError> {
         if self.guarantees.monotonic_writes {
             for (written, version) in &self.last_write {
@@ -52,11 +53,12 @@ impl ClientSession {
         Ok(result)
     }
 
-    /// Reads in the name of the client.
+    /// Reads a value and records its version in the session.
     ///
     /// # Errors
     ///
-    /// Those of the simulator, and [`CapError::PartitionUnavailable`] if what can be read is older than what is guaranteed.
+    /// Propagates simulator errors. Returns [`CapError::PartitionUnavailable`] if the reachable
+    /// version is too old to satisfy the session's guarantees.
     pub async fn read(
         &mut self,
         sim: &mut CapSimulator,

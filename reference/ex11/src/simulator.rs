@@ -1,37 +1,38 @@
-//! Replicas of a key-value store, a client that talks to one of them, and a network that may be split in two.
+//! Replicas of a key-value store, a client that talks to one of them, and a network that may be
+//! split in two.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use crate::{CapClassification, CapError, ConsistencyLevel, PacelcBehavior, QuorumConfig};
 
-/// What an acknowledged write tells.
+/// The result of a successful write.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WriteResult {
-    /// Its version, above those of all earlier writes.
+    /// The assigned version, greater than that of any earlier write.
     pub version: u64,
-    /// The replicas that have stored it.
+    /// The number of replicas that stored the value.
     pub acks: u32,
 }
 
-/// What a read tells.
+/// The result of a successful read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReadResult {
     /// The value, if there is one.
     pub value: Option<Vec<u8>>,
-    /// Its version, 0 if there is none.
+    /// The value's version, or 0 if the key is absent.
     pub version: u64,
 }
 
-/// What the replicas hold of a key.
+/// A comparison of one key's version across all replicas.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConsistencyCheck {
-    /// Whether all hold the same version.
+    /// Whether all replicas have the same version.
     pub consistent: bool,
-    /// The version of each replica, 0 where there is none.
+    /// The version on each replica, or 0 where the key is absent.
     pub versions: HashMap<String, u64>,
 }
 
-/// The versions of a replica: the value of a key with the version that wrote it.
+/// A replica's data: maps each key to `(version, value)`.
 type SimulatedNode = HashMap<String, (u64, Vec<u8>)>;
 
 /// A simulated system. Its nodes are `node-1` to `node-n`.
@@ -42,14 +43,14 @@ pub struct CapSimulator {
     quorum: QuorumConfig,
     /// One side of the partition, if there is one.
     split: Option<BTreeSet<String>>,
-    /// Where the client is.
+    /// The node that the client is connected to.
     client: String,
     /// The version of the latest write.
     clock: u64,
 }
 
 impl CapSimulator {
-    /// A system without partition, its client at `node-1`.
+    /// Creates an unpartitioned system with the client connected to `node-1`.
     pub fn new(num_nodes: u32, classification: CapClassification) -> Self {
         let quorum = match classification {
             CapClassification::CP | CapClassification::CA => QuorumConfig::strong(num_nodes),
@@ -67,14 +68,15 @@ impl CapSimulator {
         }
     }
 
-    /// The same with other quorums.
+    /// Sets the quorum sizes.
     #[must_use]
     pub fn with_quorum(mut self, config: QuorumConfig) -> Self {
         self.quorum = config;
         self
     }
 
-    /// What the system chooses by PACELC: under a partition as its name says, else as its quorums do.
+    /// Returns the PACELC class. The CAP classification determines the behavior during a partition,
+    /// and quorum overlap determines it otherwise.
     pub fn pacelc(&self) -> PacelcBehavior {
         match (self.classification, self.quorum.is_strongly_consistent()) {
             (CapClassification::AP, true) => PacelcBehavior::PA_EC,
@@ -84,7 +86,8 @@ impl CapSimulator {
         }
     }
 
-    /// Separates these nodes from the others, in place of any earlier partition. The client is with the first of them.
+    /// Partitions `nodes` from the rest, replacing any existing partition, and connects the client
+    /// to the first node listed.
     pub async fn create_partition(&mut self, nodes: Vec<String>) {
         if let Some(first) = nodes.first() {
             self.client.clone_from(first);
@@ -92,7 +95,7 @@ impl CapSimulator {
         self.split = Some(nodes.into_iter().collect());
     }
 
-    /// Moves the client to a node. The network stays as it is.
+    /// Connects the client to `node` without changing the partition.
     pub fn connect(&mut self, node: &str) {
         node.clone_into(&mut self.client);
     }
@@ -111,12 +114,13 @@ impl CapSimulator {
         }
     }
 
-    /// Writes to all nodes on the client's side.
+    /// Writes to all nodes that the client can reach.
     ///
     /// # Errors
     ///
-    /// [`CapError::QuorumNotMet`] if a CP system has too few of them, [`CapError::PartitionUnavailable`] if a CA system is
-    /// split. Nothing is then changed.
+    /// Returns [`CapError::QuorumNotMet`] if a CP system lacks a write quorum, or
+    /// [`CapError::PartitionUnavailable`] if a CA system is partitioned. A failed write changes
+    /// nothing.
     pub async fn write(&mut self, key: &str, value: Vec<u8>) -> Result<WriteResult, CapError> {
         self.admit(self.quorum.w)?;
         self.clock += 1;
@@ -132,11 +136,12 @@ impl CapSimulator {
         })
     }
 
-    /// The latest version on the client's side.
+    /// Returns the latest value of `key` among the nodes that the client can reach.
     ///
     /// # Errors
     ///
-    /// Like [`Self::write`], for the read quorum; in a CP system only from [`ConsistencyLevel::Sequential`] on.
+    /// Fails like [`Self::write`], but uses the read quorum. A CP system requires that quorum only
+    /// at [`ConsistencyLevel::Sequential`] or stronger.
     pub async fn read(&mut self, key: &str, level: ConsistencyLevel) -> Result<ReadResult, CapError> {
         let needed = if level >= ConsistencyLevel::Sequential {
             self.quorum.r
@@ -158,7 +163,7 @@ impl CapSimulator {
         })
     }
 
-    /// Looks at all replicas, on both sides.
+    /// Compares the version of `key` on all replicas, regardless of any partition.
     pub async fn check_consistency(&self, key: &str) -> ConsistencyCheck {
         let version = |node: &SimulatedNode| node.get(key).map_or(0, |(version, _)| *version);
         let versions: HashMap<String, u64> = self
@@ -182,7 +187,7 @@ impl CapSimulator {
         self.nodes.keys().filter(is_near).cloned().collect()
     }
 
-    /// Whether the system answers an operation that needs so many nodes.
+    /// Checks that the system can serve an operation with a quorum of `needed` nodes.
     fn admit(&self, needed: u32) -> Result<(), CapError> {
         let got = count(&self.side());
         match self.classification {
@@ -193,7 +198,7 @@ impl CapSimulator {
     }
 }
 
-/// How many they are. There are never more than the `u32` that the simulator was made of.
+/// Returns the number of nodes in `side`. It always fits, since the cluster size is a `u32`.
 fn count(side: &[String]) -> u32 {
     u32::try_from(side.len()).unwrap_or(u32::MAX)
 }

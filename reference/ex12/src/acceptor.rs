@@ -1,20 +1,20 @@
-//! Acceptors: the memory of the system.
+//! The acceptor role, which records promises and accepted values.
 
 use crate::{Phase1Message, Phase2Message, ProposalNumber, Value};
 
-/// An acceptor. Its state is what a real one writes to disk before it answers.
+/// A Paxos acceptor. A production implementation would persist this state before replying.
 #[derive(Debug, Clone)]
 pub struct Acceptor {
-    /// Who it is, for those that count answers.
+    /// The ID that proposers and learners use to count distinct acceptors.
     pub(crate) id: u64,
-    /// The highest number it answered with a promise or an acceptance.
+    /// The highest proposal number promised or accepted.
     promised: Option<ProposalNumber>,
-    /// What it accepted last; that is also what it accepted under the highest number.
+    /// The last accepted proposal, which is also the highest-numbered one accepted.
     accepted: Option<(ProposalNumber, Value)>,
 }
 
 impl Acceptor {
-    /// One that has promised and accepted nothing.
+    /// Creates an acceptor with no promise and no accepted value.
     #[must_use]
     pub fn new(id: u64) -> Self {
         Self {
@@ -24,9 +24,10 @@ impl Acceptor {
         }
     }
 
-    /// Phase 1b: promises to take part in nothing below `proposal`, unless it has promised more.
+    /// Phase 1b: promises to reject numbers below `proposal`. Returns `Nack` if a higher number was
+    /// already promised.
     ///
-    /// The same number may be asked about again, if the answer was lost.
+    /// Repeating a prepare is allowed, since the first reply may have been lost.
     pub fn receive_prepare(&mut self, proposal: ProposalNumber) -> Phase1Message {
         match self.promised {
             Some(highest_seen) if highest_seen > proposal => Phase1Message::Nack { proposal, highest_seen },
@@ -38,9 +39,10 @@ impl Acceptor {
         }
     }
 
-    /// Phase 2b: accepts, unless it has promised more than `proposal`.
+    /// Phase 2b: accepts the value unless a number higher than `proposal` was promised.
     ///
-    /// To accept is to promise: who accepts under a number that it was never asked about must not accept below it later.
+    /// Accepting also updates the promise, so lower numbers are rejected even if this proposal's
+    /// prepare never arrived.
     pub fn receive_accept(&mut self, proposal: ProposalNumber, value: Value) -> Phase2Message {
         if self.promised > Some(proposal) {
             return Phase2Message::Rejected { proposal };

@@ -1,13 +1,13 @@
-//! One decision: a proposer, its acceptors and learners in one process.
+//! Single-decree Paxos, with a proposer, acceptors and learners in one process.
 
 use std::collections::BTreeSet;
 
 use crate::{Acceptor, Learner, Phase2Message, ProposalNumber, Proposer, Value};
 
-/// What came of a proposal.
+/// The outcome of a proposal.
 #[derive(Debug)]
 pub enum ConsensusResult {
-    /// This value is chosen: for ever, and perhaps not the one that was proposed.
+    /// This value is permanently chosen. It may differ from the proposed value.
     Chosen(Value),
     /// Too few acceptors answer.
     NoQuorum,
@@ -21,12 +21,12 @@ pub struct PaxosInstance {
     proposer: Proposer,
     acceptors: Vec<Acceptor>,
     learners: Vec<Learner>,
-    /// The acceptors that answer no more.
+    /// The IDs of failed acceptors.
     failed: BTreeSet<u64>,
 }
 
 impl PaxosInstance {
-    /// An instance with a proposer of that name, acceptors named from 0 on, and learners.
+    /// Creates an instance with one proposer. Acceptor and learner IDs start at 0.
     #[must_use]
     pub fn new(proposer_id: u64, num_acceptors: usize, num_learners: usize) -> Self {
         Self {
@@ -39,8 +39,8 @@ impl PaxosInstance {
 
     /// Runs both phases with the acceptors that have not failed.
     ///
-    /// An instance decides once. Who proposes again is told what was chosen the first time: the acceptors remember it, and
-    /// the proposer has to adopt it. Nobody competes with the only proposer, so there is never a conflict.
+    /// Once a value is chosen, later proposals adopt it in phase 1. Never returns `Conflict`,
+    /// because there is only one proposer.
     pub async fn propose(&mut self, value: Value) -> ConsensusResult {
         let proposal = self.proposer.begin();
         for acceptor in self.acceptors.iter_mut().filter(|it| !self.failed.contains(&it.id)) {
@@ -51,7 +51,7 @@ impl PaxosInstance {
         let Some(Phase2Message::Accept { proposal, value }) = self.proposer.accept(value, total) else {
             return ConsensusResult::NoQuorum;
         };
-        // The result is known to a learner of its own: an instance may have been given none.
+        // Use an extra learner to compute the result, because `self.learners` may be empty.
         let mut outcome = Learner::default();
         for acceptor in self.acceptors.iter_mut().filter(|it| !self.failed.contains(&it.id)) {
             if let Phase2Message::Accepted { proposal } = acceptor.receive_accept(proposal, value.clone()) {
@@ -65,7 +65,7 @@ impl PaxosInstance {
             .map_or(ConsensusResult::NoQuorum, ConsensusResult::Chosen)
     }
 
-    /// An acceptor stops. One that has stopped, or does not exist, changes nothing.
+    /// Marks an acceptor as failed. Has no effect if it is unknown or has already failed.
     pub fn fail_acceptor(&mut self, id: u64) {
         self.failed.insert(id);
     }

@@ -1,33 +1,35 @@
-//! Learners: who finds out what was chosen.
+//! The learner role, which detects the chosen value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::number::is_majority;
 use crate::{ProposalNumber, Value};
 
-/// A learner. It forgets nothing, so it does not matter in which order it hears of acceptances.
+/// A Paxos learner. It records every acceptance, so delivery order does not matter.
 #[derive(Debug, Clone, Default)]
 pub struct Learner {
-    /// By proposal: its value, and the acceptors that accepted it.
+    /// Maps each proposal number to its value and the acceptors that accepted it.
     counts: BTreeMap<ProposalNumber, (Value, BTreeSet<u64>)>,
 }
 
 impl Learner {
-    /// One that has heard of nothing. Its name is for those that talk about it.
+    /// Creates a learner with no recorded acceptances. The ID is unused.
     #[must_use]
     pub fn new(_id: u64) -> Self {
         Self::default()
     }
 
-    /// Hears that the acceptor `from` has accepted a proposal. To hear it again changes nothing.
+    /// Records that acceptor `from` accepted a proposal. Duplicates are ignored.
     pub fn learn(&mut self, proposal: ProposalNumber, value: Value, from: u64) {
         let (_, acceptors) = self.counts.entry(proposal).or_insert((value, BTreeSet::new()));
         acceptors.insert(from);
     }
 
-    /// The chosen value, if this learner has heard enough to know: more than half of `total` acceptors have accepted it
-    /// *under one number*. Acceptances under different numbers do not add up, not even of the same value: between them
-    /// another value may have been chosen.
+    /// Returns the value that a majority of `total` acceptors accepted *under the same proposal
+    /// number*, if any.
+    ///
+    /// Different proposals are counted separately even if their values are equal, because another
+    /// value may still be chosen in that case.
     #[must_use]
     pub fn learned_value(&self, total: usize) -> Option<Value> {
         let chosen = |(_, acceptors): &&(Value, BTreeSet<u64>)| is_majority(acceptors.len(), total);

@@ -1,48 +1,58 @@
-//! Paxos: how processes that may stop, and messages that may be lost, late or repeated, agree on one value for ever.
+//! Paxos: consensus on one value despite crashes and lost, delayed or duplicated messages.
 //!
 //! # The idea
-//! Lamport ("Paxos Made Simple", 2001) gives three roles to the processes. *Proposers* want a value to be chosen,
-//! *acceptors* are the memory of the system, *learners* find out what was chosen. A value is **chosen** once a majority of
-//! the acceptors has accepted it under one and the same proposal number. Any two majorities share an acceptor, and that is
-//! all the algorithm rests on:
-//! - Phase 1: a proposer takes a new number `n` and sends *prepare(n)*. An acceptor *promises* to take part in nothing
-//!   below `n`, and tells which value it has accepted last.
-//! - Phase 2: with the promises of a majority, the proposer sends *accept(n, v)*, where `v` is the value of the highest
-//!   number that it was told of, and its own only if it was told of none. Acceptors accept unless they have promised more.
 //!
-//! If a value was chosen below `n`, the majority of phase 1 shares an acceptor with the one that chose it: the proposer is
-//! told of it, and repeats it. So what is chosen stays chosen.
+//! Lamport ("Paxos Made Simple", 2001) defines three roles. *Proposers* suggest values, *acceptors*
+//! vote on them, and *learners* detect the result. A value is **chosen** once a majority of
+//! acceptors has accepted it under the same proposal number. There are two phases:
 //!
-//! Safety holds always. Progress cannot: Fischer, Lynch and Paterson (1985) showed that no deterministic algorithm decides
-//! for certain in an asynchronous system in which one process may stop. Two proposers may outbid each other without end;
-//! a single one that talks with a majority decides in two attempts.
+//! - Phase 1: a proposer picks a new number `n` and sends *prepare(n)*. An acceptor *promises* to
+//!   reject numbers below `n` and reports its last accepted proposal.
+//! - Phase 2: with promises from a majority, the proposer sends *accept(n, v)*. `v` is the value of
+//!   the highest-numbered proposal reported, or the proposer's own value if none was reported.
+//!   Acceptors accept unless they have promised a higher number.
+//!
+//! Any two majorities share an acceptor. If a value was chosen under a number below `n`, the
+//! proposer therefore discovers it in phase 1 and proposes it again, so the chosen value never
+//! changes.
+//!
+//! Paxos guarantees safety but not progress. Fischer, Lynch and Paterson (1985) showed that no
+//! deterministic consensus algorithm always terminates in an asynchronous system where one process
+//! may crash. Two proposers can preempt each other indefinitely. A single proposer that reaches a
+//! majority succeeds within two attempts.
 //!
 //! # The contract
-//! - [`Acceptor`], [`Proposer`] and [`Learner`] are pure state machines: a message is a call, what is to be sent is
-//!   returned. [`Proposer::accept`] is phase 2a.
-//! - [`PaxosInstance`] runs one proposer and its acceptors and learners in one process: a single value, decided once.
-//! - [`MultiPaxos`] decides a sequence of values. Its leader has phase 1 behind it for all positions at once, and then
-//!   needs one exchange a value.
+//!
+//! - [`Acceptor`], [`Proposer`] and [`Learner`] are state machines without I/O: methods take
+//!   incoming messages and return outgoing ones. [`Proposer::accept`] is phase 2a.
+//! - [`PaxosInstance`] runs one proposer with its acceptors and learners in one process to decide a
+//!   single value.
+//! - [`MultiPaxos`] decides a sequence of values. Its leader runs phase 1 once for all log
+//!   positions, then needs one round trip per value.
 //!
 //! # Invariants
-//! - The number an acceptor has promised never decreases, and it never accepts below it: accepting is promising.
-//! - A proposal number belongs to one proposer, and goes with one value.
-//! - A value accepted under `n` is a proposer's own, or was accepted under a lower number.
-//! - If `v` is chosen under `n`, every offer with a higher number offers `v`.
+//!
+//! - An acceptor's promised number never decreases, and it never accepts a lower number. Accepting
+//!   also updates the promise.
+//! - Each proposal number is used by one proposer, for one value.
+//! - A value accepted under `n` is either the proposer's own or was accepted under a lower number.
+//! - If `v` is chosen under `n`, every higher-numbered accept request carries `v`.
 //!
 //! # Cost
-//! A decision takes two exchanges with the acceptors, one for each phase, and one under an established leader. A message
-//! costs `O(log n)` in what was said before; [`Proposer::accept`] and [`Learner::learned_value`] look once at what they
-//! have heard.
+//!
+//! A decision takes two round trips to the acceptors, or one with an established leader. Handling a
+//! message is logarithmic in the number of recorded messages. [`Proposer::accept`] and
+//! [`Learner::learned_value`] are linear in it.
 //!
 //! # Common mistakes
-//! - Counting messages instead of acceptors, refusals as promises, or promises of an older number.
-//! - Offering one's own value although an acceptor has told of another, or the value told of first instead of that of the
-//!   highest number.
-//! - Accepting without looking at the promise, or forgetting that an acceptance is a promise too.
-//! - Learning a value that a majority has accepted under different numbers: it may not be chosen.
-//! - Taking the half of an even number for a majority.
-//! - Offering a second value under the same number.
+//!
+//! - Counting duplicate messages, rejections or promises for an older number toward a quorum.
+//! - Proposing one's own value, or the first one reported, instead of the highest-numbered one
+//!   reported.
+//! - Accepting without checking the promise, or without updating it.
+//! - Learning a value that a majority accepted under different numbers. It may not be chosen.
+//! - Treating exactly half of the acceptors as a majority.
+//! - Proposing a second value under the same number.
 //!
 //! # Example
 //! ```

@@ -1,29 +1,29 @@
-//! What the roles say to each other.
+//! Paxos protocol messages.
 
 use crate::ProposalNumber;
 
-/// What is agreed on: bytes that mean nothing to the algorithm.
+/// A value to agree on. The algorithm treats the bytes as opaque.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Value(pub Vec<u8>);
 
-/// The messages of phase 1, in which a proposer gets ready.
+/// The messages of phase 1, in which a proposer collects promises.
 #[derive(Debug, Clone)]
 pub enum Phase1Message {
-    /// Phase 1a: a proposer asks acceptors to take part in a proposal, and in no lower one.
+    /// Phase 1a: a proposer asks acceptors to reject all lower-numbered proposals.
     Prepare {
-        /// Its number.
+        /// The proposal number.
         proposal: ProposalNumber,
     },
-    /// Phase 1b: an acceptor promises that.
+    /// Phase 1b: an acceptor promises to reject all lower-numbered proposals.
     Promise {
-        /// The number it was asked about.
+        /// The number from the `Prepare` request.
         proposal: ProposalNumber,
-        /// What it has accepted last, and under which number.
+        /// The number and value of the acceptor's last accepted proposal.
         accepted: Option<(ProposalNumber, Value)>,
     },
     /// Phase 1b: an acceptor refuses.
     Nack {
-        /// The number it was asked about.
+        /// The number from the `Prepare` request.
         proposal: ProposalNumber,
         /// The number it has promised, which the next attempt must exceed.
         highest_seen: ProposalNumber,
@@ -35,19 +35,19 @@ pub enum Phase1Message {
 pub enum Phase2Message {
     /// Phase 2a: a proposer offers a value.
     Accept {
-        /// The number of its proposal.
+        /// The proposal number.
         proposal: ProposalNumber,
-        /// The value that goes with it.
+        /// The proposed value.
         value: Value,
     },
-    /// Phase 2b: an acceptor has accepted it.
+    /// Phase 2b: an acceptor accepted the proposal.
     Accepted {
-        /// The number it accepted under.
+        /// The number of the accepted proposal.
         proposal: ProposalNumber,
     },
-    /// Phase 2b: an acceptor has promised a higher number.
+    /// Phase 2b: an acceptor rejected the proposal because it promised a higher number.
     Rejected {
-        /// The number it was offered.
+        /// The number of the rejected proposal.
         proposal: ProposalNumber,
     },
 }

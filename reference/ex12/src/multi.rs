@@ -1,41 +1,44 @@
 //! Multi-Paxos: a sequence of decisions under a leader ("Paxos Made Simple", section 3).
 //!
-//! Every position of the log is an instance of Paxos of its own. The proposers use one number for all of them, and the
-//! acceptors one promise: so phase 1 is run once, when a leader is elected, and each value needs phase 2 only.
+//! Each log position is a separate Paxos instance, but one proposal number and one promise cover
+//! all positions. Phase 1 therefore runs only when a leader is elected, and each value needs only
+//! phase 2.
 
 use std::collections::BTreeMap;
 
 use crate::{ConsensusResult, Learner, Phase1Message, ProposalNumber, Proposer, Value};
 
-/// Attempts of an election: the first may meet a higher number, and the second exceeds it.
+/// Phase 1 attempts per election. If the first is rejected, the second uses a number above the one
+/// reported in the rejection.
 const ATTEMPTS: usize = 2;
 
 /// A replicated log.
 #[derive(Debug)]
 pub struct MultiPaxos {
     replicas: Vec<Replica>,
-    /// What was chosen, by position. A value is in it once a majority of the acceptors holds it.
+    /// The values accepted by a majority, indexed by log position.
     chosen: Vec<Value>,
-    /// Those that ever wanted to lead.
+    /// Every proposer that has tried to become leader, by ID.
     proposers: BTreeMap<u64, Proposer>,
-    /// Those that think they lead, and under which number. All but the highest are wrong, and will be told.
+    /// The proposal number of each proposer that considers itself leader. All but the highest are
+    /// stale and will fail their next append.
     leads: BTreeMap<u64, ProposalNumber>,
     prepares: u64,
 }
 
-/// An acceptor of all positions.
+/// An acceptor that serves every log position.
 #[derive(Debug, Default)]
 struct Replica {
     stopped: bool,
     /// One promise for the whole log.
     promised: Option<ProposalNumber>,
-    /// By position: what it has accepted last.
+    /// The last accepted proposal at each log position.
     accepted: BTreeMap<usize, (ProposalNumber, Value)>,
 }
 
 impl Replica {
-    /// Phase 1b for the whole log: a promise tells of a position, since those before it are decided and those behind it
-    /// are empty.
+    /// Phase 1b for the whole log. The promise reports only the value at `position`, because
+    /// earlier positions are decided and later ones are empty.
     fn receive_prepare(&mut self, proposal: ProposalNumber, position: usize) -> Phase1Message {
         match self.promised {
             Some(highest_seen) if highest_seen > proposal => Phase1Message::Nack { proposal, highest_seen },
@@ -47,10 +50,11 @@ impl Replica {
         }
     }
 
-    /// Phase 2b at a position.
+    /// Phase 2b for one log position.
     ///
     /// # Errors
-    /// The higher number that it has promised.
+    ///
+    /// Returns the promised number if it is higher than `proposal`.
     fn receive_accept(
         &mut self,
         proposal: ProposalNumber,
@@ -69,7 +73,7 @@ impl Replica {
 }
 
 impl MultiPaxos {
-    /// An empty log, held by acceptors named from 0 on.
+    /// Creates an empty log. Acceptor IDs start at 0.
     #[must_use]
     pub fn new(num_acceptors: usize) -> Self {
         Self {
@@ -81,11 +85,11 @@ impl MultiPaxos {
         }
     }
 
-    /// Has a value chosen behind all others, by the proposer `leader`.
+    /// Appends `value` to the log through the proposer `leader`.
     ///
-    /// If it does not think that it leads, it runs phase 1 first, and finishes what a predecessor may have left half done.
-    /// If it wrongly thinks so, the acceptors that follow another leader refuse: that is a conflict, and it will run phase
-    /// 1 the next time. A value that met too few acceptors may be chosen later, or never.
+    /// A proposer that is not yet leader first runs phase 1 and completes any partially accepted
+    /// entry it discovers. A stale leader gets `Conflict` and runs phase 1 on its next call. A
+    /// value accepted by only a minority may or may not be chosen later.
     pub async fn append(&mut self, leader: u64, value: Value) -> ConsensusResult {
         let proposal = match self.leads.get(&leader) {
             Some(proposal) => *proposal,
@@ -97,24 +101,24 @@ impl MultiPaxos {
         self.choose(proposal, value)
     }
 
-    /// What was chosen, in order. No entry ever changes.
+    /// Returns the chosen values in log order. Chosen entries never change.
     #[must_use]
     pub fn log(&self) -> Vec<Value> {
         self.chosen.clone()
     }
 
-    /// How often phase 1 was run.
+    /// Returns the number of times phase 1 has run.
     #[must_use]
     pub fn prepares(&self) -> u64 {
         self.prepares
     }
 
-    /// An acceptor stops.
+    /// Marks an acceptor as failed.
     pub fn fail_acceptor(&mut self, id: u64) {
         self.stop(id, true);
     }
 
-    /// An acceptor goes on, with all that it had promised and accepted.
+    /// Restarts an acceptor with its promise and accepted values intact.
     pub fn recover_acceptor(&mut self, id: u64) {
         self.stop(id, false);
     }
@@ -126,10 +130,12 @@ impl MultiPaxos {
         }
     }
 
-    /// Phase 1 for all positions that are not decided, and phase 2 for what a promise tells of.
+    /// Runs phase 1 for all undecided positions, then phase 2 for any value reported in the
+    /// promises.
     ///
     /// # Errors
-    /// Why the proposer does not lead.
+    ///
+    /// Returns `NoQuorum` or `Conflict` if the proposer fails to become leader.
     fn elect(&mut self, leader: u64) -> Result<ProposalNumber, ConsensusResult> {
         let total = self.replicas.len();
         let proposer = self.proposers.entry(leader).or_insert_with(|| Proposer::new(leader));
@@ -151,8 +157,8 @@ impl MultiPaxos {
         Err(ConsensusResult::NoQuorum)
     }
 
-    /// Phase 2 at the first position that is not decided. Who does not succeed leads no more: its number went with this
-    /// value here, and must not go with another.
+    /// Runs phase 2 at the first undecided position. On failure the leader steps down, so it cannot
+    /// propose a different value at this position under the same number.
     fn choose(&mut self, proposal: ProposalNumber, value: Value) -> ConsensusResult {
         let (total, position) = (self.replicas.len(), self.chosen.len());
         let mut learner = Learner::default();

@@ -1,18 +1,18 @@
-//! Proposal numbers, and what a majority is.
+//! Proposal numbers and the majority test.
 
-/// The number of a proposal.
+/// A proposal number, ordered by round and then by proposer ID.
 ///
-/// Numbers are ordered by round, and within a round by proposer: so any two differ, if they are not of one proposer, and
-/// each proposer can go beyond any number it has heard of.
+/// Two proposers never use the same number, and a proposer can exceed any number by increasing its
+/// round.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProposalNumber {
-    /// The attempt.
+    /// The round, which increases with each attempt.
     pub round: u64,
-    /// Who makes it.
+    /// The proposer's ID, which breaks ties within a round.
     pub proposer_id: u64,
 }
 
-/// Whether so many are more than half of all: two such sets always share a member.
+/// Returns whether `count` is more than half of `total`. Any two such majorities overlap.
 pub(crate) fn is_majority(count: usize, total: usize) -> bool {
     count > total / 2
 }

@@ -1,4 +1,4 @@
-//! Proposers: who wants something to be chosen.
+//! The proposer role, which collects promises and selects the value to propose.
 
 use std::collections::BTreeMap;
 
@@ -9,18 +9,18 @@ use crate::{Phase1Message, Phase2Message, ProposalNumber, Value};
 #[derive(Debug, Clone)]
 pub struct Proposer {
     id: u64,
-    /// The highest round it has used or heard of.
+    /// The highest round used so far or seen in a `Nack`.
     highest_round: u64,
-    /// The proposal it is at, if it has begun one.
+    /// The proposal in progress, if any.
     current_proposal: Option<ProposalNumber>,
-    /// The acceptors that promised the current proposal, and what they told.
+    /// Promises for the current proposal: maps each acceptor ID to its last accepted proposal.
     promises: BTreeMap<u64, Option<(ProposalNumber, Value)>>,
-    /// The value that goes with the current proposal, once it was offered.
+    /// The value already sent in phase 2a of the current proposal, if any.
     offered: Option<Value>,
 }
 
 impl Proposer {
-    /// One that has proposed nothing.
+    /// Creates a proposer with no proposal in progress.
     #[must_use]
     pub fn new(id: u64) -> Self {
         Self {
@@ -32,14 +32,14 @@ impl Proposer {
         }
     }
 
-    /// Phase 1a: begins a new proposal, with a number beyond all that it used or heard of. What was said about older ones
-    /// counts no more.
+    /// Phase 1a: starts a proposal with a number higher than any used or seen so far. Discards the
+    /// promises for earlier proposals.
     pub fn prepare(&mut self) -> Phase1Message {
         let proposal = self.begin();
         Phase1Message::Prepare { proposal }
     }
 
-    /// As [`Self::prepare`]; the number alone.
+    /// Like [`Self::prepare`], but returns only the proposal number.
     pub(crate) fn begin(&mut self) -> ProposalNumber {
         self.highest_round += 1;
         let proposal = ProposalNumber {
@@ -52,8 +52,8 @@ impl Proposer {
         proposal
     }
 
-    /// An acceptor answers. A promise counts if it is one of the current proposal; a refusal shows what to exceed, whichever
-    /// proposal it is about.
+    /// Handles a phase 1b reply. A promise counts only if it is for the current proposal. Any
+    /// `Nack`, even a stale one, gives a round that the next proposal must exceed.
     pub fn receive_promise(&mut self, from: u64, msg: Phase1Message) {
         match msg {
             Phase1Message::Promise { proposal, accepted } if self.current_proposal == Some(proposal) => {
@@ -72,10 +72,11 @@ impl Proposer {
         is_majority(self.promises.len(), total)
     }
 
-    /// Phase 2a: what to offer to the acceptors, once a majority of them has promised.
+    /// Phase 2a: returns the accept request, or `None` until a majority has promised.
     ///
-    /// It is the value of the highest number that a promise told of: it may have been chosen already. Only if no promise
-    /// told of any it is `own`. A number goes with one value: what was offered once is offered again, whatever came since.
+    /// The request carries the highest-numbered value reported in the promises, since that value
+    /// may already be chosen, or `own` if none was reported. Repeated calls for one proposal return
+    /// the same value, even if more promises arrive.
     pub fn accept(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
         let proposal = self.current_proposal.filter(|_| self.has_promise_quorum(total))?;
         let value = self.offered.take().or_else(|| self.told()).unwrap_or(own);
@@ -83,7 +84,7 @@ impl Proposer {
         Some(Phase2Message::Accept { proposal, value })
     }
 
-    /// The value of the highest number that a promise of the current proposal told of.
+    /// Returns the highest-numbered accepted value reported in the current promises.
     pub(crate) fn told(&self) -> Option<Value> {
         let highest = self.promises.values().flatten().max_by_key(|(number, _)| *number);
         highest.map(|(_, value)| value.clone())

@@ -1,11 +1,11 @@
-//! What the consensus is about: the types that openraft is generic over.
+//! The application types that openraft is generic over.
 
 use std::io::Cursor;
 
 use serde::{Deserialize, Serialize};
 
 openraft::declare_raft_types!(
-    /// The types of this store.
+    /// The openraft type configuration of this store.
     pub TypeConfig:
         D = Request,
         R = Response,
@@ -16,10 +16,10 @@ openraft::declare_raft_types!(
         AsyncRuntime = openraft::TokioRuntime,
 );
 
-/// What a client asks the cluster to do.
+/// A client's write request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {
-    /// Gives a key a value.
+    /// Sets the value of a key.
     Set {
         /// The key.
         key: String,
@@ -33,28 +33,28 @@ pub enum Request {
     },
 }
 
-/// What the state machine answers to a request that was applied.
+/// The result of applying a log entry to the state machine.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
-    /// Done: the answer to `Set`, and to entries that are no requests.
+    /// The result of `Set`, and of blank and membership entries.
     Ok,
     /// The value that `Delete` removed.
     Value(Option<Vec<u8>>),
-    /// It could not be done.
+    /// The request failed.
     Error(String),
 }
 
-/// What the cluster knows of a node, beside its id.
+/// A node's ID and address, as stored in the cluster membership.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeInfo {
     /// The node's id.
     pub id: u64,
-    /// Where it is reached.
+    /// The node's address.
     pub addr: String,
 }
 
 impl NodeInfo {
-    /// A node of this process.
+    /// Describes an in-process node with the address `local:{id}`.
     pub(crate) fn of(id: u64) -> Self {
         Self {
             id,

@@ -1,4 +1,4 @@
-//! What a client may be refused with.
+//! Errors returned to clients.
 
 use openraft::error::{CheckIsLeaderError, ClientWriteError, Fatal, ForwardToLeader, InitializeError};
 
@@ -8,13 +8,14 @@ use crate::storage::StorageError;
 /// Why an operation failed.
 #[derive(Debug, thiserror::Error)]
 pub enum RaftError {
-    /// Another node leads, or none that is known.
+    /// This node is not the leader. Contains the leader's ID, if known.
     #[error("Not leader, leader is {0:?}")]
     NotLeader(Option<u64>),
-    /// This node's own trouble: its storage, its configuration, its end.
+    /// A local failure: a storage error, invalid configuration or initialization, or a stopped
+    /// node.
     #[error("Storage error: {0}")]
     Storage(String),
-    /// The other nodes could not be asked, or refused.
+    /// A quorum was unreachable, or a membership change was rejected.
     #[error("Network error: {0}")]
     Network(String),
 }

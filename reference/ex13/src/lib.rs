@@ -1,40 +1,43 @@
-//! A replicated key-value store: the openraft crate behind a small API.
+//! A replicated key-value store built on the openraft crate.
 //!
 //! # The idea
 //!
-//! Raft (Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm*, 2014) is a library here, and the
-//! work is in what a library cannot know: where votes and entries are kept, how nodes are reached, what an entry does
-//! once it is committed, and what a client may be promised. openraft asks for those as traits: `RaftLogStorage`,
-//! `RaftStateMachine` with its `RaftSnapshotBuilder`, `RaftNetworkFactory` with its `RaftNetwork`, tied together by a
-//! `RaftTypeConfig`. (The other well-known library, raft-rs of TiKV, is a state machine without tasks or timers: its user
-//! writes the loop that openraft already is.)
+//! openraft implements Raft (Ongaro and Ousterhout, *In Search of an Understandable Consensus
+//! Algorithm*, 2014). The application supplies storage (`RaftLogStorage`), a state machine
+//! (`RaftStateMachine`, `RaftSnapshotBuilder`), networking (`RaftNetworkFactory`, `RaftNetwork`)
+//! and a client API. A `RaftTypeConfig` names the types they share. openraft runs its own event
+//! loop, whereas TiKV's raft-rs leaves tasks and timers to the application.
 //!
 //! # The contract
 //!
-//! - [`RaftNode::client_write`] answers `Ok` only for what a majority holds and the state machine has applied: no later
-//!   failure of a minority takes it back.
-//! - [`RaftNode::client_read`] is linearizable: it shows every write that was acknowledged before it was called.
-//! - A node that does not lead answers [`RaftError::NotLeader`], with the leader if it knows one.
-//! - [`RaftNode::change_membership`] returns once the new voters, and no others, decide.
-//! - [`MemStorage`] outlives its node: a node started on it again remembers its vote, its log and its snapshot.
+//! - [`RaftNode::client_write`] returns `Ok` only after a majority has stored the write and the
+//!   state machine has applied it. The write then survives the failure of any minority.
+//! - [`RaftNode::client_read`] is linearizable: it reflects every write acknowledged before the
+//!   call.
+//! - A non-leader returns [`RaftError::NotLeader`], with the leader's ID if known.
+//! - [`RaftNode::change_membership`] returns once the new voter set has fully replaced the old one.
+//! - [`MemStorage`] outlives its node. A node restarted on it recovers its vote, log and snapshot.
 //!
 //! # Invariants
 //!
-//! - The log is contiguous, from the entry after the last purged one to the last one.
-//! - What is purged is in the snapshot.
+//! - The log has no gaps after the last purged entry.
+//! - The snapshot covers every purged entry.
 //! - The state machine's data, membership and last applied entry change together, under one lock.
 //!
 //! # Cost
 //!
-//! A write is one round to a majority, a read one heartbeat round. A snapshot copies the whole map.
+//! A write takes one round trip to a majority, and a read takes one heartbeat round. A snapshot
+//! copies the whole map.
 //!
 //! # Common mistakes
 //!
-//! - Reading the local map without asking a majority: a leader that was replaced answers from the past.
-//! - Forgetting the last purged entry: the log seems empty after a purge, and the node's next entries do not fit.
-//! - Installing a snapshot by adding its keys to the present ones: what was deleted meanwhile comes back.
-//! - Making a node a voter before it has caught up, which openraft refuses, or keeping removed voters.
-//! - Giving openraft a configuration that was not validated.
+//! - Reading the local map without confirming leadership, so a deposed leader returns stale data.
+//! - Forgetting the last purged log ID, so a fully purged log looks new and later entries leave a
+//!   gap.
+//! - Merging a snapshot into the existing map instead of replacing it, so deleted keys survive.
+//! - Making a node a voter without first adding it as a learner, which openraft rejects, or keeping
+//!   removed voters.
+//! - Passing an unvalidated configuration to openraft.
 //!
 //! # Example
 //!

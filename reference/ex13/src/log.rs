@@ -1,7 +1,8 @@
-//! Log entries as the course writes them: a term, an index, a payload.
+//! The course's log entry types, made of a term, an index and a payload.
 //!
-//! openraft's own log ids also name the leader that proposed the entry, because a term may have several (its votes are
-//! ordered by term, then by node). The types here leave that out; [`crate::MemStorage`] converts.
+//! openraft's log IDs also include the leader's node ID, because it allows several leaders per term
+//! (votes are ordered by term, then by node). These types omit the node ID, and
+//! [`crate::MemStorage`] converts between the two forms.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -36,24 +37,24 @@ impl From<LogId> for openraft::LogId<u64> {
 
 /// An entry of the log.
 pub struct Entry<C: RaftTypeConfig> {
-    /// Where it is.
+    /// The entry's term and index.
     pub log_id: LogId,
-    /// What it holds.
+    /// The entry's content.
     pub payload: EntryPayload<C>,
 }
 
-/// What an entry holds.
+/// The content of a log entry.
 #[derive(Clone, Debug)]
 pub enum EntryPayload<C: RaftTypeConfig> {
-    /// Nothing: a new leader proposes one, so that older entries commit with it.
+    /// A no-op, which a new leader appends to commit entries from earlier terms.
     Blank,
     /// A request of a client.
     Normal(C::D),
-    /// The voters from here on.
+    /// A membership change, with the IDs of the new voters.
     Membership(Vec<u64>),
 }
 
-// A derived impl would not know that it needs `C::D: Clone`, which an entry only has by way of its payload.
+// Implemented by hand because `derive` would omit the `C::D: Clone` bound that the payload needs.
 impl<C: RaftTypeConfig<D: Clone>> Clone for Entry<C> {
     fn clone(&self) -> Self {
         Self {
@@ -107,11 +108,11 @@ impl From<openraft::Entry<TypeConfig>> for Entry<TypeConfig> {
     }
 }
 
-/// The two ends of a log.
+/// The bounds of the stored log.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogState {
     /// The last entry that was purged because a snapshot holds its effect.
     pub last_purged_log_id: Option<LogId>,
-    /// The last entry; the last purged one if there is no other.
+    /// The last entry, or the last purged entry if the log is empty.
     pub last_log_id: Option<LogId>,
 }

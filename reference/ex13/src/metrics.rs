@@ -1,4 +1,4 @@
-//! What a node says of itself.
+//! Node status metrics.
 
 use openraft::ServerState;
 
@@ -13,7 +13,7 @@ pub struct RaftMetrics {
     pub state: RaftState,
     /// The term of its last vote.
     pub current_term: u64,
-    /// The leader it follows, or itself.
+    /// The current leader's ID, if known.
     pub current_leader: Option<u64>,
     /// The index of its last log entry, 0 if there is none.
     pub last_log_index: u64,
@@ -23,14 +23,14 @@ pub struct RaftMetrics {
     pub membership: Vec<u64>,
 }
 
-/// The roles of Raft. A node that has no vote, or has stopped, follows.
+/// A Raft role. Learners and stopped nodes are reported as followers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RaftState {
-    /// It follows.
+    /// The node receives entries from a leader.
     Follower,
-    /// It asks for votes.
+    /// The node is requesting votes.
     Candidate,
-    /// It leads.
+    /// The node accepts writes and replicates them.
     Leader,
 }
 

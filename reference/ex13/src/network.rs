@@ -1,4 +1,4 @@
-//! The network of one process: nodes call each other through a [`Router`], which can cut a node off.
+//! An in-process network. Nodes call each other through a [`Router`], which can isolate them.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -13,7 +13,7 @@ use openraft::raft::{
 
 use crate::config::{NodeInfo, TypeConfig};
 
-/// Connects the nodes of this process. A clone is the same network.
+/// Routes calls between in-process nodes. Clones share the same network.
 #[derive(Clone, Default)]
 pub struct Router {
     links: Arc<RwLock<Links>>,
@@ -25,7 +25,7 @@ struct Links {
     isolated: BTreeSet<u64>,
 }
 
-/// Why a call came to nothing.
+/// The error returned when either node is isolated or the target is not registered.
 #[derive(Debug, thiserror::Error)]
 #[error("no way from node {from} to node {to}")]
 struct NoWay {
@@ -36,13 +36,13 @@ struct NoWay {
 type Failed<E = openraft::error::Infallible> = RPCError<u64, NodeInfo, RaftError<u64, E>>;
 
 impl Router {
-    /// A network without nodes.
+    /// Creates an empty network.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Cuts a node off: nothing leaves it and nothing reaches it, though it goes on running.
+    /// Blocks all messages to and from a node. The node keeps running.
     pub fn isolate(&self, id: u64) {
         self.write().isolated.insert(id);
     }
@@ -52,7 +52,7 @@ impl Router {
         self.write().isolated.remove(&id);
     }
 
-    /// The network as a node sees it.
+    /// Returns the connection factory for node `id`.
     #[must_use]
     pub fn connect(&self, id: u64) -> NetworkImpl {
         NetworkImpl {
@@ -61,17 +61,17 @@ impl Router {
         }
     }
 
-    /// Lets a node be called.
+    /// Registers a node so that peers can call it.
     pub(crate) fn register(&self, id: u64, raft: Raft<TypeConfig>) {
         self.write().nodes.insert(id, raft);
     }
 
-    /// Forgets a node.
+    /// Removes a node from the network.
     pub(crate) fn deregister(&self, id: u64) {
         self.write().nodes.remove(&id);
     }
 
-    /// The node to call, if there is a way to it.
+    /// Returns a handle to node `to` if it is reachable from `from`.
     fn way(&self, from: u64, to: u64) -> Result<Raft<TypeConfig>, Unreachable> {
         let links = self.read();
         let cut = links.isolated.contains(&from) || links.isolated.contains(&to);
@@ -88,14 +88,14 @@ impl Router {
     }
 }
 
-/// The network as one node sees it: makes the connections to its peers.
+/// Creates connections from one node to its peers.
 #[derive(Clone)]
 pub struct NetworkImpl {
     router: Router,
     id: u64,
 }
 
-/// The way from one node to another.
+/// A connection from one node to another.
 #[derive(Clone)]
 pub struct Connection {
     router: Router,
@@ -116,12 +116,12 @@ impl RaftNetworkFactory<TypeConfig> for NetworkImpl {
 }
 
 impl Connection {
-    /// The node at the other end, now: it may have been started again since the last call.
+    /// Looks up the target node. The handle is not cached because the node may restart.
     fn peer<E: std::error::Error>(&self) -> Result<Raft<TypeConfig>, Failed<E>> {
         self.router.way(self.from, self.to).map_err(RPCError::Unreachable)
     }
 
-    /// The answer, if there still is a way back.
+    /// Returns the peer's reply, or a network error if the link went down during the call.
     fn answer<T, E: std::error::Error>(&self, answer: Result<T, RaftError<u64, E>>) -> Result<T, Failed<E>> {
         if let Err(lost) = self.router.way(self.from, self.to) {
             return Err(RPCError::Network(NetworkError::new(&lost)));

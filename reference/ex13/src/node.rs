@@ -25,15 +25,15 @@ fn nodes(members: &[u64]) -> BTreeMap<u64, NodeInfo> {
 }
 
 impl RaftNode {
-    /// A cluster of one node, on a network of its own.
+    /// Starts a single-node cluster on a new network.
     pub async fn new(id: u64, config: Config) -> Result<Self, RaftError> {
         let node = Self::start(id, config, &Router::new(), MemStorage::new()).await?;
         node.initialize(vec![id]).await?;
         Ok(node)
     }
 
-    /// Starts a node on a network, with what its storage holds. On empty storage it belongs to no cluster yet: it waits
-    /// to be initialized, or to be made a member by a cluster.
+    /// Starts a node, restoring its state from `storage`. With empty storage, the node waits to be
+    /// initialized or added to a cluster.
     pub async fn start(id: u64, config: Config, router: &Router, storage: MemStorage) -> Result<Self, RaftError> {
         let config = config
             .validate()
@@ -50,27 +50,28 @@ impl RaftNode {
         })
     }
 
-    /// Makes a cluster of these nodes, none of which belongs to one. One of them does it, once.
+    /// Forms a new cluster from `members`, which must not belong to a cluster yet. Call this once,
+    /// on one of the members.
     pub async fn initialize(&self, members: Vec<u64>) -> Result<(), RaftError> {
         Ok(self.raft.initialize(nodes(&members)).await?)
     }
 
-    /// Has the cluster carry out a request. Returns once a majority holds it and this node has applied it.
+    /// Replicates a request. Returns once a majority has stored it and this node has applied it.
     pub async fn client_write(&self, req: Request) -> Result<Response, RaftError> {
         Ok(self.raft.client_write(req).await?.data)
     }
 
-    /// The value of a key, at some moment between call and return.
+    /// Performs a linearizable read of `key`.
     pub async fn client_read(&self, key: &str) -> Result<Option<Vec<u8>>, RaftError> {
-        // A leader that was replaced does not know it. This asks a majority, then waits until all that was committed by
-        // then is applied here (Ongaro's thesis, section 6.4).
+        // This node may have been deposed without knowing it. Confirm leadership with a majority,
+        // then wait until the committed entries are applied (Ongaro's thesis, section 6.4).
         self.raft.ensure_linearizable().await?;
         Ok(self.state_machine.get(key).await)
     }
 
-    /// Makes exactly these nodes the voters.
+    /// Replaces the voter set with `members`.
     pub async fn change_membership(&self, members: Vec<u64>) -> Result<(), RaftError> {
-        // A new voter with an empty log would count for the majority without holding anything: it catches up first.
+        // Add new nodes as learners first, so they catch up before they count toward a quorum.
         let known: BTreeSet<u64> = self.metrics().membership.into_iter().collect();
         for (id, node) in nodes(&members) {
             if !known.contains(&id) {
@@ -82,13 +83,13 @@ impl RaftNode {
         Ok(())
     }
 
-    /// What this node says of itself.
+    /// Returns this node's current metrics.
     #[must_use]
     pub fn metrics(&self) -> RaftMetrics {
         RaftMetrics::from(&*self.raft.metrics().borrow())
     }
 
-    /// Whether this node leads, as far as it knows.
+    /// Returns whether this node considers itself the leader.
     #[must_use]
     pub fn is_leader(&self) -> bool {
         self.metrics().state == RaftState::Leader
@@ -100,7 +101,7 @@ impl RaftNode {
         self.metrics().current_leader
     }
 
-    /// Stops the node. Its storage can be given to another start.
+    /// Stops the node. Its storage can be reused to restart it.
     pub async fn shutdown(&self) -> Result<(), RaftError> {
         self.router.deregister(self.id);
         self.raft

@@ -1,4 +1,4 @@
-//! The replicated map: what committed entries do, and how it is copied whole.
+//! The key-value state machine, which applies committed entries and handles snapshots.
 
 use std::collections::BTreeMap;
 use std::io::Cursor;
@@ -15,14 +15,15 @@ use tokio::sync::RwLock;
 use crate::config::{NodeInfo, Request, Response, TypeConfig};
 use crate::storage::{MemStorage, StorageError, StoredSnapshot};
 
-/// A key-value store that changes by committed entries only. A clone is another handle on the same store.
+/// A key-value store that changes by committed entries only. A clone is another handle on the same
+/// store.
 #[derive(Debug, Clone)]
 pub struct KvStateMachine {
     state: Arc<RwLock<State>>,
     storage: MemStorage,
 }
 
-/// All that a snapshot holds.
+/// The state that is serialized into a snapshot.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct State {
     last_applied: Option<LogId<u64>>,
@@ -55,8 +56,8 @@ impl State {
 }
 
 impl KvStateMachine {
-    /// The store as the last snapshot in the storage left it, empty if there is none. What was committed later is in the
-    /// log, and is applied again.
+    /// Restores the store from the latest snapshot, or creates an empty one. openraft replays later
+    /// committed entries from the log.
     pub async fn open(storage: &MemStorage) -> Result<Self, StorageError> {
         let state = match storage.snapshot().await {
             Some(snapshot) => State::decode(&snapshot)?,
@@ -68,7 +69,7 @@ impl KvStateMachine {
         })
     }
 
-    /// The value of a key, as far as entries were applied here.
+    /// Returns the locally applied value of `key`, which may be stale.
     pub async fn get(&self, key: &str) -> Option<Vec<u8>> {
         self.state.read().await.data.get(key).cloned()
     }

@@ -1,4 +1,4 @@
-//! What a node must not forget: its vote, its log, its last snapshot.
+//! State that must survive a restart: the vote, the log and the latest snapshot.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -12,11 +12,11 @@ use tokio::sync::RwLock;
 use crate::config::{NodeInfo, TypeConfig};
 use crate::log::{Entry, LogId, LogState};
 
-/// What a store may fail with.
+/// The error type of storage operations.
 pub type StorageError = openraft::StorageError<u64>;
 
-/// The stable storage of one node, in memory. A clone is another handle on the same storage: what a node wrote is still
-/// there for the node that is started on it next.
+/// An in-memory stand-in for a node's stable storage. Clones share the same data, so a node can be
+/// restarted from a clone.
 #[derive(Debug, Clone, Default)]
 pub struct MemStorage {
     disk: Arc<RwLock<Disk>>,
@@ -47,7 +47,8 @@ impl Disk {
         self.log.split_off(&first_removed);
     }
 
-    /// An entry that was purged stays known as the last one, or the log would seem to begin anew.
+    /// Returns the last log ID. Falls back to the last purged ID so that a fully purged log is not
+    /// mistaken for a new one.
     fn last(&self) -> Option<openraft::LogId<u64>> {
         self.log.values().next_back().map(|entry| entry.log_id).or(self.purged)
     }
@@ -58,7 +59,7 @@ impl Disk {
 }
 
 impl MemStorage {
-    /// Storage in which nothing was ever written.
+    /// Creates empty storage.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -76,7 +77,7 @@ impl MemStorage {
         Ok(())
     }
 
-    /// The two ends of the log.
+    /// Returns the IDs of the last purged entry and the last entry.
     pub async fn get_log_state(&mut self) -> Result<LogState, StorageError> {
         let disk = self.disk.read().await;
         Ok(LogState {
@@ -85,7 +86,7 @@ impl MemStorage {
         })
     }
 
-    /// The entries of a range of indices, as far as there are any.
+    /// Returns the stored entries whose indices are in `range`.
     pub async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Send + Sync>(
         &mut self,
         range: RB,
@@ -141,7 +142,8 @@ impl RaftLogStorage<TypeConfig> for MemStorage {
         I::IntoIter: OptionalSend,
     {
         self.disk.write().await.append(entries);
-        // Memory needs no flush. A store on disk says so after `fsync`: openraft counts this node's copy only then.
+        // openraft counts the entries as durable only after this callback. Memory needs no flush,
+        // but a disk-backed store would `fsync` first.
         callback.log_io_completed(Ok(()));
         Ok(())
     }

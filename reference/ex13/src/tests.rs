@@ -1,4 +1,4 @@
-//! The library's own suite for stores, on this crate's.
+//! Runs openraft's storage test suite against this crate's log and state machine.
 
 use std::future::Future;
 

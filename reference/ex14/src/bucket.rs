@@ -1,8 +1,8 @@
-//! Contacts of one prefix length.
+//! K-buckets, which group contacts by the length of the prefix they share with the local ID.
 
 use crate::{NodeAddr, NodeId};
 
-/// Up to `k` contacts, the one seen last at the end.
+/// Up to `k` contacts, ordered from least to most recently seen.
 #[derive(Debug)]
 pub struct KBucket {
     nodes: Vec<NodeAddr>,
@@ -10,7 +10,7 @@ pub struct KBucket {
 }
 
 impl KBucket {
-    /// An empty bucket for `k` contacts.
+    /// Creates an empty bucket with capacity `k`.
     ///
     /// ```
     /// assert!(!ex14::KBucket::new(20).is_full());
@@ -19,7 +19,8 @@ impl KBucket {
         Self { nodes: Vec::new(), k }
     }
 
-    /// Notes that a node was seen, with these addresses. If the bucket is full, the one seen least recently gives way.
+    /// Adds or updates a contact and marks it most recently seen. Evicts the least recently seen
+    /// contact if the bucket overflows.
     ///
     /// ```
     /// use ex14::{KBucket, NodeAddr, NodeId};
@@ -35,7 +36,7 @@ impl KBucket {
         }
     }
 
-    /// The contacts.
+    /// Returns the contacts, least recently seen first.
     ///
     /// ```
     /// assert!(ex14::KBucket::new(20).nodes().is_empty());

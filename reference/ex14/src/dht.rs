@@ -1,17 +1,18 @@
-//! Data under their own hash.
+//! Content-addressed storage on top of Kademlia.
 
 use crate::{DhtError, KademliaNode, Key, NodeAddr, NodeId};
 
-/// A node for those who only want to store and fetch.
+/// A node wrapper that stores and fetches data by its hash.
 pub struct Dht {
     node: KademliaNode,
 }
 
 impl Dht {
-    /// A table with one node, at this address and with a random identifier.
+    /// Creates a single-node DHT with the given address and a random ID.
     ///
     /// # Errors
-    /// None as it is: nothing is opened.
+    ///
+    /// Currently never fails, because no socket is opened.
     ///
     /// ```
     /// # #[tokio::main(flavor = "current_thread")]
@@ -29,10 +30,11 @@ impl Dht {
         Ok(Self { node })
     }
 
-    /// Stores data under their SHA-256.
+    /// Stores `data` and returns its key, the SHA-256 hash of the data.
     ///
     /// # Errors
-    /// As [`KademliaNode::put`].
+    ///
+    /// See [`KademliaNode::put`].
     ///
     /// ```
     /// # #[tokio::main(flavor = "current_thread")]
@@ -47,10 +49,11 @@ impl Dht {
         Ok(key)
     }
 
-    /// Fetches data by their key.
+    /// Fetches the data stored under `key`.
     ///
     /// # Errors
-    /// [`DhtError::NotFound`] if nobody has them.
+    ///
+    /// Returns [`DhtError::NotFound`] if no node has the key.
     ///
     /// ```
     /// # #[tokio::main(flavor = "current_thread")]
@@ -63,7 +66,7 @@ impl Dht {
         self.node.get(key).await?.ok_or(DhtError::NotFound)
     }
 
-    /// How many nodes are known.
+    /// Returns the number of contacts in the routing table.
     ///
     /// ```
     /// # #[tokio::main(flavor = "current_thread")]

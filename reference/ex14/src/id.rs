@@ -1,9 +1,9 @@
-//! The space of nodes and keys.
+//! Node IDs and keys, which share one 256-bit identifier space.
 
 use rand::RngCore;
 use sha2::{Digest, Sha256};
 
-/// Bits of an identifier.
+/// The number of bits in an identifier.
 pub(crate) const BITS: usize = 256;
 
 /// The identifier of a node: 256 bits, the most significant first.
@@ -23,7 +23,7 @@ impl NodeId {
         Self(bytes)
     }
 
-    /// The identifier of whoever has this public key.
+    /// Derives an ID by hashing a public key with SHA-256.
     ///
     /// ```
     /// use ex14::NodeId;
@@ -33,7 +33,7 @@ impl NodeId {
         Self(Sha256::digest(key).into())
     }
 
-    /// The distance to another identifier: bit by bit, whether they differ.
+    /// Returns the Kademlia distance to `other`: the bitwise XOR of the two IDs.
     ///
     /// ```
     /// use ex14::NodeId;
@@ -44,7 +44,7 @@ impl NodeId {
         NodeId(std::array::from_fn(|at| self.0[at] ^ other.0[at]))
     }
 
-    /// The bit at a position, counted from the most significant. There are no bits set from position 256 on.
+    /// Returns the bit at `pos`, where 0 is the most significant. Returns `false` if `pos >= 256`.
     ///
     /// ```
     /// use ex14::NodeId;
@@ -54,7 +54,7 @@ impl NodeId {
         self.0.get(pos / 8).is_some_and(|byte| (byte >> (7 - pos % 8)) & 1 == 1)
     }
 
-    /// How many leading bits are the same; 256 for equal identifiers.
+    /// Returns the number of leading bits shared with `other`, or 256 if the IDs are equal.
     ///
     /// ```
     /// use ex14::NodeId;
@@ -66,7 +66,7 @@ impl NodeId {
         first.map_or(BITS, |at| at * 8 + distance.0[at].leading_zeros() as usize)
     }
 
-    /// A point that has so many leading bits in common with this one, and no more.
+    /// Returns an ID that shares exactly `prefix` leading bits with this one.
     pub(crate) fn parting_after(&self, prefix: usize) -> Self {
         let mut distance = Self([0; 32]);
         distance.0[prefix / 8] = 0x80 >> (prefix % 8);
@@ -79,7 +79,7 @@ impl NodeId {
 pub struct Key(pub [u8; 32]);
 
 impl Key {
-    /// The key of these bytes.
+    /// Hashes `data` into a key.
     ///
     /// ```
     /// use ex14::Key;
@@ -89,7 +89,7 @@ impl Key {
         Self(Sha256::digest(data).into())
     }
 
-    /// The key as a point among the nodes.
+    /// Converts the key to a node ID for distance calculations.
     ///
     /// ```
     /// use ex14::{Key, NodeId};

@@ -1,29 +1,36 @@
-//! Kademlia: a hash table spread over many nodes, none of which knows them all.
+//! Kademlia: a distributed hash table in which each node knows only part of the network.
 //!
 //! # The idea
-//! Nodes and keys are numbers of 256 bits. The distance of two of them is their XOR, read as a number (Maymounkov and
-//! Mazières 2002, "Kademlia: A Peer-to-peer Information System Based on the XOR Metric"). A value lives on the `k` nodes
-//! closest to its key. A node knows up to `k` contacts for each length of the prefix that they share with it: very few of
-//! the far half of the network, nearly all of its neighbours. So every node can name contacts that are at least one bit
-//! closer to any target, and a lookup takes a logarithmic number of rounds.
+//!
+//! Node IDs and keys are 256-bit numbers, and the distance between two of them is their XOR
+//! (Maymounkov and Mazières 2002, "Kademlia: A Peer-to-peer Information System Based on the XOR
+//! Metric"). A value is stored on the `k` nodes closest to its key. A node keeps up to `k` contacts
+//! per shared prefix length, so it knows few distant nodes and nearly all nearby ones. Each hop
+//! gets at least one bit closer to the target, so a lookup takes a logarithmic number of rounds.
 //!
 //! # The contract
-//! - [`NodeId`] and [`Key`] are points of the same space; [`NodeId::xor_distance`] measures it.
-//! - [`KBucket`] and [`RoutingTable`] hold contacts, [`RoutingTable::closest`] finds those nearest to a target.
-//! - [`KademliaNode`] answers messages with [`KademliaNode::handle_message`] and asks others over a [`Transport`]:
-//!   [`KademliaNode::bootstrap`], [`KademliaNode::find_node`], [`KademliaNode::put`], [`KademliaNode::get`].
-//! - [`Dht`] stores data under their own hash.
+//!
+//! - [`NodeId`] and [`Key`] share one identifier space, with [`NodeId::xor_distance`] as its
+//!   metric.
+//! - [`KBucket`] and [`RoutingTable`] store contacts. [`RoutingTable::closest`] finds those nearest
+//!   to a target.
+//! - [`KademliaNode`] serves requests in [`KademliaNode::handle_message`]. It sends requests over a
+//!   [`Transport`] in [`KademliaNode::bootstrap`], [`KademliaNode::find_node`],
+//!   [`KademliaNode::put`] and [`KademliaNode::get`].
+//! - [`Dht`] stores data keyed by its hash.
 //!
 //! # Invariants
-//! - A table never holds the local node, nor a node twice, nor more than `k` nodes of one prefix length.
-//! - A lookup asks each node at most once, at most `alpha` at a time, and ends when the `k` closest nodes that are alive
-//!   have all answered.
+//!
+//! - A routing table never contains the local node, duplicates, or more than `k` nodes per bucket.
+//! - A lookup queries each node at most once, has at most `alpha` requests in flight, and ends when
+//!   the `k` closest live nodes have replied.
 //!
 //! # Common mistakes
-//! - Sorting by numeric difference instead of XOR, or by prefix length alone.
-//! - Looking into one bucket for the closest contacts: the neighbouring buckets may hold closer ones.
-//! - Stopping at the first answer that brings nothing closer, with near nodes still unasked.
-//! - Waiting for dead nodes, or counting them among the `k`.
+//!
+//! - Sorting by numeric difference or by prefix length alone, instead of by XOR.
+//! - Searching only one bucket for the closest contacts.
+//! - Stopping at the first reply with no closer node, while nearby nodes have not been queried.
+//! - Waiting for dead nodes, or counting them among the `k` closest.
 //!
 //! # Example
 //! ```

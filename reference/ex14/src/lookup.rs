@@ -7,7 +7,7 @@ use tokio::task::JoinSet;
 
 use crate::{DhtError, KademliaMessage, NodeAddr, NodeId, Transport};
 
-/// How far the lookup got with a candidate. One that failed is no candidate.
+/// The query state of a candidate. Failed nodes do not count among the `k` closest.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Progress {
     Heard,
@@ -16,7 +16,7 @@ enum Progress {
     Failed,
 }
 
-/// What a lookup is about and how it may go on.
+/// The parameters of a lookup.
 pub(crate) struct Lookup<'a> {
     pub(crate) local: &'a NodeAddr,
     pub(crate) transport: &'a Arc<dyn Transport>,
@@ -27,20 +27,21 @@ pub(crate) struct Lookup<'a> {
     pub(crate) k: usize,
 }
 
-/// What it found.
+/// The result of a lookup.
 #[derive(Default)]
 pub(crate) struct Found {
     /// The nodes that answered, closest first.
     pub(crate) answered: Vec<NodeAddr>,
-    /// The value, if somebody had it.
+    /// The value, if a node returned it.
     pub(crate) value: Option<Vec<u8>>,
 }
 
-/// Everybody the lookup heard of, by distance.
+/// All nodes discovered by a lookup, keyed by distance to the target.
 type Candidates = BTreeMap<[u8; 32], (NodeAddr, Progress)>;
 
 impl Lookup<'_> {
-    /// Asks the closest candidates, beginning with `known`, until the `k` closest alive have answered or one has the value.
+    /// Queries the closest candidates, starting from `known`, until the `k` closest live nodes have
+    /// replied or one returns the value.
     pub(crate) async fn run(&self, known: Vec<NodeAddr>) -> Found {
         let mut candidates = Candidates::new();
         self.hear_of(&mut candidates, known);
@@ -86,7 +87,7 @@ impl Lookup<'_> {
         }
     }
 
-    /// The closest candidate that was not asked, if it is among the `k` closest; it is asked now.
+    /// Returns the closest unqueried node among the `k` closest candidates and marks it `Asked`.
     fn next(&self, candidates: &mut Candidates) -> Option<([u8; 32], NodeAddr)> {
         let alive = candidates
             .iter_mut()

@@ -1,4 +1,4 @@
-//! What nodes say to each other, and the way there.
+//! Protocol messages, errors and the transport trait.
 
 use std::pin::Pin;
 
@@ -7,56 +7,56 @@ use crate::{Key, NodeId};
 /// A node and where it can be reached, in the notation of libp2p: `/ip4/127.0.0.1/tcp/4001`.
 #[derive(Debug, Clone)]
 pub struct NodeAddr {
-    /// Who it is.
+    /// The node's ID.
     pub id: NodeId,
-    /// Where it is.
+    /// The node's network addresses.
     pub addresses: Vec<String>,
 }
 
 /// Requests and their answers.
 #[derive(Debug, Clone)]
 pub enum KademliaMessage {
-    /// Are you there?
+    /// Checks whether a node is alive.
     Ping,
-    /// I am.
+    /// The reply to `Ping`.
     Pong,
-    /// Who is closest to this?
+    /// Requests the contacts closest to a target.
     FindNode {
-        /// The point asked for.
+        /// The ID to look up.
         target: NodeId,
     },
-    /// The closest I know.
+    /// The reply to `FindNode`.
     NodesFound {
-        /// At most `k` of them.
+        /// Up to `k` contacts closest to the target.
         nodes: Vec<NodeAddr>,
     },
-    /// Keep this.
+    /// Asks a node to store a value.
     Store {
-        /// Under this key.
+        /// The key.
         key: Key,
         /// The value.
         value: Vec<u8>,
     },
-    /// I keep it.
+    /// Confirms a `Store`.
     StoreAck,
-    /// Who has this?
+    /// Requests the value of a key.
     FindValue {
         /// The key.
         key: Key,
     },
-    /// I have.
+    /// The reply to `FindValue` from a node that has the key.
     ValueFound {
         /// The value.
         value: Vec<u8>,
     },
-    /// Not me.
+    /// The reply to `FindValue` from a node that does not have the key.
     ValueNotFound {
-        /// The closest to the key that I know, at most `k`.
+        /// Up to `k` contacts closest to the key.
         closer_nodes: Vec<NodeAddr>,
     },
 }
 
-/// What can go wrong.
+/// An error from a DHT operation.
 #[derive(Debug, thiserror::Error)]
 pub enum DhtError {
     /// No node has the key.
@@ -65,16 +65,16 @@ pub enum DhtError {
     /// A node could not be reached.
     #[error("Network error: {0}")]
     Network(String),
-    /// The first contact does not answer.
+    /// The bootstrap node did not reply.
     #[error("Bootstrap failed")]
     BootstrapFailed,
 }
 
-/// The answer to a request, once it is there.
+/// A future that resolves to the reply to a request.
 pub type Reply = Pin<Box<dyn Future<Output = Result<KademliaMessage, DhtError>> + Send>>;
 
-/// Brings requests to other nodes. Every call ends, if need be with an error.
+/// Delivers requests to other nodes. Every call must eventually return a reply or an error.
 pub trait Transport: Send + Sync {
-    /// Sends a request from a node to another one and waits for what its `handle_message` answers.
+    /// Sends a request to `to` and resolves to the reply from its `handle_message`.
     fn call(&self, from: NodeAddr, to: NodeAddr, message: KademliaMessage) -> Reply;
 }

@@ -8,16 +8,16 @@ use tokio::task::JoinSet;
 use crate::lookup::{Found, Lookup};
 use crate::{DhtError, KademliaMessage, Key, NodeAddr, NodeId, RoutingTable, Transport};
 
-/// Contacts of a bucket, and copies of a value.
+/// The bucket capacity and replication factor.
 const K: usize = 20;
-/// Requests of one lookup under way at a time.
+/// The maximum number of concurrent requests per lookup.
 const ALPHA: usize = 3;
 
-/// A node: its contacts and the values that it keeps for all.
+/// A Kademlia node, with its routing table and its share of the stored values.
 pub struct KademliaNode {
     local: NodeAddr,
     pub(crate) routing_table: RoutingTable,
-    /// The values kept here.
+    /// The values stored on this node.
     pub storage: HashMap<Key, Vec<u8>>,
     alpha: usize,
     k: usize,
@@ -25,7 +25,7 @@ pub struct KademliaNode {
 }
 
 impl KademliaNode {
-    /// A node without a network: it has its own table and its own values.
+    /// Creates a node without a transport. Operations use only its local routing table and storage.
     ///
     /// ```
     /// use ex14::{KademliaNode, NodeId};
@@ -36,7 +36,7 @@ impl KademliaNode {
         Self::build(NodeAddr { id, addresses }, None)
     }
 
-    /// A node that reaches others over `transport`, and is reached at `local`.
+    /// Creates a node with the address `local` that sends requests over `transport`.
     ///
     /// ```
     /// use ex14::{KademliaMessage, KademliaNode, NodeAddr, NodeId, Reply, Transport};
@@ -65,10 +65,12 @@ impl KademliaNode {
         }
     }
 
-    /// Joins the network of a node: makes itself known to its neighbours, then gets to know the far parts.
+    /// Joins a network through `bootstrap`. Looks up the local ID to announce this node to its
+    /// neighbors, then fills the more distant buckets.
     ///
     /// # Errors
-    /// [`DhtError::BootstrapFailed`] if that node does not answer.
+    ///
+    /// Returns [`DhtError::BootstrapFailed`] if the bootstrap node does not reply.
     ///
     /// ```
     /// use ex14::{KademliaNode, NodeAddr, NodeId};
@@ -96,7 +98,7 @@ impl KademliaNode {
         Ok(())
     }
 
-    /// Looks a target up and keeps everybody who answers.
+    /// Looks up `target` and adds every node that replies to the routing table.
     async fn get_to_know(&mut self, target: NodeId) {
         let found = self.lookup(target, KademliaMessage::FindNode { target }).await;
         for node in found.answered {
@@ -104,7 +106,7 @@ impl KademliaNode {
         }
     }
 
-    /// The `k` nodes closest to `target` that are alive, closest first, without this one.
+    /// Returns up to `k` live nodes closest to `target`, closest first, excluding this node.
     ///
     /// ```
     /// use ex14::{KademliaNode, NodeId};
@@ -120,10 +122,11 @@ impl KademliaNode {
         found.answered
     }
 
-    /// Keeps a value on the `k` closest nodes.
+    /// Stores a value on the `k` nodes closest to `key`.
     ///
     /// # Errors
-    /// [`DhtError::Network`] if no node keeps it.
+    ///
+    /// Returns [`DhtError::Network`] if no node stores the value.
     ///
     /// ```
     /// use ex14::{KademliaNode, Key, NodeId};
@@ -164,10 +167,11 @@ impl KademliaNode {
         Ok(())
     }
 
-    /// The value of a key, from here or from the nodes closest to it; `None` if nobody has it.
+    /// Returns the value of `key` from local storage or a network lookup, or `None` if not found.
     ///
     /// # Errors
-    /// None as it is: nodes that do not answer are passed over.
+    ///
+    /// Currently never fails. Unresponsive nodes are skipped.
     ///
     /// ```
     /// use ex14::{KademliaNode, Key, NodeId};
@@ -187,7 +191,8 @@ impl KademliaNode {
         Ok(found.value)
     }
 
-    /// Answers a request; answers are not answered. Whoever sends one becomes a contact.
+    /// Adds the sender to the routing table and returns the reply to `msg`, or `None` if `msg` is
+    /// itself a reply.
     ///
     /// ```
     /// use ex14::{KademliaMessage, KademliaNode, NodeAddr, NodeId};

@@ -1,4 +1,4 @@
-//! The contacts of a node.
+//! The routing table, which stores a node's contacts.
 
 use crate::id::BITS;
 use crate::{KBucket, NodeAddr, NodeId};
@@ -10,7 +10,7 @@ pub struct RoutingTable {
 }
 
 impl RoutingTable {
-    /// An empty table with buckets of `k`.
+    /// Creates an empty table whose buckets have capacity `k`.
     ///
     /// ```
     /// use ex14::{NodeId, RoutingTable};
@@ -21,7 +21,8 @@ impl RoutingTable {
         Self { local_id, buckets }
     }
 
-    /// The number of the bucket of an identifier: its common prefix with the local one.
+    /// Returns the bucket index for `id`: the length of its common prefix with the local ID, capped
+    /// at 255.
     ///
     /// ```
     /// use ex14::{NodeId, RoutingTable};
@@ -32,7 +33,7 @@ impl RoutingTable {
         self.local_id.common_prefix_length(id).min(BITS - 1)
     }
 
-    /// Notes that a node was seen. The local node is no contact.
+    /// Adds or refreshes a contact. Ignores the local node.
     ///
     /// ```
     /// use ex14::{NodeAddr, NodeId, RoutingTable};
@@ -47,7 +48,7 @@ impl RoutingTable {
         }
     }
 
-    /// The `count` contacts closest to `target`, closest first; all of them if there are fewer.
+    /// Returns up to `count` contacts closest to `target`, closest first.
     ///
     /// ```
     /// use ex14::{NodeId, RoutingTable};

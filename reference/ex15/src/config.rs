@@ -7,9 +7,9 @@ use crate::LeaderElectionAlgorithm;
 /// The settings of a cluster.
 #[derive(Debug, Clone)]
 pub struct ClusterConfig {
-    /// How often a node is to be heard of.
+    /// The expected time between heartbeats.
     pub heartbeat_interval: Duration,
-    /// The level of suspicion at which a node is suspected.
+    /// The phi value at which a node is suspected of having failed.
     pub phi_threshold: f64,
     /// How the leader is elected.
     pub election_algorithm: LeaderElectionAlgorithm,

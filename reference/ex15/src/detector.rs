@@ -1,24 +1,26 @@
-//! Phi accrual failure detection (Hayashibara, Défago, Yared, Katayama: "The φ Accrual Failure Detector", 2004).
+//! Phi accrual failure detection (Hayashibara, Défago, Yared, Katayama: "The φ Accrual Failure
+//! Detector", 2004).
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-/// The least deviation that is reckoned with, in seconds: a rhythm is never so regular that a millisecond matters.
+/// The minimum standard deviation, in seconds. Without it, a tiny delay after very regular
+/// heartbeats would cause suspicion.
 const LEAST_DEVIATION: f64 = 0.1;
 
-/// Says how suspicious a silence is: `phi` is 1 if a node that is alive would be silent for so long once in ten times, 2
-/// for once in a hundred, and so on.
+/// Computes a suspicion level, `phi`, from the time since the last heartbeat. `phi` is 1 if a live
+/// node has a 10% chance of being this late, 2 for a 1% chance, and so on.
 pub struct PhiAccrualDetector {
     intervals: VecDeque<Duration>,
     max_samples: usize,
     threshold: f64,
     last: Option<Instant>,
-    /// The interval to go by while none was seen.
+    /// The interval to assume until one has been measured.
     expected: Option<Duration>,
 }
 
 impl PhiAccrualDetector {
-    /// A detector that has heard nothing, and learns from the last `max_samples` intervals.
+    /// Creates a detector that keeps the last `max_samples` heartbeat intervals.
     #[must_use]
     pub fn new(threshold: f64, max_samples: usize) -> Self {
         Self {
@@ -30,18 +32,18 @@ impl PhiAccrualDetector {
         }
     }
 
-    /// The same, with an interval to go by until one was seen.
+    /// Sets the interval to assume until one has been measured.
     pub(crate) fn expecting(mut self, interval: Duration) -> Self {
         self.expected = Some(interval);
         self
     }
 
-    /// A heartbeat, now.
+    /// Records a heartbeat at the current time.
     pub fn heartbeat(&mut self) {
         self.heartbeat_at(Instant::now());
     }
 
-    /// A heartbeat at a given time. One that is earlier than the last is a late message, and teaches nothing.
+    /// Records a heartbeat at time `at`. Ignores it if it is older than the latest one.
     pub fn heartbeat_at(&mut self, at: Instant) {
         match self.last {
             Some(last) if at < last => return,
@@ -56,11 +58,12 @@ impl PhiAccrualDetector {
         self.last = Some(at);
     }
 
-    /// How suspicious the silence from `last_heartbeat` to `now` is.
+    /// Returns the suspicion level for the time between `last_heartbeat` and `now`.
     ///
-    /// The chance that an interval is longer is taken from a normal distribution, in its logistic approximation
-    /// `1 / (1 + exp(x))` with `x = 1.5976 z + 0.070566 z^3` (Bowling et al., 2009). Its logarithm does not underflow; after a very long
-    /// silence phi is infinite.
+    /// Phi is `-log10(p)`, where `p` is the probability of a longer interval under a normal
+    /// distribution. `p` is approximated by `1 / (1 + exp(x))` with `x = 1.5976 z + 0.070566 z^3`
+    /// (Bowling et al., 2009). The logarithm is computed directly to avoid underflow. After a very
+    /// long gap, phi is infinite.
     #[must_use]
     pub fn phi(&self, now: Instant, last_heartbeat: Instant) -> f64 {
         let Some((mean, deviation)) = self.rhythm() else {
@@ -72,13 +75,13 @@ impl PhiAccrualDetector {
         x.exp().ln_1p() / std::f64::consts::LN_10
     }
 
-    /// Whether the silence reaches the threshold.
+    /// Returns whether phi has reached the threshold.
     #[must_use]
     pub fn is_suspected(&self, now: Instant, last_heartbeat: Instant) -> bool {
         self.phi(now, last_heartbeat) >= self.threshold
     }
 
-    /// Mean and deviation of the intervals, in seconds.
+    /// Returns the mean and standard deviation of the intervals, in seconds.
     fn rhythm(&self) -> Option<(f64, f64)> {
         if self.intervals.is_empty() {
             let expected = self.expected?.as_secs_f64();

@@ -1,56 +1,56 @@
-//! Elections, as state machines. Messages are returned, to be carried by somebody else.
+//! Leader election state machines. Methods return outgoing messages for the caller to deliver.
 
 use std::collections::BTreeSet;
 
 use crate::NodeId;
 
-/// What goes to whom.
+/// Outgoing messages, as `(recipient, message)` pairs.
 type Post = Vec<(NodeId, ElectionMessage)>;
 
 /// How a leader is elected.
 #[derive(Debug, Clone, Copy)]
 pub enum LeaderElectionAlgorithm {
-    /// The highest name wins (Garcia-Molina: "Elections in a Distributed Computing System", 1982).
+    /// The highest ID wins (Garcia-Molina: "Elections in a Distributed Computing System", 1982).
     Bully,
-    /// A token goes round the ring of names and collects them; the highest wins.
+    /// A token collects node IDs as it travels around a ring, and the highest ID wins.
     Ring,
-    /// A majority of voices wins (the election of Raft, without terms).
+    /// The candidate with a majority of votes wins (Raft's election, without terms).
     RaftBased,
 }
 
-/// What nodes say during elections.
+/// An election protocol message.
 #[derive(Debug, Clone)]
 pub enum ElectionMessage {
-    /// Somebody stands for election.
+    /// Starts an election.
     Election {
-        /// Who.
+        /// The candidate.
         from: NodeId,
     },
-    /// Bully: a higher node takes over. Raft: a voice.
+    /// Bully: a node with a higher ID takes over the election. Raft: grants a vote.
     Ok {
-        /// Whose.
+        /// The replying node.
         from: NodeId,
     },
-    /// Somebody has won.
+    /// Announces the winner.
     Coordinator {
-        /// Who.
+        /// The new leader.
         leader: NodeId,
     },
     /// Ring: the token.
     Token {
-        /// Who has seen it.
+        /// The nodes that the token has visited.
         candidates: Vec<NodeId>,
     },
-    /// Ring: somebody has won.
+    /// Ring: announces the winner.
     Elected {
-        /// Who.
+        /// The new leader.
         leader: NodeId,
     },
 }
 
 use ElectionMessage::{Coordinator, Elected, Election, Ok, Token};
 
-/// One node's part in elections.
+/// The election state of one node.
 pub struct LeaderElection {
     local_id: NodeId,
     algorithm: LeaderElectionAlgorithm,
@@ -58,16 +58,16 @@ pub struct LeaderElection {
     election_in_progress: bool,
     /// The other nodes, once they are known.
     peers: Option<BTreeSet<NodeId>>,
-    /// Bully: somebody higher has answered.
+    /// Bully: whether a node with a higher ID has replied.
     is_overruled: bool,
-    /// Raft: who has this node's voice.
+    /// Raft: the candidate this node voted for.
     voice: Option<NodeId>,
-    /// Raft: whose voices this node has.
+    /// Raft: the nodes that voted for this node.
     voices: BTreeSet<NodeId>,
 }
 
 impl LeaderElection {
-    /// A node that knows of no other, and of no leader.
+    /// Creates the election state of a node with no known peers or leader.
     #[must_use]
     pub fn new(local_id: NodeId, algorithm: LeaderElectionAlgorithm) -> Self {
         Self {
@@ -82,7 +82,7 @@ impl LeaderElection {
         }
     }
 
-    /// The other nodes there are. A leader that is none of them is none any longer.
+    /// Sets the peer list. Clears the current leader if it is neither a peer nor this node.
     pub fn set_peers(&mut self, peers: &[NodeId]) {
         let peers: BTreeSet<NodeId> = peers.iter().copied().filter(|peer| *peer != self.local_id).collect();
         self.current_leader = self
@@ -91,13 +91,13 @@ impl LeaderElection {
         self.peers = Some(peers);
     }
 
-    /// Stands for election; what is to be sent.
+    /// Starts an election and returns the messages to send.
     pub fn start_election(&mut self) -> Post {
         self.election_in_progress = true;
         self.is_overruled = false;
         let from = self.local_id;
         let Some(peers) = &self.peers else {
-            // Nobody is known. Should there be anybody, it is told.
+            // The peers are not known yet, so try the next higher ID in case that node exists.
             return vec![(NodeId(from.0.wrapping_add(1)), Election { from })];
         };
         match self.algorithm {
@@ -120,7 +120,7 @@ impl LeaderElection {
         }
     }
 
-    /// Handles a message; what is to be sent then.
+    /// Handles a message and returns the messages to send, or `None` if there are none.
     pub fn handle_message(&mut self, from: NodeId, msg: ElectionMessage) -> Option<Post> {
         let post = match self.algorithm {
             LeaderElectionAlgorithm::Bully => self.hear_of_bullies(from, msg),
@@ -130,7 +130,7 @@ impl LeaderElection {
         (!post.is_empty()).then_some(post)
     }
 
-    /// The time allowed for answers is over; what is to be sent then.
+    /// Handles an election timeout and returns the messages to send.
     pub fn on_timeout(&mut self) -> Post {
         match self.algorithm {
             LeaderElectionAlgorithm::RaftBased => self.voice = None,
@@ -150,7 +150,7 @@ impl LeaderElection {
         self.current_leader
     }
 
-    /// Whether it is this node.
+    /// Returns whether this node considers itself the leader.
     #[must_use]
     pub fn is_leader(&self) -> bool {
         self.current_leader == Some(self.local_id)
@@ -183,7 +183,7 @@ impl LeaderElection {
                     candidates.push(self.local_id);
                     Token { candidates }
                 } else {
-                    // It has been everywhere.
+                    // The token has gone around the whole ring.
                     let leader = candidates.into_iter().max().unwrap_or(self.local_id);
                     self.follow(leader);
                     Elected { leader }
@@ -218,7 +218,7 @@ impl LeaderElection {
         Vec::new()
     }
 
-    /// Leads, and says so.
+    /// Makes this node the leader and returns an announcement for each peer.
     fn win(&mut self) -> Post {
         let leader = self.local_id;
         self.follow(leader);
@@ -230,7 +230,7 @@ impl LeaderElection {
         peers.map(|peer| (*peer, msg.clone())).collect()
     }
 
-    /// The next one on the ring, in the order of names.
+    /// Returns the next peer in ID order, wrapping around to the lowest.
     fn successor(&self) -> Option<NodeId> {
         let peers = self.peers.as_ref()?;
         peers.range(self.local_id..).chain(peers).next().copied()

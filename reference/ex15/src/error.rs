@@ -1,11 +1,11 @@
-//! What can go wrong.
+//! Cluster errors.
 
 use crate::NodeId;
 
-/// Why something was not done.
+/// An error from a cluster operation.
 #[derive(Debug, thiserror::Error)]
 pub enum ClusterError {
-    /// The seed cannot be reached.
+    /// The seed node is unreachable.
     #[error("Failed to join cluster: {0}")]
     JoinFailed(String),
     /// The node is not a member.

@@ -1,4 +1,4 @@
-//! Health over HTTP: a path that answers 2xx is well.
+//! HTTP health checks. A probe passes if its endpoint returns a 2xx status.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -9,21 +9,21 @@ use tokio::time::timeout;
 
 use crate::NodeInfo;
 
-/// The longest status line that is read.
+/// The maximum number of bytes read for a status line.
 const LONGEST_LINE: u64 = 1024;
 
-/// What the probes found.
+/// The results of the liveness and readiness probes.
 #[derive(Debug, Clone)]
 pub struct HealthProbes {
     /// Whether the process is alive.
     pub liveness: bool,
     /// Whether it can take requests.
     pub readiness: bool,
-    /// When it was asked.
+    /// The time at which the probes finished.
     pub last_check: Instant,
 }
 
-/// Asks nodes how they are.
+/// Probes the liveness and readiness endpoints of nodes.
 pub struct HealthChecker {
     interval: Duration,
     liveness_endpoint: String,
@@ -31,7 +31,7 @@ pub struct HealthChecker {
 }
 
 impl HealthChecker {
-    /// A checker to be used so often; an answer that takes longer is none.
+    /// Creates a checker meant to be called every `interval`, which is also the probe timeout.
     #[must_use]
     pub fn new(interval: Duration) -> Self {
         Self {
@@ -41,14 +41,14 @@ impl HealthChecker {
         }
     }
 
-    /// The path to ask whether the process is alive.
+    /// Sets the path of the liveness endpoint.
     #[must_use]
     pub fn with_liveness(mut self, endpoint: &str) -> Self {
         endpoint.clone_into(&mut self.liveness_endpoint);
         self
     }
 
-    /// The path to ask whether it is ready.
+    /// Sets the path of the readiness endpoint.
     #[must_use]
     pub fn with_readiness(mut self, endpoint: &str) -> Self {
         endpoint.clone_into(&mut self.readiness_endpoint);
@@ -74,7 +74,7 @@ impl HealthChecker {
     }
 }
 
-/// The status that a GET of this path is answered with.
+/// Sends a GET request and returns the status code, or `None` if the status line is malformed.
 async fn status(addr: &str, path: &str) -> io::Result<Option<u16>> {
     let mut stream = TcpStream::connect(addr).await?;
     let request = format!("GET {path} HTTP/1.1\r\nHost: {addr}\r\nConnection: close\r\n\r\n");
@@ -84,7 +84,7 @@ async fn status(addr: &str, path: &str) -> io::Result<Option<u16>> {
     Ok(status_of(&line))
 }
 
-/// The status in a status line.
+/// Parses the status code from an HTTP status line.
 fn status_of(line: &str) -> Option<u16> {
     let mut words = line.split_ascii_whitespace();
     words.next().filter(|version| version.starts_with("HTTP/"))?;

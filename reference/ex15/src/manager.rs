@@ -12,16 +12,16 @@ use crate::{
     ClusterConfig, ClusterError, LeaderElection, NodeId, NodeInfo, NodeState, PhiAccrualDetector, ShardId, ShardManager,
 };
 
-/// How many intervals each member's detector learns from.
+/// The number of heartbeat intervals kept per member.
 const SAMPLES: usize = 100;
 
-/// Knows the members, watches over them, announces them, and spreads the shards over them.
+/// Tracks members, detects failures, publishes membership changes and assigns shards.
 pub struct ClusterManager {
     local_id: NodeId,
     config: ClusterConfig,
     members: Arc<DashMap<NodeId, NodeInfo>>,
-    /// One for each member that was heard of: its rhythm is its own. The lock is held during each change of members, so that
-    /// changes are announced in the order in which they happened.
+    /// One detector per peer that has sent a heartbeat. This lock also serializes membership
+    /// changes, so they are published in order.
     detectors: Mutex<HashMap<NodeId, PhiAccrualDetector>>,
     membership_tx: watch::Sender<Vec<NodeId>>,
     leader_election: LeaderElection,
@@ -29,7 +29,7 @@ pub struct ClusterManager {
 }
 
 impl ClusterManager {
-    /// A node that is in no cluster yet.
+    /// Creates a manager for a node that has not joined a cluster yet.
     #[must_use]
     pub fn new(local_id: NodeId, config: ClusterConfig) -> Self {
         Self {
@@ -43,10 +43,11 @@ impl ClusterManager {
         }
     }
 
-    /// Becomes a member, if the seed takes connections.
+    /// Adds this node to the membership after checking that `seed` accepts TCP connections.
     ///
     /// # Errors
-    /// If it does not.
+    ///
+    /// Returns [`ClusterError::JoinFailed`] if the connection fails.
     pub async fn join(&self, seed: &str) -> Result<(), ClusterError> {
         let reached = TcpStream::connect(seed).await;
         reached.map_err(|error| ClusterError::JoinFailed(format!("{seed}: {error}")))?;
@@ -56,10 +57,11 @@ impl ClusterManager {
         Ok(())
     }
 
-    /// Says good-bye.
+    /// Marks this node as `Left` and publishes the new membership.
     ///
     /// # Errors
-    /// If this node is no member.
+    ///
+    /// Returns [`ClusterError::NodeNotFound`] if this node is not a member.
     pub async fn leave(&self) -> Result<(), ClusterError> {
         let _change = self.change();
         match self.members.get_mut(&self.local_id) {
@@ -70,12 +72,12 @@ impl ClusterManager {
         Ok(())
     }
 
-    /// A heartbeat, now.
+    /// Records a heartbeat at the current time.
     pub fn on_heartbeat(&self, from: NodeId) {
         self.on_heartbeat_at(from, Instant::now());
     }
 
-    /// A heartbeat at a given time. A node that was not known becomes a member.
+    /// Records a heartbeat at time `at`. An unknown sender becomes a member.
     pub fn on_heartbeat_at(&self, from: NodeId, at: Instant) {
         if from == self.local_id {
             return;
@@ -89,12 +91,13 @@ impl ClusterManager {
         self.announce();
     }
 
-    /// Looks who is silent, now.
+    /// Calls [`Self::check_members_at`] with the current time.
     pub async fn check_members(&self) -> Vec<NodeId> {
         self.check_members_at(Instant::now())
     }
 
-    /// Looks who is silent at a given time: who is, is suspected at first, and unreachable the next time. In order.
+    /// Returns the sorted IDs of members whose phi has reached the threshold at `now`. Such a
+    /// member becomes `Suspected` on the first check and `Unreachable` on the next.
     pub fn check_members_at(&self, now: Instant) -> Vec<NodeId> {
         let detectors = self.change();
         let mut silent = Vec::new();
@@ -115,7 +118,7 @@ impl ClusterManager {
         silent
     }
 
-    /// All that is known of the members, in order, those that are gone included.
+    /// Returns all known members sorted by ID, including those that left or are unreachable.
     #[must_use]
     pub fn members(&self) -> Vec<NodeInfo> {
         let _no_change = self.change();
@@ -127,13 +130,14 @@ impl ClusterManager {
         members
     }
 
-    /// The members, now and whenever they change.
+    /// Returns a receiver for the current member IDs and later changes.
     #[must_use]
     pub fn subscribe(&self) -> watch::Receiver<Vec<NodeId>> {
         self.membership_tx.subscribe()
     }
 
-    /// Stands for election among the members. The course defines no transport: what is to be sent is not.
+    /// Starts an election among the members. Outgoing messages are discarded because the exercise
+    /// defines no transport.
     pub async fn trigger_election(&mut self) {
         let peers = self.membership_tx.borrow().clone();
         self.leader_election.set_peers(&peers);
@@ -160,7 +164,7 @@ impl ClusterManager {
         self.detectors.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A node is there.
+    /// Adds the node if it is new, marks it healthy and updates its last heartbeat time.
     fn admit(&self, id: NodeId, at: Instant) {
         let mut member = self.members.entry(id).or_insert_with(|| NodeInfo {
             id,
@@ -174,7 +178,7 @@ impl ClusterManager {
         member.last_heartbeat = member.last_heartbeat.max(at);
     }
 
-    /// Announces the members that are there, and spreads the shards over them, if they are others than before.
+    /// Rebalances the shards and publishes the active members, if that set has changed.
     fn announce(&self) {
         let present = self.members.iter().filter(|member| member.state.is_present());
         let mut present: Vec<NodeId> = present.map(|member| member.id).collect();

@@ -1,53 +1,53 @@
-//! Nodes and shards, by name.
+//! Node and shard IDs, and per-node membership data.
 
 use std::collections::HashMap;
 use std::time::Instant;
 
-/// The name of a node.
+/// The ID of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct NodeId(pub u64);
 
-/// The name of a shard.
+/// The ID of a shard.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct ShardId(pub u32);
 
-/// What is thought of a node.
+/// A member's state, as seen by the local node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NodeState {
-    /// It is about to come.
+    /// The node is joining the cluster.
     Joining,
-    /// It is there.
+    /// The node is considered alive.
     Healthy,
-    /// It has been silent for surprisingly long.
+    /// The node's heartbeat is overdue.
     Suspected,
-    /// It has been suspected, and still is silent: it counts as gone.
+    /// The node was still overdue on a later check and is considered failed.
     Unreachable,
-    /// It is about to go.
+    /// The node is leaving the cluster.
     Leaving,
-    /// It has gone.
+    /// The node has left the cluster.
     Left,
 }
 
 impl NodeState {
-    /// Whether a node in this state is announced and holds shards.
+    /// Returns whether a node in this state is in the published membership and can own shards.
     pub(crate) fn is_present(&self) -> bool {
         matches!(self, Self::Joining | Self::Healthy | Self::Suspected)
     }
 }
 
-/// What is known of a node.
+/// Information about a cluster member.
 #[derive(Debug, Clone)]
 pub struct NodeInfo {
-    /// Its name.
+    /// The node's ID.
     pub id: NodeId,
-    /// Where it is reached, `host:port`; empty if that is not known.
+    /// The address as `host:port`, or empty if unknown.
     pub addr: String,
-    /// What is thought of it.
+    /// The membership state.
     pub state: NodeState,
-    /// When it was last heard of.
+    /// The time of the latest heartbeat.
     pub last_heartbeat: Instant,
-    /// The shards it holds.
+    /// The shards assigned to the node.
     pub shards: Vec<ShardId>,
-    /// What else is known of it.
+    /// Arbitrary key-value metadata.
     pub metadata: HashMap<String, String>,
 }

@@ -1,4 +1,4 @@
-//! Shards: who holds which, and what moves when nodes come and go.
+//! Shard assignment and rebalancing.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,14 +8,14 @@ use dashmap::DashMap;
 
 use crate::{NodeId, ShardId};
 
-/// A shard that changes hands.
+/// The transfer of a shard between two nodes.
 #[derive(Debug)]
 pub struct ShardMove {
     /// The shard.
     pub shard: ShardId,
-    /// Who held it.
+    /// The previous owner.
     pub from: NodeId,
-    /// Who holds it now.
+    /// The new owner.
     pub to: NodeId,
 }
 
@@ -24,12 +24,12 @@ pub struct ShardManager {
     num_shards: u32,
     assignments: DashMap<ShardId, NodeId>,
     coordinator: Option<NodeId>,
-    /// Held while shards change hands: two changes at once would not be balanced.
+    /// Serializes `assign` and `rebalance`, since concurrent updates could unbalance the shards.
     turn: Mutex<()>,
 }
 
 impl ShardManager {
-    /// Shards that nobody holds.
+    /// Creates a manager with all shards unassigned.
     #[must_use]
     pub fn new(num_shards: u32) -> Self {
         Self {
@@ -40,7 +40,7 @@ impl ShardManager {
         }
     }
 
-    /// Spreads the shards anew, in turn. Without nodes nobody holds any.
+    /// Reassigns all shards round-robin. If `nodes` is empty, all shards become unassigned.
     pub fn assign(&self, nodes: &[NodeId]) {
         let _turn = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
         let nodes: Vec<NodeId> = nodes.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
@@ -50,9 +50,9 @@ impl ShardManager {
         }
     }
 
-    /// Moves as few shards as it takes to have them balanced over these nodes, and tells which.
+    /// Balances the shards over `nodes` with as few moves as possible, and returns the moves.
     ///
-    /// Those who hold most may keep one more than the others, so that they have the least to give.
+    /// If the shards do not divide evenly, the most loaded nodes each keep one extra.
     pub fn rebalance(&self, nodes: &[NodeId]) -> Vec<ShardMove> {
         let _turn = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
         let mut room = self.quotas(nodes);
@@ -77,13 +77,13 @@ impl ShardManager {
         moves
     }
 
-    /// Who holds a shard.
+    /// Returns the owner of `shard`, if it is assigned.
     #[must_use]
     pub fn get_owner(&self, shard: ShardId) -> Option<NodeId> {
         self.assignments.get(&shard).map(|owner| *owner)
     }
 
-    /// Says who decides about shards.
+    /// Sets the node that coordinates shard assignment.
     pub fn set_coordinator(&mut self, coordinator: NodeId) {
         self.coordinator = Some(coordinator);
     }
@@ -94,7 +94,7 @@ impl ShardManager {
         all.filter(|shard| self.get_owner(*shard) == Some(node)).collect()
     }
 
-    /// How many shards each node shall hold.
+    /// Returns the target shard count for each node.
     fn quotas(&self, nodes: &[NodeId]) -> BTreeMap<NodeId, u32> {
         let mut held: BTreeMap<NodeId, u32> = nodes.iter().map(|node| (*node, 0)).collect();
         for owner in &self.assignments {

@@ -1,6 +1,6 @@
-//! What a build script does for gRPC: reads the definition of services, and finds mistakes before anything runs.
+//! Parses and validates `.proto` service definitions, as a gRPC build script would.
 //!
-//! `tonic_build::compile_protos` would write Rust at this place; here the methods are as far as it goes.
+//! Unlike `tonic_build::compile_protos`, this module only lists the methods and generates no code.
 
 use std::collections::HashSet;
 use std::io;
@@ -8,22 +8,22 @@ use std::io;
 /// A method of a service: `rpc Method (Request) returns (Response);`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rpc {
-    /// The service that has it.
+    /// The service name.
     pub service: String,
-    /// Its name.
+    /// The method name.
     pub method: String,
-    /// The message that it takes.
+    /// The request message type.
     pub request: String,
-    /// The message that it answers.
+    /// The response message type.
     pub response: String,
 }
 
-/// Reads a `.proto` file, and says whether it is one.
+/// Reads and validates a `.proto` file.
 pub fn compile_protos(path: &str) -> Result<(), io::Error> {
     parse_proto(&std::fs::read_to_string(path)?).map(drop)
 }
 
-/// The methods of all services of a text, in its order.
+/// Parses `.proto` source and returns the methods of all services, in source order.
 pub fn parse_proto(source: &str) -> Result<Vec<Rpc>, io::Error> {
     let mut words = Words::of(source);
     let (mut messages, mut methods) = (HashSet::new(), Vec::new());
@@ -39,7 +39,7 @@ pub fn parse_proto(source: &str) -> Result<Vec<Rpc>, io::Error> {
             other => return Err(invalid(format!("`{other}` begins no definition"))),
         }
     }
-    // Only now: a message may be defined after the methods that use it.
+    // Check message types last, because a message may be defined after the methods that use it.
     for rpc in &methods {
         for message in [&rpc.request, &rpc.response] {
             if !messages.contains(message) {
@@ -57,7 +57,7 @@ fn invalid(text: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, text)
 }
 
-/// The words and signs of a text, read from the front.
+/// A stream of identifier and punctuation tokens.
 struct Words<'t> {
     rest: std::vec::IntoIter<&'t str>,
 }
@@ -68,7 +68,7 @@ impl<'t> Words<'t> {
         for line in source.lines() {
             let mut rest = line.split("//").next().unwrap_or_default().trim_start();
             while let Some(first) = rest.chars().next() {
-                // A name goes on until something else comes; anything else is a sign of its own.
+                // A token is a run of identifier characters, or any other single character.
                 let end = rest.find(|c| !is_part_of_names(c)).unwrap_or(rest.len());
                 let (word, behind) = rest.split_at(end.max(first.len_utf8()));
                 words.push(word);
@@ -109,7 +109,7 @@ impl<'t> Words<'t> {
         Ok(())
     }
 
-    /// Reads what follows `service`.
+    /// Parses a service definition, starting after the `service` keyword.
     fn service(&mut self, methods: &mut Vec<Rpc>) -> Result<(), io::Error> {
         let service = self.name()?;
         self.expect("{")?;
@@ -122,7 +122,7 @@ impl<'t> Words<'t> {
         }
     }
 
-    /// Reads what follows `rpc`.
+    /// Parses a method definition, starting after the `rpc` keyword.
     fn rpc(&mut self, service: &str) -> Result<Rpc, io::Error> {
         let method = self.name()?;
         let request = self.message()?;

@@ -1,4 +1,4 @@
-//! The caller's side: methods that look like those of the service.
+//! The client stub, whose methods mirror those of the service.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use crate::service::{UserService, UserServiceServer};
 use crate::status::{Code, Status};
 use crate::transport::{Address, Services};
 
-/// What tonic would generate for those who call `service UserService`.
+/// A hand-written version of the client that tonic would generate for `service UserService`.
 #[derive(Debug)]
 pub struct UserServiceClient {
     pub(crate) endpoint: String,
@@ -16,7 +16,8 @@ pub struct UserServiceClient {
 }
 
 impl UserServiceClient {
-    /// A client of the server at `http://host:port`. Nobody has to answer there before the first call.
+    /// Creates a client for `http://host:port`. The server need not be running until the first
+    /// call.
     pub async fn connect(endpoint: &str) -> Result<Self, Status> {
         let Some(server) = endpoint.strip_prefix("http://") else {
             return Err(Status::invalid_argument(format!(
@@ -41,7 +42,7 @@ impl UserServiceClient {
         self.users(&services)?.create_user(req).await
     }
 
-    /// The one of the services that this is a client of.
+    /// Finds the user service among a server's services, or returns `Unimplemented`.
     fn users<'s>(&self, services: &'s Arc<Services>) -> Result<&'s UserServiceServer, Status> {
         let found = services.iter().find_map(|service| service.downcast_ref());
         found.ok_or_else(|| Status::new(Code::Unimplemented, format!("{} has no UserService", self.endpoint)))

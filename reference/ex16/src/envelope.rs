@@ -1,8 +1,8 @@
-//! What a message travels in: the message and its metadata.
+//! Request and response wrappers, which pair a message with its metadata.
 
 use crate::metadata::MetadataMap;
 
-/// A message on its way to a service.
+/// A request message and its metadata.
 #[derive(Debug)]
 pub struct Request<T> {
     message: T,
@@ -10,7 +10,7 @@ pub struct Request<T> {
 }
 
 impl<T> Request<T> {
-    /// A message without metadata.
+    /// Creates a request with empty metadata.
     pub fn new(message: T) -> Self {
         Self {
             message,
@@ -18,28 +18,28 @@ impl<T> Request<T> {
         }
     }
 
-    /// Takes the message out.
+    /// Consumes the request and returns the message.
     pub fn into_inner(self) -> T {
         self.message
     }
 
-    /// Looks at the message.
+    /// Returns a reference to the message.
     pub fn get_ref(&self) -> &T {
         &self.message
     }
 
-    /// What travels beside it.
+    /// Returns the metadata.
     pub fn metadata(&self) -> &MetadataMap {
         &self.metadata
     }
 
-    /// The same, to be written.
+    /// Returns a mutable reference to the metadata.
     pub fn metadata_mut(&mut self) -> &mut MetadataMap {
         &mut self.metadata
     }
 }
 
-/// A message on its way back.
+/// A response message and its metadata.
 #[derive(Debug)]
 pub struct Response<T> {
     message: T,
@@ -47,7 +47,7 @@ pub struct Response<T> {
 }
 
 impl<T> Response<T> {
-    /// A message without metadata.
+    /// Creates a response with empty metadata.
     pub fn new(message: T) -> Self {
         Self {
             message,
@@ -55,22 +55,22 @@ impl<T> Response<T> {
         }
     }
 
-    /// Takes the message out.
+    /// Consumes the response and returns the message.
     pub fn into_inner(self) -> T {
         self.message
     }
 
-    /// Looks at the message.
+    /// Returns a reference to the message.
     pub fn get_ref(&self) -> &T {
         &self.message
     }
 
-    /// What travels beside it.
+    /// Returns the metadata.
     pub fn metadata(&self) -> &MetadataMap {
         &self.metadata
     }
 
-    /// The same, to be written.
+    /// Returns a mutable reference to the metadata.
     pub fn metadata_mut(&mut self) -> &mut MetadataMap {
         &mut self.metadata
     }

@@ -1,31 +1,31 @@
-//! The messages of the service: what prost would generate from the `message` definitions of a `.proto` file.
+//! Hand-written versions of the message types that prost would generate from a `.proto` file.
 
-/// Whom one asks for.
+/// The request for `GetUser`.
 #[derive(Clone, Debug)]
 pub struct GetUserRequest {
-    /// The id that the server gave.
+    /// The ID of the user to look up.
     pub user_id: String,
 }
 
-/// Who was asked for.
+/// The response from `GetUser`.
 #[derive(Clone, Debug)]
 pub struct GetUserResponse {
-    /// Optional, as every field is whose type is a message.
+    /// The requested user. It is an `Option` because prost makes message-typed fields optional.
     pub user: Option<User>,
 }
 
 /// A user.
 #[derive(Clone, Debug)]
 pub struct User {
-    /// Given by the server.
+    /// The unique ID assigned by the server.
     pub id: String,
-    /// Chosen by the user, not unique.
+    /// The user's name, which need not be unique.
     pub name: String,
-    /// No other user has it.
+    /// The e-mail address, which is unique per server.
     pub email: String,
 }
 
-/// Who wants to become a user.
+/// The request for `CreateUser`.
 #[derive(Clone, Debug)]
 pub struct CreateUserRequest {
     /// The name.
@@ -34,9 +34,9 @@ pub struct CreateUserRequest {
     pub email: String,
 }
 
-/// Who has become one.
+/// The response from `CreateUser`.
 #[derive(Clone, Debug)]
 pub struct CreateUserResponse {
-    /// With the id.
+    /// The new user, including the assigned ID.
     pub user: User,
 }

@@ -1,28 +1,29 @@
-//! What travels beside a message: who is asking, until when, on behalf of which request.
+//! Call metadata, such as credentials, deadlines and request IDs.
 
 use std::collections::BTreeMap;
 
-/// Keys with their values, as HTTP/2 carries them in headers.
+/// Key-value metadata, modeled on HTTP/2 headers.
 ///
-/// A key may have several values, in the order in which they were added (RFC 9110, section 5.3), and upper and lower case are the same.
+/// Keys are case-insensitive. A key may have several values, kept in insertion order (RFC 9110,
+/// section 5.3).
 #[derive(Debug, Clone, Default)]
 pub struct MetadataMap {
-    /// By the key in lower case. No list is empty.
+    /// Maps each lowercased key to a non-empty list of values.
     values: BTreeMap<String, Vec<String>>,
 }
 
 impl MetadataMap {
-    /// An empty one.
+    /// Creates an empty map.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Gives a key this one value, in place of all that it had.
+    /// Sets the value of `key`, replacing all existing values.
     pub fn insert(&mut self, key: &str, value: &str) {
         self.values.insert(key.to_ascii_lowercase(), vec![value.to_owned()]);
     }
 
-    /// Gives a key one more value.
+    /// Adds a value to `key`, keeping the existing values.
     pub fn append(&mut self, key: &str, value: &str) {
         let values = self.values.entry(key.to_ascii_lowercase()).or_default();
         values.push(value.to_owned());

@@ -1,33 +1,34 @@
-//! Putting services at an address.
+//! The server builder, which binds services to an address.
 
 use crate::status::Status;
 use crate::transport::{Address, Services};
 
-/// Where a server begins.
+/// The entry point for building a server.
 #[derive(Debug)]
 pub struct Server;
 
 impl Server {
-    /// A server without services.
+    /// Returns a builder with no services.
     pub fn builder() -> ServerBuilder {
         ServerBuilder { services: Vec::new() }
     }
 }
 
-/// A server that does not answer yet.
+/// Collects services before the server starts.
 #[derive(Debug)]
 pub struct ServerBuilder {
     services: Services,
 }
 
 impl ServerBuilder {
-    /// Adds a service to those that it has.
+    /// Adds a service.
     pub fn add_service<S: Send + Sync + 'static>(mut self, s: S) -> Self {
         self.services.push(Box::new(s));
         self
     }
 
-    /// Answers at `host:port` from now on, until the process ends.
+    /// Registers the services at `host:port` and returns. They stay available until the process
+    /// exits.
     pub async fn serve(self, addr: &str) -> Result<(), Status> {
         Address::parse(addr)?.listen(self.services)
     }

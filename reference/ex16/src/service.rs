@@ -9,28 +9,29 @@ use crate::envelope::{Request, Response};
 use crate::messages::{CreateUserRequest, CreateUserResponse, GetUserRequest, GetUserResponse, User};
 use crate::status::Status;
 
-/// What tonic would generate from `service UserService`: one method for each `rpc`.
+/// The trait that tonic would generate from `service UserService`, with one method per `rpc`.
 pub trait UserService: Send + Sync + 'static {
-    /// Finds a user.
+    /// Looks up a user by ID.
     fn get_user(
         &self,
         req: Request<GetUserRequest>,
     ) -> impl Future<Output = Result<Response<GetUserResponse>, Status>> + Send;
 
-    /// Makes a user.
+    /// Creates a user.
     fn create_user(
         &self,
         req: Request<CreateUserRequest>,
     ) -> impl Future<Output = Result<Response<CreateUserResponse>, Status>> + Send;
 }
 
-/// Keeps its users in memory.
+/// A [`UserService`] that stores users in memory.
 #[derive(Debug, Default)]
 pub struct UserServiceServer {
     users: RwLock<Users>,
 }
 
-/// All users of a server. Every e-mail in `emails` belongs to one user in `by_id`, and the other way round.
+/// All users of a server. Every e-mail in `emails` belongs to one user in `by_id`, and the other
+/// way round.
 #[derive(Debug, Default)]
 struct Users {
     by_id: HashMap<String, User>,
@@ -38,7 +39,7 @@ struct Users {
 }
 
 impl UserServiceServer {
-    /// One without users.
+    /// Creates a service with no users.
     pub fn new() -> Self {
         Self::default()
     }
@@ -59,12 +60,13 @@ impl UserService for UserServiceServer {
         if name.is_empty() || email.is_empty() {
             return Err(Status::invalid_argument("a user needs a name and an e-mail"));
         }
-        // One lock from the question to the entry: nobody can take the e-mail or the id in between.
+        // Hold one lock across the check and the insert, so no concurrent call can take the same
+        // e-mail or ID.
         let mut users = self.users.write().await;
         if !users.emails.insert(email.clone()) {
             return Err(Status::already_exists("another user has this e-mail"));
         }
-        // Users are never removed, so their number is one that no id has yet.
+        // Users are never removed, so the user count gives a unique ID.
         let id = format!("user-{}", users.by_id.len());
         let user = User { id, name, email };
         users.by_id.insert(user.id.clone(), user.clone());
@@ -72,10 +74,10 @@ impl UserService for UserServiceServer {
     }
 }
 
-/// The metadata by which callers find their request again in the logs of all services that it passed.
+/// The metadata key used to trace a request across services.
 const REQUEST_ID: &str = "x-request-id";
 
-/// An answer that says which request it is for, if that has a name.
+/// Builds a response that echoes the request's `x-request-id` values, if any.
 fn answer<Q, A>(request: &Request<Q>, message: A) -> Response<A> {
     let mut response = Response::new(message);
     for id in request.metadata().get_all(REQUEST_ID) {

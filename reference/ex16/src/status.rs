@@ -1,49 +1,49 @@
-//! What can go wrong, in a vocabulary that all languages share.
+//! gRPC status codes and errors.
 
 use std::error::Error;
 use std::fmt;
 
-/// The codes of gRPC with their numbers on the wire (gRPC, *Status codes and their use in gRPC*).
+/// gRPC status codes with their wire values (gRPC, *Status codes and their use in gRPC*).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Code {
     /// No error.
     Ok = 0,
-    /// The caller gave up.
+    /// The caller cancelled the call.
     Cancelled = 1,
-    /// An error that says nothing of itself.
+    /// The cause of the error is unknown.
     Unknown = 2,
-    /// The request is wrong, whatever the state of the server.
+    /// The request is invalid regardless of the server's state.
     InvalidArgument = 3,
-    /// Time ran out, perhaps after the work was done.
+    /// The deadline expired. The operation may still have completed.
     DeadlineExceeded = 4,
-    /// What was asked for does not exist.
+    /// The requested resource does not exist.
     NotFound = 5,
-    /// What was to be created exists.
+    /// The resource to create already exists.
     AlreadyExists = 6,
-    /// The caller is known, and may not.
+    /// The caller is authenticated but not authorized.
     PermissionDenied = 7,
     /// A quota or a disk is used up.
     ResourceExhausted = 8,
-    /// The state of the server has to change before it makes sense to try again.
+    /// The server is not in the required state. Retry only after that state changes.
     FailedPrecondition = 9,
-    /// Somebody else came between: begin the whole again.
+    /// A concurrent operation caused a conflict. Retry the whole transaction.
     Aborted = 10,
-    /// Beyond the end, which may move.
+    /// The request is outside the currently valid range, such as past the end of a file.
     OutOfRange = 11,
     /// The server does not know this method.
     Unimplemented = 12,
     /// An invariant is broken.
     Internal = 13,
-    /// Nobody answers now: try again.
+    /// The service is temporarily unreachable. The call can be retried.
     Unavailable = 14,
-    /// Data are lost or damaged for good.
+    /// Data was permanently lost or corrupted.
     DataLoss = 15,
-    /// The caller did not say who it is.
+    /// The caller supplied no valid credentials.
     Unauthenticated = 16,
 }
 
 impl Code {
-    /// The code of a number; one that later versions may add is unknown.
+    /// Converts a wire value to a code. Unrecognized values become [`Code::Unknown`].
     pub fn from_i32(number: i32) -> Self {
         match number {
             0 => Self::Ok,
@@ -67,7 +67,7 @@ impl Code {
     }
 }
 
-/// Why a call has no answer: a code for the program, a message for the human being.
+/// The error from a failed call: a status code and a human-readable message.
 #[derive(Debug, Clone)]
 pub struct Status {
     code: Code,
@@ -75,7 +75,7 @@ pub struct Status {
 }
 
 impl Status {
-    /// Any code with a message.
+    /// Creates a status from a code and a message.
     pub fn new(code: Code, msg: impl Into<String>) -> Self {
         Self {
             code,
@@ -83,37 +83,37 @@ impl Status {
         }
     }
 
-    /// [`Code::NotFound`].
+    /// Creates a [`Code::NotFound`] status.
     pub fn not_found(msg: impl Into<String>) -> Self {
         Self::new(Code::NotFound, msg)
     }
 
-    /// [`Code::InvalidArgument`].
+    /// Creates a [`Code::InvalidArgument`] status.
     pub fn invalid_argument(msg: impl Into<String>) -> Self {
         Self::new(Code::InvalidArgument, msg)
     }
 
-    /// [`Code::Internal`].
+    /// Creates a [`Code::Internal`] status.
     pub fn internal(msg: impl Into<String>) -> Self {
         Self::new(Code::Internal, msg)
     }
 
-    /// [`Code::AlreadyExists`].
+    /// Creates a [`Code::AlreadyExists`] status.
     pub fn already_exists(msg: impl Into<String>) -> Self {
         Self::new(Code::AlreadyExists, msg)
     }
 
-    /// [`Code::Unauthenticated`].
+    /// Creates a [`Code::Unauthenticated`] status.
     pub fn unauthenticated(msg: impl Into<String>) -> Self {
         Self::new(Code::Unauthenticated, msg)
     }
 
-    /// What the program looks at.
+    /// Returns the status code.
     pub fn code(&self) -> Code {
         self.code
     }
 
-    /// What the human being reads.
+    /// Returns the human-readable message.
     pub fn message(&self) -> &str {
         &self.message
     }

@@ -1,36 +1,41 @@
-//! gRPC in small: what tonic does between a client and a service, without a network.
+//! A small in-process model of gRPC, with an API like tonic's.
 //!
 //! # The idea
 //!
-//! A remote procedure call looks like a call and is none: the callee may be absent, refuse, or never answer (Birrell and
-//! Nelson, *Implementing Remote Procedure Calls*, 1984, section 1.3). gRPC makes that visible in three places. A message travels in
-//! an envelope, [`Request`] or [`Response`], with [metadata](MetadataMap) beside it. What can go wrong has one of seventeen
-//! [codes](Code). And the shape of a service is written down once, in a `.proto` file ([`build`]), from which clients and servers
-//! of any language are generated. Here that code is written by hand, so that one sees what it does, and both ends share a process.
+//! Unlike a local call, a remote procedure call can fail because the server is down, rejects it or
+//! never replies (Birrell and Nelson, *Implementing Remote Procedure Calls*, 1984, section 1.3).
+//! gRPC wraps each message in a [`Request`] or [`Response`] with [metadata](MetadataMap), and
+//! reports the outcome as one of seventeen [codes](Code). A service is defined once in a `.proto`
+//! file ([`build`]), from which clients and servers are generated. Here that code is written by
+//! hand to show how it works, and both ends run in one process.
 //!
 //! # The contract
 //!
-//! - [`UserService`] is the service; [`UserServiceServer`] implements it and can be asked directly.
-//! - [`Server::builder`] puts services at an address; a [`UserServiceClient`] asks what is at an address.
-//! - A client gets exactly what the service answered: message, metadata or [`Status`].
-//! - Nobody at the address is `Unavailable`; somebody who does not know the service is `Unimplemented`.
+//! - [`UserService`] is the service trait. [`UserServiceServer`] implements it and can be called
+//!   directly.
+//! - [`Server::builder`] binds services to an address, and a [`UserServiceClient`] calls them
+//!   there.
+//! - A client receives the service's message, metadata or [`Status`] unchanged.
+//! - A call fails with `Unavailable` if no server is at the address, or `Unimplemented` if the
+//!   server lacks the service.
 //!
 //! # Invariants
 //!
-//! - Two users of a server share neither id nor e-mail, however many are created at the same time.
-//! - A call that is refused changes nothing.
-//! - An address belongs to the server that took it first.
+//! - User IDs and e-mail addresses are unique per server, even under concurrent calls.
+//! - A rejected call changes nothing.
+//! - Only the first server to bind an address succeeds.
 //!
 //! # Cost
 //!
-//! A call costs one look-up by address and one by id. Creating a user does not depend on how many there are.
+//! A call costs one lookup by address and one by ID. Creating a user takes amortized constant time.
 //!
 //! # Common mistakes
 //!
-//! - A client that makes up its answer: it works in a demonstration, and until somebody asks for data.
-//! - Looking whether an e-mail is free under one lock and taking it under the next: in between somebody else takes it.
-//! - Ids made of the clock, or of a number of users that was read under an earlier lock: two creations at one moment get the same.
-//! - Metadata keys compared letter by letter: HTTP/2 makes them lower-case on the way (RFC 9113, section 8.2).
+//! - Returning a hard-coded response from the client instead of calling the server.
+//! - Releasing the lock between checking and inserting an e-mail address, which allows duplicates.
+//! - Deriving IDs from the time, or from a count read under an earlier lock, so concurrent calls
+//!   get the same ID.
+//! - Comparing metadata keys case-sensitively. HTTP/2 lowercases them (RFC 9113, section 8.2).
 //!
 //! # Example
 //!

@@ -1,4 +1,4 @@
-//! The network inside of the process: who answers at which address.
+//! The in-process transport: a registry of servers by address.
 
 use std::any::Any;
 use std::collections::HashMap;
@@ -6,10 +6,10 @@ use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 
 use crate::status::{Code, Status};
 
-/// The services of one server. Their types are known to those who ask for them.
+/// The type-erased services of one server. Clients downcast them to the type they need.
 pub(crate) type Services = Vec<Box<dyn Any + Send + Sync>>;
 
-/// Global, as the ports of a machine are: an address is all that a client knows of a server.
+/// The running servers. The registry is global because clients find a server by address alone.
 static SERVERS: LazyLock<Mutex<HashMap<Address, Arc<Services>>>> = LazyLock::new(Mutex::default);
 
 fn servers() -> MutexGuard<'static, HashMap<Address, Arc<Services>>> {
@@ -24,7 +24,7 @@ pub(crate) struct Address {
 }
 
 impl Address {
-    /// Reads `host:port`.
+    /// Parses `host:port`.
     pub(crate) fn parse(text: &str) -> Result<Self, Status> {
         let wrong = || Status::invalid_argument(format!("`{text}` is not of the form host:port"));
         let (host, port) = text.rsplit_once(':').ok_or_else(wrong)?;
@@ -38,7 +38,7 @@ impl Address {
         })
     }
 
-    /// Has these services answer here from now on.
+    /// Registers `services` at this address, or returns `AlreadyExists` if it is in use.
     pub(crate) fn listen(self, services: Services) -> Result<(), Status> {
         let mut servers = servers();
         if servers.contains_key(&self) {
@@ -48,7 +48,7 @@ impl Address {
         Ok(())
     }
 
-    /// The services that answer here.
+    /// Returns the services at this address, or `Unavailable` if no server is registered.
     pub(crate) fn reach(&self) -> Result<Arc<Services>, Status> {
         let nobody = || {
             Status::new(

@@ -1,7 +1,7 @@
-//! Documents: values under names, where the last write of a name wins.
+//! Key-value documents with last-writer-wins semantics per key.
 //!
-//! Named after the library whose documents these resemble. There, as here, a write that has seen another one wins over it, and
-//! between concurrent writes one wins everywhere.
+//! As in the Automerge library, a write supersedes the writes it has observed, and all replicas
+//! pick the same winner among concurrent writes.
 
 mod value;
 
@@ -10,12 +10,11 @@ use std::collections::HashMap;
 
 pub use value::Value;
 
-/// A document that merges.
+/// A document that can be merged with other replicas.
 ///
-/// Every write of a key has a number, one above that of the write it replaces: so it wins over all that its document had heard
-/// of. That is a logical clock; one on the wall is behind sooner or later, and a write then loses against what its author had
-/// read. Of two concurrent writes with the same number the larger value wins: all replicas agree on which that is, and no
-/// document needs a name.
+/// Each key has a logical clock that every write increments, so a write wins over all writes it has
+/// observed. Wall-clock timestamps cannot guarantee this because of clock skew. Ties go to the
+/// larger value, so replicas agree without needing IDs.
 #[derive(Clone, Debug, Default)]
 pub struct Automerge {
     data: HashMap<String, (u64, Value)>,
@@ -59,7 +58,7 @@ impl Automerge {
         self.data.get(key).map(|(_, value)| value)
     }
 
-    /// Takes in the writes of another document: under each key the last one wins.
+    /// Merges `other` into this document, keeping the latest write for each key.
     ///
     /// ```
     /// use ex17::automerge::{Automerge, Value};
@@ -83,7 +82,7 @@ impl Automerge {
     }
 }
 
-/// A document that commits each write by itself, in the name of an actor.
+/// A document that belongs to an actor and commits each write automatically.
 #[derive(Clone, Debug, Default)]
 pub struct AutoCommit {
     document: Automerge,
@@ -91,7 +90,7 @@ pub struct AutoCommit {
 }
 
 impl AutoCommit {
-    /// An empty document of nobody in particular.
+    /// Creates an empty document with an empty actor name.
     ///
     /// ```
     /// assert_eq!(ex17::automerge::AutoCommit::new().keys().count(), 0);
@@ -100,7 +99,7 @@ impl AutoCommit {
         Self::default()
     }
 
-    /// An empty document of an actor.
+    /// Creates an empty document for `actor`.
     ///
     /// ```
     /// assert_eq!(ex17::automerge::AutoCommit::with_actor("paris").actor(), "paris");
@@ -112,7 +111,7 @@ impl AutoCommit {
         }
     }
 
-    /// In whose name is written.
+    /// Returns the actor name.
     ///
     /// ```
     /// assert_eq!(ex17::automerge::AutoCommit::new().actor(), "");
@@ -121,7 +120,7 @@ impl AutoCommit {
         &self.actor
     }
 
-    /// Writes a value under a key, and commits that. It always succeeds: a document in memory has nowhere to fail.
+    /// Writes and commits a value. Never fails, because the document is in memory.
     ///
     /// ```
     /// use ex17::automerge::{AutoCommit, Value};
@@ -145,7 +144,7 @@ impl AutoCommit {
         self.document.get(key)
     }
 
-    /// The keys that were written, each once, in no order.
+    /// Iterates over the keys in arbitrary order.
     ///
     /// ```
     /// use ex17::automerge::{AutoCommit, Value};

@@ -1,20 +1,20 @@
-//! The vector clock: what tells *before* from *concurrent*.
+//! Vector clocks, which distinguish causally ordered events from concurrent ones.
 
 use std::collections::BTreeMap;
 
-/// Who writes. An actor has one writer at a time, and its events are numbered 1, 2, 3...
+/// The ID of a writer. Only one replica may use an ID at a time. Each actor numbers its events from
+/// 1.
 pub type ActorId = u64;
 
-/// How many events of each actor are in somebody's past (Mattern 1989, "Virtual Time and Global States of Distributed
-/// Systems").
+/// The number of events observed from each actor (Mattern 1989, "Virtual Time and Global States of
+/// Distributed Systems").
 ///
-/// An actor without an entry has had no event. No entry is 0, so clocks with the same counts are the same map, and the derived
-/// equality is right.
+/// A missing entry means 0. Zeros are never stored, so the derived equality is correct.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VectorClock(BTreeMap<ActorId, u64>);
 
 impl VectorClock {
-    /// The clock of somebody who has heard of nothing.
+    /// Creates a clock with all counts at zero.
     ///
     /// ```
     /// assert_eq!(ex17::VectorClock::new().get(&1), 0);
@@ -23,7 +23,7 @@ impl VectorClock {
         Self::default()
     }
 
-    /// Counts one more event of an actor.
+    /// Increments the count of `actor`.
     ///
     /// ```
     /// let mut clock = ex17::VectorClock::new();
@@ -35,7 +35,7 @@ impl VectorClock {
         *self.0.entry(actor).or_insert(0) += 1;
     }
 
-    /// The number of events of an actor.
+    /// Returns the count of `actor`, or 0 if it has no entry.
     ///
     /// ```
     /// let mut clock = ex17::VectorClock::new();
@@ -46,7 +46,7 @@ impl VectorClock {
         self.0.get(actor).copied().unwrap_or(0)
     }
 
-    /// Hears of everything that `other` has heard of: the larger count for each actor.
+    /// Merges `other` into this clock, keeping the larger count for each actor.
     ///
     /// ```
     /// use ex17::VectorClock;
@@ -63,7 +63,7 @@ impl VectorClock {
         }
     }
 
-    /// Whether this clock is smaller: nothing of it is missing in `other`, which has heard of something more.
+    /// Returns whether every count is at most the one in `other`, and at least one is smaller.
     ///
     /// ```
     /// use ex17::VectorClock;
@@ -78,7 +78,7 @@ impl VectorClock {
         self != other && self.0.iter().all(|(actor, count)| *count <= other.get(actor))
     }
 
-    /// Hears of the first `count` events of an actor.
+    /// Raises the count of `actor` to at least `count`.
     pub(crate) fn raise(&mut self, actor: ActorId, count: u64) {
         if count > 0 {
             let mine = self.0.entry(actor).or_insert(0);
@@ -86,7 +86,7 @@ impl VectorClock {
         }
     }
 
-    /// All counts.
+    /// Iterates over the per-actor counts.
     pub(crate) fn counts(&self) -> impl Iterator<Item = u64> {
         self.0.values().copied()
     }

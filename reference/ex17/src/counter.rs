@@ -1,11 +1,11 @@
-//! Counters: every actor counts on its own, and the value is the sum.
+//! Counters that keep one count per actor and report the sum.
 
 use crate::{ActorId, OpCrdt, StateCrdt, VectorClock};
 
-/// A counter that only grows (Shapiro et al. 2011, "A comprehensive study of CRDTs", specification 6).
+/// A grow-only counter (Shapiro et al. 2011, "A comprehensive study of CRDTs", specification 6).
 ///
-/// It is a vector clock whose events are increments: of two counts for one actor the larger is the later one, since only this
-/// actor's replica increments it.
+/// The counts are stored as a vector clock. Each actor increments only its own count, so the larger
+/// of two counts for an actor is the more recent.
 #[derive(Clone, Debug, Default)]
 pub struct GCounter {
     counts: VectorClock,
@@ -21,7 +21,7 @@ impl GCounter {
         Self::default()
     }
 
-    /// Counts one for an actor.
+    /// Increments the counter on behalf of `actor`.
     ///
     /// ```
     /// let mut visits = ex17::GCounter::new();
@@ -32,7 +32,7 @@ impl GCounter {
         self.counts.inc(actor);
     }
 
-    /// What all actors have counted together, as far as this replica has heard.
+    /// Returns the total of all increments observed by this replica.
     ///
     /// ```
     /// let mut visits = ex17::GCounter::new();
@@ -53,10 +53,10 @@ impl StateCrdt for GCounter {
 }
 
 impl OpCrdt for GCounter {
-    /// An actor, and how much it has counted in all. As the number of an increment, it says all earlier ones too.
+    /// An actor and its cumulative count, which includes all of its earlier increments.
     type Op = (ActorId, u64);
 
-    /// Hears of the increments of an actor up to a number.
+    /// Raises the actor's count to at least `count`.
     ///
     /// ```
     /// use ex17::{GCounter, OpCrdt};
@@ -71,7 +71,7 @@ impl OpCrdt for GCounter {
     }
 }
 
-/// A counter that goes both ways: one that counts up, and one that counts down.
+/// A counter that tracks increments and decrements in two separate [`GCounter`]s.
 #[derive(Clone, Debug, Default)]
 pub struct PNCounter {
     up: GCounter,
@@ -88,7 +88,7 @@ impl PNCounter {
         Self::default()
     }
 
-    /// Counts one up for an actor.
+    /// Increments the counter on behalf of `actor`.
     ///
     /// ```
     /// let mut stock = ex17::PNCounter::new();
@@ -99,7 +99,7 @@ impl PNCounter {
         self.up.inc(actor);
     }
 
-    /// Counts one down for an actor.
+    /// Decrements the counter on behalf of `actor`.
     ///
     /// ```
     /// let mut stock = ex17::PNCounter::new();
@@ -110,7 +110,7 @@ impl PNCounter {
         self.down.inc(actor);
     }
 
-    /// What was counted up less what was counted down, as far as this replica has heard.
+    /// Returns the observed increments minus the observed decrements.
     ///
     /// ```
     /// let mut stock = ex17::PNCounter::new();
@@ -125,7 +125,7 @@ impl PNCounter {
 }
 
 impl StateCrdt for PNCounter {
-    /// Keeps the larger counts, both ways.
+    /// Merges the increment and decrement counters separately.
     fn merge(&mut self, other: &Self) {
         self.up.merge(&other.up);
         self.down.merge(&other.down);

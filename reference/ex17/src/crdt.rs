@@ -1,9 +1,9 @@
-//! The two ways to replicate.
+//! Traits for state-based and operation-based CRDTs.
 
-/// A state that can take in the state of another replica.
+/// A CRDT that replicates by merging whole states.
 ///
-/// `merge` is a least upper bound: commutative, associative and idempotent. Hence states may be delivered in any order, late,
-/// and more than once.
+/// `merge` computes a least upper bound, so it is commutative, associative and idempotent. States
+/// may therefore be reordered, delayed or duplicated.
 ///
 /// ```
 /// use ex17::{GCounter, StateCrdt};
@@ -21,14 +21,14 @@
 /// assert_eq!(join(&[one, two]).unwrap().read(), 2);
 /// ```
 pub trait StateCrdt: Clone {
-    /// Takes in everything that `other` has heard of.
+    /// Merges the state of `other` into this replica.
     fn merge(&mut self, other: &Self);
 }
 
-/// A state that can be told of single operations.
+/// A CRDT that replicates by sending individual operations.
 ///
-/// `apply` commutes, and here an operation that was applied before changes nothing, so operations may be delivered in any
-/// order and more than once. None may be lost: nothing makes up for it.
+/// `apply` is commutative and, in this crate, idempotent, so operations may be reordered or
+/// duplicated. Every operation must be delivered at least once.
 ///
 /// ```
 /// use ex17::{GSet, OpCrdt};
@@ -38,9 +38,9 @@ pub trait StateCrdt: Clone {
 /// assert!(set.contains(&"x"));
 /// ```
 pub trait OpCrdt {
-    /// What happened at a replica, as it is told to others.
+    /// An update sent to other replicas.
     type Op;
 
-    /// Takes in an operation.
+    /// Applies an operation to this replica.
     fn apply(&mut self, op: Self::Op);
 }

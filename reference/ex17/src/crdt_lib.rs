@@ -1,46 +1,57 @@
-//! A library of replicated data types, from a counter to a document, and the traits that make a type of one's own replicated.
+//! A library of conflict-free replicated data types (CRDTs), with traits for defining new ones.
 //!
 //! # The idea
-//! A replica takes writes without asking anybody, and hears of the writes of others later. Two ways lead to agreement
-//! (Shapiro, Preguiça, Baquero and Zawirski 2011, "Conflict-free Replicated Data Types"):
 //!
-//! - *State-based*: replicas send their whole state, and [`StateCrdt::merge`] is a least upper bound, that is commutative,
-//!   associative and idempotent. States may be late, come twice, or be lost if a later one arrives.
-//! - *Operation-based*: replicas send what they did, and [`OpCrdt::apply`] commutes. If an operation also says its own number,
-//!   as here, hearing of it twice does no harm.
+//! Each replica accepts writes without coordination and receives other replicas' writes later.
+//! There are two ways to make replicas converge (Shapiro, Preguiça, Baquero and Zawirski 2011,
+//! "Conflict-free Replicated Data Types"):
 //!
-//! Everything rests on telling *before* from *concurrent*. A [`VectorClock`] says how many events of each actor are in
-//! somebody's past; one event is before another exactly if its clock is smaller, an entry that is missing being 0.
+//! - *State-based*: replicas send their whole state. [`StateCrdt::merge`] computes a least upper
+//!   bound, so it is commutative, associative and idempotent. States may be delayed or duplicated,
+//!   or even lost if a later one arrives.
+//! - *Operation-based*: replicas send operations, and [`OpCrdt::apply`] is commutative. The
+//!   operations in this crate are also idempotent, so duplicates are harmless.
+//!
+//! A [`VectorClock`] distinguishes causally ordered events from concurrent ones by counting the
+//! events observed from each actor. One event happens before another if and only if its clock is
+//! smaller, with missing entries read as 0.
 //!
 //! # The contract
-//! - [`VectorClock`]: counts for each [`ActorId`], their maximum, and the strict order [`VectorClock::happens_before`].
-//! - [`GCounter`], [`PNCounter`]: counters. [`GSet`]: a set that only grows.
-//! - [`Orswot`]: a set where a removal removes what it has *observed*, and which keeps no tombstones.
-//! - [`MVReg`]: a register that shows every write no other one has seen.
-//! - [`CrdtMap`]: a replicated value for each key. [`CrdtList`]: a sequence.
-//! - [`CustomCrdt`], with [`MaxRegister`] as the example.
-//! - Documents, in the module [`automerge`].
 //!
-//! An actor has one writer: replicas that write at the same time never use the same [`ActorId`]. A clone is a state on its
-//! way to another replica, and writes nothing.
+//! - [`VectorClock`]: a count per [`ActorId`], merged by maximum and strictly ordered by
+//!   [`VectorClock::happens_before`].
+//! - [`GCounter`], [`PNCounter`]: counters. [`GSet`]: a grow-only set.
+//! - [`Orswot`]: a set without tombstones, where a removal cancels only the additions it has
+//!   observed.
+//! - [`MVReg`]: a register that keeps all concurrent writes.
+//! - [`CrdtMap`]: a map of CRDT values. [`CrdtList`]: a sequence.
+//! - [`CustomCrdt`]: user-defined types, such as [`MaxRegister`].
+//! - [`automerge`]: key-value documents.
+//!
+//! Replicas that write concurrently must use different [`ActorId`]s. A clone represents a state
+//! sent to another replica and is not written to.
 //!
 //! # Invariants
-//! - Merging loses nothing: counts, clocks and times only grow.
-//! - An event of an actor has a number that no other event of this actor has, and a larger one than all before.
-//! - What a merge gives depends on the two states only, not on who merges, when, or how often.
+//!
+//! - Merging never decreases a count, clock or timestamp.
+//! - Each actor's event numbers are strictly increasing.
+//! - The result of a merge depends only on the two states, not on its direction, timing or
+//!   repetition.
 //!
 //! # Cost
-//! With `a` actors and `n` elements, clocks and counters merge in `O(a)`, sets and maps in `O(n + a)`, a list in
-//! `O(n log n)`. The set that removes is as large as what is in it, whatever was removed before; the list keeps a tombstone
-//! for each element that was deleted.
+//!
+//! With `a` actors and `n` elements, clocks and counters merge in `O(a)`, sets and maps in
+//! `O(n + a)`, and lists in `O(n log n)`. [`Orswot`] stores nothing for removed elements. The list
+//! keeps one tombstone per deleted element.
 //!
 //! # Common mistakes
-//! - Comparing clocks over the entries of one of them: `{}` is before `{1: 1}`, and looking at the left one alone says no.
-//! - Merging sets by union: the next old state brings back whatever was removed.
-//! - Pushing values that are there already: a register merged with itself then holds each value twice.
-//! - Overwriting where merging is meant: what another actor did under the same key is lost.
-//! - Counting deleted elements in the indices of a list: the reader means what can be seen.
-//! - Keeping one's own value on equal times: the other side does the same, and they never agree.
+//!
+//! - Comparing only the entries of the left clock, which misses that `{}` is before `{1: 1}`.
+//! - Merging observed-remove sets by union, so a stale state restores removed elements.
+//! - Not deduplicating register writes, so merging a register with itself doubles its values.
+//! - Overwriting map values instead of merging them, which loses other actors' updates.
+//! - Counting tombstones in list indices, which refer to visible elements only.
+//! - Keeping the local value when timestamps tie, so replicas never converge.
 //!
 //! # Example
 //! ```

@@ -1,9 +1,10 @@
-//! Replicated types of one's own, as a pair of functions on a plain state.
+//! User-defined CRDTs.
 
-/// Says how a plain state replicates: what operations do to it, and how two of them merge.
+/// Defines a CRDT by its initial state, its operations and its merge function.
 ///
-/// Whoever implements it promises what [`crate::StateCrdt`] and [`crate::OpCrdt`] promise: `merge_states` is commutative,
-/// associative and idempotent, `initial` is neutral to it, and concurrent operations commute.
+/// The requirements of [`crate::StateCrdt`] and [`crate::OpCrdt`] apply: `merge_states` must be
+/// commutative, associative and idempotent, with `initial` as its identity, and concurrent
+/// operations must commute.
 ///
 /// ```
 /// use ex17::CustomCrdt;
@@ -31,22 +32,22 @@
 /// assert!(Alarm::merge_states(&Alarm::initial(), &state));
 /// ```
 pub trait CustomCrdt {
-    /// What a replica keeps.
+    /// The state of a replica.
     type State;
-    /// What happens to it.
+    /// An update to the state.
     type Op;
 
-    /// The state of a replica that has heard of nothing.
+    /// Returns the state of a new replica.
     fn initial() -> Self::State;
 
-    /// Takes in an operation.
+    /// Applies an operation to `state`.
     fn apply_op(state: &mut Self::State, op: Self::Op);
 
-    /// What two replicas have heard of together.
+    /// Returns a state that includes the updates of both `a` and `b`.
     fn merge_states(a: &Self::State, b: &Self::State) -> Self::State;
 }
 
-/// The example: the largest number that anybody has written.
+/// An example [`CustomCrdt`] that keeps the largest number written.
 ///
 /// ```
 /// use ex17::{CustomCrdt, MaxRegister};

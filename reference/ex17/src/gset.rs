@@ -1,12 +1,12 @@
-//! The set that only grows.
+//! A grow-only set.
 
 use std::collections::HashSet;
 use std::hash::Hash;
 
 use crate::{OpCrdt, StateCrdt};
 
-/// A set to which elements are added and never removed: merging is union (Shapiro et al. 2011, "A comprehensive study of
-/// CRDTs", specification 11).
+/// A set to which elements are added and never removed: merging is union (Shapiro et al. 2011, "A
+/// comprehensive study of CRDTs", specification 11).
 #[derive(Clone, Debug)]
 pub struct GSet<T: Clone + Eq + Hash> {
     elements: HashSet<T>,
@@ -24,7 +24,7 @@ impl<T: Clone + Eq + Hash> GSet<T> {
         }
     }
 
-    /// Adds an element, which may be there.
+    /// Adds an element. Does nothing if it is already present.
     ///
     /// ```
     /// let mut set = ex17::GSet::new();
@@ -35,7 +35,7 @@ impl<T: Clone + Eq + Hash> GSet<T> {
         self.elements.insert(elem);
     }
 
-    /// Whether an element is there.
+    /// Returns whether the set contains `elem`.
     ///
     /// ```
     /// assert!(!ex17::GSet::new().contains(&"x"));
@@ -44,7 +44,7 @@ impl<T: Clone + Eq + Hash> GSet<T> {
         self.elements.contains(elem)
     }
 
-    /// The elements, each once, in no order.
+    /// Iterates over the elements in arbitrary order.
     ///
     /// ```
     /// let mut set = ex17::GSet::new();
@@ -56,7 +56,7 @@ impl<T: Clone + Eq + Hash> GSet<T> {
         self.elements.iter()
     }
 
-    /// How many elements there are.
+    /// Returns the number of elements.
     ///
     /// ```
     /// let mut set = ex17::GSet::new();
@@ -77,7 +77,7 @@ impl<T: Clone + Eq + Hash> Default for GSet<T> {
 }
 
 impl<T: Clone + Eq + Hash> StateCrdt for GSet<T> {
-    /// Takes in the other elements.
+    /// Adds all elements of `other`.
     fn merge(&mut self, other: &Self) {
         self.elements.extend(other.elements.iter().cloned());
     }
@@ -87,7 +87,7 @@ impl<T: Clone + Eq + Hash> OpCrdt for GSet<T> {
     /// The element that was added.
     type Op = T;
 
-    /// Hears that an element was added.
+    /// Adds an element received from another replica.
     ///
     /// ```
     /// use ex17::{GSet, OpCrdt};

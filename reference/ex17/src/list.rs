@@ -1,34 +1,35 @@
-//! The list: a sequence that everybody edits by position.
+//! A replicated list with insertion and deletion by index.
 
 use std::collections::BTreeMap;
 
 use crate::{ActorId, StateCrdt};
 
-/// The name of an element. The later of two is the larger: whoever inserts takes a number above all that it has heard of.
+/// A unique element ID. A new element gets a number higher than any its replica has observed, so
+/// causally later insertions have larger IDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Id {
     number: u64,
     actor: ActorId,
 }
 
-/// An element, deleted ones included: others may have been inserted behind it.
+/// A list element. Deleted elements are kept because other elements may use them as their origin.
 #[derive(Clone, Debug)]
 struct Element<T> {
     id: Id,
-    /// What it was inserted behind: nothing, at the beginning.
+    /// The element this one was inserted after, or `None` if it was inserted at the front.
     origin: Option<Id>,
-    /// Nothing, once it is deleted: what remains is a tombstone.
+    /// The value, or `None` for a deleted element (a tombstone).
     value: Option<T>,
 }
 
-/// A sequence in which elements never change places (Roh et al. 2011, "Replicated abstract data types", the RGA).
+/// A replicated growable array, or RGA (Roh et al. 2011, "Replicated abstract data types").
 ///
-/// Indices change while others insert, so an insertion is remembered by the *element* that it follows, its origin. The
-/// elements are then a tree, and the list is that tree in preorder with the youngest sibling first: every replica that knows
-/// the same elements reads the same list, and two elements are in the same order wherever both are known.
+/// Concurrent edits shift indices, so each element records its *origin*: the element it was
+/// inserted after. The origins form a tree, and the list is its preorder traversal with siblings in
+/// descending ID order. Any two elements therefore have the same relative order on every replica.
 #[derive(Clone, Debug)]
 pub struct CrdtList<T: Clone> {
-    /// In the order of the list.
+    /// All elements in list order, including tombstones.
     elements: Vec<Element<T>>,
 }
 
@@ -42,7 +43,8 @@ impl<T: Clone> CrdtList<T> {
         Self { elements: Vec::new() }
     }
 
-    /// Inserts a value so that it is at `index` of what can be seen; at the end, if that is beyond it.
+    /// Inserts `value` at `index`, counting visible elements only. Appends if `index` is past the
+    /// end.
     ///
     /// ```
     /// let mut list = ex17::CrdtList::new();
@@ -59,11 +61,11 @@ impl<T: Clone> CrdtList<T> {
             origin: before.map(|at| self.elements[at].id),
             value: Some(value),
         };
-        // The youngest sibling comes first, and nobody is younger.
+        // The new element has the highest ID, so it goes directly after its origin.
         self.elements.insert(before.map_or(0, |at| at + 1), element);
     }
 
-    /// Deletes the value at `index` of what can be seen, if there is one.
+    /// Deletes the visible element at `index`. Does nothing if `index` is out of range.
     ///
     /// ```
     /// let mut list = ex17::CrdtList::new();
@@ -103,7 +105,7 @@ impl<T: Clone> CrdtList<T> {
         self.iter().count()
     }
 
-    /// Where the value at an index of what can be seen stands among all elements.
+    /// Converts an index among the visible elements to an index into `elements`.
     fn position(&self, index: usize) -> Option<usize> {
         let mut seen = self
             .elements
@@ -121,7 +123,7 @@ impl<T: Clone> Default for CrdtList<T> {
 }
 
 impl<T: Clone> StateCrdt for CrdtList<T> {
-    /// Takes in the other's elements and deletions, and reads the tree anew.
+    /// Merges the insertions and deletions of `other`, then rebuilds the list order.
     fn merge(&mut self, other: &Self) {
         let mut known: BTreeMap<Id, Element<T>> = BTreeMap::new();
         for element in self.elements.drain(..).chain(other.elements.iter().cloned()) {
@@ -135,11 +137,11 @@ impl<T: Clone> StateCrdt for CrdtList<T> {
     }
 }
 
-/// The tree in preorder, youngest siblings first.
+/// Returns the elements in preorder of the origin tree, with siblings in descending ID order.
 fn preorder<T>(mut known: BTreeMap<Id, Element<T>>) -> Vec<Element<T>> {
     let mut children: BTreeMap<Option<Id>, Vec<Id>> = BTreeMap::new();
     for element in known.values() {
-        // Ascending, as the map is.
+        // Siblings are pushed in ascending ID order, so the stack below pops the highest first.
         children.entry(element.origin).or_default().push(element.id);
     }
     let mut elements = Vec::with_capacity(known.len());

@@ -1,14 +1,14 @@
-//! The map: a replicated value for each key.
+//! A map whose values are CRDTs.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 
 use crate::StateCrdt;
 
-/// A map that only grows keys, and whose values replicate themselves: maps of sets, of counters, of maps.
+/// A map from keys to CRDTs such as sets, counters or other maps. Keys cannot be removed.
 ///
-/// Merging merges the values of each key. Inserting under a key that is there does the same: what others did to the value is
-/// kept, so `insert` cannot undo what was heard of.
+/// Maps merge key by key. `insert` also merges into any existing value, so it never discards
+/// updates.
 #[derive(Clone, Debug)]
 pub struct CrdtMap<K: Clone + Eq + Hash, V: StateCrdt> {
     entries: HashMap<K, V>,
@@ -39,7 +39,7 @@ impl<K: Clone + Eq + Hash, V: StateCrdt> CrdtMap<K, V> {
         self.entries.get(key)
     }
 
-    /// The value of a key, to be written.
+    /// Returns a mutable reference to the value of `key`.
     ///
     /// ```
     /// use ex17::{CrdtMap, GCounter};
@@ -53,7 +53,7 @@ impl<K: Clone + Eq + Hash, V: StateCrdt> CrdtMap<K, V> {
         self.entries.get_mut(key)
     }
 
-    /// Merges a value into that of a key, or makes it the first.
+    /// Inserts `value`, or merges it into the existing value of `key`.
     ///
     /// ```
     /// use ex17::{CrdtMap, GSet};
@@ -75,7 +75,7 @@ impl<K: Clone + Eq + Hash, V: StateCrdt> CrdtMap<K, V> {
         }
     }
 
-    /// The keys, each once, in no order.
+    /// Iterates over the keys in arbitrary order.
     ///
     /// ```
     /// use ex17::{CrdtMap, GCounter};

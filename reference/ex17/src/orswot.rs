@@ -1,28 +1,30 @@
-//! The set that removes what it has observed, and needs no tombstones to remember it.
+//! An observed-remove set without tombstones (ORSWOT).
 
 use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 
 use crate::{ActorId, StateCrdt, VectorClock};
 
-/// An observed-remove set without tombstones (Bieniusa et al. 2012, "An optimized conflict-free replicated set").
+/// An observed-remove set without tombstones (Bieniusa et al. 2012, "An optimized conflict-free
+/// replicated set").
 ///
-/// Adding is an event: the *dot* `(actor, number)` names it. Removing an element removes the dots that this replica has
-/// observed; an addition elsewhere that it had not heard of has another dot, and stays. So of a concurrent addition and
-/// removal the addition wins.
+/// Each addition is identified by a *dot*, the pair `(actor, number)`. A removal deletes only the
+/// dots that this replica has observed. A concurrent addition has a different dot, so it wins over
+/// the removal.
 ///
 /// # Why no tombstones
-/// The clock says which dots this replica has heard of, removed ones included: those of an actor are 1, 2, 3.. up to some
-/// number, since states travel whole. A dot that a state has heard of and does not hold was therefore removed there. That is
-/// what a tombstone would say, and the size of the set does not depend on how much was ever removed.
 ///
-/// An addition also takes the place of the dots that its element had at this replica: whoever hears of the new dot has heard
-/// of those.
+/// The clock summarizes all observed dots, including removed ones. Replicas exchange whole states,
+/// so an actor's observed numbers have no gaps. A dot that the clock covers but the set no longer
+/// stores must have been removed, so no tombstone is needed.
+///
+/// An addition also replaces the element's existing dots, because any replica that observes the new
+/// dot has observed the old ones too.
 #[derive(Clone, Debug)]
 pub struct Orswot<T: Clone + Eq + Hash> {
-    /// The dots of each element that no removal has observed: one number an actor suffices. No element is without dots.
+    /// The live dots of each element: at least one, and at most one per actor.
     entries: HashMap<T, BTreeMap<ActorId, u64>>,
-    /// All dots that were heard of. Those in `entries` are among them.
+    /// Covers every observed dot, including all dots in `entries`.
     clock: VectorClock,
 }
 
@@ -39,7 +41,8 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
         }
     }
 
-    /// Adds an element. That is an event also if the element is there: a concurrent removal has not observed it.
+    /// Adds an element. Creates a new dot even if the element is present, so that it survives a
+    /// concurrent removal.
     ///
     /// ```
     /// let mut set = ex17::Orswot::new();
@@ -52,7 +55,7 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
         self.entries.insert(elem, dots);
     }
 
-    /// Removes an element: all additions of it that this replica has heard of. One that is not there stays away.
+    /// Removes all observed additions of `elem`. Does nothing if it is absent.
     ///
     /// ```
     /// let mut set = ex17::Orswot::new();
@@ -64,7 +67,7 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
         self.entries.remove(elem);
     }
 
-    /// Whether an element is there.
+    /// Returns whether the set contains `elem`.
     ///
     /// ```
     /// assert!(!ex17::Orswot::new().contains(&"x"));
@@ -73,7 +76,7 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
         self.entries.contains_key(elem)
     }
 
-    /// The elements, each once, in no order.
+    /// Iterates over the elements in arbitrary order.
     ///
     /// ```
     /// let mut set = ex17::Orswot::new();
@@ -85,12 +88,12 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
         self.entries.keys()
     }
 
-    /// Whether an addition was heard of, be it removed since or not.
+    /// Returns whether this replica has observed the dot, even if it was later removed.
     fn has_heard_of(&self, actor: &ActorId, number: u64) -> bool {
         number <= self.clock.get(actor)
     }
 
-    /// Whether an addition was heard of and is not removed.
+    /// Returns whether `elem` currently has this dot.
     fn holds(&self, elem: &T, actor: &ActorId, number: u64) -> bool {
         self.entries.get(elem).and_then(|dots| dots.get(actor)) == Some(&number)
     }
@@ -103,7 +106,8 @@ impl<T: Clone + Eq + Hash> Default for Orswot<T> {
 }
 
 impl<T: Clone + Eq + Hash> StateCrdt for Orswot<T> {
-    /// Drops what the other state has removed, takes in what it has added, and remembers having heard of all of it.
+    /// Drops the dots that `other` removed, adds the dots not yet observed here, and merges the
+    /// clocks.
     fn merge(&mut self, other: &Self) {
         self.entries.retain(|elem, dots| {
             dots.retain(|actor, number| !other.has_heard_of(actor, *number) || other.holds(elem, actor, *number));

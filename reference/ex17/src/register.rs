@@ -1,20 +1,21 @@
-//! The register that shows every write no other one has seen.
+//! A multi-value register.
 
 use crate::{StateCrdt, VectorClock};
 
-/// A register that loses no concurrent write: the reader sees all of them, and decides (Shapiro et al. 2011, "A comprehensive
-/// study of CRDTs", specification 10).
+/// A register that keeps all concurrent writes for the reader to resolve (Shapiro et al. 2011, "A
+/// comprehensive study of CRDTs", specification 10).
 ///
-/// The writer says what it knew, by the clock of its write: the clocks of the values that it has read, merged, and counted up
-/// for its own actor. A write takes the place of those before it. Different writes have different clocks.
+/// The caller builds each write's clock by merging the clocks of the values it has read and
+/// incrementing its own entry. A write replaces all writes that happen before it. Distinct writes
+/// must have distinct clocks.
 #[derive(Clone, Debug)]
 pub struct MVReg<T: Clone> {
-    /// The latest writes. None is before another, none is there twice.
+    /// The latest writes, whose clocks are pairwise concurrent.
     values: Vec<(T, VectorClock)>,
 }
 
 impl<T: Clone> MVReg<T> {
-    /// A register that was never written.
+    /// Creates an empty register.
     ///
     /// ```
     /// assert!(ex17::MVReg::<u32>::new().read().is_empty());
@@ -23,8 +24,8 @@ impl<T: Clone> MVReg<T> {
         Self { values: Vec::new() }
     }
 
-    /// Hears of a write. It takes the place of what it has seen, and is ignored if it comes late: if it, or a write that has
-    /// seen it, was heard of before.
+    /// Records a write, replacing those that happen before it. Ignores the write if the register
+    /// already has one with an equal or later clock.
     ///
     /// ```
     /// use ex17::{MVReg, VectorClock};
@@ -50,7 +51,7 @@ impl<T: Clone> MVReg<T> {
         self.values.push((value, clock));
     }
 
-    /// The values of the latest writes, in no order: several, if they are concurrent.
+    /// Returns the current values in arbitrary order. There are several after concurrent writes.
     ///
     /// ```
     /// use ex17::{MVReg, VectorClock};
@@ -73,7 +74,7 @@ impl<T: Clone> Default for MVReg<T> {
 }
 
 impl<T: Clone> StateCrdt for MVReg<T> {
-    /// Hears of each of the other's writes.
+    /// Applies each write stored in `other`.
     fn merge(&mut self, other: &Self) {
         for (value, clock) in &other.values {
             self.set(value.clone(), clock.clone());

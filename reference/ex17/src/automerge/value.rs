@@ -1,4 +1,4 @@
-//! What a document holds, and a total order of it.
+//! Document values, and the total order used to break ties between writes.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashMap};
@@ -13,25 +13,25 @@ use std::collections::{BTreeMap, HashMap};
 /// ```
 #[derive(Clone, Debug)]
 pub enum Value {
-    /// Nothing, which is not the same as no value.
+    /// An explicit null, distinct from a missing key.
     Null,
     /// True or false.
     Bool(bool),
-    /// A whole number.
+    /// An integer.
     Int(i64),
-    /// A number with a fraction.
+    /// A floating-point number.
     Float(f64),
-    /// A text.
+    /// A string.
     String(String),
-    /// Values in order.
+    /// A list of values.
     List(Vec<Value>),
-    /// Values by name.
+    /// A map with string keys.
     Map(HashMap<String, Value>),
 }
 
 impl Value {
-    /// Orders all values: first by kind, then by content. Floats are ordered by `total_cmp`, so no two that differ in a bit are
-    /// equal, maps as the lists of their entries sorted by name.
+    /// Compares values by variant, then by content. Floats use `total_cmp`, so only identical bit
+    /// patterns are equal. Maps compare as lists of entries sorted by key.
     pub(super) fn compare(&self, other: &Self) -> Ordering {
         match (self, other) {
             (Self::Bool(one), Self::Bool(two)) => one.cmp(two),
@@ -62,7 +62,7 @@ impl Value {
     }
 }
 
-/// The first difference decides; of two sequences without one, the shorter is smaller.
+/// Compares two sequences lexicographically.
 fn compare_all<I: IntoIterator>(one: I, two: I, compare: impl Fn(I::Item, I::Item) -> Ordering) -> Ordering
 where
     I::IntoIter: ExactSizeIterator,
@@ -77,7 +77,7 @@ where
 mod tests {
     use super::*;
 
-    /// In ascending order.
+    /// Returns sample values in ascending order.
     fn values() -> Vec<Value> {
         let map = |entries: &[(&str, i64)]| {
             let entries = entries
