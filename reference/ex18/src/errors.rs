@@ -1,17 +1,17 @@
-//! Why a queue refuses: a sentence for the reader.
+//! Error types of the four brokers. Each wraps a human-readable message.
 
-/// What Kafka refuses.
+/// A failed Kafka operation.
 #[derive(Debug)]
 pub struct KafkaError(pub String);
 
-/// What NATS refuses; nothing, so far.
+/// A failed NATS operation, such as using an empty address or subject.
 #[derive(Debug)]
 pub struct NatsError(pub String);
 
-/// What RabbitMQ refuses.
+/// A failed RabbitMQ operation.
 #[derive(Debug)]
 pub struct RabbitError(pub String);
 
-/// What Redis refuses.
+/// A failed Redis operation.
 #[derive(Debug)]
 pub struct RedisError(pub String);

@@ -1,4 +1,4 @@
-//! Kafka: logs cut into partitions, read by groups.
+//! Kafka: partitioned logs read by consumer groups.
 
 mod config;
 mod consumer;

@@ -1,11 +1,11 @@
-//! Messages, as they travel through Kafka, NATS and RabbitMQ.
+//! The message type shared by Kafka, NATS and RabbitMQ.
 
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Who receives a message.
+/// How messages are distributed among consumers.
 #[derive(Clone, Debug)]
 pub enum DeliveryPattern {
     /// One consumer receives each message: RabbitMQ, and a Kafka group.
@@ -14,27 +14,27 @@ pub enum DeliveryPattern {
     PubSub,
 }
 
-/// A message and its place.
+/// A message with its routing metadata.
 #[derive(Clone, Debug)]
 pub struct Message {
-    /// Tells it from all others.
+    /// A unique message ID.
     pub id: String,
     /// The topic, the subject or the routing key.
     pub topic: String,
     /// The partition of a Kafka topic.
     pub partition: u32,
-    /// The place in the partition or in the queue.
+    /// The position in the partition or queue, starting at 0.
     pub offset: u64,
-    /// What chooses the partition.
+    /// The key that selects the Kafka partition.
     pub key: Option<String>,
-    /// What it says.
+    /// The message body.
     pub payload: Vec<u8>,
-    /// When it was made, in milliseconds since 1970.
+    /// The creation time, in milliseconds since the Unix epoch.
     pub timestamp: u64,
 }
 
 impl Message {
-    /// A message without a key, at no particular place.
+    /// Creates a message with a fresh ID, no key, and partition and offset 0.
     pub fn new(topic: &str, payload: Vec<u8>) -> Self {
         Self {
             id: unique_id(),
@@ -47,21 +47,21 @@ impl Message {
         }
     }
 
-    /// The same message with a key.
+    /// Sets the partitioning key.
     pub fn with_key(mut self, key: &str) -> Self {
         self.key = Some(key.to_owned());
         self
     }
 }
 
-/// Milliseconds since 1970; 0 on a machine that believes to be before.
+/// Returns the milliseconds since the Unix epoch, or 0 if the clock is set before it.
 pub(crate) fn now_millis() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// The time alone repeats itself within a millisecond: a counter tells the messages of this process apart, and a random
-/// number this process from others.
+/// Builds an ID from a random per-process prefix and a counter. Timestamps would collide for
+/// messages created in the same millisecond.
 fn unique_id() -> String {
     static PROCESS: LazyLock<u64> = LazyLock::new(|| RandomState::new().build_hasher().finish());
     static COUNT: AtomicU64 = AtomicU64::new(0);

@@ -1,4 +1,4 @@
-//! NATS: whoever listens hears, and nothing is kept for others.
+//! NATS: messages go to current subscribers and are not stored.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
@@ -7,15 +7,16 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use crate::{Message, NatsError};
 
-/// A client, and the server it is connected to, which it has for itself.
+/// A client with its own simulated server.
 #[derive(Debug)]
 pub struct NatsClient {
     server: String,
-    /// The subscribers of each subject: one channel each, or a slow one would hold up or overrun the others.
+    /// The subscribers of each subject. Each has its own channel, so a slow one cannot affect the
+    /// others.
     subjects: Mutex<HashMap<String, Vec<UnboundedSender<Message>>>>,
 }
 
-/// Connects to a server. Nothing is sent over a network: any address but an empty one will do.
+/// Simulates connecting to a server. Fails only if the address is empty.
 pub async fn nats_connect(server: &str) -> Result<NatsClient, NatsError> {
     if server.is_empty() {
         return Err(NatsError("an address is needed".to_owned()));
@@ -27,13 +28,13 @@ pub async fn nats_connect(server: &str) -> Result<NatsClient, NatsError> {
 }
 
 impl NatsClient {
-    /// Hands a message to everybody who subscribes to its subject now.
+    /// Delivers a message to all current subscribers. Fails if `subject` is empty.
     pub async fn publish(&self, subject: &str, payload: &[u8]) -> Result<(), NatsError> {
         self.check(subject)?;
         let message = Message::new(subject, payload.to_vec());
         let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(subscribers) = subjects.get_mut(subject) {
-            // Those that were dropped are forgotten on the way.
+            // Sending to a dropped subscription fails, which removes it from the list.
             subscribers.retain(|subscriber| subscriber.send(message.clone()).is_ok());
             if subscribers.is_empty() {
                 subjects.remove(subject);
@@ -42,7 +43,8 @@ impl NatsClient {
         Ok(())
     }
 
-    /// Hears from now on what is published on a subject, beside all others who do.
+    /// Subscribes to future messages, without affecting other subscribers. Fails if `subject` is
+    /// empty.
     pub async fn subscribe(&self, subject: &str) -> Result<NatsSubscription, NatsError> {
         self.check(subject)?;
         let (subscriber, messages) = unbounded_channel();
@@ -59,14 +61,15 @@ impl NatsClient {
     }
 }
 
-/// What is published on a subject since the subscription.
+/// Receives the messages published on a subject after subscribing.
 #[derive(Debug)]
 pub struct NatsSubscription {
     messages: UnboundedReceiver<Message>,
 }
 
 impl NatsSubscription {
-    /// Waits for the next message; nothing if the client is gone and all was read.
+    /// Waits for the next message. Returns `None` once the client is dropped and all messages are
+    /// read.
     pub async fn next(&mut self) -> Option<Message> {
         self.messages.recv().await
     }

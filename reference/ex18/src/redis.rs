@@ -1,4 +1,4 @@
-//! Redis Streams: logs whose entries have ids that grow, and groups that remember who has what.
+//! Redis Streams: logs with increasing entry IDs, and consumer groups that track pending entries.
 
 mod entry_id;
 mod group;
@@ -23,7 +23,7 @@ pub struct RedisStreams {
 }
 
 impl RedisStreams {
-    /// No streams.
+    /// Creates an empty set of streams.
     pub fn new() -> Self {
         Self::default()
     }
@@ -39,8 +39,8 @@ impl RedisStreams {
         Ok(stream.entries.add(now_millis(), fields).to_string())
     }
 
-    /// `XREAD COUNT count STREAMS streams ids`: of each stream the entries behind an id, at most so many. Streams without
-    /// any are left out.
+    /// `XREAD COUNT count STREAMS streams ids`: returns up to `count` entries after the given ID
+    /// from each stream. Streams with no such entries are omitted.
     pub async fn xread(
         &self,
         streams: &[&str],
@@ -64,7 +64,7 @@ impl RedisStreams {
         Ok(read)
     }
 
-    /// `XGROUP CREATE stream group start_id`: a group to which everything behind an id is new.
+    /// `XGROUP CREATE stream group start_id`: creates a group that starts reading after `start_id`.
     pub async fn xgroup_create(&self, stream: &str, group: &str, start_id: &str) -> Result<(), RedisError> {
         let mut streams = self.lock();
         let stream = streams
@@ -78,8 +78,8 @@ impl RedisStreams {
         Ok(())
     }
 
-    /// `XREADGROUP GROUP group consumer COUNT count STREAMS stream >`: the next entries that no member of the group got so
-    /// far. They are pending for the consumer until they are acknowledged.
+    /// `XREADGROUP GROUP group consumer COUNT count STREAMS stream >`: returns entries not yet
+    /// delivered to the group. They stay pending for `consumer` until acknowledged.
     pub async fn xreadgroup(
         &self,
         group: &str,
@@ -97,7 +97,7 @@ impl RedisStreams {
         Ok(delivered)
     }
 
-    /// `XACK stream group ids`: how many of them were pending. They no longer are.
+    /// `XACK stream group ids`: acknowledges the entries and returns how many were pending.
     pub async fn xack(&self, stream: &str, group: &str, ids: &[&str]) -> Result<usize, RedisError> {
         let mut streams = self.lock();
         let Ok((_, group)) = Stream::with_group(&mut streams, stream, group) else {
@@ -110,7 +110,8 @@ impl RedisStreams {
         Ok(acknowledged)
     }
 
-    /// `XCLAIM stream group consumer 0 ids`: makes what is pending, for whomever, pending for this consumer, and returns it.
+    /// `XCLAIM stream group consumer 0 ids`: transfers the given pending entries to `consumer` and
+    /// returns them.
     pub async fn xclaim(
         &self,
         stream: &str,
@@ -130,7 +131,8 @@ impl RedisStreams {
         Ok(claimed)
     }
 
-    /// `XINFO GROUPS` and `XPENDING` in one: how far a group is, and what is pending for whom.
+    /// Combines `XINFO GROUPS` and `XPENDING`: returns the group's last delivered ID and each
+    /// consumer's pending entries.
     pub async fn xinfo_group(&self, stream: &str, group: &str) -> Result<ConsumerGroup, RedisError> {
         let mut streams = self.lock();
         let (_, state) = Stream::with_group(&mut streams, stream, group)?;

@@ -1,25 +1,25 @@
-//! What others have to know of a span to continue its trace.
+//! The span data that another service needs to continue a trace.
 
 use crate::{Span, SpanId, TraceId};
 
 /// The flag of a trace that is recorded (W3C Trace Context, "Sampled flag").
 pub(crate) const SAMPLED: u8 = 0x01;
 
-/// Where in which trace something happens, and what was decided about the trace.
+/// The IDs of a span, plus the flags and vendor state of its trace.
 #[derive(Clone, Debug)]
 pub struct SpanContext {
     /// The trace.
     pub trace_id: TraceId,
     /// The span.
     pub span_id: SpanId,
-    /// One bit each; the lowest one says that the trace is sampled.
+    /// Bit flags. The lowest bit is set if the trace is sampled.
     pub trace_flags: u8,
-    /// What vendors added, `key=value` separated by commas.
+    /// Vendor-specific data, as comma-separated `key=value` pairs.
     pub trace_state: String,
 }
 
 impl SpanContext {
-    /// A span of a trace that is sampled, and to which nobody added anything.
+    /// Creates a sampled context with an empty trace state.
     #[must_use]
     pub fn new(trace_id: TraceId, span_id: SpanId) -> Self {
         Self {
@@ -30,7 +30,7 @@ impl SpanContext {
         }
     }
 
-    /// The context of a span, with the flags and the additions that its trace came with.
+    /// Returns the context of `span`, including its inherited flags and trace state.
     #[must_use]
     pub fn from_span(span: &Span) -> Self {
         Self {

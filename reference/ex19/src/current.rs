@@ -1,7 +1,7 @@
-//! The current span of each thread: the last one that was entered and not yet left.
+//! Tracks each thread's current span: the most recently entered span that has not been exited.
 //!
-//! Guards are usually dropped in the opposite order, but nothing obliges them to be: `mem::drop`, or a guard in a structure, changes it. So what is
-//! left is taken out wherever it lies, and what lies above it stays.
+//! Guards can be dropped in any order, so a guard removes its own entry from the stack instead of
+//! popping the top one.
 
 use crate::{Span, SpanContext};
 use std::cell::RefCell;
@@ -12,7 +12,7 @@ thread_local! {
     static ENTERED: RefCell<Vec<Rc<SpanContext>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// As long as it lives, its span is entered. It stays on its thread.
+/// Keeps a span entered until dropped. Cannot be sent to another thread.
 #[must_use = "the span is left when the guard is dropped"]
 pub struct SpanGuard(Rc<SpanContext>);
 
@@ -26,7 +26,8 @@ impl SpanGuard {
 
 impl Drop for SpanGuard {
     fn drop(&mut self) {
-        // A guard may be dropped when its thread has already given up its storage; nothing is current then.
+        // During thread shutdown the thread-local may already be destroyed, leaving nothing to
+        // remove.
         let _ = ENTERED.try_with(|entered| entered.borrow_mut().retain(|entry| !Rc::ptr_eq(entry, &self.0)));
     }
 }

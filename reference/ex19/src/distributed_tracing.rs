@@ -1,44 +1,48 @@
-//! Distributed tracing as OpenTelemetry does it, in small: spans, who hears of them, where they go, and what travels along.
+//! # Complexity
 //!
-//! # The idea
-//!
-//! A *span* is one operation with its beginning and its end; the spans of one request form a tree, the *trace* (Sigelman et al.,
-//! *Dapper*, 2010, section 2). OpenTelemetry separates three things that one is tempted to mix: the *API* that makes spans, the
-//! *pipeline* that carries ended spans away, and the *context*, the few bytes that go with every call so that the next service
-//! continues the same tree. Inside a process nobody passes the context by hand: a span that was entered is the parent of what
-//! begins while it is.
-//!
-//! # The contract
-//!
-//! - [`info_span!`] and [`Tracer::start`] make a [`Span`]; [`Span::enter`] makes it the current one until its [`SpanGuard`] is dropped.
-//! - [`Layer`]s of a [`TracingSubscriber`] hear of the beginning and the end of each span of the process.
-//! - A [`TracerProvider`] hands each ended span of its tracers to each of its [`SpanExporter`]s; [`setup_tracing`] makes a usual one.
-//! - [`TraceContextPropagator`] writes a [`SpanContext`] into headers, and reads what others have written.
-//! - A [`Meter`] has [`Counter`]s and [`Histogram`]s: numbers that need no span.
-//!
-//! # Invariants
-//!
-//! - An identifier that is made here is never zero, and nobody can guess the next one.
-//! - A span ends once: the first end counts, is told to each layer once and exported once.
-//! - The decision of whoever began a trace, sampled or not, holds for everything below.
-//! - A header from outside is checked completely before any of it is believed.
-//! - A counter never becomes smaller.
-//!
-//! # Cost
-//!
-//! Ending a span takes one push behind a lock. Spans leave in batches, and no lock that an ending span needs is held meanwhile. Counting is one
-//! atomic operation; a percentile sorts all that was recorded, `O(n log n)`.
+//! Ending a span pushes it onto a locked queue. Spans are exported in batches without holding that
+//! lock. A counter update is one atomic operation. A percentile sorts all recorded values, in
+//! `O(n log n)`.
 //!
 //! # Common mistakes
 //!
-//! - Identifiers from the clock: two threads, or two machines, read the same time.
-//! - A guard that forgets the current span when it is dropped, instead of going back to the one around it.
-//! - A macro that says `Span` where it must say `$crate::Span`: it works in its own crate only.
-//! - Exporters that are kept and never called, or called twice for a span that is ended twice.
-//! - Refusing a `traceparent` of a later version: every one of them promises to begin like the first.
-//! - Starting anew whether a trace is sampled: half a trace is of no use.
+//! - Deriving IDs from the clock, which collides across threads and machines.
+//! - Clearing the current span when a guard is dropped, instead of restoring the enclosing span.
+//! - Writing `Span` instead of `$crate::Span` in a macro, which breaks it in other crates.
+//! - Never calling the exporters, or exporting a span again when it is ended twice.
+//! - Rejecting a newer `traceparent` version, although all versions start with the same fields.
+//! - Making a new sampling decision in each service, which produces incomplete traces.
 //!
 //! # Example
+//!
+//! # Contract
+//!
+//! - [`info_span!`] and [`Tracer::start`] create a [`Span`]. [`Span::enter`] makes it current until
+//!   its [`SpanGuard`] is dropped.
+//! - The [`Layer`]s of a [`TracingSubscriber`] are notified when any span in the process starts or
+//!   ends.
+//! - A [`TracerProvider`] passes its tracers' ended spans to every [`SpanExporter`].
+//!   [`setup_tracing`] builds a typical provider.
+//! - [`TraceContextPropagator`] converts a [`SpanContext`] to and from headers.
+//! - A [`Meter`] holds [`Counter`]s and [`Histogram`]s, which are independent of spans.
+//!
+//! # Invariants
+//!
+//! - Generated IDs are nonzero and unpredictable.
+//! - Only the first call to `end` notifies the layers and exports the span.
+//! - All spans of a trace inherit the root's sampling decision.
+//! - An incoming `traceparent` is fully validated before any part of it is used.
+//! - A counter never decreases.
+//!
+//! A small OpenTelemetry-style library: spans, layers, exporters and context propagation.
+//!
+//! # Overview
+//!
+//! A *span* is one timed operation. The spans of a request form a tree, the *trace* (Sigelman et
+//! al., *Dapper*, 2010, section 2). OpenTelemetry separates the *API* that creates spans, the
+//! *pipeline* that exports them, and the *context* sent with each call so that the next service can
+//! continue the trace. Within a process the context is implicit: the currently entered span is the
+//! parent of new spans.
 //!
 //! ```
 //! use ex19::{SpanContext, TraceContextPropagator, info_span, setup_tracing};
@@ -50,7 +54,7 @@
 //! let mut payment = info_span!("pay");
 //! assert_eq!(payment.parent_id, Some(order.span_id.clone()));
 //!
-//! // What goes to the bank with the call, and what the bank makes of it.
+//! // The caller injects the context into headers, and the called service extracts it.
 //! let mut headers = HashMap::new();
 //! TraceContextPropagator::new().inject(&SpanContext::from_span(&payment), &mut headers);
 //! let caller = TraceContextPropagator::new().extract(&headers).expect("it was just written");
@@ -87,11 +91,13 @@ pub use trace::Trace;
 
 #[doc(hidden)]
 pub mod macros {
-    //! What [`info_span!`](crate::info_span) expands to: a macro can call only what is public.
+    //! Support code for [`info_span!`](crate::info_span), public only so that the macro can call
+    //! it.
 
     use crate::Span;
 
-    /// A child of `parent`, or else of the current span, or else the root of a new trace.
+    /// Starts a child of `parent`, which defaults to the current span. With neither, starts a new
+    /// trace.
     #[must_use]
     pub fn span(name: &str, parent: Option<&Span>) -> Span {
         Span::below(name, parent)

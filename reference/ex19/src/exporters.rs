@@ -1,17 +1,18 @@
-//! Where spans leave the process.
+//! Span exporters.
 //!
-//! The exporters of this exercise write to standard output what those of `opentelemetry-otlp` and `opentelemetry-jaeger` would send to a
-//! collector: here it is only examined that they are called.
+//! Unlike `opentelemetry-otlp` and `opentelemetry-jaeger`, these print to standard output instead
+//! of contacting a collector. The exercise only checks that exporters are called.
 
 use crate::Span;
 use std::io::{self, Write};
 
 /// Sends spans that have ended. It gets each of them once, and may be called by several threads.
 pub trait SpanExporter: Send + Sync {
-    /// Sends some.
+    /// Exports a batch of spans.
     ///
     /// # Errors
-    /// If they could not be sent.
+    ///
+    /// Fails if the spans could not be sent.
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError>;
 }
 
@@ -25,7 +26,7 @@ impl From<io::Error> for ExportError {
     }
 }
 
-/// Writes spans, one a line, for a collector at this address.
+/// Prints one line per span, prefixed with the protocol and endpoint.
 fn write(protocol: &str, endpoint: &str, spans: &[Span]) -> Result<(), ExportError> {
     let mut out = io::stdout().lock();
     for span in spans {
@@ -40,13 +41,13 @@ fn write(protocol: &str, endpoint: &str, spans: &[Span]) -> Result<(), ExportErr
     Ok(())
 }
 
-/// For a collector that speaks OTLP, the protocol of OpenTelemetry.
+/// A simulated exporter for OTLP, the OpenTelemetry protocol.
 pub struct OtlpExporter {
     endpoint: String,
 }
 
 impl OtlpExporter {
-    /// For the collector at an address such as `http://localhost:4317`.
+    /// Creates an exporter for a collector address such as `http://localhost:4317`.
     #[must_use]
     pub fn new(endpoint: &str) -> Self {
         Self {
@@ -61,13 +62,13 @@ impl SpanExporter for OtlpExporter {
     }
 }
 
-/// For an agent of Jaeger.
+/// A simulated exporter for a Jaeger agent.
 pub struct JaegerExporter {
     agent_endpoint: String,
 }
 
 impl JaegerExporter {
-    /// For the agent at an address such as `localhost:6831`.
+    /// Creates an exporter for an agent address such as `localhost:6831`.
     #[must_use]
     pub fn new(endpoint: &str) -> Self {
         Self {

@@ -1,23 +1,23 @@
-//! The names of traces and spans: random, so that services need not ask each other.
+//! Trace and span IDs, which are random so that services need no coordination.
 //!
-//! A number is a keyed hash of a counter. The key comes from the system, once a process; no value of the counter is used twice. A clock alone
-//! gives the same number to two threads, and a counter alone to two processes.
+//! Each ID is a hash of a counter under a random per-process key. A timestamp would collide across
+//! threads, and a plain counter across processes.
 
 use std::collections::hash_map::RandomState;
 use std::hash::BuildHasher;
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The name of a trace: 32 hexadecimal digits in lower case, not all zero.
+/// A trace ID: 32 lowercase hexadecimal digits, not all zero.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TraceId(pub String);
 
-/// The name of a span within its trace: 16 such digits.
+/// A span ID: 16 lowercase hexadecimal digits, not all zero.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SpanId(pub String);
 
 impl TraceId {
-    /// A name that no other trace has.
+    /// Generates a random trace ID.
     #[must_use]
     pub fn generate() -> Self {
         Self(format!("{:016x}{:016x}", random(), random()))
@@ -25,19 +25,19 @@ impl TraceId {
 }
 
 impl SpanId {
-    /// A name that no other span has.
+    /// Generates a random span ID.
     #[must_use]
     pub fn generate() -> Self {
         Self(format!("{:016x}", random()))
     }
 }
 
-/// Any number but zero, which W3C Trace Context keeps for "none".
+/// Returns a random nonzero number. W3C Trace Context treats a zero ID as invalid.
 fn random() -> u64 {
     static KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);
     static NEXT: AtomicU64 = AtomicU64::new(0);
     loop {
-        // Only that no two callers get the same value matters, not the order among other things: `Relaxed`.
+        // `Relaxed` is enough: callers only need distinct values.
         let number = KEY.hash_one(NEXT.fetch_add(1, Ordering::Relaxed));
         if number != 0 {
             return number;

@@ -1,19 +1,20 @@
-//! Numbers about all requests together: how many there were, and how long they took.
+//! Counters and histograms.
 //!
-//! A meter finds an instrument by its name once; afterwards whoever counts touches what he counts, and no table.
+//! An instrument is looked up by name once. Updates then go through its handle without locking the
+//! meter's table.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Instruments by name: one name, one number, however often it is asked for.
+/// A registry of instruments. Lookups of the same name return handles to the same instrument.
 pub struct Meter {
     counters: Mutex<HashMap<String, Counter>>,
     histograms: Mutex<HashMap<String, Histogram>>,
 }
 
 impl Meter {
-    /// A meter without instruments. Its name is for whoever collects the numbers of a whole program, which nobody does here.
+    /// Creates an empty meter. The name is unused because metrics are not exported here.
     #[must_use]
     pub fn new(_name: &str) -> Self {
         Self {
@@ -22,13 +23,13 @@ impl Meter {
         }
     }
 
-    /// The counter of this name.
+    /// Returns the counter called `name`, creating it if needed.
     #[must_use]
     pub fn counter(&self, name: &str) -> Counter {
         lock(&self.counters).entry(name.to_owned()).or_default().clone()
     }
 
-    /// The histogram of this name.
+    /// Returns the histogram called `name`, creating it if needed.
     #[must_use]
     pub fn histogram(&self, name: &str) -> Histogram {
         lock(&self.histograms).entry(name.to_owned()).or_default().clone()
@@ -42,9 +43,10 @@ pub struct Counter {
 }
 
 impl Counter {
-    /// Adds something. Less than nothing is ignored: whoever reads a counter takes a smaller value for a restart.
+    /// Adds `value`. Negative values are ignored, because monitoring systems interpret a decrease
+    /// as a restart.
     pub async fn add(&self, value: i64) {
-        // The sum is all there is to see, so its order among other things does not matter: `Relaxed`.
+        // `Relaxed` is enough: the sum does not synchronize any other data.
         let more = |sum: i64| Some(sum.saturating_add(value.max(0)));
         let _ = self.sum.fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
     }
@@ -55,14 +57,14 @@ impl Counter {
     }
 }
 
-/// Values of which one wants to know how they are spread.
+/// Records a distribution of values.
 #[derive(Clone, Default)]
 pub struct Histogram {
     values: Arc<Mutex<Vec<f64>>>,
 }
 
 impl Histogram {
-    /// Records a value. What is not a number says nothing, and would stand nowhere in the order: it is ignored.
+    /// Records a value. NaN is ignored because it has no meaningful rank.
     pub async fn record(&self, value: f64) {
         if !value.is_nan() {
             lock(&self.values).push(value);
@@ -74,18 +76,19 @@ impl Histogram {
         lock(&self.values).clone()
     }
 
-    /// The smallest value that at least `p` percent of all do not exceed ("nearest rank"); none if there are no values.
+    /// Returns the nearest-rank percentile: the smallest value that is greater than or equal to at
+    /// least `p` percent of the values. Returns `None` if the histogram is empty.
     pub async fn percentile(&self, p: f64) -> Option<f64> {
         let mut values = self.values().await;
         values.sort_by(f64::total_cmp);
         let last = values.len().checked_sub(1)?;
-        // A float becomes an integer by saturation: below 0 is the first rank.
+        // The cast saturates, so a negative `p` selects the smallest value.
         let rank = (p * values.len() as f64 / 100.0).ceil() as usize;
         Some(values[rank.saturating_sub(1).min(last)])
     }
 }
 
-/// Locks; what is behind the locks is whole at every moment, so a panic elsewhere changes nothing.
+/// Locks `mutex`, ignoring poisoning: a panic cannot leave the data inconsistent.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

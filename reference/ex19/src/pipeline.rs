@@ -1,22 +1,23 @@
-//! The way of a span from its end to the exporters.
+//! Batches ended spans and passes them to the exporters.
 //!
-//! Two locks: `ended` for one push or one take, `exporting` while exporters work. Whoever ends a span never waits for an exporter, unless he is
-//! the one who fills a batch; whoever flushes waits for his turn, so that what others are exporting has arrived when he returns.
+//! The `ended` lock is held briefly to access the queue, and `exporting` while exporters run.
+//! Ending a span waits for exporters only when it fills a batch. A flush also waits for any export
+//! in progress, so all earlier spans are exported by the time it returns.
 
 use crate::{Span, SpanExporter};
 use std::fmt;
 use std::mem;
 use std::sync::{Mutex, MutexGuard, PoisonError, TryLockError};
 
-/// Spans that make a batch.
+/// The number of queued spans that triggers an export.
 const BATCH: usize = 256;
 
-/// What the spans of a provider share. They keep it alive, so a span may end after its provider is gone.
+/// The export queue of a provider. Spans hold an `Arc` to it, so they can outlive the provider.
 pub(crate) struct Pipeline {
     exporters: Vec<Box<dyn SpanExporter>>,
-    /// Spans that wait.
+    /// Ended spans that are not yet exported.
     ended: Mutex<Vec<Span>>,
-    /// Held by who exports.
+    /// Held for the duration of an export.
     exporting: Mutex<()>,
 }
 
@@ -29,7 +30,7 @@ impl Pipeline {
         }
     }
 
-    /// Takes a span that has ended.
+    /// Queues an ended span, and exports the batch if it is full.
     pub(crate) fn accept(&self, span: Span) {
         let waiting = {
             let mut ended = lock(&self.ended);
@@ -40,19 +41,19 @@ impl Pipeline {
             match self.exporting.try_lock() {
                 Ok(turn) => self.export(turn),
                 Err(TryLockError::Poisoned(turn)) => self.export(turn.into_inner()),
-                // Whoever is at it, or the next one, takes it along.
+                // An export is in progress. Either it or the next one will include this span.
                 Err(TryLockError::WouldBlock) => {}
             }
         }
     }
 
-    /// Exports all that waits.
+    /// Exports all queued spans.
     pub(crate) fn flush(&self) {
         self.export(lock(&self.exporting));
     }
 
-    /// Hands what waits to each exporter. What one cannot send is lost for it alone: telling about the work must not stop the work, nor fill
-    /// the memory while a collector is down.
+    /// Passes the queued spans to each exporter. Failures are ignored and not retried, so that a
+    /// collector outage cannot stall the application or exhaust its memory.
     fn export(&self, _turn: MutexGuard<'_, ()>) {
         let batch = mem::take(&mut *lock(&self.ended));
         if batch.is_empty() {
@@ -65,7 +66,7 @@ impl Pipeline {
 }
 
 impl Drop for Pipeline {
-    /// Provider and spans are gone: nobody else will flush.
+    /// Exports the remaining spans once the provider and all its open spans are dropped.
     fn drop(&mut self) {
         self.flush();
     }
@@ -77,7 +78,7 @@ impl fmt::Debug for Pipeline {
     }
 }
 
-/// Locks, also after a panic of an exporter: the lists behind the locks are whole at every moment.
+/// Locks `mutex`, ignoring poisoning: an exporter panic cannot leave the queue inconsistent.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,12 +1,12 @@
-//! How a context travels: the headers of W3C Trace Context.
+//! Context propagation through W3C Trace Context headers.
 //!
 //! ```text
 //! traceparent: 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01
 //!       version  trace-id                         parent-id        trace-flags
 //! ```
 //!
-//! Section "Versioning of traceparent" of the standard: every version after 00 begins with these four fields and goes on, if at all, behind another
-//! `-`. That is how a service understands a caller that is newer than itself.
+//! Versions after 00 start with the same four fields and may add more after another `-` (section
+//! "Versioning of traceparent"). This lets a service parse headers from newer callers.
 
 use crate::context::SAMPLED;
 use crate::{SpanContext, SpanId, TraceId};
@@ -20,13 +20,14 @@ const TRACESTATE: &str = "tracestate";
 pub struct TraceContextPropagator;
 
 impl TraceContextPropagator {
-    /// It has no state.
+    /// Creates a propagator.
     #[must_use]
     pub fn new() -> Self {
         Self
     }
 
-    /// Writes a context into headers. An older `tracestate` there belongs to another trace.
+    /// Writes `ctx` into the headers. Any existing `tracestate` belongs to another trace, so it is
+    /// replaced or removed.
     pub fn inject(&self, ctx: &SpanContext, carrier: &mut HashMap<String, String>) {
         let (trace, span, flags) = (&ctx.trace_id.0, &ctx.span_id.0, ctx.trace_flags);
         carrier.insert(TRACEPARENT.to_owned(), format!("00-{trace}-{span}-{flags:02x}"));
@@ -37,7 +38,7 @@ impl TraceContextPropagator {
         }
     }
 
-    /// The context that headers carry: none without a `traceparent` that is good in every part.
+    /// Reads a context from the headers. Returns `None` if `traceparent` is missing or invalid.
     #[must_use]
     pub fn extract(&self, carrier: &HashMap<String, String>) -> Option<SpanContext> {
         let mut fields = carrier.get(TRACEPARENT)?.splitn(5, '-');
@@ -46,21 +47,21 @@ impl TraceContextPropagator {
         let span_id = digits(fields.next()?, 16).filter(|id| !is_zero(id))?;
         let flags = u8::from_str_radix(digits(fields.next()?, 2)?, 16).ok()?;
         let goes_on = fields.next().is_some();
-        // Version ff will never be; 00 has four fields and no more.
+        // Version ff is forbidden, and version 00 has exactly four fields.
         if version == "ff" || (version == "00" && goes_on) {
             return None;
         }
         Some(SpanContext {
             trace_id: TraceId(trace_id.to_owned()),
             span_id: SpanId(span_id.to_owned()),
-            // Bits that this version does not know are not passed on.
+            // Unknown flag bits are not propagated.
             trace_flags: flags & SAMPLED,
             trace_state: carrier.get(TRACESTATE).cloned().unwrap_or_default(),
         })
     }
 }
 
-/// The field, if it is so many hexadecimal digits; the standard knows no upper case.
+/// Returns `field` if it is exactly `count` hexadecimal digits. The standard requires lowercase.
 fn digits(field: &str, count: usize) -> Option<&str> {
     let is_digit = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     (field.len() == count && field.bytes().all(is_digit)).then_some(field)

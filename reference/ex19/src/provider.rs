@@ -1,4 +1,4 @@
-//! Who makes spans that are exported.
+//! Tracers and their provider, which connects spans to exporters.
 
 use crate::pipeline::Pipeline;
 use crate::{OtlpExporter, Span, SpanContext, SpanExporter, current};
@@ -8,12 +8,12 @@ use std::sync::Arc;
 /// Makes tracers whose spans all go to the same exporters.
 pub struct TracerProvider {
     pipeline: Arc<Pipeline>,
-    /// What every span says of itself, whoever starts it.
+    /// Attributes added to every span from this provider.
     attributes: HashMap<String, String>,
 }
 
 impl TracerProvider {
-    /// Says where the spans go, one exporter after the other.
+    /// Returns a builder with no exporters.
     #[must_use]
     pub fn builder() -> TracerProviderBuilder {
         TracerProviderBuilder {
@@ -22,7 +22,7 @@ impl TracerProvider {
         }
     }
 
-    /// A tracer for the part of the program that has this name.
+    /// Creates a tracer for the component called `name`.
     #[must_use]
     pub fn tracer(&self, name: &str) -> Tracer<'_> {
         Tracer {
@@ -31,34 +31,34 @@ impl TracerProvider {
         }
     }
 
-    /// Returns when each span that had ended before is with the exporters.
+    /// Blocks until all spans ended so far have been passed to the exporters.
     pub fn force_flush(&self) {
         self.pipeline.flush();
     }
 }
 
-/// A provider in the making.
+/// A builder for [`TracerProvider`].
 pub struct TracerProviderBuilder {
     exporters: Vec<Box<dyn SpanExporter>>,
     attributes: HashMap<String, String>,
 }
 
 impl TracerProviderBuilder {
-    /// One more exporter: each gets all spans.
+    /// Adds an exporter. Every exporter receives all spans.
     #[must_use]
     pub fn with_exporter(mut self, exporter: impl SpanExporter + 'static) -> Self {
         self.exporters.push(Box::new(exporter));
         self
     }
 
-    /// The service that all this is about, by the name that OpenTelemetry's conventions give it.
+    /// Sets the standard `service.name` attribute on all spans.
     fn with_service_name(mut self, service_name: &str) -> Self {
         self.attributes
             .insert("service.name".to_owned(), service_name.to_owned());
         self
     }
 
-    /// The provider.
+    /// Builds the provider.
     #[must_use]
     pub fn build(self) -> TracerProvider {
         TracerProvider {
@@ -75,13 +75,13 @@ pub struct Tracer<'a> {
 }
 
 impl Tracer<'_> {
-    /// A span below the current one, or the root of a new trace.
+    /// Starts a child of the current span, or a new trace if there is none.
     #[must_use]
     pub fn start(&self, name: &str) -> Span {
         self.start_below(name, current::context())
     }
 
-    /// A span below one of another service, whatever is current here.
+    /// Starts a child of the remote span `ctx`, ignoring the current span.
     #[must_use]
     pub fn start_with_context(&self, name: &str, ctx: &SpanContext) -> Span {
         self.start_below(name, Some(ctx.clone()))
@@ -94,7 +94,7 @@ impl Tracer<'_> {
     }
 }
 
-/// What a service usually needs: a provider that exports by OTLP, and whose spans tell whose they are.
+/// Builds a provider that exports over OTLP and tags its spans with `service_name`.
 #[must_use]
 pub fn setup_tracing(service_name: &str, otlp_endpoint: &str) -> TracerProvider {
     TracerProvider::builder()

@@ -1,4 +1,4 @@
-//! Spans: operations with a beginning, an end, and what is known about them.
+//! Spans: timed operations with attributes, events and a status.
 
 use crate::context::SAMPLED;
 use crate::pipeline::Pipeline;
@@ -7,59 +7,60 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// One operation.
+/// One timed operation in a trace.
 #[derive(Clone, Debug)]
 pub struct Span {
     /// The trace that it belongs to.
     pub trace_id: TraceId,
-    /// Its own name in the trace.
+    /// The ID of this span.
     pub span_id: SpanId,
-    /// The span that caused it; none for the root of a trace.
+    /// The parent's ID, or `None` for a root span.
     pub parent_id: Option<SpanId>,
-    /// What is done.
+    /// The operation name.
     pub name: String,
     /// When it began.
     pub start_time: Instant,
     /// When it ended, if it has.
     pub end_time: Option<Instant>,
-    /// What is known about it.
+    /// Key-value metadata about the operation.
     pub attributes: HashMap<String, String>,
-    /// What happened meanwhile, in order.
+    /// Events recorded during the span, oldest first.
     pub events: Vec<SpanEvent>,
-    /// How it went.
+    /// The outcome of the operation.
     pub status: SpanStatus,
-    /// What the trace came with, for whoever continues it.
+    /// Flags inherited from the parent and passed on to children, like `trace_state`.
     pub(crate) trace_flags: u8,
     pub(crate) trace_state: String,
-    /// Where it goes when it ends. Gone afterwards: a span ends once.
+    /// The pipeline that exports this span. Cleared when the span ends.
     pub(crate) pipeline: Option<Arc<Pipeline>>,
 }
 
 /// Something that happened during a span.
 #[derive(Clone, Debug)]
 pub struct SpanEvent {
-    /// What.
+    /// The event name.
     pub name: String,
-    /// When.
+    /// The time of the event.
     pub timestamp: Instant,
-    /// What is known about it.
+    /// Key-value metadata about the event.
     pub attributes: HashMap<String, String>,
 }
 
-/// How an operation went.
+/// The outcome of an operation.
 #[derive(Clone, Debug, Default)]
 pub enum SpanStatus {
-    /// Nobody said.
+    /// No status was set.
     #[default]
     Unset,
-    /// Well.
+    /// The operation succeeded.
     Ok,
-    /// Not well, and why.
+    /// The operation failed with this message.
     Error(String),
 }
 
 impl Span {
-    /// A span of a trace, caused by another one or by nobody. Only the names of both are known, so the trace counts as sampled.
+    /// Starts a span in the given trace. The IDs carry no sampling decision, so the span is marked
+    /// as sampled.
     #[must_use]
     pub fn new(name: &str, trace_id: TraceId, parent_id: Option<SpanId>) -> Self {
         let span = Self::silent(name, trace_id, parent_id);
@@ -67,13 +68,15 @@ impl Span {
         span
     }
 
-    /// What `info_span!` makes: a child of `parent`, or else of the current span, or else the root of a new trace.
+    /// Implements `info_span!`: starts a child of `parent`, which defaults to the current span.
+    /// With neither, starts a new trace.
     pub(crate) fn below(name: &str, parent: Option<&Span>) -> Self {
         let parent = parent.map(SpanContext::from_span).or_else(current::context);
         Self::start(name, parent, HashMap::new(), None)
     }
 
-    /// A span below another one or the root of a new trace, that goes through a pipeline when it ends.
+    /// Starts a child of `parent`, or a new trace. The span is sent to `pipeline`, if any, when it
+    /// ends.
     pub(crate) fn start(
         name: &str,
         parent: Option<SpanContext>,
@@ -97,7 +100,7 @@ impl Span {
         span
     }
 
-    /// A span that nobody has heard of yet.
+    /// Builds a span without notifying the layers.
     fn silent(name: &str, trace_id: TraceId, parent_id: Option<SpanId>) -> Self {
         Self {
             trace_id,
@@ -115,17 +118,18 @@ impl Span {
         }
     }
 
-    /// Makes it the current span of this thread until the guard is dropped: what begins meanwhile is its child.
+    /// Makes this the thread's current span, and so the parent of new spans, until the guard is
+    /// dropped.
     pub fn enter(&self) -> SpanGuard {
         SpanGuard::enter(self)
     }
 
-    /// Says something about it, in place of what was said under this key.
+    /// Sets an attribute, replacing any previous value.
     pub fn set_attribute(&mut self, key: &str, value: &str) {
         self.attributes.insert(key.to_owned(), value.to_owned());
     }
 
-    /// Something happens.
+    /// Records an event at the current time.
     pub fn add_event(&mut self, name: &str) {
         self.events.push(SpanEvent {
             name: name.to_owned(),
@@ -134,19 +138,20 @@ impl Span {
         });
     }
 
-    /// Says how it went.
+    /// Sets the outcome of the operation.
     pub fn set_status(&mut self, status: SpanStatus) {
         self.status = status;
     }
 
-    /// Ends it, unless it has ended: the layers hear of it, and it goes on its way to the exporters.
+    /// Ends the span, notifies the layers and, if it is sampled, queues it for export. Later calls
+    /// do nothing.
     pub fn end(&mut self) {
         if self.end_time.is_some() {
             return;
         }
         self.end_time = Some(Instant::now());
         subscriber::closed(self);
-        // Taken out first: what waits in the pipeline must not keep the pipeline alive.
+        // Take the pipeline before cloning, or the queued span would form an `Arc` cycle with it.
         if let Some(pipeline) = self.pipeline.take()
             && self.trace_flags & SAMPLED != 0
         {
@@ -161,7 +166,8 @@ impl Span {
     }
 }
 
-/// A span: `info_span!("name")` below the current one, if there is one, and `info_span!("name", parent)` below another.
+/// Starts a span. `info_span!("name")` uses the current span, if any, as the parent.
+/// `info_span!("name", parent)` uses the given span.
 #[macro_export]
 macro_rules! info_span {
     ($name:expr) => {

@@ -1,43 +1,44 @@
-//! Who hears of spans: the layers of the process's subscriber.
+//! The global subscriber, whose layers observe all spans.
 
 use crate::Span;
 use std::io::{self, Write};
 use std::sync::{Arc, PoisonError, RwLock};
 
-/// Hears of each span twice.
+/// An observer that is notified when spans start and end.
 pub trait Layer: Send + Sync {
-    /// A span has begun.
+    /// Called when a span starts.
     fn on_new_span(&self, span: &Span);
-    /// It has ended; how long it took is known.
+    /// Called when a span has ended and its duration is available.
     fn on_close(&self, span: &Span);
 }
 
 type Layers = Vec<Box<dyn Layer>>;
 
-/// The layers of this process. In an `Arc`, so that no lock is held while a layer works: it may make spans of its own.
+/// The global layers. The `Arc` lets callers release the lock before running a layer, which may
+/// itself create spans.
 static INSTALLED: RwLock<Option<Arc<Layers>>> = RwLock::new(None);
 
-/// Layers that are not yet at work.
+/// A set of layers to install with [`init`](Self::init).
 #[derive(Default)]
 pub struct TracingSubscriber {
     layers: Layers,
 }
 
 impl TracingSubscriber {
-    /// Without layers.
+    /// Creates a subscriber with no layers.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// One more layer.
+    /// Adds a layer.
     #[must_use]
     pub fn with_layer(mut self, layer: impl Layer + 'static) -> Self {
         self.layers.push(Box::new(layer));
         self
     }
 
-    /// Puts the layers to work for the whole process, in place of those of an earlier subscriber.
+    /// Installs the layers for the whole process, replacing any previous subscriber.
     pub fn init(self) {
         let layers = Some(Arc::new(self.layers));
         *INSTALLED.write().unwrap_or_else(PoisonError::into_inner) = layers;
@@ -48,27 +49,27 @@ fn installed() -> Option<Arc<Layers>> {
     INSTALLED.read().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
-/// Tells all layers of a new span.
+/// Notifies all layers that `span` has started.
 pub(crate) fn opened(span: &Span) {
     for layer in installed().iter().flat_map(|layers| layers.iter()) {
         layer.on_new_span(span);
     }
 }
 
-/// Tells all layers of a span that has ended.
+/// Notifies all layers that `span` has ended.
 pub(crate) fn closed(span: &Span) {
     for layer in installed().iter().flat_map(|layers| layers.iter()) {
         layer.on_close(span);
     }
 }
 
-/// Writes what it hears to standard output, for who wants to watch.
+/// A layer that logs the start and end of each span to standard output.
 pub struct OpenTelemetryLayer {
     tracer_name: String,
 }
 
 impl OpenTelemetryLayer {
-    /// A layer that begins its lines with this name.
+    /// Creates a layer that prefixes its lines with `tracer_name`.
     #[must_use]
     pub fn new(tracer_name: &str) -> Self {
         Self {
@@ -77,7 +78,7 @@ impl OpenTelemetryLayer {
     }
 }
 
-/// Not by `println!`, which panics when nobody reads any more: watching must not stop what is watched.
+/// Ignores write errors. `println!` would panic on a closed pipe and crash the traced program.
 impl Layer for OpenTelemetryLayer {
     fn on_new_span(&self, span: &Span) {
         let _ = writeln!(io::stdout(), "[{}] {} begins", self.tracer_name, span.name);

@@ -1,11 +1,11 @@
-//! A trace as one sees it afterwards: all of its spans.
+//! A trace as a collection of recorded spans.
 
 use crate::{Span, TraceId};
 
 /// The spans of one request.
 #[derive(Clone, Debug)]
 pub struct Trace {
-    /// Its name, which each of its spans has.
+    /// The ID shared by all spans of the trace.
     pub trace_id: TraceId,
     /// Its spans, in the order in which they arrived.
     pub spans: Vec<Span>,
@@ -25,7 +25,7 @@ impl Trace {
         }
     }
 
-    /// The span that nobody caused. It ends last, so it need not come first.
+    /// Returns the span with no parent. It usually ends last, so it need not be first in `spans`.
     #[must_use]
     pub fn root_span(&self) -> Option<&Span> {
         self.spans.iter().find(|span| span.parent_id.is_none())

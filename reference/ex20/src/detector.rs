@@ -1,24 +1,24 @@
-//! Finding out that a node has stopped, by its silence.
+//! Heartbeat-based failure detection.
 
 use std::time::{Duration, Instant};
 
-/// Takes a node for dead when it was silent for too long.
+/// Considers a node dead when it has sent no heartbeat for too long.
 ///
-/// In an asynchronous network silence proves nothing: a detector of this kind is only *eventually* right (Chandra and
-/// Toueg, *Unreliable Failure Detectors for Reliable Distributed Systems*, 1996). Patience trades the time until a dead
-/// node is noticed for the number of living ones that are buried.
+/// In an asynchronous network a slow node looks like a dead one, so such a detector is at best
+/// *eventually* accurate (Chandra and Toueg, *Unreliable Failure Detectors for Reliable Distributed
+/// Systems*, 1996). A longer timeout gives fewer false positives but slower detection.
 #[derive(Debug)]
 pub struct FailureDetector {
-    /// A node that was heard of less than this ago is alive.
+    /// The minimum time without a heartbeat before a node is considered dead.
     pub timeout: Duration,
-    /// How often a living node says so.
+    /// The expected time between heartbeats.
     pub heartbeat_interval: Duration,
-    /// How many heartbeats have to be missing.
+    /// The minimum number of missed heartbeats before a node is considered dead.
     pub suspicion_threshold: u32,
 }
 
 impl FailureDetector {
-    /// A detector that misses three heartbeats in `timeout_ms`.
+    /// Creates a detector with a threshold of three heartbeats, spaced `timeout_ms / 3` apart.
     pub fn new(timeout_ms: u64) -> Self {
         Self {
             timeout: Duration::from_millis(timeout_ms),
@@ -27,12 +27,12 @@ impl FailureDetector {
         }
     }
 
-    /// Whether a node whose last heartbeat came then is taken for alive. All nodes have the same limit.
+    /// Returns whether `last_heartbeat` is recent enough. The same limit applies to all nodes.
     pub async fn is_node_alive(&self, _node_id: &str, last_heartbeat: Instant) -> bool {
         last_heartbeat.elapsed() < self.patience()
     }
 
-    /// The silence that is too long.
+    /// Returns the time without a heartbeat after which a node is considered dead.
     fn patience(&self) -> Duration {
         let missed = self.heartbeat_interval.saturating_mul(self.suspicion_threshold);
         self.timeout.max(missed)

@@ -1,33 +1,35 @@
-//! How parts of a system fail.
+//! Failure models.
 
-/// A failure, and whom it concerns.
+/// A kind of failure and the nodes it affects.
 #[derive(Debug, Clone)]
 pub enum FailureMode {
-    /// These nodes stop while the others go on.
+    /// These nodes stop while the others keep running.
     Partial(Vec<String>),
-    /// A node behaves arbitrarily (Lamport, Shostak and Pease, *The Byzantine Generals Problem*, 1982).
+    /// A node behaves arbitrarily (Lamport, Shostak and Pease, *The Byzantine Generals Problem*,
+    /// 1982).
     Byzantine {
-        /// Which node.
+        /// The faulty node.
         node_id: String,
-        /// What it does.
+        /// How the node misbehaves.
         behavior: ByzantineBehavior,
     },
-    /// A node stops for good, and others can find out (Schlichting and Schneider, *Fail-Stop Processors*, 1983).
+    /// A node stops permanently and detectably (Schlichting and Schneider, *Fail-Stop Processors*,
+    /// 1983).
     FailStop {
-        /// Which node.
+        /// The stopped node.
         node_id: String,
     },
 }
 
-/// What a Byzantine node does.
+/// The ways in which a Byzantine node can misbehave.
 #[derive(Debug, Clone)]
 pub enum ByzantineBehavior {
-    /// It lies.
+    /// Sends incorrect data.
     SendWrongData,
-    /// It tells each a different story.
+    /// Sends contradictory messages to different peers.
     SendConflictingMessages,
-    /// It answers some and not others.
+    /// Responds to some peers only.
     SelectivelyRespond,
-    /// It pretends to be another.
+    /// Pretends to be another node.
     Impersonate,
 }

@@ -1,20 +1,20 @@
-//! Why one distributes, what makes it hard, and what one wrongly believes.
+//! Motivations, challenges and fallacies of distributed computing.
 
-/// Reasons to distribute.
+/// Reasons to build a distributed system.
 pub mod distribution_reasons {
     /// More machines carry more load.
     pub const SCALABILITY: &str = "more nodes carry more load";
-    /// The service outlives its machines.
+    /// The service keeps running when a machine fails.
     pub const AVAILABILITY: &str = "the service survives the failure of a node";
-    /// The speed of light is a limit.
+    /// Servers close to users respond faster.
     pub const LATENCY: &str = "users are served from a place near them";
-    /// Laws bind data to places.
+    /// Regulations may restrict where data is stored.
     pub const DATA_LOCALITY: &str = "data stay where the law wants them";
-    /// What is dear is bought once.
+    /// Several users can share an expensive resource.
     pub const RESOURCE_SHARING: &str = "what is expensive is shared";
 }
 
-/// What makes distributed systems hard.
+/// The problems that a distributed system must handle.
 #[derive(Debug, Clone)]
 pub enum DistributedChallenge {
     /// Some nodes cannot reach some others.
@@ -33,7 +33,8 @@ pub enum DistributedChallenge {
     MessageDuplication,
 }
 
-/// The eight fallacies of distributed computing: each function is named after the belief and says what is true.
+/// The eight fallacies of distributed computing. Each function is named after a fallacy and returns
+/// its rebuttal.
 #[derive(Debug)]
 pub struct Fallacies;
 

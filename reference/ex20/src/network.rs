@@ -1,4 +1,4 @@
-//! A network on which messages are lost, cut off and late.
+//! A simulated network with message loss, partitions and latency.
 
 use rand::Rng;
 use std::time::Duration;
@@ -6,31 +6,31 @@ use std::time::Duration;
 /// Simulates an unreliable network. Rates are probabilities, from 0 to 1.
 #[derive(Debug)]
 pub struct NetworkSimulator {
-    /// How many messages are lost.
+    /// The probability that a message is lost.
     pub packet_loss_rate: f64,
-    /// The least that a message takes. If it is more than the most, the two bounds are exchanged.
+    /// The minimum latency. If it exceeds the maximum, the two are swapped.
     pub min_latency_ms: u64,
-    /// The most that a message takes.
+    /// The maximum latency, inclusive.
     pub max_latency_ms: u64,
-    /// How many of the messages that are not lost meet a partition.
+    /// The probability that a message that was not lost is blocked by a partition.
     pub partition_probability: f64,
 }
 
 /// Why a message did not arrive.
 #[derive(Debug)]
 pub enum NetworkError {
-    /// It was lost.
+    /// The network dropped the message.
     PacketLost,
-    /// It was not there in time.
+    /// The message did not arrive in time.
     Timeout,
-    /// There is no way between the two nodes.
+    /// A partition separates the two nodes.
     Partitioned,
-    /// Nobody listens there.
+    /// The sender or receiver is unknown or has failed.
     ConnectionRefused,
 }
 
 impl NetworkSimulator {
-    /// The network of the fallacies: nothing is lost, nothing takes time.
+    /// Creates a network with no loss, partitions or latency.
     pub fn reliable() -> Self {
         Self {
             packet_loss_rate: 0.0,
@@ -40,7 +40,7 @@ impl NetworkSimulator {
         }
     }
 
-    /// A bad day: a message in ten is lost, one in twenty of the others cut off, the rest takes up to half a second.
+    /// Creates a network with 10% loss, 5% partition probability and 10 to 500 ms of latency.
     pub fn unreliable() -> Self {
         Self {
             packet_loss_rate: 0.1,
@@ -52,13 +52,14 @@ impl NetworkSimulator {
 
     /// Sends a message; returns it when it has arrived.
     pub async fn send_message<T>(&self, msg: T) -> Result<T, NetworkError> {
-        // All draws are made in there: a generator that lives until the `.await` would tie the future to its thread.
+        // `draw` owns the random generator. Holding it across the `.await` would make the future
+        // `!Send`.
         let latency = self.draw()?;
         tokio::time::sleep(latency).await;
         Ok(msg)
     }
 
-    /// Sends a message and waits for it until `limit` has passed.
+    /// Sends a message, failing with `Timeout` if it takes longer than `limit`.
     pub async fn send_with_timeout<T>(&self, msg: T, limit: Duration) -> Result<T, NetworkError> {
         match tokio::time::timeout(limit, self.send_message(msg)).await {
             Ok(sent) => sent,
@@ -66,7 +67,7 @@ impl NetworkSimulator {
         }
     }
 
-    /// What becomes of one message: an error, or how long it takes.
+    /// Randomly picks the outcome for one message: its latency or an error.
     fn draw(&self) -> Result<Duration, NetworkError> {
         let mut rng = rand::thread_rng();
         if rng.r#gen::<f64>() < self.packet_loss_rate {

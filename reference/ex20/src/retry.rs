@@ -1,18 +1,18 @@
-//! Trying again, ever more slowly.
+//! Retries with exponential backoff and jitter.
 
 use std::future::Future;
 use std::pin::Pin;
 use std::time::Duration;
 
-/// The longest wait, but for the jitter: beyond it, doubling only makes the caller wait for a service that is back.
+/// The maximum backoff before jitter. It limits how long a caller waits after the service recovers.
 const LONGEST: Duration = Duration::from_secs(60);
 
 /// Handles partial failures by trying again.
 #[derive(Debug)]
 pub struct PartialFailureHandler {
-    /// How often the operation is called at most. It is called once in any case: without a call there is no answer.
+    /// The maximum number of attempts, including the first. 0 is treated as 1.
     pub retry_count: u32,
-    /// The wait after the first failure; it doubles with each.
+    /// The delay after the first failure. It doubles with each further failure.
     pub backoff_base_ms: u64,
 }
 
@@ -23,7 +23,7 @@ impl Default for PartialFailureHandler {
 }
 
 impl PartialFailureHandler {
-    /// Three calls, a tenth of a second after the first.
+    /// Creates a handler with three attempts and an initial backoff of 100 ms.
     pub fn new() -> Self {
         Self {
             retry_count: 3,
@@ -31,7 +31,7 @@ impl PartialFailureHandler {
         }
     }
 
-    /// Calls until it succeeds or `retry_count` calls have failed; the error is the last one.
+    /// Calls `f` until it succeeds. Returns the last error after `retry_count` failed attempts.
     pub async fn with_retry<F, T, E>(&self, mut f: F) -> Result<T, E>
     where
         F: FnMut() -> Pin<Box<dyn Future<Output = Result<T, E>> + Send>>,
@@ -42,18 +42,18 @@ impl PartialFailureHandler {
                 Err(_) => tokio::time::sleep(jittered(self.backoff(failed))).await,
             }
         }
-        // Nothing comes after the last call, so nothing is waited for.
+        // The last attempt is outside the loop because no delay follows it.
         f().await
     }
 
-    /// The wait after one more than `failed` failures, without jitter.
+    /// Returns the delay after attempt number `failed` (counted from 0), without jitter.
     fn backoff(&self, failed: u32) -> Duration {
         let factor = 2_u64.saturating_pow(failed);
         LONGEST.min(Duration::from_millis(self.backoff_base_ms.saturating_mul(factor)))
     }
 }
 
-/// Adds up to half: clients that failed together must not come back together.
+/// Adds up to 50% at random, so that clients that failed together do not retry together.
 fn jittered(wait: Duration) -> Duration {
     wait + wait.mul_f64(rand::random::<f64>() / 2.0)
 }

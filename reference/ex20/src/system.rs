@@ -8,36 +8,37 @@ use crate::network::{NetworkError, NetworkSimulator};
 pub struct DistributedSystem {
     /// The computers.
     pub nodes: Vec<Node>,
-    /// What is between them.
+    /// The network that connects the nodes.
     pub network: NetworkSimulator,
 }
 
 /// A computer.
 #[derive(Debug)]
 pub struct Node {
-    /// Its name.
+    /// The node ID.
     pub id: String,
-    /// How it does.
+    /// The node's health.
     pub state: NodeState,
 }
 
-/// How a node does.
+/// The health of a node.
 #[derive(Clone, Debug, PartialEq)]
 pub enum NodeState {
-    /// Well.
+    /// The node works normally.
     Healthy,
-    /// It answers, but not always as it should.
+    /// The node responds, but not always correctly.
     Degraded,
-    /// It has stopped.
+    /// The node has stopped.
     Failed,
-    /// It runs, and nobody can reach it.
+    /// The node is running but unreachable.
     Partitioned,
 }
 
 impl DistributedSystem {
-    /// Makes a failure happen to the nodes that it names; nodes that do not exist are passed over.
+    /// Applies a failure to the nodes it names, ignoring unknown ones.
     ///
-    /// What stops does not recover. A Byzantine node still answers: nobody can tell it from one that is merely slow.
+    /// Stopped nodes never recover. A Byzantine failure marks a healthy node as `Degraded`, because
+    /// the node still responds.
     pub fn inject(&mut self, failure: &FailureMode) {
         match failure {
             FailureMode::Partial(names) => names.iter().for_each(|name| self.stop(name)),
@@ -51,7 +52,8 @@ impl DistributedSystem {
         }
     }
 
-    /// Sends a message from a node to another; the states of these two decide whether the network sees it at all.
+    /// Sends a message over the network. Fails immediately if either node is unknown, failed or
+    /// partitioned.
     pub async fn send<T>(&self, from: &str, to: &str, msg: T) -> Result<T, NetworkError> {
         let ends = [self.state(from), self.state(to)];
         if ends.iter().any(|state| matches!(state, None | Some(NodeState::Failed))) {

@@ -1,12 +1,13 @@
-//! Why a cluster refuses a write.
+//! Replication errors.
 
-/// What went wrong.
+/// The reason why a write failed.
 #[derive(Debug)]
 pub enum ReplicationError {
     /// There is no leader to write to, or none of this name.
     NoLeader,
-    /// Too few nodes can confirm it.
+    /// Too few nodes are available to acknowledge the write.
     QuorumNotReached,
-    /// Two values of a key exclude each other. The resolvers of this crate settle every conflict, so none of them says this.
+    /// Two values of a key conflict. Never returned by this crate, whose resolvers handle every
+    /// conflict.
     ConflictDetected,
 }

@@ -1,4 +1,4 @@
-//! Leaderless replication: a client writes to many nodes and reads from many, enough that some are the same.
+//! Leaderless replication with overlapping read and write quorums.
 
 mod hints;
 
@@ -13,35 +13,36 @@ pub use hints::HintedWrite;
 use crate::ReplicationError;
 use crate::value::{VersionedValue, keep_newest};
 
-/// A node like all others.
+/// A replica in a leaderless cluster.
 #[derive(Clone, Debug)]
 pub struct QuorumNode {
-    /// Its name.
+    /// The node ID.
     pub id: String,
-    /// What it holds.
+    /// The node's copy of the data.
     pub data: Arc<RwLock<HashMap<String, VersionedValue>>>,
-    /// Whether it answers.
+    /// Whether the node is reachable.
     pub available: bool,
-    /// What it keeps for nodes that do not.
+    /// Writes stored on behalf of unavailable nodes.
     pub hints: Arc<RwLock<Vec<HintedWrite>>>,
 }
 
-/// `N` nodes, of which `R` answer a read and `W` confirm a write.
+/// A cluster of `N` nodes with read quorum `R` and write quorum `W`.
 #[derive(Debug)]
 pub struct LeaderlessCluster {
     nodes: RwLock<Vec<QuorumNode>>,
     pub(crate) read_quorum: usize,
     pub(crate) write_quorum: usize,
-    /// The version of the last write. Here all clients share a counter; where they cannot, clocks or version vectors take its
-    /// place (Dynamo, section 4.4).
+    /// The version of the last write. All clients share this counter. Real systems use clocks or
+    /// version vectors instead (Dynamo, section 4.4).
     version: AtomicU64,
 }
 
 impl LeaderlessCluster {
-    /// A cluster for `n` nodes, none of which is there yet.
+    /// Creates an empty cluster configured for `n` nodes.
     ///
     /// # Panics
-    /// If a read and a write could miss each other, `r + w <= n`, or if there cannot be so many answers.
+    ///
+    /// Panics if the quorums need not overlap (`r + w <= n`), or if `r` or `w` exceeds `n`.
     pub fn new(n: usize, r: usize, w: usize) -> Self {
         assert!(
             r <= n && w <= n,
@@ -56,17 +57,17 @@ impl LeaderlessCluster {
         }
     }
 
-    /// How many nodes answer a read, `R`.
+    /// Returns `R`, the number of nodes that must answer a read.
     pub fn read_quorum(&self) -> usize {
         self.read_quorum
     }
 
-    /// How many nodes confirm a write, `W`.
+    /// Returns `W`, the number of nodes that must acknowledge a write.
     pub fn write_quorum(&self) -> usize {
         self.write_quorum
     }
 
-    /// Adds a node that is there and holds nothing.
+    /// Adds an available node with no data.
     pub async fn add_node(&self, id: &str) {
         self.nodes.write().await.push(QuorumNode {
             id: id.to_owned(),
@@ -76,8 +77,8 @@ impl LeaderlessCluster {
         });
     }
 
-    /// Says whether a node answers from now on. One that comes back gets the hints that were kept for it, and gives those that
-    /// it kept.
+    /// Marks a node as available or not. A recovering node receives the hints stored for it and
+    /// delivers those it stored for others.
     pub async fn set_available(&self, id: &str, available: bool) {
         let mut nodes = self.nodes.write().await;
         if let Some(node) = nodes.iter_mut().find(|node| node.id == id) {
@@ -86,15 +87,15 @@ impl LeaderlessCluster {
         hints::hand_over(&nodes).await;
     }
 
-    /// The nodes as they are now.
+    /// Returns the current nodes.
     pub async fn nodes(&self) -> Vec<QuorumNode> {
         self.nodes.read().await.clone()
     }
 
-    /// Writes to every node that answers.
+    /// Writes to every available node. Fails only if there is none.
     ///
-    /// If they are fewer than `W`, the quorum is a sloppy one: hints stand for the nodes that are away, and a read may miss the
-    /// write until they are back.
+    /// With fewer than `W` available, this uses a sloppy quorum: it stores hints for the
+    /// unavailable nodes, and reads may miss the write until those recover.
     pub async fn write(&self, key: String, value: String) -> Result<(), ReplicationError> {
         let nodes = self.nodes.read().await;
         let present = nodes.iter().filter(|node| node.available).count();
@@ -112,8 +113,8 @@ impl LeaderlessCluster {
         Ok(())
     }
 
-    /// The newest value among the nodes that answer; none if they are fewer than `R`. Nodes that hold an older one, or none, get
-    /// it on the way: that is read repair.
+    /// Returns the newest value on the available nodes, and copies it to those that lack it (read
+    /// repair). Returns `None` if the key is absent or fewer than `R` nodes are available.
     pub async fn read(&self, key: &str) -> Option<String> {
         let nodes = self.nodes.read().await;
         let present: Vec<&QuorumNode> = nodes.iter().filter(|node| node.available).collect();
@@ -133,9 +134,9 @@ impl LeaderlessCluster {
         Some(newest.value)
     }
 
-    /// Has the nodes that answer compare all that they hold, after which each has the newest value of every key.
+    /// Synchronizes the available nodes so that each has the newest value of every key.
     ///
-    /// Real systems compare trees of hashes first, and exchange only what differs (Dynamo, section 4.7).
+    /// Real systems compare Merkle trees and exchange only the differences (Dynamo, section 4.7).
     pub async fn anti_entropy(&self) {
         let nodes = self.nodes.read().await;
         let present = || nodes.iter().filter(|node| node.available);
@@ -154,7 +155,7 @@ impl LeaderlessCluster {
     }
 }
 
-/// The newer one of what is known and what a node holds.
+/// Returns the value with the higher version, preferring `known` on a tie.
 fn newer(known: Option<VersionedValue>, held: &VersionedValue) -> VersionedValue {
     match known {
         Some(known) if known.version >= held.version => known,

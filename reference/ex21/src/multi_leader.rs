@@ -1,4 +1,4 @@
-//! Multi-leader replication: every region has a leader that takes writes at once, and they agree later.
+//! Multi-leader replication: each region's leader accepts writes locally and synchronizes later.
 
 mod conflict;
 
@@ -15,11 +15,11 @@ use crate::ReplicationError;
 /// A leader of a region.
 #[derive(Clone, Debug)]
 pub struct LeaderNode {
-    /// Its name.
+    /// The node ID.
     pub id: String,
-    /// What it holds.
+    /// The leader's copy of the data.
     pub data: Arc<RwLock<HashMap<String, ConflictableValue>>>,
-    /// Where it is.
+    /// The region that the leader serves.
     pub region: String,
 }
 
@@ -30,11 +30,12 @@ pub struct MultiLeaderCluster {
     members: RwLock<Members>,
 }
 
-/// The leaders, and what they agreed on last.
+/// The leaders and their last common state.
 #[derive(Debug, Default)]
 struct Members {
     leaders: Vec<LeaderNode>,
-    /// What all leaders held after the last replication. Whoever holds another version of a key has written it since.
+    /// The state after the last replication. A leader with a different version of a key has written
+    /// that key since.
     agreed: HashMap<String, ConflictableValue>,
 }
 
@@ -47,7 +48,7 @@ impl MultiLeaderCluster {
         }
     }
 
-    /// Adds a leader, which begins with what the others agreed on.
+    /// Adds a leader, initialized with the state after the last replication.
     pub async fn add_leader(&self, id: &str, region: &str) {
         let mut members = self.members.write().await;
         let data = members.agreed.clone();
@@ -58,12 +59,12 @@ impl MultiLeaderCluster {
         });
     }
 
-    /// The leaders as they are now.
+    /// Returns the current leaders.
     pub async fn leaders(&self) -> Vec<LeaderNode> {
         self.members.read().await.leaders.clone()
     }
 
-    /// Writes to one leader. The others hear of it when they replicate.
+    /// Writes to one leader. The others receive the write on the next call to `replicate`.
     pub async fn write(&self, leader: &str, key: String, value: String) -> Result<(), ReplicationError> {
         let members = self.members.read().await;
         let leader = members.leaders.iter().find(|node| node.id == leader);
@@ -80,10 +81,11 @@ impl MultiLeaderCluster {
         Ok(())
     }
 
-    /// Has all leaders exchange what they wrote, after which they hold the same.
+    /// Synchronizes all leaders so that they hold the same data.
     ///
-    /// It is a three-way merge: what only one leader changed since the last time replaces what was there, and only what several
-    /// changed is a conflict (Kleppmann, *Designing Data-Intensive Applications*, 2017, chapter 5, "Handling Write Conflicts").
+    /// This is a three-way merge against the last common state: a key conflicts only if several
+    /// leaders changed it (Kleppmann, *Designing Data-Intensive Applications*, 2017, chapter 5,
+    /// "Handling Write Conflicts").
     pub async fn replicate(&self) {
         let mut members = self.members.write().await;
         let mut changes: HashMap<String, ConflictableValue> = HashMap::new();
@@ -109,7 +111,7 @@ impl MultiLeaderCluster {
         }
     }
 
-    /// What stays of two values of a key.
+    /// Resolves two conflicting values with the cluster's resolver.
     pub fn resolve_conflict(&self, v1: &ConflictableValue, v2: &ConflictableValue) -> ConflictableValue {
         self.conflict_resolver.resolve(v1, v2)
     }

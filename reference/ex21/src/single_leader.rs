@@ -14,17 +14,17 @@ pub use node::ReplicaNode;
 use crate::ReplicationError;
 use crate::value::{VersionedValue, keep_newest};
 
-/// How many followers must have a write before it is confirmed (Kleppmann, *Designing Data-Intensive Applications*, 2017,
-/// chapter 5, "Synchronous Versus Asynchronous Replication").
+/// How many followers must have a write before it is confirmed (Kleppmann, *Designing
+/// Data-Intensive Applications*, 2017, chapter 5, "Synchronous Versus Asynchronous Replication").
 #[derive(Clone, Debug)]
 pub enum ReplicationMode {
-    /// All of them: none is ever behind a confirmed write, and the slowest sets the pace.
+    /// Waits for all followers, so the slowest one determines write latency.
     Synchronous,
-    /// None: a write is as fast as the leader, and may be lost with it.
+    /// Waits for no follower. A confirmed write can be lost if the leader fails.
     Asynchronous,
-    /// So many, whichever are the first.
+    /// Waits for the first `min_acks` followers.
     SemiSynchronous {
-        /// How many followers confirm.
+        /// The number of acknowledgements required.
         min_acks: usize,
     },
 }
@@ -36,13 +36,14 @@ pub struct SingleLeaderCluster {
     members: RwLock<Members>,
 }
 
-/// Who is there. One lock for all of it: who leads and what was written cannot disagree.
+/// Cluster state, kept under one lock so that leadership and versions stay consistent.
 #[derive(Debug, Default)]
 struct Members {
     replicas: BTreeMap<String, Replica>,
-    /// The version of the last write. It outlives leaders, as the term does that real systems put in front of their versions
-    /// (Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm*, 2014, section 5.1): what an old leader had
-    /// under way never looks newer than what the next one writes.
+    /// The version of the last write. It keeps increasing across elections, so an old leader's
+    /// in-flight writes never override those of its successor. Real systems use terms for this
+    /// (Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm*, 2014, section
+    /// 5.1).
     version: u64,
 }
 
@@ -65,8 +66,8 @@ impl SingleLeaderCluster {
         }
     }
 
-    /// Adds a follower that is `replication_lag` milliseconds behind. It gets what the leader holds; if it is there already,
-    /// nothing happens.
+    /// Adds a follower with a lag of `replication_lag` milliseconds and sends it the leader's data.
+    /// Does nothing if `id` already exists.
     pub async fn add_node(&self, id: &str, replication_lag: u64) {
         let mut members = self.members.write().await;
         if members.replicas.contains_key(id) {
@@ -79,28 +80,28 @@ impl SingleLeaderCluster {
         members.replicas.insert(id.to_owned(), replica);
     }
 
-    /// Takes a node out for good. If it led, nobody does until the next election.
+    /// Removes a node. Removing the leader leaves the cluster without one until the next election.
     pub async fn remove_node(&self, id: &str) {
         self.members.write().await.replicas.remove(id);
     }
 
-    /// Changes how many milliseconds what is sent to a node takes from now on.
+    /// Sets a node's replication lag for future writes, in milliseconds.
     pub async fn set_lag(&self, id: &str, replication_lag: u64) {
         if let Some(replica) = self.members.write().await.replicas.get_mut(id) {
             replica.node.replication_lag = replication_lag;
         }
     }
 
-    /// The nodes as they are now.
+    /// Returns the current nodes.
     pub async fn nodes(&self) -> Vec<ReplicaNode> {
         let members = self.members.read().await;
         members.replicas.values().map(|replica| replica.node.clone()).collect()
     }
 
-    /// Has the node lead that has the newest write, and says which one it is.
+    /// Elects the node with the newest write and returns its ID, or `None` if the cluster is empty.
     ///
-    /// Followers apply writes in order, so that node has all that any other has: nothing is lost that one of them confirmed. A
-    /// leader that is well has the newest write itself, and stays.
+    /// Followers apply writes in order, so that node has every write that any other has. An
+    /// existing leader is always re-elected.
     pub async fn elect_leader(&self) -> Option<String> {
         let mut members = self.members.write().await;
         let mut best = None;
@@ -121,18 +122,19 @@ impl SingleLeaderCluster {
         Some(elected)
     }
 
-    /// Writes to the leader, and returns when as many followers have the write as the mode demands. If there are too few of
-    /// them nothing is written.
+    /// Writes to the leader and waits for the acknowledgements that the replication mode requires.
+    /// Fails without writing if there is no leader or there are too few followers.
     pub async fn write(&self, key: String, value: String) -> Result<(), ReplicationError> {
         let (needed, mut acks) = self.send(key, value).await?;
-        // The members are unlocked: others read and write while this write is confirmed.
+        // The lock is released by now, so waiting does not block other reads and writes.
         for _ in 0..needed {
             acks.recv().await.ok_or(ReplicationError::QuorumNotReached)?;
         }
         Ok(())
     }
 
-    /// Applies a write to the leader and sends it to all followers; how many of them must confirm, and where they do.
+    /// Applies a write on the leader and sends it to all followers. Returns the number of
+    /// acknowledgements required and the channel on which they arrive.
     async fn send(&self, key: String, value: String) -> Result<(usize, UnboundedReceiver<()>), ReplicationError> {
         let mut members = self.members.write().await;
         let version = members.version + 1;
@@ -156,7 +158,7 @@ impl SingleLeaderCluster {
         Ok((needed, acks))
     }
 
-    /// What the leader holds: the last write, also if no follower has it yet.
+    /// Reads the latest value from the leader, even if no follower has it yet.
     pub async fn read_from_leader(&self, key: &str) -> Option<String> {
         let members = self.members.read().await;
         let data = members.leader()?.node.data.read().await;

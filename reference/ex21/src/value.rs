@@ -1,4 +1,4 @@
-//! A value with its version, and the rule by which every replica takes one: the newest version stays.
+//! Versioned values. Replicas always keep the highest version.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -6,14 +6,14 @@ use std::sync::Arc;
 use chrono::{DateTime, Utc};
 use tokio::sync::RwLock;
 
-/// What was written to a key, and which of its writes it was.
+/// A value with its version and write time.
 #[derive(Clone, Debug)]
 pub struct VersionedValue {
-    /// What was written.
+    /// The written value.
     pub value: String,
-    /// Larger than that of every write of this key before.
+    /// The version, greater than that of all earlier writes to the key.
     pub version: u64,
-    /// When it was written: for people. Nothing is decided by it.
+    /// The time of the write. It is informational and not used for ordering.
     pub timestamp: DateTime<Utc>,
 }
 
@@ -28,11 +28,11 @@ impl VersionedValue {
     }
 }
 
-/// What a replica holds.
+/// A replica's shared key-value store.
 pub(crate) type Data = Arc<RwLock<HashMap<String, VersionedValue>>>;
 
-/// Has a replica take a value, unless it holds that version or a newer one. So it does not matter how often, how late and in
-/// which order a value arrives.
+/// Stores `value` unless the replica has the same or a newer version. This makes duplicated,
+/// delayed and reordered deliveries harmless.
 pub(crate) async fn keep_newest(data: &Data, key: &str, value: &VersionedValue) {
     let mut data = data.write().await;
     if data.get(key).is_none_or(|held| held.version < value.version) {

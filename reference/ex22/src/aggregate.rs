@@ -1,4 +1,4 @@
-//! The average of a cluster, without anybody who adds up.
+//! Decentralized computation of a cluster-wide average.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -6,14 +6,15 @@ use tokio::sync::{RwLock, RwLockWriteGuard};
 
 /// A node that takes part in computing an average.
 ///
-/// Each node holds a share of two sums, of the values and of the weights. Exchanges move shares about and lose none, so that the
-/// quotient of the shares tends to the quotient of the sums (Kempe, Dobra and Gehrke, *Gossip-Based Computation of Aggregate
-/// Information*, 2003, section 2; the exchange that averages both sides is that of Jelasity, Montresor and Babaoglu 2005).
+/// Each node holds a share of the total value and of the total weight. Exchanges preserve both
+/// totals, so each node's `estimate / weight` converges to the average (Kempe, Dobra and Gehrke,
+/// *Gossip-Based Computation of Aggregate Information*, 2003, section 2; pairwise averaging is from
+/// Jelasity, Montresor and Babaoglu 2005).
 #[derive(Debug)]
 pub struct AggregateGossip {
-    /// Its name.
+    /// The node ID.
     pub node_id: String,
-    /// What this node itself brings in.
+    /// This node's input to the average.
     pub local_value: Arc<RwLock<f64>>,
     /// Its share of the sum of all values.
     pub estimate: Arc<RwLock<f64>>,
@@ -21,14 +22,14 @@ pub struct AggregateGossip {
     pub weight: Arc<RwLock<f64>>,
 }
 
-/// Both shares of a node, locked.
+/// Write guards for a node's estimate and weight.
 struct Shares<'a> {
     estimate: RwLockWriteGuard<'a, f64>,
     weight: RwLockWriteGuard<'a, f64>,
 }
 
 impl AggregateGossip {
-    /// A node with a value, of weight 1.
+    /// Creates a node with the given value and weight 1.
     pub fn new(node_id: String, initial_value: f64) -> Self {
         Self {
             node_id,
@@ -38,9 +39,9 @@ impl AggregateGossip {
         }
     }
 
-    /// Gives both nodes the mean of what they have.
+    /// Averages the estimates and the weights of the two nodes.
     pub async fn exchange(&self, peer: &AggregateGossip) {
-        // Everybody locks in the order of addresses: no two exchanges can wait for each other, nor can a ring of them.
+        // Lock in memory address order so that concurrent exchanges cannot deadlock.
         let (first, second) = match Arc::as_ptr(&self.estimate).cmp(&Arc::as_ptr(&peer.estimate)) {
             Ordering::Less => (self, peer),
             Ordering::Equal => return,
@@ -53,15 +54,16 @@ impl AggregateGossip {
         (*first.weight, *second.weight) = (weight, weight);
     }
 
-    /// What this node takes for the average of the cluster; 0 as long as it has heard of no weight.
+    /// Returns this node's estimate of the cluster average, or 0 if it has no weight.
     pub async fn cluster_average(&self) -> f64 {
-        // Both at once: the estimate from before an exchange does not go with the weight from after it.
+        // Hold both locks so that no exchange can happen between the two reads.
         let estimate = self.estimate.read().await;
         let weight = self.weight.read().await;
         if *weight > 0.0 { *estimate / *weight } else { 0.0 }
     }
 
-    /// Changes what this node brings in. The difference is added to its share, wherever the old value has got to by now.
+    /// Changes this node's input. Only the difference is added to the estimate, because the old
+    /// value may already have spread to other nodes.
     pub async fn set_local_value(&self, value: f64) {
         let mut local = self.local_value.write().await;
         *self.estimate.write().await += value - *local;

@@ -1,4 +1,4 @@
-//! What nodes write down about themselves, and all others read.
+//! Per-node key-value state, replicated by gossip.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -9,31 +9,32 @@ use tokio::sync::RwLock;
 pub struct ChitchatCluster {
     /// The name of this node.
     pub node_id: String,
-    /// What it knows.
+    /// This node's copy of the cluster state.
     pub state: Arc<RwLock<ClusterState>>,
 }
 
-/// What is known of all nodes.
+/// The last known state of every node.
 #[derive(Clone, Debug, Default)]
 pub struct ClusterState {
-    /// By name.
+    /// Node states by node ID.
     pub nodes: HashMap<String, NodeState>,
 }
 
-/// What a node has written down about itself.
+/// The key-value pairs published by one node.
 #[derive(Clone, Debug)]
 pub struct NodeState {
-    /// Its name.
+    /// The node ID.
     pub id: String,
-    /// What it has written.
+    /// The published keys and values.
     pub key_values: HashMap<String, String>,
-    /// How often it has written. One writer makes one line of versions, so that a number is enough to compare them (van Renesse et al.,
-    /// *Efficient Reconciliation and Flow Control for Anti-Entropy Protocols*, 2008, section 2).
+    /// Incremented on each write. Only the owning node writes, so one counter orders all its states
+    /// (van Renesse et al., *Efficient Reconciliation and Flow Control for Anti-Entropy Protocols*,
+    /// 2008, section 2).
     pub version: u64,
 }
 
 impl ChitchatCluster {
-    /// A node that knows itself.
+    /// Creates a view that contains only this node.
     pub fn new(node_id: String) -> Self {
         let own = NodeState {
             id: node_id.clone(),
@@ -47,7 +48,7 @@ impl ChitchatCluster {
         }
     }
 
-    /// What this node has written.
+    /// Returns this node's own state.
     pub async fn self_node_state(&self) -> Option<NodeState> {
         self.state.read().await.nodes.get(&self.node_id).cloned()
     }
@@ -61,18 +62,19 @@ impl ChitchatCluster {
         }
     }
 
-    /// What is known of each node.
+    /// Returns the last known state of every node.
     pub async fn node_states(&self) -> HashMap<String, NodeState> {
         self.state.read().await.nodes.clone()
     }
 
-    /// Takes over what another node knows better.
+    /// Merges in the node states that are unknown here or have a higher version.
     pub async fn merge(&self, other_state: &ClusterState) {
         let mut state = self.state.write().await;
         for (id, heard) in &other_state.nodes {
             match state.nodes.get_mut(id) {
                 Some(known) if known.version >= heard.version => {}
-                // An earlier life of this node has written more often: its keys are gone, its versions must not come back.
+                // The peer has our state from before a restart. Jump past its version so that our
+                // current state replaces it.
                 Some(own) if *id == self.node_id => own.version = heard.version + 1,
                 _ => {
                     state.nodes.insert(id.clone(), heard.clone());

@@ -1,15 +1,16 @@
-//! Noticing that a member has fallen silent.
+//! Heartbeat-based failure detection.
 
 use crate::member::MemberState;
 use crate::protocol::GossipProtocol;
 use std::time::Duration;
 
 impl GossipProtocol {
-    /// Suspects the members whose heartbeat has not grown for `timeout`, and gives up those of twice that silence.
+    /// Marks a member `Suspect` after `timeout` without a new heartbeat, and `Dead` after twice
+    /// that.
     ///
-    /// Van Renesse, Minsky and Hayden, *A Gossip-Style Failure Detection Service* (1998), section 3: a heartbeat reaches everybody by
-    /// way of others, so a node need not be spoken to in order to be known alive; and who is given up is not forgotten at
-    /// once, or old news would bring it back.
+    /// Heartbeats spread by gossip, so no direct contact is needed. Dead members stay in the list
+    /// so that stale gossip cannot add them again (van Renesse, Minsky and Hayden, *A Gossip-Style
+    /// Failure Detection Service*, 1998, section 3).
     pub async fn detect_failures(&self, timeout: Duration) {
         let now = self.now();
         let timeout = timeout.as_millis() as u64;
@@ -23,7 +24,7 @@ impl GossipProtocol {
             } else {
                 MemberState::Alive
             };
-            // Silence makes nobody better than others say.
+            // Keep a worse state reported by a peer. Only a new heartbeat can clear it.
             member.state = member.state.max(judged);
         }
     }

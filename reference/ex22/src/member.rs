@@ -1,46 +1,48 @@
-//! What is known of a member, and which of two stories about it is right.
+//! Membership records and the rule for choosing between two of them.
 
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 
-/// What a node knows of a member.
+/// One node's record of a cluster member.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct MemberInfo {
-    /// Its name.
+    /// The member's node ID.
     pub id: String,
-    /// Where it listens.
+    /// The member's network address.
     pub address: String,
-    /// How it does.
+    /// The member's health.
     pub state: MemberState,
-    /// How often it has said that it is alive.
+    /// A counter that the member increments to show that it is alive.
     pub heartbeat: u64,
-    /// What it says of itself.
+    /// Key-value data published by the member.
     pub metadata: HashMap<String, String>,
-    /// When its heartbeat grew last, in milliseconds on the clock of whoever holds this: it means nothing to others.
+    /// The time of the last heartbeat increase, in milliseconds on the local node's clock. Not
+    /// comparable across nodes.
     pub last_seen: u64,
 }
 
-/// How a member does, from good to bad.
+/// The health of a member, ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum MemberState {
-    /// It was heard of in time.
+    /// The member has a recent heartbeat.
     Alive,
-    /// It has been silent for a while.
+    /// No new heartbeat arrived within the timeout.
     Suspect,
-    /// It has been silent for too long.
+    /// No new heartbeat arrived within twice the timeout.
     Dead,
 }
 
 impl MemberInfo {
-    /// Whether this is right rather than what was known: it is of a later heartbeat, or of the same one and worse.
+    /// Returns whether this record replaces `known`: it has a higher heartbeat, or the same
+    /// heartbeat and a worse state.
     ///
-    /// Heartbeats alone would not do. A member that fell silent has no new one, so whoever suspects it repeats the last (SWIM has
-    /// the same rule for its incarnations: Das, Gupta and Motivala 2002, section 4.2).
+    /// The tie-break lets suspicions spread, since a failed member's heartbeat no longer changes.
+    /// SWIM does the same with incarnation numbers (Das, Gupta and Motivala 2002, section 4.2).
     pub(crate) fn supersedes(&self, known: &Self) -> bool {
         (self.heartbeat, self.state) > (known.heartbeat, known.state)
     }
 
-    /// Whether two nodes that hold these know the same. Each has its own clock.
+    /// Returns whether two records of a member match, ignoring the node-local `last_seen`.
     pub(crate) fn says_what(&self, other: &Self) -> bool {
         self.heartbeat == other.heartbeat
             && self.state == other.state

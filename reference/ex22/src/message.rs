@@ -1,28 +1,28 @@
-//! What nodes say to each other.
+//! Gossip modes and messages.
 
 use crate::member::MemberInfo;
 use serde::{Deserialize, Serialize};
 
-/// Who learns something in a round.
+/// The direction in which state flows in a gossip round.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GossipMode {
-    /// The others: fast while few know.
+    /// Sends state to peers. Most effective while few nodes have an update.
     Push,
-    /// Oneself: fast when most know.
+    /// Requests state from peers. Most effective once most nodes have an update.
     Pull,
-    /// Both, for one message more.
+    /// Sends state and receives the peer's state in reply.
     PushPull,
 }
 
 /// A message between nodes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum GossipMessage {
-    /// This is what I know.
+    /// Carries the sender's member list.
     Push(Vec<MemberInfo>),
-    /// What do you know?
+    /// Requests the receiver's member list.
     Pull,
-    /// This is what I know. What do you?
+    /// Carries the sender's member list and requests the receiver's.
     PushPull(Vec<MemberInfo>),
-    /// Thanks.
+    /// Acknowledges a message.
     Ack,
 }

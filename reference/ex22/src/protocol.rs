@@ -1,4 +1,4 @@
-//! The members of a cluster, found by gossip.
+//! Gossip-based cluster membership.
 
 use crate::member::{MemberInfo, MemberState};
 use crate::message::{GossipMessage, GossipMode};
@@ -9,25 +9,25 @@ use std::time::Duration;
 use tokio::sync::RwLock;
 use tokio::time::Instant;
 
-/// A node that gossips about members. It opens no connection: messages are given to it and taken from it.
+/// A node in the membership protocol. It does no I/O: the caller delivers its messages.
 #[derive(Debug)]
 pub struct GossipProtocol {
-    /// Its name.
+    /// The node ID.
     pub node_id: String,
-    /// Whom it knows, itself included once it is announced.
+    /// Known members by ID, including this node after `announce`.
     pub members: Arc<RwLock<HashMap<String, MemberInfo>>>,
-    /// How often a round should be made.
+    /// The intended time between gossip rounds.
     pub gossip_interval: Duration,
-    /// To how many others a round speaks.
+    /// The maximum number of peers contacted per round.
     pub fanout: usize,
-    /// What a round says.
+    /// The kind of message sent in each round.
     pub mode: GossipMode,
-    /// When its clock began.
+    /// The zero point of this node's clock.
     origin: Instant,
 }
 
 impl GossipProtocol {
-    /// A node that knows nobody, with a round a second to three others.
+    /// Creates a node with no known members, a one-second interval and a fanout of 3.
     pub fn new(node_id: String, mode: GossipMode) -> Self {
         Self {
             node_id,
@@ -39,7 +39,8 @@ impl GossipProtocol {
         }
     }
 
-    /// Says where this node is to be found. The heartbeat goes on, or nobody would believe a new address.
+    /// Publishes this node's address. The heartbeat is incremented, not reset, so that peers accept
+    /// the new record.
     pub async fn announce(&self, address: String) {
         let last_seen = self.now();
         let mut members = self.members.write().await;
@@ -55,7 +56,7 @@ impl GossipProtocol {
         members.insert(self.node_id.clone(), info);
     }
 
-    /// Takes a message, and gives the answer.
+    /// Handles a message and returns the reply.
     pub async fn handle_data(&self, data: GossipMessage) -> GossipMessage {
         match data {
             GossipMessage::Push(news) => {
@@ -71,12 +72,12 @@ impl GossipProtocol {
         }
     }
 
-    /// All that are known, whatever became of them.
+    /// Returns all known members, including suspect and dead ones.
     pub async fn members(&self) -> Vec<MemberInfo> {
         self.members.read().await.values().cloned().collect()
     }
 
-    /// Draws up to `fanout` others that are alive.
+    /// Picks up to `fanout` live peers at random.
     pub async fn select_peers(&self) -> Vec<MemberInfo> {
         let members = self.members.read().await;
         let others: Vec<&MemberInfo> = members
@@ -87,7 +88,8 @@ impl GossipProtocol {
         drawn.map(|peer| MemberInfo::clone(peer)).collect()
     }
 
-    /// Makes a round: a heartbeat, and a message to each of some peers.
+    /// Runs a round: increments the heartbeat and returns the selected peers with a message for
+    /// each.
     pub async fn gossip_to_peers(&self) -> Vec<(MemberInfo, GossipMessage)> {
         self.beat().await;
         let peers = self.select_peers().await;
@@ -100,22 +102,22 @@ impl GossipProtocol {
         peers.into_iter().map(|peer| (peer, message())).collect()
     }
 
-    /// Makes a round, and keeps to itself for whom the messages are.
+    /// Like [`gossip_to_peers`](Self::gossip_to_peers), but returns only the messages.
     pub async fn gossip_round(&self) -> Vec<GossipMessage> {
         let round = self.gossip_to_peers().await;
         round.into_iter().map(|(_, message)| message).collect()
     }
 
-    /// Whether another node knows the same of the same members.
+    /// Returns whether both nodes have the same member records, ignoring `last_seen`.
     pub async fn check_convergence(&self, other: &GossipProtocol) -> bool {
-        // A copy, so that no lock is held while the other one is waited for.
+        // Clone so that our lock is released before we wait for the other node's lock.
         let ours = self.members.read().await.clone();
         let theirs = other.members.read().await;
         let agree = |info: &MemberInfo| theirs.get(&info.id).is_some_and(|other| info.says_what(other));
         ours.len() == theirs.len() && ours.values().all(agree)
     }
 
-    /// Says once more that this node is alive.
+    /// Increments this node's heartbeat.
     async fn beat(&self) {
         let now = self.now();
         if let Some(own) = self.members.write().await.get_mut(&self.node_id) {
@@ -124,7 +126,7 @@ impl GossipProtocol {
         }
     }
 
-    /// Takes over what is newer than what was known.
+    /// Merges in the records that are new or supersede the local ones.
     async fn merge(&self, incoming: Vec<MemberInfo>) {
         let now = self.now();
         let mut members = self.members.write().await;
@@ -132,7 +134,8 @@ impl GossipProtocol {
             let known = members.get_mut(&news.id);
             match known {
                 Some(known) if !news.supersedes(known) => {}
-                // An accusation, or what an earlier life of this node has left behind: only a later heartbeat refutes it.
+                // The record suspects this node or predates its restart. Refute it with a higher
+                // heartbeat.
                 Some(own) if own.id == self.node_id => own.heartbeat = news.heartbeat + 1,
                 Some(known) => {
                     news.last_seen = if news.heartbeat > known.heartbeat {
@@ -150,7 +153,7 @@ impl GossipProtocol {
         }
     }
 
-    /// Milliseconds on this node's clock, which never goes back.
+    /// Returns the milliseconds since this node was created, from a monotonic clock.
     pub(crate) fn now(&self) -> u64 {
         self.origin.elapsed().as_millis() as u64
     }

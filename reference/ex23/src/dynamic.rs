@@ -3,30 +3,31 @@
 /// A range of keys.
 #[derive(Debug, Clone)]
 pub struct DynamicPartition {
-    /// Its number, which no other partition has.
+    /// The unique partition ID.
     pub id: u32,
-    /// Its first key.
+    /// The first key of the range.
     pub range_start: i64,
-    /// Its last key. It belongs to the partition: otherwise `i64::MAX` would belong to none.
+    /// The last key of the range. It is inclusive so that `i64::MAX` can be covered.
     pub range_end: i64,
-    /// How much is in it.
+    /// The amount of data in the partition.
     pub size: usize,
-    /// Where it is.
+    /// The node that hosts the partition.
     pub node: String,
 }
 
-/// All keys, cut into ranges.
+/// Divides the `i64` key space into ranges that can split and merge.
 pub struct DynamicPartitionScheme {
-    /// In the order of their ranges: neighbours are next to each other, and each begins behind the last key of the one before it.
+    /// Sorted by range, with no gaps or overlaps.
     pub(crate) partitions: Vec<DynamicPartition>,
     split_threshold: usize,
     merge_threshold: usize,
-    /// The number of the next new partition. The length would not do: it comes back after a merge.
+    /// The next unused ID. Using `partitions.len()` would produce duplicates after a merge.
     next_id: u32,
 }
 
 impl DynamicPartitionScheme {
-    /// One partition with all keys, number 0 on `node-0`. It splits from `split_threshold` on, and merges below `merge_threshold`.
+    /// Creates partition 0 on `node-0`, covering all keys. Partitions can split at a size of
+    /// `split_threshold` or more, and merge below `merge_threshold`.
     #[must_use]
     pub fn new(split_threshold: usize, merge_threshold: usize) -> Self {
         let all = DynamicPartition {
@@ -50,17 +51,17 @@ impl DynamicPartitionScheme {
         self.partitions.clone()
     }
 
-    /// The number of the partition of a key.
+    /// Returns the ID of the partition that contains `key`.
     #[must_use]
     pub fn partition_for(&self, key: i64) -> u32 {
         let behind = self
             .partitions
             .partition_point(|partition| partition.range_start <= key);
-        // The first range begins at the least key.
+        // The first range starts at `i64::MIN`, so `behind` is at least 1.
         self.partitions[behind - 1].id
     }
 
-    /// Notes how much is in a partition.
+    /// Records the size of a partition. Unknown IDs are ignored.
     pub fn set_size(&mut self, partition_id: u32, size: usize) {
         if let Some(at) = self.position(partition_id) {
             self.partitions[at].size = size;
@@ -73,8 +74,8 @@ impl DynamicPartitionScheme {
             .position(|partition| partition.id == partition_id)
     }
 
-    /// Splits a partition in the middle if it is large enough and has more than one key; the number of the new one, which stays on the same
-    /// node until it is moved.
+    /// Splits a partition in half if it is large enough and covers more than one key. Returns the
+    /// ID of the new upper half, which stays on the same node.
     pub fn maybe_split(&mut self, partition_id: u32) -> Option<u32> {
         let at = self.position(partition_id)?;
         let left = &mut self.partitions[at];
@@ -84,19 +85,19 @@ impl DynamicPartitionScheme {
         }
         let mut right = left.clone();
         right.id = self.next_id;
-        // Half the way from the start: `(start + end) / 2` overflows.
+        // Add half the width, because `(start + end) / 2` can overflow.
         left.range_end = left.range_start.wrapping_add_unsigned(width / 2);
         right.range_start = left.range_end + 1;
         left.size /= 2;
-        // What is not on the left: halving twice would lose one of an odd number.
+        // Subtract instead of halving, so that an odd size does not lose an entry.
         right.size -= left.size;
         self.partitions.insert(at + 1, right);
         self.next_id += 1;
         Some(self.next_id - 1)
     }
 
-    /// Merges a partition that is small into the smaller one of its neighbours; whether it did. It does not if the two would have to split
-    /// again.
+    /// Merges an undersized partition into its smaller neighbour, unless the result would reach the
+    /// split threshold. Returns whether it merged.
     pub fn maybe_merge(&mut self, partition_id: u32) -> bool {
         let Some(at) = self.position(partition_id) else {
             return false;
@@ -117,7 +118,7 @@ impl DynamicPartitionScheme {
             return false;
         };
         let small = self.partitions[at].clone();
-        // The neighbour keeps its number and its node: the smaller part is what moves.
+        // The neighbour keeps its ID and node, so only the undersized partition's data moves.
         let merged = &mut self.partitions[neighbour];
         merged.range_start = merged.range_start.min(small.range_start);
         merged.range_end = merged.range_end.max(small.range_end);

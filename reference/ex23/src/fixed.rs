@@ -1,4 +1,4 @@
-//! Partitions whose number never changes. Many more of them than nodes are made at the start; later, whole partitions move.
+//! A fixed number of partitions, usually far more than nodes. Rebalancing moves whole partitions.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ pub struct FixedPartitionScheme {
 }
 
 impl FixedPartitionScheme {
-    /// So many partitions, none of them on a node yet.
+    /// Creates `num_partitions` unassigned partitions.
     #[must_use]
     pub fn new(num_partitions: u32) -> Self {
         Self {
@@ -18,14 +18,15 @@ impl FixedPartitionScheme {
         }
     }
 
-    /// Puts a partition on a node, in place of the one that had it. There are no others than those made at the start.
+    /// Assigns a partition to `node`, replacing any previous assignment. Out-of-range IDs are
+    /// ignored.
     pub fn assign_partition(&mut self, partition: u32, node: String) {
         if partition < self.num_partitions {
             self.nodes.insert(partition, node);
         }
     }
 
-    /// The node of a partition.
+    /// Returns the node assigned to `partition`, if any.
     #[must_use]
     pub fn get_node(&self, partition: u32) -> Option<&String> {
         self.nodes.get(&partition)

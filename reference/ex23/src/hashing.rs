@@ -1,12 +1,13 @@
-//! Hashing that stays the same: in every process, and with every compiler.
+//! Hashing that is stable across processes and compiler versions.
 //!
-//! The number of a partition is written to disk with its data. `std`'s `RandomState` differs from process to process, and its
-//! `DefaultHasher` may differ from release to release.
+//! Partition IDs are persisted with the data, so the hash must never change. `RandomState` differs
+//! between processes, and `DefaultHasher` may differ between Rust releases.
 
-/// FNV-1a (G. Fowler, L. C. Noll, K.-P. Vo), then the finalizer of A. Appleby's MurmurHash3.
+/// Applies FNV-1a (G. Fowler, L. C. Noll, K.-P. Vo), then the finalizer of A. Appleby's
+/// MurmurHash3.
 ///
-/// FNV alone is not enough here: its lowest bits depend on the lowest bits of each byte only, and a remainder by 2, 4 or 8 looks at
-/// nothing else.
+/// FNV's low bits depend only on the low bits of each byte, so on its own it distributes poorly
+/// modulo 2, 4 or 8.
 pub(crate) fn hash(bytes: &[u8]) -> u64 {
     mix(fnv(bytes))
 }
@@ -17,24 +18,24 @@ fn fnv(bytes: &[u8]) -> u64 {
     })
 }
 
-/// Has every bit depend on every bit.
+/// Makes every output bit depend on every input bit.
 fn mix(mut hash: u64) -> u64 {
     hash = (hash ^ (hash >> 33)).wrapping_mul(0xff51_afd7_ed55_8ccd);
     hash = (hash ^ (hash >> 33)).wrapping_mul(0xc4ce_b9fe_1a85_ec53);
     hash ^ (hash >> 33)
 }
 
-/// A circle of hashes on which every partition has many places; a key belongs to the next place.
+/// A consistent hash ring. A key belongs to the partition of the next virtual node on the ring.
 ///
-/// The places of a partition depend on its number alone. So one partition more takes over what lies before its own places, and nothing
-/// else moves (Karger et al. 1997, section 4).
+/// Virtual node positions depend only on the partition ID, so adding a partition moves only the
+/// keys that it takes over (Karger et al. 1997, section 4).
 pub(crate) struct Ring {
-    /// Position and partition, in order.
+    /// The virtual nodes as sorted `(position, partition)` pairs.
     places: Vec<(u64, u32)>,
 }
 
 impl Ring {
-    /// So many partitions with so many places each.
+    /// Builds a ring with `virtual_nodes` positions per partition (at least one).
     pub(crate) fn new(partitions: u32, virtual_nodes: u32) -> Self {
         let place = |partition: u32, number: u32| {
             let label = [partition.to_be_bytes(), number.to_be_bytes()].concat();
@@ -47,7 +48,7 @@ impl Ring {
         Self { places }
     }
 
-    /// The partition of the first place from a hash on; behind the last one comes the first.
+    /// Returns the partition of the first virtual node at or after `hash`, wrapping around.
     pub(crate) fn find(&self, hash: u64) -> u32 {
         let next = self.places.partition_point(|(position, _)| *position < hash);
         let place = self.places.get(next).or(self.places.first());

@@ -1,4 +1,4 @@
-//! Hot spots: partitions that do more than their share.
+//! Detection of partitions that receive a disproportionate share of accesses.
 
 use std::collections::BTreeMap;
 
@@ -6,18 +6,19 @@ use std::collections::BTreeMap;
 pub struct HotSpotDetector {
     accesses: BTreeMap<u32, u64>,
     threshold_ratio: f64,
-    /// How many partitions there are, as far as that was said.
+    /// The declared number of partitions, or 0 if unknown.
     num_partitions: u32,
 }
 
 impl HotSpotDetector {
-    /// A partition is hot above `threshold_ratio` times the mean. Partitions are known from their first access on.
+    /// Creates a detector that flags partitions with more than `threshold_ratio` times the mean
+    /// access count. The mean covers only partitions that were accessed.
     #[must_use]
     pub fn new(threshold_ratio: f64) -> Self {
         Self::with_partitions(threshold_ratio, 0)
     }
 
-    /// The same, where all partitions are known from the start: those that nobody asks lower the mean too.
+    /// Like [`new`](Self::new), but the mean also covers partitions with no accesses.
     #[must_use]
     pub fn with_partitions(threshold_ratio: f64, num_partitions: u32) -> Self {
         Self {
@@ -32,7 +33,7 @@ impl HotSpotDetector {
         *self.accesses.entry(partition).or_default() += 1;
     }
 
-    /// The hot partitions, in order.
+    /// Returns the IDs of the hot partitions, in ascending order.
     #[must_use]
     pub fn detect_hot_spots(&self) -> Vec<u32> {
         let total: u64 = self.accesses.values().sum();

@@ -1,27 +1,28 @@
-//! Secondary indexes: finding entries by something else than their key.
+//! Secondary indexes, for lookups by a field other than the primary key.
 //!
-//! The entries of one value are spread over partitions. Either each partition indexes its own (a *local* index: cheap to write, every
-//! partition is asked), or the index is one of its own (a *global* one: one question, but a write to another partition).
+//! With a *local* index, each partition indexes its own entries: writes are cheap, but a query
+//! visits every partition. A *global* index needs one lookup per query, but a write may have to
+//! update another partition.
 
 use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 
-/// The two kinds.
+/// The scope of a secondary index.
 #[derive(Debug, Clone)]
 pub enum SecondaryIndexType {
     /// An index for each partition.
     Local,
-    /// One index for all of them.
+    /// One index for all partitions.
     Global,
 }
 
-/// What each partition knows of its own entries.
+/// A secondary index kept separately for each partition.
 pub struct LocalSecondaryIndex<K, V> {
     partitions: BTreeMap<u32, HashMap<K, Vec<V>>>,
 }
 
 impl<K: Eq + Hash + Clone, V: Clone> LocalSecondaryIndex<K, V> {
-    /// Nothing is indexed.
+    /// Creates an empty index.
     #[must_use]
     pub fn new() -> Self {
         Self {
@@ -35,7 +36,7 @@ impl<K: Eq + Hash + Clone, V: Clone> LocalSecondaryIndex<K, V> {
         own.entry(key).or_default().push(value);
     }
 
-    /// The entries in all partitions: each of them is asked.
+    /// Returns the entries for `key` by querying every partition.
     #[must_use]
     pub fn query(&self, key: &K) -> Vec<&V> {
         let partitions = self.partitions.keys();
@@ -44,14 +45,14 @@ impl<K: Eq + Hash + Clone, V: Clone> LocalSecondaryIndex<K, V> {
             .collect()
     }
 
-    /// The entries in one partition, which needs no other to tell them.
+    /// Returns the entries for `key` in one partition.
     #[must_use]
     pub fn query_partition(&self, partition: u32, key: &K) -> Vec<&V> {
         let entries = self.partitions.get(&partition).and_then(|own| own.get(key));
         entries.into_iter().flatten().collect()
     }
 
-    /// Takes out an entry of a partition; whether it was there.
+    /// Removes one matching entry. Returns whether it was found.
     pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
     where
         V: PartialEq,
@@ -73,7 +74,7 @@ pub struct GlobalSecondaryIndex<K, V> {
 }
 
 impl<K: Eq + Hash + Clone, V: Clone> GlobalSecondaryIndex<K, V> {
-    /// Nothing is indexed.
+    /// Creates an empty index.
     #[must_use]
     pub fn new() -> Self {
         Self {
@@ -86,13 +87,13 @@ impl<K: Eq + Hash + Clone, V: Clone> GlobalSecondaryIndex<K, V> {
         self.entries.entry(key).or_default().push((partition, value));
     }
 
-    /// The entries and their partitions, if there ever was one.
+    /// Returns the `(partition, value)` pairs for `key`, or `None` if it was never indexed.
     #[must_use]
     pub fn query(&self, key: &K) -> Option<&Vec<(u32, V)>> {
         self.entries.get(key)
     }
 
-    /// Takes out an entry of a partition; whether it was there.
+    /// Removes one matching entry. Returns whether it was found.
     pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
     where
         V: PartialEq,
@@ -108,7 +109,7 @@ impl<K: Eq + Hash + Clone, V: Clone> Default for GlobalSecondaryIndex<K, V> {
     }
 }
 
-/// Takes out the first entry that is meant; whether there was one.
+/// Removes the first entry that matches the predicate. Returns whether one was found.
 fn take<T>(entries: &mut Vec<T>, is_meant: impl Fn(&T) -> bool) -> bool {
     let found = entries.iter().position(is_meant);
     if let Some(at) = found {

@@ -1,29 +1,32 @@
-//! From a key to its partition.
+//! Maps keys to partitions.
 
 use crate::hashing::{self, Ring};
 
-/// What has a place in a partitioned table.
+/// A value that can be assigned to a partition.
 pub trait PartitionKey {
-    /// The bytes that decide about the partition. For ranges they are a signed number, its highest byte first.
+    /// Returns the bytes that determine the partition. Range partitioning reads them as a
+    /// big-endian signed integer.
     fn partition_key(&self) -> Vec<u8>;
 }
 
 /// How keys are spread over partitions.
 #[derive(Debug, Clone)]
 pub enum PartitionStrategy {
-    /// By order: partition `i` ends before `boundaries[i]`, where the next one begins. Neighbours stay together, also busy ones.
+    /// Partition `i` ends just before `boundaries[i]`. Adjacent keys stay together, which can cause
+    /// hot spots.
     Range {
-        /// In ascending order.
+        /// The exclusive upper bounds, in ascending order.
         boundaries: Vec<i64>,
     },
-    /// By the remainder of a hash: even, but another number of partitions moves nearly all keys.
+    /// Uses a hash modulo the partition count. Keys spread evenly, but nearly all move if the count
+    /// changes.
     Hash {
         /// How many partitions there are.
         num_partitions: u32,
     },
-    /// By places on a circle: one partition more moves only the keys that it takes over.
+    /// Uses a hash ring. Adding a partition moves only the keys that it takes over.
     ConsistentHash {
-        /// How many places each partition has. The more there are, the more even are the shares.
+        /// The number of ring positions per partition. More positions spread keys more evenly.
         virtual_nodes: u32,
     },
 }
@@ -31,14 +34,14 @@ pub enum PartitionStrategy {
 /// Finds the partition of a key.
 pub struct Partitioner {
     strategy: PartitionStrategy,
-    /// At least 1: there is no key without a partition.
+    /// At least 1, so that every key has a partition.
     num_partitions: u32,
     /// Empty unless the strategy is consistent hashing.
     ring: Ring,
 }
 
 impl Partitioner {
-    /// A strategy for so many partitions; none counts as one.
+    /// Creates a partitioner. A `num_partitions` of 0 is treated as 1.
     #[must_use]
     pub fn new(strategy: PartitionStrategy, num_partitions: u32) -> Self {
         let num_partitions = num_partitions.max(1);
@@ -53,14 +56,14 @@ impl Partitioner {
         }
     }
 
-    /// The partition of a key, from 0 on.
+    /// Returns the zero-based partition ID for `key`.
     pub fn partition_for_key<K: PartitionKey>(&self, key: &K) -> u32 {
         let bytes = key.partition_key();
         match &self.strategy {
             PartitionStrategy::Range { boundaries } => {
                 let number = number(&bytes);
                 let below = boundaries.partition_point(|boundary| *boundary <= number);
-                // Boundaries that no partition is there for do not count: the last one has all the rest.
+                // If there are too many boundaries, the last partition takes all remaining keys.
                 (below as u32).min(self.num_partitions - 1)
             }
             PartitionStrategy::Hash { num_partitions } => {
@@ -72,7 +75,8 @@ impl Partitioner {
     }
 }
 
-/// The signed number that begins the bytes. A short one keeps its value: `5_i32` is where `5_i64` is.
+/// Reads up to the first 8 bytes as a big-endian signed integer. Shorter inputs are sign-extended,
+/// so `5_i32` and `5_i64` give the same result.
 fn number(bytes: &[u8]) -> i64 {
     let bytes = &bytes[..bytes.len().min(8)];
     let is_negative = bytes.first().is_some_and(|first| *first >= 0x80);

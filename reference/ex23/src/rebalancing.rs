@@ -1,17 +1,17 @@
-//! Which partitions change nodes when nodes come and go.
+//! Plans partition moves when nodes join or leave.
 
 use crate::hashing;
 use std::collections::HashMap;
 use std::iter::repeat_n;
 
-/// What a plan aims at.
+/// The goal of a rebalancing plan.
 #[derive(Debug, Clone)]
 pub enum RebalanceStrategy {
-    /// The same number of partitions on each node, give or take one, with as few moves as that takes.
+    /// Balances partition counts to within one, using as few moves as possible.
     MinimumMovement,
-    /// Numbers in proportion to the capacities of the nodes.
+    /// Assigns partitions in proportion to node capacity.
     ProportionalCapacity,
-    /// Each partition on a random node: nobody needs to know who has how many.
+    /// Assigns each partition to a pseudo-random node, regardless of load.
     Random,
 }
 
@@ -21,13 +21,13 @@ pub struct PartitionRebalancer {
     capacities: HashMap<String, u32>,
 }
 
-/// A partition and where it is.
+/// A partition ID and its current node.
 type Place<'a> = (u32, &'a String);
 /// A partition, the node that it leaves, and the one that it goes to.
 type Move = (u32, String, String);
 
 impl PartitionRebalancer {
-    /// All nodes have the same capacity.
+    /// Creates a rebalancer that treats all nodes as having equal capacity.
     #[must_use]
     pub fn new(strategy: RebalanceStrategy) -> Self {
         Self {
@@ -36,7 +36,7 @@ impl PartitionRebalancer {
         }
     }
 
-    /// Plans in proportion to these capacities; a node that is not among them has 1.
+    /// Creates a `ProportionalCapacity` rebalancer. Unlisted nodes have capacity 1.
     #[must_use]
     pub fn with_capacities(capacities: HashMap<String, u32>) -> Self {
         Self {
@@ -45,11 +45,11 @@ impl PartitionRebalancer {
         }
     }
 
-    /// The moves (partition, from, to) that bring partitions from where they are to where they should be. Afterwards all of them are on one of
-    /// `nodes`; if there is none, nothing moves.
+    /// Returns the `(partition, from, to)` moves that distribute all partitions over `nodes`.
+    /// Returns no moves if `nodes` is empty.
     #[must_use]
     pub fn plan_rebalance(&self, current: &HashMap<u32, String>, nodes: &[String]) -> Vec<Move> {
-        // In order, so that the same question has the same answer.
+        // Sort so that the plan is deterministic.
         let mut places: Vec<Place<'_>> = current.iter().map(|(partition, node)| (*partition, node)).collect();
         places.sort_unstable();
         match self.strategy {
@@ -64,8 +64,8 @@ impl PartitionRebalancer {
     }
 }
 
-/// How many partitions each node gets: its part of them, rounded down, and what is left over to those with the largest fractions (the method
-/// of A. Hamilton). Of nodes with the same fraction, those that hold most come first: they have one to move less.
+/// Returns each node's target partition count, using the largest remainder (Hamilton) method. Ties
+/// favour the nodes that already hold the most partitions, which saves moves.
 fn shares(places: &[Place<'_>], nodes: &[String], capacity: impl Fn(&String) -> u32) -> Vec<usize> {
     let capacities: Vec<usize> = nodes.iter().map(|node| capacity(node) as usize).collect();
     let total = capacities.iter().sum::<usize>().max(1);
@@ -80,7 +80,7 @@ fn shares(places: &[Place<'_>], nodes: &[String], capacity: impl Fn(&String) -> 
     shares
 }
 
-/// Leaves on each node as many of its partitions as it may have, and moves the others to where there is room.
+/// Keeps each node's partitions up to its target count and moves the rest to nodes below theirs.
 fn fill(places: &[Place<'_>], nodes: &[String], shares: &[usize]) -> Vec<Move> {
     let mut room: HashMap<&String, usize> = nodes.iter().zip(shares.iter().copied()).collect();
     let mut moving = places.to_vec();
@@ -89,7 +89,7 @@ fn fill(places: &[Place<'_>], nodes: &[String], shares: &[usize]) -> Vec<Move> {
             *left -= 1;
             false
         }
-        // It has enough, or it has left.
+        // The node has reached its target or left the cluster, so the partition must move.
         _ => true,
     });
     let free = nodes.iter().flat_map(|node| repeat_n(node, room[node]));
@@ -99,7 +99,7 @@ fn fill(places: &[Place<'_>], nodes: &[String], shares: &[usize]) -> Vec<Move> {
         .collect()
 }
 
-/// Puts each partition on a node that is drawn for it. Its number is the seed: asked again, nothing moves.
+/// Assigns each partition to a node by hashing its ID, so rebalancing a second time moves nothing.
 fn scatter(places: &[Place<'_>], nodes: &[String]) -> Vec<Move> {
     let drawn = |partition: u32| &nodes[(hashing::hash(&partition.to_be_bytes()) % nodes.len() as u64) as usize];
     let planned = places

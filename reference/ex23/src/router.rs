@@ -1,16 +1,16 @@
-//! From a key to its node.
+//! Maps keys to nodes.
 
 use crate::partitioner::{PartitionKey, Partitioner};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Knows where each partition is. When one moves, only this table changes, and no key changes its partition.
+/// A routing table from partitions to nodes. Moving a partition changes only this table.
 pub struct PartitionRouter {
     nodes: BTreeMap<u32, String>,
     partitioner: Partitioner,
 }
 
 impl PartitionRouter {
-    /// Knows how to find partitions, and no node yet.
+    /// Creates a router with an empty routing table.
     #[must_use]
     pub fn new(partitioner: Partitioner) -> Self {
         Self {
@@ -19,17 +19,17 @@ impl PartitionRouter {
         }
     }
 
-    /// A partition is on this node from now on.
+    /// Routes `partition` to `node`.
     pub fn update_routing(&mut self, partition: u32, node: String) {
         self.nodes.insert(partition, node);
     }
 
-    /// The node that has a key, if its partition is on one.
+    /// Returns the node for `key`, or `None` if its partition is unassigned.
     pub fn lookup<K: PartitionKey>(&self, key: &K) -> Option<&String> {
         self.nodes.get(&self.partitioner.partition_for_key(key))
     }
 
-    /// Every node that has a partition, once: whoever asks all of them asks none twice.
+    /// Returns the nodes that host a partition, sorted and without duplicates.
     #[must_use]
     pub fn all_nodes(&self) -> Vec<&String> {
         let nodes: BTreeSet<&String> = self.nodes.values().collect();

@@ -1,23 +1,23 @@
-//! One question to many partitions at once.
+//! Concurrent queries across partitions.
 
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::task::Poll;
 
-/// The answers of partitions to one question.
+/// Runs a query on several partitions and collects the results.
 pub struct ScatterGather<T> {
     results: Vec<T>,
 }
 
 impl<T> ScatterGather<T> {
-    /// Nobody was asked.
+    /// Creates a collector with no results.
     #[must_use]
     pub fn new() -> Self {
         Self { results: Vec::new() }
     }
 
-    /// Asks all of these partitions at the same time, and waits for the last answer. The slowest partition decides how long that takes, not
-    /// the sum of all.
+    /// Queries all `partitions` concurrently and stores the results. Takes as long as the slowest
+    /// query.
     pub async fn scatter<F, Fut>(&mut self, partitions: &[u32], query_fn: F)
     where
         F: Fn(u32) -> Fut,
@@ -30,7 +30,7 @@ impl<T> ScatterGather<T> {
         let mut answers: Vec<Option<T>> = partitions.iter().map(|_| None).collect();
         poll_fn(|context| {
             for (query, answer) in queries.iter_mut().zip(&mut answers) {
-                // One that has answered must not be polled again.
+                // A completed future must not be polled again.
                 if answer.is_none()
                     && let Poll::Ready(result) = query.as_mut().poll(context)
                 {
@@ -47,7 +47,7 @@ impl<T> ScatterGather<T> {
         self.results.extend(answers.into_iter().flatten());
     }
 
-    /// The answers, in the order in which the partitions were given.
+    /// Returns the results in the order in which the partitions were given.
     #[must_use]
     pub fn gather(self) -> Vec<T> {
         self.results

@@ -1,12 +1,12 @@
-//! The two ways to cut a table: by rows and by columns.
+//! Splits a table by rows or by columns.
 
 use crate::partitioner::{PartitionKey, Partitioner};
 use std::collections::{BTreeMap, HashMap};
 
-/// Some of the rows of a table, whole.
+/// A subset of a table's rows, with all columns.
 #[derive(Debug, Clone)]
 pub struct HorizontalPartition<T> {
-    /// Its number.
+    /// The partition ID.
     pub partition_id: u32,
     /// Its rows.
     pub data: Vec<T>,
@@ -15,7 +15,7 @@ pub struct HorizontalPartition<T> {
 /// Some of the columns of a table, for all rows.
 #[derive(Debug, Clone)]
 pub struct VerticalPartition {
-    /// Its number.
+    /// The partition ID.
     pub partition_id: u32,
     /// The names of its columns.
     pub columns: Vec<String>,
@@ -24,7 +24,7 @@ pub struct VerticalPartition {
 }
 
 impl<T: PartitionKey> HorizontalPartition<T> {
-    /// Puts each row into the partition of its key, in the order of their numbers. Partitions without rows are left out.
+    /// Groups rows by partition. Returns the non-empty partitions, sorted by ID.
     #[must_use]
     pub fn split(rows: Vec<T>, partitioner: &Partitioner) -> Vec<Self> {
         let mut partitions = BTreeMap::<u32, Vec<T>>::new();
@@ -38,7 +38,8 @@ impl<T: PartitionKey> HorizontalPartition<T> {
 }
 
 impl VerticalPartition {
-    /// Makes a partition of each group of columns. The column that tells rows apart may be in several of them.
+    /// Creates one partition per column group. A column, such as the primary key, may be in several
+    /// groups.
     #[must_use]
     pub fn split(table: &HashMap<String, Vec<String>>, groups: &[Vec<String>]) -> Vec<Self> {
         let data = |columns: &Vec<String>| {

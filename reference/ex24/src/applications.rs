@@ -1,14 +1,14 @@
-//! Where replicas that lie are worth their price.
+//! Use cases for Byzantine fault tolerance.
 
-/// What byzantine fault tolerance is used for.
+/// A kind of system that uses Byzantine fault tolerance.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BftApplication {
     /// Ledgers among parties that do not trust each other.
     Blockchain,
-    /// Databases whose machines several owners run.
+    /// Databases operated by several organizations.
     DistributedDatabase,
     /// Payments and clearing.
     FinancialSystem,
-    /// Control of what must not fail: power, flight, rails.
+    /// Safety-critical control systems, such as power grids, aviation and railways.
     CriticalInfrastructure,
 }

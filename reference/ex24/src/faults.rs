@@ -1,4 +1,4 @@
-//! What faulty replicas may do, and how many of them a group can bear.
+//! Byzantine failure modes, fault thresholds and quorum sizes.
 
 /// The ways in which a byzantine replica misbehaves.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -7,7 +7,7 @@ pub enum ByzantineFailure {
     Crash,
     /// It tells different things to different replicas.
     Equivocation,
-    /// It sends what is not true.
+    /// It sends incorrect data.
     InvalidData,
     /// It holds messages back.
     Delay,
@@ -15,7 +15,7 @@ pub enum ByzantineFailure {
     Collusion,
 }
 
-/// What the generals of Lamport, Shostak and Pease (1982) have to agree on.
+/// The decision in the Byzantine generals problem (Lamport, Shostak and Pease 1982).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum GeneralDecision {
     /// All attack.
@@ -24,37 +24,37 @@ pub enum GeneralDecision {
     Retreat,
 }
 
-/// The smallest group that bears so many faulty replicas: `3f + 1`.
+/// Returns `3f + 1`, the smallest group size that tolerates `f = max_faults` faulty replicas.
 #[must_use]
 pub fn minimum_nodes_for_faults(max_faults: u32) -> u32 {
     3 * max_faults + 1
 }
 
-/// How many faulty replicas a group bears.
+/// Returns the number of faulty replicas that a group of `total_nodes` tolerates.
 #[must_use]
 pub fn max_faults_for_nodes(total_nodes: u32) -> u32 {
     total_nodes.saturating_sub(1) / 3
 }
 
-/// The replicas `0..total` that decide together.
+/// A consensus group with replica IDs `0..total`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Group {
     pub total: u32,
 }
 
 impl Group {
-    /// How many voices are enough: any two sets of so many share `f + 1` replicas, so an honest one. `2f + 1` of `3f + 1`; groups of
-    /// other sizes need more than that formula says.
+    /// Returns the smallest size at which any two quorums share `f + 1` replicas, and therefore an
+    /// honest one. This is `2f + 1` for a group of `3f + 1`, and larger for other group sizes.
     pub(crate) fn quorum(self) -> u32 {
         (self.total + max_faults_for_nodes(self.total) + 1).div_ceil(2)
     }
 
-    /// Whether so many different replicas are enough.
+    /// Returns whether this many distinct replicas form a quorum.
     pub(crate) fn is_quorum(self, replicas: usize) -> bool {
         replicas >= self.quorum() as usize
     }
 
-    /// Whose turn it is to lead a view.
+    /// Returns the primary of `view`. The role rotates round-robin.
     pub(crate) fn primary(self, view: u64) -> u64 {
         view % u64::from(self.total.max(1))
     }

@@ -1,7 +1,8 @@
-//! HotStuff (Yin et al. 2019): replicas talk to a leader only, which shows them in each phase that a quorum voted in the one before.
+//! HotStuff (Yin et al. 2019). Replicas send votes only to the leader, which opens each phase with
+//! a quorum certificate for the previous one.
 //!
-//! This is the rule by which a replica votes (algorithm 2 of the paper), for one decision: the proposals are the nodes themselves,
-//! not chains of them, so *extends* means *is the same*.
+//! This module implements the voting rule (algorithm 2) for a single decision. As in the paper, a
+//! *node* is a proposal. Nodes are not chained here, so the *extends* relation is equality.
 
 use std::collections::BTreeSet;
 
@@ -12,24 +13,24 @@ use crate::faults::Group;
 pub enum HotStuffPhase {
     /// The leader proposes a node.
     Prepare,
-    /// A quorum voted for it.
+    /// A quorum has voted for the proposal.
     PreCommit,
-    /// A quorum knows that: replicas lock on it.
+    /// A quorum has pre-committed, so replicas lock on the proposal.
     Commit,
-    /// A quorum is locked on it: it is decided.
+    /// A quorum has locked on the proposal, so it is decided.
     Decide,
 }
 
-/// What a leader says, and what a replica votes.
+/// A leader's message or a replica's vote.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HotStuffMessage {
-    /// The phase that it opens, or wants to be opened.
+    /// The phase that the leader starts or, in a vote, the next phase.
     pub phase: HotStuffPhase,
     /// The view.
     pub view: u64,
-    /// The hash of the node.
+    /// The hash of the proposal.
     pub node: [u8; 32],
-    /// Why that is right.
+    /// The certificate that justifies this message.
     pub justify: Option<QuorumCertificate>,
 }
 
@@ -40,20 +41,20 @@ pub struct QuorumCertificate {
     pub phase: HotStuffPhase,
     /// The view.
     pub view: u64,
-    /// The hash of the node.
+    /// The hash of the proposal.
     pub node: [u8; 32],
-    /// Who voted, with signatures that have been verified.
+    /// The `(replica ID, signature)` pairs. Signatures are assumed to be verified already.
     pub signatures: Vec<(u64, Vec<u8>)>,
 }
 
-/// A replica that votes.
+/// The voting state of a HotStuff replica.
 #[derive(Debug)]
 pub struct HotStuffReplica {
     #[expect(dead_code, reason = "it names the replica in its debug text")]
     id: u64,
     group: Group,
     pub(crate) view: u64,
-    /// What it voted for first, and in which view.
+    /// The view and proposal of the latest prepare vote. Prevents conflicting votes in one view.
     voted: Option<(u64, [u8; 32])>,
     pub(crate) locked_qc: Option<QuorumCertificate>,
     pub(crate) prepare_qc: Option<QuorumCertificate>,
@@ -81,7 +82,7 @@ impl HotStuffReplica {
         }
     }
 
-    /// What a decision costs, in messages.
+    /// Describes the number of messages needed per decision.
     #[must_use]
     pub fn message_complexity(&self) -> &'static str {
         "O(n) - linear complexity: votes go to the leader, and one certificate stands for all of them"
@@ -93,19 +94,20 @@ impl HotStuffReplica {
         self.locked_qc.as_ref()
     }
 
-    /// The latest certificate of the first phase that it has seen.
+    /// Returns the latest prepare-phase certificate.
     #[must_use]
     pub fn prepare_qc(&self) -> Option<&QuorumCertificate> {
         self.prepare_qc.as_ref()
     }
 
-    /// The node that was decided.
+    /// Returns the hash of the decided proposal, if any.
     #[must_use]
     pub fn decided(&self) -> Option<[u8; 32]> {
         self.decided
     }
 
-    /// A message of the leader: the vote that answers it, for the next phase, if it is justified.
+    /// Handles a leader's message and returns a vote for the next phase. Returns `None` if the
+    /// message is stale, unjustified or a `Decide`.
     pub fn process(&mut self, msg: HotStuffMessage) -> Option<HotStuffMessage> {
         if msg.view < self.view {
             return None;
@@ -123,7 +125,7 @@ impl HotStuffReplica {
                 HotStuffPhase::Commit
             }
             HotStuffPhase::Commit => {
-                // Its view is not below that of the last lock: locks only move forward.
+                // Older views were rejected above, so the lock never moves to an earlier view.
                 self.locked_qc = Some(self.certificate(&msg, HotStuffPhase::PreCommit)?);
                 HotStuffPhase::Decide
             }
@@ -137,8 +139,10 @@ impl HotStuffReplica {
         Some(HotStuffMessage { phase: next, ..msg })
     }
 
-    /// Whether it may vote for a proposal: the first of its view, and the node that it is locked on, or one that a quorum voted for
-    /// after that (`safeNode` in the paper).
+    /// Returns whether this replica may vote for a proposal (`safeNode` in the paper).
+    ///
+    /// It must not have voted for a different one in this view. If it is locked, the proposal must
+    /// match the lock or carry a prepare certificate from a later view than the lock.
     fn is_safe(&self, msg: &HotStuffMessage) -> bool {
         let is_later = |lock: &QuorumCertificate| {
             msg.justify.as_ref().is_some_and(|justify| {
@@ -154,7 +158,8 @@ impl HotStuffReplica {
         is_first && locked.is_none_or(|lock| lock.node == msg.node || is_later(lock))
     }
 
-    /// The certificate that a message carries, if it is about the same node, of that phase of this view.
+    /// Returns the message's certificate if a quorum signed it for `phase` and for the message's
+    /// view and proposal.
     fn certificate(&self, msg: &HotStuffMessage, phase: HotStuffPhase) -> Option<QuorumCertificate> {
         let justify = msg.justify.as_ref()?;
         let is_right = (justify.phase, justify.view, justify.node) == (phase, msg.view, msg.node);

@@ -1,96 +1,97 @@
-//! What replicas say to each other.
+//! PBFT messages.
 
 use sha2::{Digest, Sha256};
 
-/// The fingerprint of a request: nobody finds two requests with the same.
+/// Returns the SHA-256 digest of a request.
 #[must_use]
 pub fn digest(request: &[u8]) -> [u8; 32] {
     Sha256::digest(request).into()
 }
 
-/// A request that a replica has prepared, as it says when the view changes.
+/// A replica's claim, in a view change, that it has prepared a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Checkpoint {
-    /// Its number.
+    /// The request's sequence number.
     pub seq: u64,
     /// Its digest.
     pub digest: [u8; 32],
 }
 
-/// The messages of PBFT (section 4 of the paper). All are signed: who is named in one has sent it, unless it is byzantine.
+/// The PBFT messages (section 4 of the paper). All are assumed to be signed, so an honest replica
+/// cannot be impersonated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PbftMessage {
-    /// A client wants something.
+    /// A client's request to execute an operation.
     Request {
-        /// Who.
+        /// The requesting client.
         client_id: u64,
-        /// What.
+        /// The operation to execute.
         operation: Vec<u8>,
-        /// Which of its requests this is.
+        /// Distinguishes the requests of one client.
         timestamp: u64,
     },
-    /// First phase: the primary gives a request its number.
+    /// First phase: the primary assigns a sequence number to a request.
     PrePrepare {
-        /// The view, whose primary signs.
+        /// The view whose primary sends this message.
         view: u64,
-        /// The number.
+        /// The sequence number.
         seq: u64,
         /// The request's digest.
         digest: [u8; 32],
-        /// The request; the empty one does nothing.
+        /// The request. An empty request is a no-op.
         request: Vec<u8>,
     },
-    /// Second phase: a replica has heard that.
+    /// Second phase: a replica has accepted the pre-prepare.
     Prepare {
         /// The view.
         view: u64,
-        /// The number.
+        /// The sequence number.
         seq: u64,
         /// The request's digest.
         digest: [u8; 32],
-        /// Who.
+        /// The sender.
         replica_id: u64,
     },
-    /// Third phase: a replica knows that a quorum has.
+    /// Third phase: a replica has seen a quorum accept the pre-prepare.
     Commit {
         /// The view.
         view: u64,
-        /// The number.
+        /// The sequence number.
         seq: u64,
         /// The request's digest.
         digest: [u8; 32],
-        /// Who.
+        /// The sender.
         replica_id: u64,
     },
     /// The result, for the client.
     Reply {
         /// The view.
         view: u64,
-        /// Of which request.
+        /// The timestamp of the request being answered.
         timestamp: u64,
-        /// Whose.
+        /// The requesting client.
         client_id: u64,
-        /// Who executed it.
+        /// The replica that executed the request.
         replica_id: u64,
-        /// What came of it.
+        /// The result of the operation.
         result: Vec<u8>,
     },
     /// A replica wants a new view.
     ViewChange {
-        /// Which.
+        /// The requested view.
         new_view: u64,
-        /// Who.
+        /// The sender.
         replica_id: u64,
-        /// What it has prepared.
+        /// The requests that the sender has prepared.
         checkpoints: Vec<Checkpoint>,
     },
-    /// The primary of a new view begins it.
+    /// The new primary announces the start of its view.
     NewView {
         /// The view.
         view: u64,
         /// The view changes of a quorum, with their proofs.
         view_changes: Vec<PbftMessage>,
-        /// What follows from them.
+        /// The requests re-proposed in the new view, derived from `view_changes`.
         pre_prepares: Vec<PbftMessage>,
     },
 }

@@ -1,25 +1,26 @@
-//! Proofs that a request was prepared, and what a new view has to repeat because of them (section 4.4 of the paper).
+//! Verifies view change proofs and derives the requests to re-propose (PBFT paper, section 4.4).
 //!
-//! A *dossier* is a `ViewChange` followed by the signed messages that prove each of its checkpoints: a `PrePrepare` and the
-//! `Prepare`s of enough backups. The dossiers of a quorum, one after another, are what a `NewView` carries.
+//! In this crate, a *dossier* is a `ViewChange` followed by the proof of each of its checkpoints: a
+//! `PrePrepare` and enough matching `Prepare`s. A `NewView` carries the concatenated dossiers of a
+//! quorum.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::faults::Group;
 use crate::{Checkpoint, PbftMessage, digest};
 
-/// A request that a quorum has heard under one number in one view.
+/// Proof that a quorum accepted a request for one view and sequence number.
 #[derive(Debug, Clone)]
 pub(crate) struct Certificate {
     pub view: u64,
     pub digest: [u8; 32],
     pub request: Vec<u8>,
-    /// The backups that said so; the primary did by its pre-prepare.
+    /// The backups that sent a `Prepare`. The primary's `PrePrepare` counts as its vote.
     pub backups: BTreeSet<u64>,
 }
 
 impl Certificate {
-    /// The messages that prove it.
+    /// Returns the `PrePrepare` and `Prepare` messages that make up the proof.
     pub fn messages(&self, seq: u64) -> Vec<PbftMessage> {
         let (view, digest) = (self.view, self.digest);
         let pre_prepare = PbftMessage::PrePrepare {
@@ -41,8 +42,11 @@ impl Certificate {
     }
 }
 
-/// What the primary of `view` begins with, if these dossiers are a quorum's and prove all that they claim: for each number up to the
-/// highest one the request that was prepared in the latest view, or the empty request if none was.
+/// Returns the pre-prepares that start `view`, or `None` if the view changes lack a quorum or
+/// contain an unproven claim.
+///
+/// Each sequence number up to the highest claimed one gets the request prepared in the latest view,
+/// or a no-op if there is none.
 pub(crate) fn pre_prepares(group: Group, view: u64, dossiers: &[PbftMessage]) -> Option<Vec<PbftMessage>> {
     let mut replicas = BTreeSet::new();
     let mut latest = BTreeMap::<u64, (u64, &[u8])>::new();
@@ -79,7 +83,7 @@ pub(crate) fn pre_prepares(group: Group, view: u64, dossiers: &[PbftMessage]) ->
         .then(|| (1..=highest).map(repeat).collect())
 }
 
-/// Whether a dossier is from this replica, and proves what it claims.
+/// Returns whether `dossier` is one `ViewChange` by `from`, followed by proofs of all its claims.
 pub(crate) fn is_sound(group: Group, from: u64, dossier: &[PbftMessage]) -> bool {
     let [
         PbftMessage::ViewChange {
@@ -92,7 +96,7 @@ pub(crate) fn is_sound(group: Group, from: u64, dossier: &[PbftMessage]) -> bool
     else {
         return false;
     };
-    // Another claim among the proofs would be proven by nobody, and spoil the dossiers of all.
+    // A second `ViewChange` would go unverified here, and could invalidate the combined `NewView`.
     let is_alone = !proofs
         .iter()
         .any(|message| matches!(message, PbftMessage::ViewChange { .. }));
@@ -100,7 +104,8 @@ pub(crate) fn is_sound(group: Group, from: u64, dossier: &[PbftMessage]) -> bool
     *replica_id == from && is_alone && checkpoints.iter().all(is_proven)
 }
 
-/// The latest view in which a claimed request was prepared, by these messages, and the request.
+/// Returns the latest view in which `messages` prove that `claim` was prepared, along with the
+/// request.
 fn prove<'a>(group: Group, claim: &Checkpoint, messages: &'a [PbftMessage]) -> Option<(u64, &'a [u8])> {
     let proofs = messages.iter().filter_map(|message| match message {
         PbftMessage::PrePrepare {

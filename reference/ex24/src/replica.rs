@@ -1,4 +1,5 @@
-//! A replica of PBFT in the normal case: three phases, then execution in order (section 4.2 of the paper).
+//! A replica of PBFT in the normal case: three phases, then execution in order (section 4.2 of the
+//! paper).
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -6,37 +7,41 @@ use crate::faults::Group;
 use crate::proof::Certificate;
 use crate::{PbftMessage, digest};
 
-/// How far ahead of what was executed a number may be: a faulty primary must not exhaust the numbers, nor the memory.
+/// How far a sequence number may exceed the last executed one. Stops a faulty primary from
+/// exhausting sequence numbers or memory.
 const WINDOW: u64 = 4096;
 
-/// Who spoke for which digest. A replica that speaks for two is counted for both, which helps neither to a quorum of its own.
+/// The voters for each digest. An equivocating replica counts for several digests, which is safe
+/// because any two quorums share an honest replica.
 type Voices = HashMap<[u8; 32], BTreeSet<u64>>;
 
-/// What a replica knows of a number in its view.
+/// The state of one sequence number in the current view.
 #[derive(Debug, Default)]
 struct Slot {
-    /// What the primary said first.
+    /// The digest and request of the first accepted pre-prepare.
     proposal: Option<([u8; 32], Vec<u8>)>,
     prepares: Voices,
     commits: Voices,
     is_prepared: bool,
 }
 
-/// One replica. It keeps no clock and has no network: messages come as calls, what it says is returned and goes to all others.
+/// A PBFT replica without timers or I/O. The caller delivers incoming messages and broadcasts the
+/// returned ones.
 #[derive(Debug)]
 pub struct PbftReplica {
     pub(crate) id: u64,
     pub(crate) group: Group,
     pub(crate) view: u64,
-    /// The latest view that it asked for; while that is not its view, it takes part in none.
+    /// The latest view that this replica requested or entered. Normal processing is suspended while
+    /// it differs from `view`.
     pub(crate) wanted: u64,
-    /// The number that it gave last, as primary.
+    /// The last sequence number that this replica assigned as primary.
     pub(crate) seq: u64,
     slots: BTreeMap<u64, Slot>,
-    /// For each number, what was prepared last, in any view.
+    /// The latest prepared certificate for each sequence number, kept across views.
     pub(crate) certificates: BTreeMap<u64, Certificate>,
     executed: Vec<Vec<u8>>,
-    /// View changes that reached it, as primary of the view they ask for.
+    /// View changes received for views that this replica would lead, by view and then by sender.
     pub(crate) view_changes: BTreeMap<u64, BTreeMap<u64, Vec<PbftMessage>>>,
 }
 
@@ -57,31 +62,32 @@ impl PbftReplica {
         }
     }
 
-    /// Whether it leads its view.
+    /// Returns whether this replica is the primary of its current view.
     #[must_use]
     pub fn is_primary(&self) -> bool {
         self.id == self.group.primary(self.view)
     }
 
-    /// How many different replicas have to say the same: `2f + 1` of `3f + 1`.
+    /// Returns the number of distinct votes required: `2f + 1` in a group of `3f + 1`.
     #[must_use]
     pub fn quorum_size(&self) -> u32 {
         self.group.quorum()
     }
 
-    /// Its view.
+    /// Returns the current view.
     #[must_use]
     pub fn view(&self) -> u64 {
         self.view
     }
 
-    /// The requests that it has executed, with their numbers, in order.
+    /// Returns the executed requests with their sequence numbers, in order.
     #[must_use]
     pub fn executed(&self) -> Vec<(u64, Vec<u8>)> {
         (1..).zip(self.executed.iter().cloned()).collect()
     }
 
-    /// Gives a request the next number, if it is the primary.
+    /// Assigns the next sequence number to `request` and returns the `PrePrepare`. Returns `None`
+    /// on a backup or during a view change.
     pub fn propose(&mut self, request: Vec<u8>) -> Option<PbftMessage> {
         if !self.is_primary() || self.wanted != self.view {
             return None;
@@ -97,8 +103,8 @@ impl PbftReplica {
         })
     }
 
-    /// What a network calls: looks at who sent the message, and returns all that is to be broadcast now. Voices that come before
-    /// the pre-prepare can make two messages due at once.
+    /// Checks the sender, handles the message and returns the messages to broadcast. If votes
+    /// arrived early, a pre-prepare can yield both a `Prepare` and a `Commit`.
     pub fn receive(&mut self, from: u64, msg: &PbftMessage) -> Vec<PbftMessage> {
         match msg {
             PbftMessage::PrePrepare { view, seq, .. } if from == self.group.primary(*view) => {
@@ -116,7 +122,8 @@ impl PbftReplica {
         }
     }
 
-    /// First phase, at a backup: the `Prepare` that answers the primary, if its request is the first for that number.
+    /// Handles a `PrePrepare` on a backup. Returns a `Prepare` if the message is valid and no other
+    /// request has that sequence number.
     pub fn on_pre_prepare(&mut self, msg: &PbftMessage) -> Option<PbftMessage> {
         let PbftMessage::PrePrepare {
             view,
@@ -144,7 +151,7 @@ impl PbftReplica {
         })
     }
 
-    /// Second phase: the `Commit`, once, as soon as a quorum has heard the same request.
+    /// Records a `Prepare`. Returns a `Commit` when the request first reaches a quorum.
     pub fn on_prepare(&mut self, msg: &PbftMessage) -> Option<PbftMessage> {
         let PbftMessage::Prepare {
             view,
@@ -163,7 +170,7 @@ impl PbftReplica {
         self.commit_if_prepared(*seq)
     }
 
-    /// Third phase: whether this voice made it execute something.
+    /// Records a `Commit`. Returns whether any request was executed as a result.
     pub fn on_commit(&mut self, msg: &PbftMessage) -> bool {
         let PbftMessage::Commit {
             view,
@@ -182,21 +189,21 @@ impl PbftReplica {
         self.execute()
     }
 
-    /// What a request costs, in messages.
+    /// Describes the number of messages needed per request.
     #[must_use]
     pub fn message_complexity(&self) -> String {
         let square = u64::from(self.group.total).pow(2);
         format!("O(n^2) = O({square}) messages per request")
     }
 
-    /// Begins a view with what its primary repeats; nothing else of the old one counts any more.
+    /// Enters `view`, discarding the previous view's proposals and votes. Certificates are kept.
     pub(crate) fn enter(&mut self, view: u64) {
         self.view = view;
         self.wanted = view;
         self.slots.clear();
     }
 
-    /// The primary of a new view has said this.
+    /// Records the requests that this replica re-proposes as the new primary.
     pub(crate) fn repeat(&mut self, pre_prepares: &[PbftMessage]) {
         for msg in pre_prepares {
             if let PbftMessage::PrePrepare {
@@ -209,20 +216,21 @@ impl PbftReplica {
         self.seq = pre_prepares.len() as u64;
     }
 
-    /// Whether a message is of its view, and of a number that it can be about. What is for a later view is lost here: networks send
-    /// again what was not acknowledged.
+    /// Returns whether `view` is the active view and `seq` is within the window. Messages for later
+    /// views are dropped, relying on the network to retransmit them.
     fn takes_part(&self, view: u64, seq: u64) -> bool {
         let numbers = 1..=self.executed.len() as u64 + WINDOW;
         view == self.view && self.wanted == self.view && numbers.contains(&seq)
     }
 
-    /// Prepared: the primary and others, a quorum together, have said the same (`prepared(m, v, n, i)` in the paper).
+    /// Marks `seq` as prepared and returns a `Commit` the first time a quorum, including the
+    /// primary, agrees on its request (`prepared(m, v, n, i)` in the paper).
     fn commit_if_prepared(&mut self, seq: u64) -> Option<PbftMessage> {
         let primary = self.group.primary(self.view);
         let slot = self.slots.get_mut(&seq)?;
         let (digest, request) = slot.proposal.clone()?;
         let mut backups = slot.prepares.get(&digest).cloned().unwrap_or_default();
-        // The primary has spoken by its pre-prepare, whatever else it says.
+        // The pre-prepare is the primary's vote, so do not also count a `Prepare` from it.
         backups.remove(&primary);
         if slot.is_prepared || !self.group.is_quorum(backups.len() + 1) {
             return None;
@@ -238,7 +246,7 @@ impl PbftReplica {
                 backups,
             },
         );
-        // The others' commits may have come before.
+        // The other replicas' commits may have arrived already.
         self.execute();
         Some(PbftMessage::Commit {
             view: self.view,
@@ -248,7 +256,7 @@ impl PbftReplica {
         })
     }
 
-    /// Executes what is committed, up to the first number that is not; whether there was any.
+    /// Executes committed requests in order, up to the first gap. Returns whether any was executed.
     fn execute(&mut self) -> bool {
         let before = self.executed.len();
         while let Some(request) = self.committed(self.executed.len() as u64 + 1) {
@@ -257,7 +265,8 @@ impl PbftReplica {
         self.executed.len() > before
     }
 
-    /// The request of a number, if it is prepared here and a quorum has said so too (`committed-local` in the paper).
+    /// Returns the request at `seq` if it is prepared locally and has a quorum of commits
+    /// (`committed-local` in the paper).
     fn committed(&self, seq: u64) -> Option<Vec<u8>> {
         let slot = self.slots.get(&seq).filter(|slot| slot.is_prepared)?;
         let (digest, request) = slot.proposal.as_ref()?;

@@ -1,9 +1,9 @@
-//! Tendermint (Buchman, Kwon, Milosevic 2018): a height decides one value, in as many rounds as it takes.
+//! Tendermint (Buchman, Kwon, Milosevic 2018) decides one value per height, in one or more rounds.
 //!
-//! This is the part of algorithm 1 that keeps rounds from contradicting each other: what a replica prevotes, and what it locks. That
-//! `2f + 1` replicas prevoted for a value, a *polka*, is for the caller to find out.
+//! This module implements the prevote and locking rules of algorithm 1, which keep rounds from
+//! deciding different values. The caller must detect a *polka*: `2f + 1` prevotes for one value.
 
-/// Where a round stands.
+/// The phase of a round.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TendermintPhase {
     /// A proposal is awaited.
@@ -12,11 +12,11 @@ pub enum TendermintPhase {
     Prevote,
     /// It has precommitted.
     Precommit,
-    /// The value is being committed; here that takes no time.
+    /// The value is being committed. Never observed here, because commits are instantaneous.
     Commit,
 }
 
-/// A replica that votes.
+/// The voting state of a Tendermint replica.
 #[derive(Debug)]
 pub struct TendermintReplica {
     #[expect(dead_code, reason = "it names the replica in its debug text")]
@@ -44,38 +44,38 @@ impl TendermintReplica {
         }
     }
 
-    /// How many values were committed before.
+    /// Returns the height, which is the number of values committed so far.
     #[must_use]
     pub fn height(&self) -> u64 {
         self.height
     }
 
-    /// Its attempt at this height.
+    /// Returns the round within the current height.
     #[must_use]
     pub fn round(&self) -> u32 {
         self.round
     }
 
-    /// Where the round stands.
+    /// Returns the phase of the current round.
     #[must_use]
     pub fn phase(&self) -> TendermintPhase {
         self.phase
     }
 
-    /// The value that it is locked on, and since which round.
+    /// Returns the locked value and the round in which it was locked.
     #[must_use]
     pub fn locked(&self) -> Option<(&[u8], u32)> {
         self.locked_value.as_deref().zip(self.locked_round)
     }
 
-    /// The values that were decided, a height each.
+    /// Returns the decided values, indexed by height.
     #[must_use]
     pub fn decisions(&self) -> &[Vec<u8>] {
         &self.decisions
     }
 
-    /// A proposal arrived: what to prevote, the value or nothing (`nil`). `valid_round` is an earlier round in which the value had a
-    /// polka, if the proposer has seen one.
+    /// Returns the prevote for a proposal: its value, or `None` (nil) if the lock forbids it.
+    /// `valid_round` is an earlier round in which the proposer saw `2f + 1` prevotes for the value.
     pub fn prevote(&mut self, value: &[u8], valid_round: Option<u32>) -> Option<Vec<u8>> {
         self.phase = TendermintPhase::Prevote;
         let is_free = self
@@ -84,20 +84,21 @@ impl TendermintReplica {
         is_free.then(|| value.to_vec())
     }
 
-    /// A value has a polka in this round: locks it, and precommits it.
+    /// Locks and precommits a value that received `2f + 1` prevotes in this round.
     pub fn on_polka(&mut self, value: Vec<u8>) {
         self.phase = TendermintPhase::Precommit;
         self.locked_value = Some(value);
         self.locked_round = Some(self.round);
     }
 
-    /// The round came to nothing: the next one. The lock stays.
+    /// Starts the next round after one without a decision, keeping the lock.
     pub fn advance_round(&mut self) {
         self.round += 1;
         self.phase = TendermintPhase::Propose;
     }
 
-    /// `2f + 1` replicas precommitted a value: it is decided. The next height begins, free of locks.
+    /// Decides a value that received `2f + 1` precommits, clears the lock and starts the next
+    /// height.
     pub fn commit(&mut self, value: Vec<u8>) {
         self.decisions.push(value);
         self.height += 1;

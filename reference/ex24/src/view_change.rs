@@ -1,11 +1,11 @@
-//! Leaving a view whose primary is faulty (section 4.4 of the paper).
+//! PBFT view changes, which replace a faulty primary (section 4.4 of the paper).
 
 use std::collections::{HashMap, HashSet};
 
 use crate::proof::{is_sound, pre_prepares};
 use crate::{Checkpoint, PbftMessage, PbftReplica};
 
-/// Counts who wants which view.
+/// Counts the votes for each requested view.
 #[derive(Debug, Clone)]
 pub struct ViewChangeManager {
     pub(crate) current_view: u64,
@@ -14,7 +14,7 @@ pub struct ViewChangeManager {
 }
 
 impl ViewChangeManager {
-    /// Nobody wants to leave view 0; so many replicas have to.
+    /// Starts in view 0. A view change needs `quorum` distinct votes.
     #[must_use]
     pub fn new(quorum: u32) -> Self {
         Self {
@@ -24,19 +24,20 @@ impl ViewChangeManager {
         }
     }
 
-    /// A replica wants a view.
+    /// Records a replica's vote for `new_view`.
     pub fn request_view_change(&mut self, new_view: u64, replica_id: u64) {
         self.votes.entry(new_view).or_default().insert(replica_id);
     }
 
-    /// Whether enough replicas want it.
+    /// Returns whether `new_view` has a quorum of votes.
     #[must_use]
     pub fn is_view_change_complete(&self, new_view: u64) -> bool {
         let votes = self.votes.get(&new_view).map_or(0, HashSet::len);
         votes >= self.quorum as usize
     }
 
-    /// Moves on to a view that enough replicas want, never back; whether it did.
+    /// Enters `new_view` if it has a quorum and is later than the current view. Returns whether the
+    /// view changed.
     pub fn complete_view_change(&mut self, new_view: u64) -> bool {
         let moves = self.is_view_change_complete(new_view) && new_view > self.current_view;
         if moves {
@@ -48,10 +49,12 @@ impl ViewChangeManager {
 
 /// The part of a replica that changes views.
 impl PbftReplica {
-    /// The primary is taken to be faulty, or the view that was asked for did not come: asks for the next one. From here on the
-    /// replica takes part in no view before that, since what it prepared then would not be in its dossier.
+    /// Requests the next view. Call this when the primary is suspected or a view change stalls. The
+    /// replica then ignores earlier views, since requests prepared there would be missing from its
+    /// proofs.
     ///
-    /// The dossier goes to all replicas, to this one too.
+    /// Returns a `ViewChange` followed by its proofs, to be sent to all replicas including this
+    /// one.
     pub fn request_view_change(&mut self) -> Vec<PbftMessage> {
         self.wanted += 1;
         let claims = self.certificates.iter().map(|(seq, certificate)| Checkpoint {
@@ -68,7 +71,8 @@ impl PbftReplica {
         [view_change].into_iter().chain(proofs).collect()
     }
 
-    /// A dossier arrived. The primary of the view that it asks for enters that view once it has a quorum of them, and says so.
+    /// Handles a `ViewChange` and its proofs. Once the requested view's primary has a quorum of
+    /// them, it enters the view and returns the `NewView`.
     pub fn on_view_change(&mut self, from: u64, dossier: &[PbftMessage]) -> Option<PbftMessage> {
         let Some(PbftMessage::ViewChange { new_view: view, .. }) = dossier.first() else {
             return None;
@@ -90,7 +94,8 @@ impl PbftReplica {
         })
     }
 
-    /// A new view begins: enters it if its primary repeats what the dossiers demand, and answers what it repeats.
+    /// Enters the announced view if its primary's pre-prepares match the attached proofs. Returns
+    /// the replies to those pre-prepares.
     pub fn on_new_view(&mut self, from: u64, msg: &PbftMessage) -> Vec<PbftMessage> {
         let PbftMessage::NewView {
             view,
@@ -108,7 +113,7 @@ impl PbftReplica {
         repeated.iter().flat_map(|msg| self.receive(from, msg)).collect()
     }
 
-    /// Whether a view is later than its own, and not before one that it asked for.
+    /// Returns whether `view` is after the current view and not before the latest requested one.
     fn is_ahead(&self, view: u64) -> bool {
         view > self.view && view >= self.wanted
     }

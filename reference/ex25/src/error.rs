@@ -1,4 +1,4 @@
-//! Why a transaction or a saga did not happen.
+//! Transaction and saga errors.
 
 use thiserror::Error;
 
@@ -11,7 +11,7 @@ pub enum TwoPCError {
     /// A vote did not come in time.
     #[error("a participant did not vote in time")]
     Timeout,
-    /// A participant is gone.
+    /// A participant failed before voting.
     #[error("a participant failed before it voted")]
     ParticipantFailed,
 }
@@ -25,18 +25,18 @@ pub enum ThreePCError {
     /// An answer did not come in time.
     #[error("a participant did not answer in time")]
     Timeout,
-    /// A participant is gone.
+    /// A participant failed before answering.
     #[error("a participant failed before it answered")]
     ParticipantFailed,
 }
 
-/// Why a saga did not come to its end.
+/// The reason why a saga failed.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum SagaError {
-    /// An action or a compensation failed: what it says of it.
+    /// An action or compensation failed with this message.
     #[error("{0}")]
     StepFailed(String),
-    /// A step failed, and so did compensations.
+    /// A step failed, and then at least one compensation failed too.
     #[error("{cause}; not compensated: {}", steps.join(", "))]
     CompensationFailed {
         /// Why the step failed.

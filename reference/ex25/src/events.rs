@@ -1,4 +1,4 @@
-//! Event sourcing: what happened is kept, what is follows from it.
+//! Event sourcing: a saga's state is rebuilt by replaying its stored events.
 
 /// Something that happened in a saga.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -10,20 +10,20 @@ pub enum SagaEvent {
         /// The step.
         step: String,
     },
-    /// It succeeded.
+    /// An action succeeded.
     StepCompleted {
         /// The saga.
         saga_id: String,
         /// The step.
         step: String,
     },
-    /// It failed.
+    /// An action failed.
     StepFailed {
         /// The saga.
         saga_id: String,
         /// The step.
         step: String,
-        /// Why, as text.
+        /// The error message.
         error: String,
     },
     /// A compensation is about to run.
@@ -33,7 +33,7 @@ pub enum SagaEvent {
         /// The step.
         step: String,
     },
-    /// It succeeded.
+    /// A compensation succeeded.
     CompensationCompleted {
         /// The saga.
         saga_id: String,
@@ -79,7 +79,7 @@ impl SagaEventStore {
         &self.events
     }
 
-    /// Where a saga stands after all that happened.
+    /// Rebuilds a saga's state by replaying its events.
     #[must_use]
     pub fn rebuild_state(&self, saga_id: &str) -> SagaState {
         let mut state = SagaState::new(saga_id);
@@ -90,14 +90,14 @@ impl SagaEventStore {
     }
 }
 
-/// Where a saga stands.
+/// The progress of a saga.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SagaState {
     /// The saga.
     pub saga_id: String,
-    /// The step that runs.
+    /// The step currently running.
     pub running: Option<String>,
-    /// The steps whose effects stand, oldest first: completed and not compensated.
+    /// The steps that completed and were not compensated, oldest first.
     pub completed: Vec<String>,
     /// The step that failed.
     pub failed: Option<String>,
@@ -108,7 +108,7 @@ pub struct SagaState {
 }
 
 impl SagaState {
-    /// Nothing happened yet.
+    /// Creates the state of a saga that has not started.
     #[must_use]
     pub fn new(saga_id: &str) -> Self {
         Self {
@@ -121,7 +121,7 @@ impl SagaState {
         }
     }
 
-    /// Something happened. Events of other sagas change nothing.
+    /// Applies an event. Events of other sagas are ignored.
     pub fn apply(&mut self, event: &SagaEvent) {
         if event.saga_id() != self.saga_id {
             return;
@@ -139,7 +139,7 @@ impl SagaState {
             SagaEvent::CompensationStarted { step, .. } => self.compensating = Some(step.clone()),
             SagaEvent::CompensationCompleted { step, .. } => {
                 self.compensating = None;
-                // Names may repeat: it is the last one of that name that was undone.
+                // Step names may repeat. Compensation runs in reverse, so remove the last match.
                 if let Some(at) = self.completed.iter().rposition(|done| done == step) {
                     self.completed.remove(at);
                 }

@@ -1,19 +1,20 @@
-//! The coordinator's log: what survives it.
+//! The coordinator's write-ahead log, used for crash recovery.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::TwoPCPhase;
 
-/// A line of the log.
+/// One record in the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogRecord {
     /// The transaction.
     pub txn: String,
-    /// What was begun or decided.
+    /// The phase that the transaction entered.
     pub phase: TwoPCPhase,
 }
 
-/// What a coordinator wrote down. Clones are the same log, as a file that is opened twice is the same file.
+/// A coordinator's log. Clones share the same records, which simulates a file that survives a
+/// crash.
 #[derive(Debug, Clone, Default)]
 pub struct TransactionLog {
     records: Arc<Mutex<Vec<LogRecord>>>,
@@ -26,7 +27,7 @@ impl TransactionLog {
         Self::default()
     }
 
-    /// Writes a line.
+    /// Appends a record.
     pub fn log_phase(&mut self, txn: &str, phase: TwoPCPhase) {
         let record = LogRecord {
             txn: txn.to_owned(),
@@ -35,14 +36,14 @@ impl TransactionLog {
         self.lines().push(record);
     }
 
-    /// All lines, oldest first.
+    /// Returns all records, oldest first.
     #[must_use]
     pub fn records(&self) -> Vec<LogRecord> {
         self.lines().clone()
     }
 
     fn lines(&self) -> MutexGuard<'_, Vec<LogRecord>> {
-        // A line is written whole or not at all, so a panic elsewhere spoils nothing.
+        // Poisoning is harmless: a panic cannot leave a partial record.
         self.records.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,4 +1,4 @@
-//! Participants, as a coordinator sees them: somebody who is sent requests, and may or may not answer.
+//! The coordinator's interface to participants: requests, votes and timeouts.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,24 +6,24 @@ use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
-/// Something that happens everywhere or nowhere.
+/// An operation that commits on all participants or on none.
 pub trait Transaction: Send + Sync {
-    /// Its name, the same in the log and at every participant.
+    /// Returns the ID used in the log and in requests to participants.
     fn id(&self) -> String;
 }
 
-/// What a participant says when it is asked whether it can commit.
+/// A participant's vote on whether to commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ParticipantVote {
-    /// It can, and promises to.
+    /// The participant promises that it can commit.
     VoteCommit,
-    /// It cannot.
+    /// The participant cannot commit.
     VoteAbort,
-    /// It did not say in time.
+    /// The participant did not vote in time.
     Timeout,
 }
 
-/// How far a participant has come with a transaction.
+/// A participant's state in a transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum ParticipantState {
     /// It has not voted.
@@ -38,7 +38,8 @@ pub enum ParticipantState {
     Aborted,
 }
 
-/// What a participant is asked to do. It answers through `reply`; to drop `reply` is to fail, to keep it is to be silent.
+/// A request that a participant answers through `reply`. Dropping `reply` signals a failure, and
+/// holding it without answering causes a timeout.
 #[derive(Debug)]
 pub enum ParticipantRequest {
     /// Two-phase commit, first phase: vote.
@@ -78,7 +79,7 @@ pub enum ParticipantRequest {
     },
 }
 
-/// The way to a participant.
+/// A handle for sending requests to a participant.
 #[derive(Debug, Clone)]
 pub struct ParticipantHandle {
     name: Arc<str>,
@@ -86,7 +87,7 @@ pub struct ParticipantHandle {
 }
 
 impl ParticipantHandle {
-    /// A way to a participant, and the requests as they arrive there.
+    /// Returns a handle and the receiver from which the participant reads its requests.
     #[must_use]
     pub fn new(name: &str) -> (Self, mpsc::UnboundedReceiver<ParticipantRequest>) {
         let (requests, arrivals) = mpsc::unbounded_channel();
@@ -100,23 +101,23 @@ impl ParticipantHandle {
         &self.name
     }
 
-    /// Sends a request. If nobody is there to receive it, it is dropped, and so is its `reply`.
+    /// Sends a request. If the receiver is closed, the request and its `reply` are dropped.
     pub fn send(&self, request: ParticipantRequest) {
         let _ = self.requests.send(request);
     }
 }
 
-/// Why there is no answer.
+/// The reason why a participant did not reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Silence {
-    /// It did not come in time.
+    /// The deadline passed.
     Late,
-    /// It will never come.
+    /// The reply channel was dropped.
     Gone,
 }
 
-/// Asks all participants at once and waits for their answers together: one deadline for all, so a silent participant costs the
-/// others nothing and the phase takes no longer than `timeout`.
+/// Sends a request to all participants and returns their replies in participant order. They share
+/// one deadline, so the whole phase takes at most `timeout`.
 pub(crate) async fn ask_all<R>(
     participants: &[ParticipantHandle],
     timeout: Duration,

@@ -4,12 +4,12 @@ use std::fmt;
 
 use crate::{SagaError, SagaEvent, SagaEventStore};
 
-/// Who makes a saga go on.
+/// How a saga is coordinated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SagaType {
-    /// Nobody: each service reacts to the events of others.
+    /// Each service reacts to the others' events, with no coordinator.
     Choreography,
-    /// A coordinator, such as [`SagaOrchestrator`].
+    /// A coordinator, such as [`SagaOrchestrator`], runs the steps.
     Orchestration,
 }
 
@@ -20,9 +20,9 @@ pub type CompensationHandler = Box<dyn Fn() -> Result<(), SagaError> + Send + Sy
 pub struct SagaStep {
     /// Its name, for errors and events.
     pub name: String,
-    /// Does it.
+    /// Performs the step.
     pub action: Box<dyn Fn() -> Result<(), SagaError> + Send + Sync>,
-    /// Undoes it.
+    /// Undoes the step.
     pub compensation: CompensationHandler,
 }
 
@@ -55,7 +55,7 @@ impl SagaOrchestrator {
         Self::with_id("saga")
     }
 
-    /// A saga with a name of its own.
+    /// Creates an empty saga with the given ID.
     #[must_use]
     pub fn with_id(saga_id: &str) -> Self {
         Self {
@@ -78,11 +78,13 @@ impl SagaOrchestrator {
         });
     }
 
-    /// Runs the steps in order. If one fails, those that were completed are compensated, the last one first; a compensation that fails
-    /// keeps no other from being tried.
+    /// Runs the steps in order. If one fails, compensates the completed steps in reverse,
+    /// continuing even if a compensation fails.
     ///
     /// # Errors
-    /// The error of the step that failed; [`SagaError::CompensationFailed`] with that error inside, if not all could be undone.
+    ///
+    /// Returns the failed step's error, wrapped in [`SagaError::CompensationFailed`] if a
+    /// compensation also failed.
     pub async fn execute(&mut self) -> Result<(), SagaError> {
         for at in 0..self.steps.len() {
             self.record(at, |saga_id, step| SagaEvent::StepStarted { saga_id, step });
@@ -96,13 +98,13 @@ impl SagaOrchestrator {
         Ok(())
     }
 
-    /// What happened, as it happened.
+    /// Returns the events recorded so far.
     #[must_use]
     pub fn events(&self) -> &SagaEventStore {
         &self.events
     }
 
-    /// Undoes the steps before `failed`; the error of the whole.
+    /// Compensates the steps before index `failed` and returns the saga's overall error.
     fn compensate(&mut self, failed: usize, cause: SagaError) -> SagaError {
         let mut stuck = Vec::new();
         for at in (0..failed).rev() {

@@ -1,4 +1,5 @@
-//! Three-phase commit (Skeen 1981): before anybody commits, everybody knows that all agreed, so that survivors never have to wait.
+//! Three-phase commit (Skeen 1981). Participants learn the result of the vote before any commits,
+//! so they do not block if the coordinator fails.
 
 use std::time::Duration;
 
@@ -7,20 +8,20 @@ use tokio::sync::oneshot;
 use crate::participant::{Silence, ask_all};
 use crate::{ParticipantHandle, ParticipantRequest, ParticipantState, ParticipantVote, ThreePCError, Transaction};
 
-/// The phases, and how a transaction may end before the second.
+/// The phases of three-phase commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ThreePCPhase {
-    /// The first: can everybody commit?
+    /// First phase: participants vote.
     CanCommit,
-    /// The second: everybody can, and is told so. From here on the transaction commits.
+    /// Second phase: participants learn that all voted yes. The coordinator no longer aborts.
     PreCommit,
-    /// The third: commit.
+    /// Third phase: participants commit.
     DoCommit,
-    /// Somebody cannot, or did not say.
+    /// The transaction aborts because a participant voted no or did not vote.
     Abort,
 }
 
-/// Brings participants to one decision that does not need its coordinator any more once it was made.
+/// Runs three-phase commit over a set of participants.
 #[derive(Debug)]
 pub struct ThreePhaseCoordinator {
     participants: Vec<ParticipantHandle>,
@@ -28,19 +29,20 @@ pub struct ThreePhaseCoordinator {
 }
 
 impl ThreePhaseCoordinator {
-    /// A coordinator. A phase waits no longer than `timeout`.
+    /// Creates a coordinator that waits at most `timeout` per phase.
     #[must_use]
     pub fn new(participants: Vec<ParticipantHandle>, timeout: Duration) -> Self {
         Self { participants, timeout }
     }
 
-    /// Runs a transaction to its decision.
+    /// Runs a transaction until it commits or aborts.
     ///
-    /// Once everybody was sent `PreCommit` the transaction commits: who does not acknowledge it is taken to have failed, and asks when
-    /// it is back.
+    /// Once `PreCommit` is sent, the transaction commits. A participant that does not acknowledge
+    /// it is presumed failed and must ask for the outcome when it recovers.
     ///
     /// # Errors
-    /// Why it was aborted, before anybody heard of `PreCommit`.
+    ///
+    /// Returns the reason for an abort, which can only happen before `PreCommit` is sent.
     pub async fn execute<T: Transaction>(&mut self, txn: T) -> Result<(), ThreePCError> {
         let txn = txn.id();
         if let Some(refusal) = self.refusal(&txn).await {
@@ -64,8 +66,10 @@ impl ThreePhaseCoordinator {
         Ok(())
     }
 
-    /// What survivors decide when their coordinator is silent, from their states. They never have to wait: nobody commits while
-    /// somebody has not heard of `PreCommit`, so without any `PreCommitted` among them nobody has.
+    /// Decides the outcome from the survivors' states after a coordinator failure.
+    ///
+    /// This never blocks. No participant commits until all live ones have received `PreCommit`, so
+    /// aborting is safe if no survivor has received it.
     #[must_use]
     pub fn terminate(states: &[ParticipantState]) -> ThreePCPhase {
         let knows =
@@ -77,7 +81,7 @@ impl ThreePhaseCoordinator {
         }
     }
 
-    /// What the protocol cannot do.
+    /// Lists the limitations of three-phase commit.
     #[must_use]
     pub fn known_limitations() -> Vec<&'static str> {
         vec![
@@ -101,7 +105,7 @@ impl ThreePhaseCoordinator {
         })
     }
 
-    /// Sends a request to all and waits for acknowledgements, as long as a phase may last.
+    /// Broadcasts a request and waits for acknowledgements until the phase timeout.
     async fn tell(&self, request: impl Fn(oneshot::Sender<()>) -> ParticipantRequest) {
         ask_all(&self.participants, self.timeout, request).await;
     }

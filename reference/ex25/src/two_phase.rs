@@ -1,4 +1,4 @@
-//! Two-phase commit (Gray 1978): ask, decide, write the decision down, tell.
+//! Two-phase commit (Gray 1978): collect votes, log the decision, then announce it.
 
 use std::time::Duration;
 
@@ -7,18 +7,18 @@ use crate::{
     ParticipantHandle, ParticipantRequest, ParticipantState, ParticipantVote, Transaction, TransactionLog, TwoPCError,
 };
 
-/// What a coordinator begins or decides.
+/// The phases of two-phase commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum TwoPCPhase {
-    /// The first phase: participants are asked.
+    /// First phase: participants vote.
     Prepare,
-    /// The second, if all voted for it.
+    /// Second phase, if all participants voted to commit.
     Commit,
-    /// The second, otherwise.
+    /// Second phase, if any participant voted to abort or did not vote.
     Abort,
 }
 
-/// Brings participants to one decision.
+/// Runs two-phase commit over a set of participants.
 #[derive(Debug)]
 pub struct TwoPhaseCoordinator {
     participants: Vec<ParticipantHandle>,
@@ -27,13 +27,13 @@ pub struct TwoPhaseCoordinator {
 }
 
 impl TwoPhaseCoordinator {
-    /// A coordinator with a log of its own. A phase waits no longer than `timeout`.
+    /// Creates a coordinator with an empty log. It waits at most `timeout` per phase.
     #[must_use]
     pub fn new(participants: Vec<ParticipantHandle>, timeout: Duration) -> Self {
         Self::with_log(participants, timeout, TransactionLog::new())
     }
 
-    /// A coordinator that continues a log.
+    /// Creates a coordinator that uses an existing log.
     #[must_use]
     pub fn with_log(participants: Vec<ParticipantHandle>, timeout: Duration, log: TransactionLog) -> Self {
         Self {
@@ -43,13 +43,14 @@ impl TwoPhaseCoordinator {
         }
     }
 
-    /// Runs a transaction to its decision.
+    /// Runs a transaction until it commits or aborts.
     ///
-    /// `Ok` means that it is committed, also where a participant has not acknowledged it: the decision is in the log, and
-    /// [`recover`](Self::recover) tells it again.
+    /// `Ok` means committed, even if an acknowledgement is missing: the decision is logged, and
+    /// [`recover`](Self::recover) resends it.
     ///
     /// # Errors
-    /// Why it was aborted. Every participant that may have promised to commit was told.
+    ///
+    /// Returns the reason for an abort, after sending `Abort` to every participant.
     pub async fn execute<T: Transaction>(&mut self, txn: T) -> Result<(), TwoPCError> {
         let txn = txn.id();
         self.log.log_phase(&txn, TwoPCPhase::Prepare);
@@ -58,14 +59,14 @@ impl TwoPhaseCoordinator {
             None => TwoPCPhase::Commit,
             Some(_) => TwoPCPhase::Abort,
         };
-        // From this line on the decision stands, whatever becomes of the coordinator.
+        // Once logged, the decision is final even if the coordinator crashes.
         self.log.log_phase(&txn, decision.clone());
         self.tell(&txn, &decision).await;
         refusal.map_or(Ok(()), Err)
     }
 
-    /// Finishes what the log tells of: a decision is told again, and a transaction that was not decided is aborted. Participants may
-    /// hear of a decision twice. The transactions in the order in which they began, with their decisions.
+    /// Resends logged decisions and aborts undecided transactions, so participants may receive a
+    /// decision twice. Returns each transaction's ID and decision, in starting order.
     pub async fn recover(&mut self) -> Vec<(String, TwoPCPhase)> {
         let mut decisions: Vec<(String, TwoPCPhase)> = Vec::new();
         for record in self.log.records() {
@@ -76,7 +77,7 @@ impl TwoPhaseCoordinator {
         }
         for (txn, decision) in &mut decisions {
             if *decision == TwoPCPhase::Prepare {
-                // Nobody was told to commit: that would be in the log.
+                // Aborting is safe: a commit is always logged before it is sent.
                 *decision = TwoPCPhase::Abort;
                 self.log.log_phase(txn, TwoPCPhase::Abort);
             }
@@ -85,11 +86,11 @@ impl TwoPhaseCoordinator {
         decisions
     }
 
-    /// What participants may decide among themselves when their coordinator is silent, from the states of those that can be
-    /// reached; `None` if they must wait for it.
+    /// Decides the outcome from the reachable participants' states after a coordinator failure.
+    /// Returns `None` if they must wait for the coordinator.
     ///
-    /// Who has not voted can still refuse, so the transaction cannot have been committed. If all have voted for it, it may have
-    /// been, or not.
+    /// If one has not voted, the transaction cannot have committed and is safe to abort. If all
+    /// voted yes and none has the decision, the outcome is unknown.
     #[must_use]
     pub fn terminate(states: &[ParticipantState]) -> Option<TwoPCPhase> {
         if states.contains(&ParticipantState::Committed) {
@@ -104,7 +105,7 @@ impl TwoPhaseCoordinator {
         }
     }
 
-    /// Asks for votes; why the transaction cannot be committed, if it cannot.
+    /// Collects the votes. Returns the reason to abort, or `None` if all voted to commit.
     async fn refusal(&self, txn: &str) -> Option<TwoPCError> {
         let prepare = |reply| ParticipantRequest::Prepare {
             txn: txn.to_owned(),
@@ -119,7 +120,7 @@ impl TwoPhaseCoordinator {
         })
     }
 
-    /// Tells all participants a decision and waits for their acknowledgements. One that does not come changes nothing.
+    /// Broadcasts the decision and waits for acknowledgements, ignoring any that time out.
     async fn tell(&self, txn: &str, decision: &TwoPCPhase) {
         ask_all(&self.participants, self.timeout, |reply| {
             let txn = txn.to_owned();

@@ -1,13 +1,14 @@
-//! Lamport's clock: if one event can have caused another, its number is smaller.
+//! Lamport clocks: if one event happened before another, it has a smaller timestamp.
 
-/// A counter that never falls behind what it has heard of.
+/// A logical clock that advances on each event and past every timestamp it receives.
 #[derive(Debug, Clone)]
 pub struct LamportClock {
     pub(crate) counter: u64,
     node_id: u32,
 }
 
-/// The time of an event, and where it happened. Ordered by time, then by node: a total order that respects causality.
+/// The time of an event, and where it happened. Ordered by time, then by node: a total order that
+/// respects causality.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LamportTimestamp {
     /// The time.
@@ -29,13 +30,13 @@ impl LamportClock {
         self.counter
     }
 
-    /// Something happens here: its time.
+    /// Records a local event and returns its time.
     pub fn tick(&mut self) -> u64 {
         self.counter += 1;
         self.counter
     }
 
-    /// A message is sent, with the time of its sending.
+    /// Records a send event and returns the timestamp to attach to the message.
     pub fn send(&mut self) -> LamportTimestamp {
         LamportTimestamp {
             time: self.tick(),
@@ -43,12 +44,12 @@ impl LamportClock {
         }
     }
 
-    /// A message is received: later than its sending, and than all that happened here.
+    /// Records a receive event, advancing past both the local and the received time.
     pub fn receive(&mut self, received: &LamportTimestamp) {
         self.counter = self.counter.max(received.time) + 1;
     }
 
-    /// What these numbers cannot tell.
+    /// Explains why timestamp order does not imply causality.
     #[must_use]
     pub fn limitation_example() -> &'static str {
         "L(a) < L(b) does not imply a -> b: events that know nothing of each other have numbers too, and one is smaller"

@@ -1,4 +1,4 @@
-//! Setting a clock over a network: four timestamps tell the offset, and how sure one can be of it.
+//! NTP synchronization: estimates a clock offset and its error bound from four timestamps.
 
 use std::time::{Duration, SystemTime};
 
@@ -9,12 +9,12 @@ use crate::physical::ahead;
 /// Why a clock could not be set.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum NTPError {
-    /// There is nobody to ask.
+    /// No server is configured.
     #[error("no server is configured")]
     NoServers,
 }
 
-/// So many nanoseconds, whatever their sign.
+/// Converts the absolute value of `nanos` to a duration, saturating at `u64::MAX` nanoseconds.
 fn distance(nanos: i128) -> Duration {
     Duration::from_nanos(u64::try_from(nanos.unsigned_abs()).unwrap_or(u64::MAX))
 }
@@ -33,22 +33,24 @@ pub struct NTPSample {
 }
 
 impl NTPSample {
-    /// How far the server is ahead, in nanoseconds, if both ways take the same time: ((t2 - t1) + (t3 - t4)) / 2, rounded towards zero.
+    /// Returns how far the server is ahead in nanoseconds, assuming symmetric network delays:
+    /// `((t2 - t1) + (t3 - t4)) / 2`, rounded towards zero.
     #[must_use]
     pub fn offset(&self) -> i128 {
         (ahead(self.t1, self.t2) + ahead(self.t4, self.t3)) / 2
     }
 
-    /// How long the messages were on their way, both together: (t4 - t1) - (t3 - t2). The true offset is within half of this.
+    /// Returns the round-trip delay, `(t4 - t1) - (t3 - t2)`. The error of the offset is at most
+    /// half of this.
     #[must_use]
     pub fn delay(&self) -> Duration {
         let nanos = ahead(self.t1, self.t4) - ahead(self.t2, self.t3);
-        // Clocks that ran at different rates meanwhile can make it negative; no message arrives before it leaves.
+        // Clock drift during the exchange can make the result negative, so clamp it to zero.
         distance(nanos.max(0))
     }
 }
 
-/// A client that sets its clock by servers.
+/// A client that tracks its clock's offset from an NTP server.
 #[derive(Debug, Clone)]
 pub struct NTPClient {
     servers: Vec<String>,
@@ -57,23 +59,24 @@ pub struct NTPClient {
 }
 
 impl NTPClient {
-    /// A client that has not asked anybody yet.
+    /// Creates a client with an offset of zero.
     #[must_use]
     pub fn new(servers: Vec<String>) -> Self {
         Self { servers, offset: 0 }
     }
 
-    /// Asks a server and takes its time over. How far the clock was off.
+    /// Queries a server, stores the offset and returns its absolute value.
     ///
     /// # Errors
-    /// If there is no server.
+    ///
+    /// Fails if no server is configured.
     pub async fn sync(&mut self) -> Result<Duration, NTPError> {
         let sample = self.query_server().await?;
         self.apply(&sample);
         Ok(distance(self.offset))
     }
 
-    /// Takes over the time of the server that a sample is of.
+    /// Stores the offset measured by `sample`.
     pub fn apply(&mut self, sample: &NTPSample) {
         self.offset = sample.offset();
     }
@@ -102,7 +105,8 @@ impl NTPClient {
         moved.unwrap_or(local)
     }
 
-    /// An exchange with the first server. This exercise has no network: the server's clock is that of the machine.
+    /// Simulates an exchange with a server. There is no network, so all timestamps come from the
+    /// local clock.
     async fn query_server(&self) -> Result<NTPSample, NTPError> {
         if self.servers.is_empty() {
             return Err(NTPError::NoServers);

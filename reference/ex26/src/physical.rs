@@ -1,17 +1,17 @@
-//! Clocks made of quartz: they are off, and they part.
+//! Skew and drift of physical clocks.
 
 use std::time::{Duration, SystemTime};
 
-/// The clock of a machine, and how fast it is known to run.
+/// The system clock, with a configurable drift rate.
 #[derive(Debug, Clone, Default)]
 pub struct PhysicalClock {
-    /// Millionths by which it runs fast; negative if it runs slow.
+    /// The drift rate in parts per million. Positive means that the clock runs fast.
     drift_rate_ppm: f64,
 }
 
 /// How far `remote` is ahead of `local`, in nanoseconds; negative if it is behind.
 pub(crate) fn ahead(local: SystemTime, remote: SystemTime) -> i128 {
-    // A duration has at most 94 bits of nanoseconds.
+    // The cast is lossless: a `Duration` in nanoseconds fits in 94 bits.
     let nanos = |duration: Duration| duration.as_nanos() as i128;
     match remote.duration_since(local) {
         Ok(ahead) => nanos(ahead),
@@ -20,19 +20,19 @@ pub(crate) fn ahead(local: SystemTime, remote: SystemTime) -> i128 {
 }
 
 impl PhysicalClock {
-    /// A clock that is not known to drift.
+    /// Creates a clock with a drift rate of zero.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// The time of day, as this machine sees it.
+    /// Returns the current system time.
     #[must_use]
     pub fn wall_time(&self) -> SystemTime {
         SystemTime::now()
     }
 
-    /// How far apart this clock and a remote one are, whichever is ahead.
+    /// Returns the absolute difference between this clock and `remote_time`.
     #[must_use]
     pub fn calculate_skew(&self, remote_time: SystemTime) -> Duration {
         let local = self.wall_time();
@@ -47,21 +47,21 @@ impl PhysicalClock {
         ahead(local, remote)
     }
 
-    /// How far the clock drifts in some time, in whichever direction.
+    /// Returns the absolute drift accumulated over `elapsed`.
     #[must_use]
     pub fn estimate_drift(&self, elapsed: Duration) -> Duration {
         let drift = elapsed.as_secs_f64() * self.drift_rate_ppm.abs() / 1e6;
         Duration::try_from_secs_f64(drift).unwrap_or(Duration::MAX)
     }
 
-    /// How far the clock runs ahead in some time, in nanoseconds; negative if it falls behind.
+    /// Returns the drift over `elapsed` in nanoseconds, negative if the clock runs slow.
     #[must_use]
     pub fn signed_drift(&self, elapsed: Duration) -> i128 {
         let drift = self.estimate_drift(elapsed).as_nanos() as i128;
         if self.drift_rate_ppm < 0.0 { -drift } else { drift }
     }
 
-    /// Sets by how many millionths the clock runs fast; slow, if negative.
+    /// Sets the drift rate in parts per million. Positive means that the clock runs fast.
     pub fn set_drift_rate(&mut self, ppm: f64) {
         self.drift_rate_ppm = ppm;
     }

@@ -1,8 +1,8 @@
-//! Vector clocks: one event can have caused another if and only if its vector is smaller.
+//! Vector clocks: one event happened before another if and only if its vector is smaller.
 
 use std::collections::HashMap;
 
-/// How much a node knows of each node: the number of its events. A node that is not there counts as 0.
+/// Counts the events observed from each node. Missing entries count as 0.
 #[derive(Debug, Clone)]
 pub struct VectorClock {
     pub(crate) clock: HashMap<u32, u64>,
@@ -12,18 +12,18 @@ pub struct VectorClock {
 /// How two events are related.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum VectorComparison {
-    /// The first can have caused the second.
+    /// The first event causally precedes the second.
     HappenedBefore,
-    /// The second can have caused the first.
+    /// The second event causally precedes the first.
     HappenedAfter,
-    /// Neither can have caused the other.
+    /// Neither event causally precedes the other.
     Concurrent,
-    /// They are the same.
+    /// The vectors are equal.
     Equal,
 }
 
 impl VectorClock {
-    /// A clock of a node where nothing has happened.
+    /// Creates a clock with all counts at 0.
     #[must_use]
     pub fn new(node_id: u32) -> Self {
         Self {
@@ -32,24 +32,24 @@ impl VectorClock {
         }
     }
 
-    /// How many events of a node are known.
+    /// Returns the number of events observed from `node`.
     #[must_use]
     pub fn get(&self, node: u32) -> u64 {
         self.clock.get(&node).copied().unwrap_or(0)
     }
 
-    /// Something happens here.
+    /// Records a local event.
     pub fn tick(&mut self) {
         *self.clock.entry(self.node_id).or_default() += 1;
     }
 
-    /// A message is sent, with all that is known.
+    /// Records a send event and returns the vector to attach to the message.
     pub fn send(&mut self) -> HashMap<u32, u64> {
         self.tick();
         self.clock.clone()
     }
 
-    /// A message is received: what its sender knew is known, and that it was received.
+    /// Takes the element-wise maximum with `received`, then records the receive event.
     pub fn receive(&mut self, received: &HashMap<u32, u64>) {
         for (node, time) in received {
             let known = self.clock.entry(*node).or_default();
@@ -58,7 +58,7 @@ impl VectorClock {
         self.tick();
     }
 
-    /// How this event and another are related.
+    /// Returns the causal order of `self` relative to `other`.
     #[must_use]
     pub fn compare(&self, other: &Self) -> VectorComparison {
         let nodes = || self.clock.keys().chain(other.clock.keys());

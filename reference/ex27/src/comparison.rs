@@ -1,11 +1,11 @@
-//! What Raft does otherwise than Paxos.
+//! Differences between Raft and Paxos.
 
-/// The comparison, for those who have to choose.
+/// A textual comparison of Raft and Paxos.
 #[derive(Debug, Clone, Copy)]
 pub struct RaftVsPaxos;
 
 impl RaftVsPaxos {
-    /// Topics, with what each of the two does.
+    /// Returns `(topic, Raft's approach, Paxos's approach)` triples.
     #[must_use]
     pub fn differences() -> Vec<(&'static str, &'static str, &'static str)> {
         vec![
@@ -32,7 +32,7 @@ impl RaftVsPaxos {
         ]
     }
 
-    /// When to take which.
+    /// Returns advice on when to use each algorithm.
     #[must_use]
     pub fn recommendations() -> Vec<&'static str> {
         vec![

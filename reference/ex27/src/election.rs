@@ -1,4 +1,4 @@
-//! Leader election: who asks for votes, who gets them, who wins (sections 5.2 and 5.4.1).
+//! Leader election (Raft paper, sections 5.2 and 5.4.1).
 
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -17,11 +17,11 @@ pub enum RaftState {
     Follower,
     /// Asks for votes.
     Candidate,
-    /// Was elected.
+    /// Won this term's election.
     Leader,
 }
 
-/// One node's part in elections. The nodes of a cluster of `n` are called 1 to `n`.
+/// One node's election state. Node IDs run from 1 to the cluster size.
 #[derive(Debug, Clone)]
 pub struct RaftElection {
     node_id: u64,
@@ -30,7 +30,7 @@ pub struct RaftElection {
     pub(crate) state: RaftState,
     cluster_size: usize,
     votes_received: HashSet<u64>,
-    /// Term and index of the last entry of the log, in the order in which logs are compared.
+    /// The `(term, index)` of the last log entry. A greater tuple means a more up-to-date log.
     last_entry: (u64, u64),
     election_timeout: Duration,
 }
@@ -69,14 +69,14 @@ impl RaftElection {
         self.election_timeout
     }
 
-    /// The log now ends in this entry. Candidates are measured by it.
+    /// Records this node's last log entry, against which candidates' logs are compared.
     pub fn update_log(&mut self, last_log_index: u64, last_log_term: u64) {
         self.last_entry = (last_log_term, last_log_index);
     }
 
-    /// No leader was heard of in time: this node stands for election in the next term (section 5.2).
+    /// Becomes a candidate in the next term and returns the vote request (section 5.2).
     ///
-    /// Timeouts are drawn anew, so that candidates that split the votes do not meet again.
+    /// Also picks a new timeout, so that a split vote is unlikely to repeat.
     pub fn start_election(&mut self) -> RequestVote {
         self.observe_term(self.current_term + 1);
         self.state = RaftState::Candidate;
@@ -92,10 +92,11 @@ impl RaftElection {
         }
     }
 
-    /// A candidate asks for this node's vote.
+    /// Handles a vote request.
     ///
-    /// It is given once a term, and only for a log that is at least as up to date: the one with the later last term, or with equal
-    /// terms the longer one (section 5.4.1). The same candidate may ask again, if the answer was lost.
+    /// A node votes for one candidate per term, and only if that candidate's log is at least as up
+    /// to date as its own, comparing last term and then length (section 5.4.1). The same candidate
+    /// may ask again in case the response was lost.
     pub fn handle_request_vote(&mut self, request: &RequestVote) -> RequestVoteResponse {
         self.observe_term(request.term);
         let is_free = self.voted_for.is_none_or(|candidate| candidate == request.candidate_id);
@@ -110,9 +111,9 @@ impl RaftElection {
         }
     }
 
-    /// A node answers this candidate. True if that decides the election.
+    /// Records a vote response. Returns `true` if it makes this node the leader.
     ///
-    /// Voters are counted, not votes; answers to an older candidacy mean nothing.
+    /// Duplicate votes and responses from earlier terms are ignored.
     pub fn handle_vote_response(&mut self, from: u64, response: &RequestVoteResponse) -> bool {
         self.observe_term(response.term);
         let is_member = (1..=self.cluster_size as u64).contains(&from);
@@ -127,7 +128,7 @@ impl RaftElection {
         self.lead_if_elected()
     }
 
-    /// A term was read in a message. A higher one makes a follower of that term, which has not voted in it (section 5.1).
+    /// If `term` is newer, adopts it, clears the vote and becomes a follower (section 5.1).
     pub fn observe_term(&mut self, term: u64) {
         if term > self.current_term {
             self.current_term = term;
@@ -136,8 +137,8 @@ impl RaftElection {
         }
     }
 
-    /// Entries or a snapshot came from the leader of a term. False if the term is over; otherwise this node follows, also if it was
-    /// a candidate for the same term: somebody else won (section 5.2).
+    /// Handles a message from the leader of `term`. Returns `false` if the term is stale. Otherwise
+    /// this node becomes a follower, even if it was a candidate in that term (section 5.2).
     pub fn observe_leader(&mut self, term: u64) -> bool {
         if term < self.current_term {
             return false;
@@ -156,7 +157,8 @@ impl RaftElection {
     }
 }
 
-/// The timeout of a node in a term: random, so that votes rarely split, and the same when everything happens again.
+/// Derives a timeout by hashing the node ID and term, so that votes rarely split and runs are
+/// reproducible.
 fn draw_timeout(node_id: u64, term: u64) -> Duration {
     let mut hasher = DefaultHasher::new();
     (node_id, term).hash(&mut hasher);

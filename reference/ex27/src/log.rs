@@ -1,19 +1,19 @@
-//! The replicated log: how a follower makes its own agree with the leader's, and what of it is final (sections 5.3 and 7).
+//! Log replication, commitment and compaction (Raft paper, sections 5.3 and 7).
 
 use crate::{AppendEntries, AppendEntriesResponse, Snapshot};
 
-/// A command and its place.
+/// A command with its term and log index.
 #[derive(Debug, Clone)]
 pub struct LogEntry {
     /// The term of the leader that appended it.
     pub term: u64,
     /// Its position, from 1.
     pub index: u64,
-    /// What the state machine is to do.
+    /// The command for the state machine.
     pub command: Vec<u8>,
 }
 
-/// The entries behind the last snapshot.
+/// A node's log, holding the entries after the last snapshot.
 #[derive(Debug, Clone, Default)]
 pub struct RaftLog {
     pub(crate) entries: Vec<LogEntry>,
@@ -43,17 +43,18 @@ impl RaftLog {
         self.commit_index
     }
 
-    /// Appends a command of the leader of a term. Its index.
+    /// Appends a command as the leader of `term` and returns its index.
     pub fn append(&mut self, term: u64, command: Vec<u8>) -> u64 {
         let index = self.last_index() + 1;
         self.entries.push(LogEntry { term, index, command });
         index
     }
 
-    /// A leader sends entries. They are taken if the log has the entry before them; only one of another term at the same index
-    /// removes itself and what follows, so that a request that comes late takes nothing back (section 5.3).
+    /// Accepts a leader's entries if the log matches at `prev_log_index`. The log is truncated only
+    /// at a conflict (same index, different term), so a delayed request cannot remove newer entries
+    /// (section 5.3).
     ///
-    /// What is committed is final: a request that would remove it cannot come from a leader, and is refused.
+    /// Rejects a request that would overwrite a committed entry, since no valid leader sends one.
     pub fn handle_append_entries(&mut self, request: &AppendEntries, current_term: u64) -> AppendEntriesResponse {
         let answer = |success, match_index| AppendEntriesResponse {
             term: current_term.max(request.term),
@@ -75,13 +76,13 @@ impl RaftLog {
             self.entries.truncate((index - self.snapshot_index) as usize - 1);
             self.entries.extend_from_slice(&request.entries[first..]);
         }
-        // What follows the last new entry was not compared with the leader's log, and may be wrong.
+        // Entries after those in the request may differ from the leader's, so do not commit them.
         let verified = request.prev_log_index + request.entries.len() as u64;
         self.commit_index = self.commit_index.max(request.leader_commit.min(verified));
         answer(true, Some(verified))
     }
 
-    /// What was committed since the last call, in order, for the state machine.
+    /// Returns the entries committed since the last call, in order, and marks them as applied.
     pub fn apply_committed(&mut self) -> Vec<LogEntry> {
         let place = |index: u64| (index - self.snapshot_index) as usize;
         let committed = self.entries[place(self.last_applied)..place(self.commit_index)].to_vec();
@@ -89,8 +90,9 @@ impl RaftLog {
         committed
     }
 
-    /// A snapshot of the leader takes the place of what it covers. Entries behind it stay if they belong to the same log: this node
-    /// may have acknowledged them (section 7).
+    /// Discards the entries covered by a leader's snapshot. Later entries are kept if the log
+    /// matches the snapshot's last entry, because this node may have acknowledged them (section 7).
+    /// Does nothing if that index is already committed.
     pub fn restore(&mut self, snapshot: &Snapshot) {
         let (index, term) = (snapshot.last_included_index, snapshot.last_included_term);
         if index <= self.commit_index {
@@ -104,7 +106,7 @@ impl RaftLog {
         self.begin_behind(index, term);
     }
 
-    /// Drops all entries for a snapshot of the state that they lead to. Index and term of the last one.
+    /// Discards all entries for a snapshot. Returns the index and term of the last one.
     pub(crate) fn compact(&mut self) -> (u64, u64) {
         let last = (self.last_index(), self.last_term());
         self.entries.clear();
@@ -125,7 +127,8 @@ impl RaftLog {
         self.entries.last().map_or(self.snapshot_term, |entry| entry.term)
     }
 
-    /// The term at an index, where 0 has term 0; unknown in front of the end of the snapshot, and behind the end of the log.
+    /// Returns the term at `index`, or `None` before the snapshot's last entry or past the end of
+    /// the log. Index 0 has term 0.
     fn term_at(&self, index: u64) -> Option<u64> {
         match index.checked_sub(self.snapshot_index)? {
             0 => Some(self.snapshot_term),
@@ -133,14 +136,15 @@ impl RaftLog {
         }
     }
 
-    /// Whether this log has an entry of that term there. Nothing is at index 0, and what a snapshot covers is committed: all leaders
-    /// have the same.
+    /// Returns whether the entry at `index` has `term`. Index 0 always matches. So do indices
+    /// before the snapshot's last entry, which are committed and thus the same on every leader.
     fn agrees_at(&self, index: u64, term: u64) -> bool {
         index < self.snapshot_index.max(1) || self.term_at(index) == Some(term)
     }
 
-    /// Where a leader should try next after a mismatch: at the end of a log that is too short, else in front of the whole term
-    /// that stands in the way (section 5.3, end).
+    /// Returns the `prev_log_index` to retry after a mismatch: the last index if the log is too
+    /// short, or else the index before the conflicting term's uncommitted entries (end of section
+    /// 5.3).
     fn retreat(&self, index: u64) -> u64 {
         let Some(conflict) = self.term_at(index) else {
             return self.last_index();
@@ -153,7 +157,7 @@ impl RaftLog {
     }
 }
 
-/// Whether the entries of a request follow its `prev_log_index` one by one.
+/// Returns whether the request's entry indices are consecutive from `prev_log_index + 1`.
 fn is_contiguous(request: &AppendEntries) -> bool {
     let follows = |(place, entry): (u64, &LogEntry)| entry.index.checked_sub(request.prev_log_index) == Some(place);
     (1..).zip(&request.entries).all(follows)

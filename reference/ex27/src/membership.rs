@@ -2,19 +2,20 @@
 
 use std::collections::HashSet;
 
-/// A server comes or goes.
+/// A change to the cluster's membership.
 #[derive(Debug, Clone)]
 pub enum ConfigChange {
-    /// This one comes.
+    /// Adds the server with this ID.
     AddServer(u64),
-    /// This one goes.
+    /// Removes the server with this ID.
     RemoveServer(u64),
 }
 
-/// The servers that decide, now and after a change.
+/// Tracks the current and pending sets of voting servers.
 ///
-/// Servers cannot all change their minds at once. If some went by the old set and others by the new one, each set could have a
-/// majority of its own, and a term two leaders. So there is a phase between them in which both majorities are needed.
+/// Servers cannot all switch configuration at once, so the old and new sets could each elect a
+/// leader in the same term. Joint consensus prevents this by requiring both majorities during the
+/// change.
 #[derive(Debug, Clone)]
 pub struct MembershipManager {
     pub(crate) current_config: HashSet<u64>,
@@ -33,7 +34,7 @@ impl MembershipManager {
         }
     }
 
-    /// The servers, without those that a change brings and with those that it takes.
+    /// Returns the committed configuration, ignoring any pending change.
     #[must_use]
     pub fn current_config(&self) -> &HashSet<u64> {
         &self.current_config
@@ -45,7 +46,7 @@ impl MembershipManager {
         self.joint_consensus
     }
 
-    /// Begins a change. False if another one is under way, or if no server would be left.
+    /// Starts a change. Returns `false` if another is in progress or no server would remain.
     pub fn start_change(&mut self, change: ConfigChange) -> bool {
         if self.joint_consensus {
             return false;
@@ -63,7 +64,7 @@ impl MembershipManager {
         true
     }
 
-    /// Ends the change: a quorum has the new configuration.
+    /// Applies the pending change. Call this once a quorum has the new configuration.
     pub fn commit_change(&mut self) {
         if let Some(next) = self.pending_config.take() {
             self.current_config = next;
@@ -71,8 +72,8 @@ impl MembershipManager {
         }
     }
 
-    /// Whether these servers suffice to elect a leader or to commit an entry: a majority of the configuration, and during a change
-    /// also one of the next.
+    /// Returns whether `servers` includes a majority of the current configuration and, during a
+    /// change, of the pending one.
     #[must_use]
     pub fn has_quorum(&self, servers: &HashSet<u64>) -> bool {
         let is_majority = |config: &HashSet<u64>| 2 * config.intersection(servers).count() > config.len();

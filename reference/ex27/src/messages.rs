@@ -1,4 +1,4 @@
-//! What nodes say to each other (figure 2 of the paper).
+//! The RPC messages (Raft paper, figure 2).
 
 use crate::LogEntry;
 
@@ -24,7 +24,7 @@ pub struct RequestVoteResponse {
     pub vote_granted: bool,
 }
 
-/// A leader sends entries, or none to say that it is there.
+/// A leader's request to append entries. With no entries, it is a heartbeat.
 #[derive(Debug, Clone)]
 pub struct AppendEntries {
     /// The leader's term.
@@ -33,11 +33,11 @@ pub struct AppendEntries {
     pub leader_id: u64,
     /// The index of the entry before the new ones, 0 if they are the first.
     pub prev_log_index: u64,
-    /// Its term, 0 if there is none.
+    /// The term of the entry at `prev_log_index`, or 0 if there is none.
     pub prev_log_term: u64,
-    /// The new ones, in order and without gaps.
+    /// The entries to append, with consecutive indices.
     pub entries: Vec<LogEntry>,
-    /// What the leader has committed.
+    /// The leader's commit index.
     pub leader_commit: u64,
 }
 
@@ -48,6 +48,7 @@ pub struct AppendEntriesResponse {
     pub term: u64,
     /// Whether its log agrees with the leader's up to the last of the new entries.
     pub success: bool,
-    /// After a success the index of that entry; after a mismatch the index behind which the leader should try next.
+    /// On success, the last index known to match. On a log mismatch, the `prev_log_index` to try
+    /// next. `None` for a stale or invalid request.
     pub match_index: Option<u64>,
 }

@@ -1,15 +1,15 @@
-//! Log compaction: the state takes the place of the entries that led to it (section 7).
+//! Log compaction: a state snapshot replaces the entries that produced it (Raft paper, section 7).
 
 use crate::RaftLog;
 
 /// The state of the state machine after an entry.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
-    /// The index of that entry.
+    /// The index of the last entry that the snapshot covers.
     pub last_included_index: u64,
-    /// Its term: the next append is checked against it.
+    /// The term of the last covered entry, needed for the next consistency check.
     pub last_included_term: u64,
-    /// The state, as the state machine writes it.
+    /// The serialized state.
     pub data: Vec<u8>,
 }
 
@@ -21,7 +21,7 @@ pub struct SnapshotManager {
 }
 
 impl SnapshotManager {
-    /// Without a snapshot. It makes one when a log has at least `threshold` entries.
+    /// Creates a manager that only snapshots logs with at least `threshold` entries.
     #[must_use]
     pub fn new(threshold: usize) -> Self {
         Self {
@@ -36,9 +36,10 @@ impl SnapshotManager {
         self.snapshot.as_ref()
     }
 
-    /// Replaces the entries of a log by the state that they lead to, if they are enough.
+    /// Replaces all log entries with a snapshot if their count has reached the threshold.
     ///
-    /// `state_data` is the state after the last entry. That is the caller's word that all of them are committed.
+    /// The caller must ensure that all entries are committed and that `state_data` is the state
+    /// after the last one.
     pub fn create_snapshot(&mut self, log: &mut RaftLog, state_data: Vec<u8>) {
         if log.entries().len() < self.snapshot_threshold.max(1) {
             return;
@@ -51,7 +52,8 @@ impl SnapshotManager {
         });
     }
 
-    /// Takes a snapshot of the leader, unless there is a newer one: messages may come late. [`RaftLog::restore`] is for the log.
+    /// Stores a leader's snapshot if it is newer than the current one. Call [`RaftLog::restore`] to
+    /// update the log as well.
     pub fn install_snapshot(&mut self, snapshot: Snapshot) {
         let newest = self.snapshot.as_ref().map_or(0, |newest| newest.last_included_index);
         if snapshot.last_included_index > newest {

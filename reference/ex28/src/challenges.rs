@@ -1,10 +1,10 @@
 //! Why distributed systems are hard to test.
 
-/// What makes testing hard, and what helps.
+/// A summary of testing challenges and strategies.
 pub struct TestingChallenges;
 
 impl TestingChallenges {
-    /// What makes it hard.
+    /// Lists the difficulties of testing distributed systems.
     #[must_use]
     pub fn challenges() -> Vec<&'static str> {
         vec![
@@ -17,7 +17,7 @@ impl TestingChallenges {
         ]
     }
 
-    /// What helps.
+    /// Lists techniques for testing distributed systems.
     #[must_use]
     pub fn strategies() -> Vec<&'static str> {
         vec![

@@ -1,40 +1,41 @@
-//! A counter that grows on several nodes at once.
+//! A replicated grow-only counter.
 
 use crate::properties::Mergeable;
 use std::collections::HashMap;
 
-/// A counter of which every node has a copy (a G-Counter). A node counts its own increments; merging keeps the larger count of each.
+/// A counter of which every node has a copy (a G-Counter). A node counts its own increments;
+/// merging keeps the larger count of each.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct CRDTCounter {
-    /// No entry is 0: two counters that count the same are equal.
+    /// Counts by node ID. Zeros are never stored, so the derived equality is correct.
     increments: HashMap<u64, u64>,
 }
 
 impl CRDTCounter {
-    /// Nothing was counted.
+    /// Creates a counter with value 0.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A node counts one.
+    /// Adds one to the count of `node_id`.
     pub fn increment(&mut self, node_id: u64) {
         *self.increments.entry(node_id).or_default() += 1;
     }
 
-    /// What all nodes counted.
+    /// Returns the total over all nodes.
     #[must_use]
     pub fn value(&self) -> u64 {
         self.increments.values().sum()
     }
 
-    /// What a node counted.
+    /// Returns the count of `node_id`.
     #[must_use]
     pub fn count(&self, node_id: u64) -> u64 {
         self.increments.get(&node_id).copied().unwrap_or_default()
     }
 
-    /// Takes in what another copy knows.
+    /// Merges in another replica, keeping the larger count for each node.
     pub fn merge(&mut self, other: &CRDTCounter) {
         for (node, count) in &other.increments {
             let known = self.increments.entry(*node).or_default();

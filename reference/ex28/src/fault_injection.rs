@@ -1,7 +1,7 @@
-//! Fail points: places in a program where a test can make it fail.
+//! Fail points: places in a program where a test can inject a failure.
 //!
-//! A [`FailPointRegistry`] says which points fail and how often; [`fail_point!`](crate::fail_point) is the place; [`DatabaseService`] has two of
-//! them.
+//! [`fail_point!`](crate::fail_point) declares a point, and a [`FailPointRegistry`] controls when
+//! it fires. [`DatabaseService`] is an example with two points.
 
 mod database;
 mod point;
@@ -11,17 +11,18 @@ pub use database::DatabaseService;
 pub use point::FailPoint;
 pub use registry::FailPointRegistry;
 
-/// Why a call failed on purpose.
+/// An injected failure.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FailPointError {
-    /// This point was on.
+    /// The named fail point fired.
     Triggered(String),
 }
 
-/// A place where the program fails if the registry says so.
+/// Declares a fail point.
 ///
-/// `fail_point!(registry, "name")` returns `Err(FailPointError::Triggered("name"))` from the function around it;
-/// `fail_point!(registry, "name", action)` does the action and goes on. A point that the registry does not know is off.
+/// When it fires, `fail_point!(registry, "name")` returns `Err(FailPointError::Triggered("name"))`
+/// from the enclosing function, while `fail_point!(registry, "name", action)` runs `action`.
+/// Unregistered points never fire.
 #[macro_export]
 macro_rules! fail_point {
     ($registry:expr, $name:expr) => {

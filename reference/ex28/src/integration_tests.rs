@@ -1,8 +1,8 @@
-//! Descriptions of containers, and of clusters of them.
+//! Container and cluster configurations for integration tests.
 
 use std::collections::{HashMap, HashSet};
 
-/// A container.
+/// The configuration of one container.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TestContainerConfig {
     /// The image, with its tag.
@@ -22,30 +22,30 @@ pub struct MultiNodeSetup {
     pub network: String,
 }
 
-/// Why a cluster cannot work.
+/// The reason why a cluster configuration is invalid.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SetupError {
     /// It has no node.
     NoNodes,
     /// Its network has no name.
     NoNetwork,
-    /// The node at this place has no image.
+    /// The node at this index has no image.
     NoImage(usize),
-    /// The node at this place has a port twice, or the port 0.
+    /// The node at this index exposes a duplicate port or port 0.
     BadPort(usize, u16),
-    /// Two nodes have this value for the same identity.
+    /// Two nodes have this value for the same ID variable, such as `NODE_ID`.
     DuplicateId(String),
 }
 
-/// The variables that tell a node who it is.
+/// The environment variables that hold a node's ID.
 const IDENTITIES: [&str; 2] = ["NODE_ID", "KAFKA_BROKER_ID"];
 
 impl TestContainerConfig {
-    /// The arguments of `docker` that start it in a network.
+    /// Returns the `docker` arguments that start this container in `network`.
     #[must_use]
     pub fn run_args(&self, network: &str) -> Vec<String> {
         let mut args: Vec<String> = ["run", "--rm", "--network", network].map(str::to_owned).into();
-        // In their order, so that two runs look the same.
+        // Sort so that the arguments are deterministic.
         let mut variables: Vec<_> = self.env_vars.iter().collect();
         variables.sort();
         for (name, value) in variables {
@@ -66,7 +66,7 @@ fn variables(all: &[(&str, &str)]) -> HashMap<String, String> {
 }
 
 impl MultiNodeSetup {
-    /// Three nodes of Raft that know each other.
+    /// Returns a setup with three Raft nodes on one network.
     #[must_use]
     pub fn three_node_raft() -> Self {
         let node = |id: &str| TestContainerConfig {
@@ -80,7 +80,7 @@ impl MultiNodeSetup {
         }
     }
 
-    /// A broker of Kafka and the ZooKeeper that it needs.
+    /// Returns a setup with one Kafka broker and its ZooKeeper server.
     #[must_use]
     pub fn kafka_cluster() -> Self {
         let zookeeper = TestContainerConfig {
@@ -99,11 +99,12 @@ impl MultiNodeSetup {
         }
     }
 
-    /// Whether the cluster can work: it has nodes, a network, images, ports that exist and differ within a node, and no two nodes of
-    /// one identity.
+    /// Checks that the cluster has nodes and a network name, that each node has an image and
+    /// distinct nonzero ports, and that node IDs are unique.
     ///
     /// # Errors
-    /// The first thing that is wrong.
+    ///
+    /// Returns the first problem found.
     pub fn validate(&self) -> Result<(), SetupError> {
         if self.nodes.is_empty() {
             return Err(SetupError::NoNodes);

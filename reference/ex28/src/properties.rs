@@ -1,19 +1,19 @@
-//! The laws of merging, over random states.
+//! Property-based tests for merge functions.
 //!
-//! States are compared whole. Comparing what they show, the value of a counter for instance, would let a wrong merge pass whose results
-//! differ where nobody looks yet.
+//! The tests compare entire states. Comparing only a visible value, such as a counter's total,
+//! would miss merges that corrupt internal state.
 
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use std::fmt::Debug;
 
-/// States that can take in one another.
+/// A state that can be merged with another of the same type.
 pub trait Mergeable: Clone + PartialEq + Debug {
-    /// Takes in another state.
+    /// Merges `other` into `self`.
     fn merge(&mut self, other: &Self);
 }
 
-/// A law of merging; `a + b` is `a` with `b` taken in.
+/// An algebraic property of merging. `a + b` denotes `b` merged into `a`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Law {
     /// `a + b == b + a`.
@@ -22,7 +22,7 @@ pub enum Law {
     Associativity,
     /// `a + a == a`.
     Idempotence,
-    /// `(a + b) + a == a + b` and `(a + b) + b == a + b`: what was taken in changes nothing any more.
+    /// `(a + b) + a == a + b` and `(a + b) + b == a + b`: merging an input again has no effect.
     Inflation,
 }
 
@@ -36,7 +36,7 @@ fn sum<T: Mergeable>(a: &T, b: &T) -> T {
 }
 
 impl Law {
-    /// Whether it holds for three states.
+    /// Returns whether the property is satisfied for these states.
     fn holds<T: Mergeable>(self, a: &T, b: &T, c: &T) -> bool {
         let both = sum(a, b);
         match self {
@@ -48,7 +48,7 @@ impl Law {
     }
 }
 
-/// The laws that merging breaks, each once: `cases` times, three states are drawn and all laws tried on them.
+/// Tests all properties on `cases` random triples of states. Returns each violated property once.
 pub fn broken_laws<S>(states: S, cases: u32) -> Vec<Law>
 where
     S: Strategy,
@@ -58,7 +58,7 @@ where
     let mut draw = || states.new_tree(&mut runner).ok().map(|tree| tree.current());
     let mut broken = Vec::new();
     for _ in 0..cases {
-        // A strategy that rejects what it made has nothing to say in this case.
+        // Skip the case if the strategy fails to generate a value.
         let (Some(a), Some(b), Some(c)) = (draw(), draw(), draw()) else {
             continue;
         };

@@ -1,4 +1,4 @@
-//! The client of Consul: one interface over two backends.
+//! A Consul client with in-memory and HTTP backends.
 
 mod agent;
 mod memory;
@@ -12,17 +12,17 @@ use std::time::Duration;
 /// A service to register.
 #[derive(Debug, Clone)]
 pub struct ConsulServiceConfig {
-    /// Its name: what it is looked for by.
+    /// The service name used for lookups.
     pub name: String,
     /// The id of this instance.
     pub id: String,
-    /// Where it is.
+    /// The host name or IP address.
     pub address: String,
     /// Its port.
     pub port: u16,
     /// Its tags.
     pub tags: Vec<String>,
-    /// How its health is checked. Without, it counts as healthy.
+    /// The health check. An instance without one starts out healthy.
     pub check: Option<HealthCheck>,
 }
 
@@ -33,20 +33,20 @@ pub struct HealthCheck {
     pub http: Option<String>,
     /// An address that must accept connections.
     pub tcp: Option<String>,
-    /// How often.
+    /// The time between checks.
     pub interval: Duration,
     /// How long an answer may take.
     pub timeout: Duration,
 }
 
-/// What a health check says.
+/// The result of a health check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HealthStatus {
-    /// All is well.
+    /// The instance is healthy.
     Passing,
-    /// Something is wrong.
+    /// The instance is degraded.
     Warning,
-    /// Nothing works.
+    /// The instance is failing, or has not passed its check yet.
     Critical,
 }
 
@@ -57,19 +57,19 @@ pub struct ConsulService {
     pub id: String,
     /// The name of the service.
     pub name: String,
-    /// Where it is.
+    /// The host name or IP address.
     pub address: String,
     /// Its port.
     pub port: u16,
 }
 
-/// What a backend can do.
+/// The operations that each Consul backend implements.
 pub(crate) trait Catalog {
-    /// Registers an instance, in place of one of the same id.
+    /// Registers an instance, replacing any with the same ID.
     async fn register(&self, config: ConsulServiceConfig) -> Result<(), ConsulError>;
-    /// Takes an instance back.
+    /// Removes an instance.
     async fn deregister(&self, id: &str) -> Result<(), ConsulError>;
-    /// Says what the check of an instance found.
+    /// Sets an instance's health status.
     async fn update(&self, id: &str, status: HealthStatus) -> Result<(), ConsulError>;
     /// The instances of a service whose check passes.
     async fn healthy(&self, name: &str) -> Result<Vec<ConsulService>, ConsulError>;
@@ -85,7 +85,7 @@ enum Backend {
     Agent(Agent),
 }
 
-/// Does the same on whichever backend there is.
+/// Evaluates `$call` on the client's backend.
 macro_rules! on {
     ($client:expr, $backend:ident => $call:expr) => {
         match &*$client.backend {
@@ -102,66 +102,76 @@ pub struct ConsulClient {
 }
 
 impl ConsulClient {
-    /// A client with a catalogue of its own, in memory. Nobody is contacted.
+    /// Creates a client with its own in-memory catalog. It makes no connections.
     #[must_use]
     pub fn new(address: &str) -> Self {
-        // The address is the one that the same program will use in production.
+        // The address is accepted only to match the API of a real client.
         let _ = address;
         let backend = Arc::new(Backend::Memory(Memory::default()));
         Self { backend }
     }
 
-    /// A client of the agent at `address` (`host:port`), with a token or without; each request has so much time.
+    /// Creates a client for the agent at `address` (`host:port`), with an optional ACL token and a
+    /// per-request timeout.
     #[must_use]
     pub fn http(address: &str, token: Option<&str>, timeout: Duration) -> Self {
         let backend = Arc::new(Backend::Agent(Agent::new(address, token, timeout)));
         Self { backend }
     }
 
-    /// Registers an instance of a service, in place of one of the same id. If it has a check, it is critical until the check passes.
+    /// Registers an instance, replacing any with the same ID. An instance with a check is
+    /// `Critical` until the check passes.
     ///
     /// # Errors
-    /// If the agent cannot be asked or refuses.
+    ///
+    /// Fails if the agent is unreachable or rejects the request.
     pub async fn register_service(&self, config: ConsulServiceConfig) -> Result<(), ConsulError> {
         on!(self, backend => backend.register(config).await)
     }
 
-    /// Takes an instance back.
+    /// Removes an instance.
     ///
     /// # Errors
-    /// `NotFound` if it is not registered; if the agent cannot be asked or refuses.
+    ///
+    /// Fails if the agent is unreachable or rejects the request, or with `NotFound` if the instance
+    /// is not registered.
     pub async fn deregister_service(&self, service_id: &str) -> Result<(), ConsulError> {
         on!(self, backend => backend.deregister(service_id).await)
     }
 
-    /// Says what the check of an instance found.
+    /// Sets an instance's health status.
     ///
     /// # Errors
-    /// `NotFound` if it is not registered; if the agent cannot be asked or refuses.
+    ///
+    /// Fails if the agent is unreachable or rejects the request, or with `NotFound` if the instance
+    /// is not registered.
     pub async fn update_check(&self, service_id: &str, status: HealthStatus) -> Result<(), ConsulError> {
         on!(self, backend => backend.update(service_id, status).await)
     }
 
-    /// The instances of a service whose check passes.
+    /// Returns the instances of a service whose status is `Passing`.
     ///
     /// # Errors
-    /// If the agent cannot be asked or refuses.
+    ///
+    /// Fails if the agent is unreachable or rejects the request.
     pub async fn healthy_services(&self, service_name: &str) -> Result<Vec<ConsulService>, ConsulError> {
         on!(self, backend => backend.healthy(service_name).await)
     }
 
-    /// The value of a key.
+    /// Returns the value of `key`, if any.
     ///
     /// # Errors
-    /// If the agent cannot be asked or refuses.
+    ///
+    /// Fails if the agent is unreachable or rejects the request.
     pub async fn kv_get(&self, key: &str) -> Result<Option<Vec<u8>>, ConsulError> {
         on!(self, backend => backend.get(key).await)
     }
 
-    /// Writes a key; whether it was written.
+    /// Writes a key and returns whether the write was applied.
     ///
     /// # Errors
-    /// If the agent cannot be asked or refuses.
+    ///
+    /// Fails if the agent is unreachable or rejects the request.
     pub async fn kv_put(&self, key: &str, value: &[u8]) -> Result<bool, ConsulError> {
         on!(self, backend => backend.put(key, value).await)
     }

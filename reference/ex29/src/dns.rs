@@ -10,12 +10,12 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 use zone::Zone;
 
-/// Where a service is.
+/// An SRV record, giving the host and port of a service instance.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SrvRecord {
-    /// Smaller is asked first.
+    /// The priority. Lower values are tried first.
     pub priority: u16,
-    /// Among equal priorities, larger is asked more often.
+    /// The relative share of traffic among records of equal priority.
     pub weight: u16,
     /// The port.
     pub port: u16,
@@ -26,31 +26,31 @@ pub struct SrvRecord {
 /// A record of a zone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DnsRecord {
-    /// Where a service is.
+    /// The host and port of a service instance.
     Srv(SrvRecord),
     /// The address of a host.
     Address(IpAddr),
 }
 
-/// Where to connect to.
+/// A service instance resolved to an IP address.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServiceEndpoint {
     /// The address.
     pub address: IpAddr,
     /// The port.
     pub port: u16,
-    /// Smaller is asked first.
+    /// The priority. Lower values are tried first.
     pub priority: u16,
-    /// Among equal priorities, larger is asked more often.
+    /// The relative share of traffic among endpoints of equal priority.
     pub weight: u16,
 }
 
-/// Who answers.
+/// The source of DNS records.
 #[derive(Clone)]
 enum Source {
-    /// A host for every name: what a program without a name server is given.
+    /// Resolves every name to localhost, for use without a name server.
     Simulated,
-    /// A table.
+    /// An in-memory table of records.
     Zone(Zone),
     /// A name server.
     Server(Resolver),
@@ -70,13 +70,14 @@ impl DnsServiceDiscovery {
         Self::of(domain_suffix, Source::Simulated)
     }
 
-    /// The records of a table. Names are compared without regard to case and to a dot at the end.
+    /// Creates a client that resolves from `records`. Names match regardless of case and trailing
+    /// dots.
     #[must_use]
     pub fn with_zone(domain_suffix: &str, records: Vec<(String, DnsRecord)>) -> Self {
         Self::of(domain_suffix, Source::Zone(Zone::new(records)))
     }
 
-    /// The answers of a name server over UDP; each question has so much time.
+    /// Creates a client that queries `server` over UDP, with a per-query timeout.
     #[must_use]
     pub fn with_server(domain_suffix: &str, server: SocketAddr, timeout: Duration) -> Self {
         Self::of(domain_suffix, Source::Server(Resolver { server, timeout }))
@@ -110,11 +111,12 @@ impl DnsServiceDiscovery {
         }
     }
 
-    /// The endpoints of a service, by its SRV records: smallest priority first, then largest weight. A target without an address is
-    /// left out.
+    /// Resolves a service's SRV records to endpoints, sorted by ascending priority and then
+    /// descending weight. Targets with no address are skipped.
     ///
     /// # Errors
-    /// `NotFound` if nothing is left; what the name server says.
+    ///
+    /// Returns `NotFound` if there are no endpoints, or the error of a failed query.
     pub async fn discover_srv(&self, service: &str) -> Result<Vec<ServiceEndpoint>, DnsError> {
         let mut records = self.srv(&format!("_{service}._tcp.{}", self.domain_suffix)).await?;
         records.sort_by_key(|record| (record.priority, u16::MAX - record.weight));
@@ -137,10 +139,11 @@ impl DnsServiceDiscovery {
         Ok(endpoints)
     }
 
-    /// The addresses of `service.domain`.
+    /// Returns the addresses of `service.domain`.
     ///
     /// # Errors
-    /// `NotFound` if there is none; what the name server says.
+    ///
+    /// Returns `NotFound` if there are none, or the error of a failed query.
     pub async fn discover_a(&self, service: &str) -> Result<Vec<IpAddr>, DnsError> {
         self.addresses(&format!("{service}.{}", self.domain_suffix)).await
     }

@@ -1,15 +1,15 @@
-//! What can go wrong, by backend.
+//! Error types for each backend.
 
 use crate::http::Failure;
 
-/// Why etcd gave no answer.
+/// The reason why an etcd request failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum EtcdError {
-    /// No endpoint could be connected to, or what it said is no answer.
+    /// No endpoint was reachable, or the response was malformed.
     ConnectionFailed,
-    /// The key, or the service, is not there.
+    /// The key or service does not exist.
     KeyNotFound,
-    /// The lease is not known, or no longer.
+    /// The lease is unknown, expired or revoked.
     LeaseNotFound,
     /// The server took too long.
     Timeout,
@@ -17,10 +17,10 @@ pub enum EtcdError {
     Refused(u16),
 }
 
-/// Why Consul gave no answer.
+/// The reason why a Consul request failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ConsulError {
-    /// The agent could not be connected to, or what it said is no answer.
+    /// The agent was unreachable, or its response was malformed.
     ConnectionFailed,
     /// The service is not registered.
     NotFound,
@@ -30,25 +30,25 @@ pub enum ConsulError {
     Refused(u16),
 }
 
-/// Why a name has no answer.
+/// The reason why a DNS lookup failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DnsError {
     /// The name does not exist, or has no record of that type.
     NotFound,
     /// The name server did not answer in time.
     Timeout,
-    /// The name server says that it cannot answer.
+    /// The name server reported an error, or a socket operation failed.
     ServerFailure,
 }
 
 /// Which backend failed, and why.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DiscoveryError {
-    /// etcd.
+    /// The etcd lookup failed.
     Etcd(EtcdError),
-    /// Consul.
+    /// The Consul lookup failed.
     Consul(ConsulError),
-    /// DNS.
+    /// The DNS lookup failed.
     Dns(DnsError),
 }
 

@@ -1,4 +1,4 @@
-//! The client of etcd: one interface over two backends.
+//! An etcd client with in-memory and HTTP backends.
 
 mod gateway;
 mod memory;
@@ -10,19 +10,19 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;
 
-/// What a backend can do. All keys and values are text.
+/// The operations that each etcd backend implements. Keys and values are strings.
 pub(crate) trait KeyValues {
-    /// Writes a key, on a lease or on none.
+    /// Writes a key, optionally attaching it to a lease.
     async fn put(&self, key: &str, value: &str, lease: Option<i64>) -> Result<(), EtcdError>;
-    /// The keys from `key` on: itself alone, or all that begin with it.
+    /// Returns the entry for `key` or, if `prefix` is set, all entries whose key starts with it.
     async fn range(&self, key: &str, prefix: bool) -> Result<Vec<(String, String)>, EtcdError>;
-    /// Deletes a key; whether it was there.
+    /// Deletes a key and returns whether it existed.
     async fn delete(&self, key: &str) -> Result<bool, EtcdError>;
-    /// A new lease of so many seconds.
+    /// Creates a lease of `ttl` seconds and returns its ID.
     async fn grant(&self, ttl: i64) -> Result<i64, EtcdError>;
-    /// Begins the time of a lease again.
+    /// Renews a lease for its full TTL.
     async fn keep_alive(&self, lease: i64) -> Result<(), EtcdError>;
-    /// Ends a lease, and with it its keys.
+    /// Revokes a lease and deletes its keys.
     async fn revoke(&self, lease: i64) -> Result<(), EtcdError>;
 }
 
@@ -32,7 +32,7 @@ enum Backend {
     Gateway(Gateway),
 }
 
-/// Does the same on whichever backend there is.
+/// Evaluates `$call` on the client's backend.
 macro_rules! on {
     ($client:expr, $backend:ident => $call:expr) => {
         match &*$client.backend {
@@ -49,91 +49,101 @@ pub struct EtcdClient {
 }
 
 impl EtcdClient {
-    /// A client with a store of its own, in memory. No endpoint is contacted.
+    /// Creates a client with its own in-memory store. It makes no connections.
     #[must_use]
     pub fn new(endpoints: Vec<String>) -> Self {
-        // The endpoints are those that the same program will use in production.
+        // The endpoints are accepted only to match the API of a real client.
         drop(endpoints);
         let backend = Arc::new(Backend::Memory(Memory::default()));
         Self { backend }
     }
 
-    /// A client of a server: endpoints (`host:port`) are tried in turn, each request has so much time.
+    /// Creates an HTTP client that tries `endpoints` (`host:port`) in order, allowing `timeout` for
+    /// each attempt.
     #[must_use]
     pub fn http(endpoints: Vec<String>, timeout: Duration) -> Self {
         let backend = Arc::new(Backend::Gateway(Gateway::new(endpoints, timeout)));
         Self { backend }
     }
 
-    /// Writes a key. It is on no lease then.
+    /// Writes a key, detaching it from any lease.
     ///
     /// # Errors
-    /// If the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request.
     pub async fn put(&self, key: &str, value: &str) -> Result<(), EtcdError> {
         on!(self, backend => backend.put(key, value, None).await)
     }
 
-    /// Writes a key that goes when its lease does.
+    /// Writes a key that is deleted when the lease ends.
     ///
     /// # Errors
-    /// If the lease is not known; if the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request, or if the lease is unknown or expired.
     pub async fn put_with_lease(&self, key: &str, value: &str, lease_id: i64) -> Result<(), EtcdError> {
         on!(self, backend => backend.put(key, value, Some(lease_id)).await)
     }
 
-    /// The value of a key.
+    /// Returns the value of `key`, if any.
     ///
     /// # Errors
-    /// If the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request.
     pub async fn get(&self, key: &str) -> Result<Option<String>, EtcdError> {
         let found = on!(self, backend => backend.range(key, false).await)?;
         Ok(found.into_iter().next().map(|(_, value)| value))
     }
 
-    /// The keys that begin with a prefix, in their order, and their values.
+    /// Returns the entries whose key starts with `prefix`, sorted by key.
     ///
     /// # Errors
-    /// If the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request.
     pub async fn get_prefix(&self, prefix: &str) -> Result<Vec<(String, String)>, EtcdError> {
         on!(self, backend => backend.range(prefix, true).await)
     }
 
-    /// Deletes a key; whether it was there.
+    /// Deletes a key and returns whether it existed.
     ///
     /// # Errors
-    /// If the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request.
     pub async fn delete(&self, key: &str) -> Result<bool, EtcdError> {
         on!(self, backend => backend.delete(key).await)
     }
 
-    /// A new lease of `ttl` seconds; its id.
+    /// Creates a lease of `ttl` seconds and returns its ID.
     ///
     /// # Errors
-    /// If the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request.
     pub async fn grant_lease(&self, ttl: i64) -> Result<i64, EtcdError> {
         on!(self, backend => backend.grant(ttl).await)
     }
 
-    /// Begins the time of a lease again.
+    /// Renews a lease for its full TTL.
     ///
     /// # Errors
-    /// If the lease is over; if the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request, or if the lease is unknown or expired.
     pub async fn keep_alive(&self, lease_id: i64) -> Result<(), EtcdError> {
         on!(self, backend => backend.keep_alive(lease_id).await)
     }
 
-    /// Ends a lease and deletes its keys.
+    /// Revokes a lease and deletes its keys.
     ///
     /// # Errors
-    /// If the lease is over; if the server cannot be asked or refuses.
+    ///
+    /// Fails if etcd is unreachable or rejects the request, or if the lease is unknown or expired.
     pub async fn revoke_lease(&self, lease_id: i64) -> Result<(), EtcdError> {
         on!(self, backend => backend.revoke(lease_id).await)
     }
 
-    /// What happens to a key from now on.
+    /// Returns a stream of future changes to `key`.
     ///
     /// # Errors
-    /// A server's watches are a stream of gRPC, which this client does not speak: `Refused(501)`.
+    ///
+    /// Returns `Refused(501)` on the HTTP backend, which does not implement streaming.
     pub async fn watch(&self, key: &str) -> Result<WatchStream, EtcdError> {
         match &*self.backend {
             Backend::Memory(memory) => Ok(WatchStream {
@@ -145,7 +155,7 @@ impl EtcdClient {
     }
 }
 
-/// Something that happened to a key.
+/// A change to a watched key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WatchEvent {
     /// The key.
@@ -154,15 +164,15 @@ pub struct WatchEvent {
     pub value: Option<String>,
 }
 
-/// What happens to one key.
+/// A stream of changes to one key.
 pub struct WatchStream {
     events: mpsc::UnboundedReceiver<WatchEvent>,
-    /// The data lives as long as somebody watches it.
+    /// Keeps the store alive for as long as the stream exists.
     _client: EtcdClient,
 }
 
 impl WatchStream {
-    /// The next event, as soon as there is one.
+    /// Waits for the next change.
     pub async fn next(&mut self) -> Option<WatchEvent> {
         self.events.recv().await
     }

@@ -1,4 +1,4 @@
-//! As much of HTTP/1.1 (RFC 9112) as two small interfaces need: one request, one answer, then the connection is closed.
+//! A minimal HTTP/1.1 client (RFC 9112) for etcd and Consul, with one request per connection.
 
 use std::io;
 use std::time::Duration;
@@ -6,7 +6,7 @@ use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufR
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-/// The largest answer that is read.
+/// The maximum size of a response body or header line, in bytes.
 const LIMIT: u64 = 16 << 20;
 
 /// A request.
@@ -21,7 +21,7 @@ pub(crate) struct Request<'a> {
     pub body: &'a [u8],
 }
 
-/// An answer.
+/// An HTTP response.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Response {
     /// The status code.
@@ -30,16 +30,17 @@ pub(crate) struct Response {
     pub body: Vec<u8>,
 }
 
-/// Why there is no answer.
+/// The reason why a request got no response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Failure {
-    /// Nobody listens, or what came is no HTTP.
+    /// The connection failed, or the response was not valid HTTP.
     Connection,
-    /// Nothing came in time.
+    /// The response did not arrive in time.
     Timeout,
 }
 
-/// Asks the server at `address`: `host:port`, with `http://` before it or without.
+/// Sends a request to `address` (`host:port`, with an optional `http://`), timing out after
+/// `limit`.
 pub(crate) async fn send(address: &str, request: &Request<'_>, limit: Duration) -> Result<Response, Failure> {
     let host = address.strip_prefix("http://").unwrap_or(address).trim_end_matches('/');
     match timeout(limit, exchange(host, request)).await {
@@ -66,7 +67,7 @@ fn nonsense() -> io::Error {
     io::Error::from(io::ErrorKind::InvalidData)
 }
 
-/// A line without its end.
+/// Reads a line and strips its line ending.
 async fn line(stream: &mut (impl AsyncBufRead + Unpin)) -> io::Result<String> {
     let mut line = String::new();
     stream.take(LIMIT).read_line(&mut line).await?;
@@ -76,13 +77,13 @@ async fn line(stream: &mut (impl AsyncBufRead + Unpin)) -> io::Result<String> {
     }
 }
 
-/// How an answer tells where its body ends.
+/// How the end of a response body is determined.
 enum Length {
-    /// Where the connection ends.
+    /// The body ends when the connection closes.
     Open,
-    /// After so many bytes.
+    /// The body has this many bytes (`Content-Length`).
     Known(u64),
-    /// After an empty chunk.
+    /// The body ends with an empty chunk.
     Chunked,
 }
 
@@ -123,7 +124,8 @@ async fn read(mut stream: impl AsyncBufRead + Unpin) -> io::Result<Response> {
     Ok(Response { status, body })
 }
 
-/// Reads so many bytes, no fewer.
+/// Appends exactly `length` bytes to `body`. Fails if the stream ends early or `body` would exceed
+/// `LIMIT`.
 async fn part(stream: &mut (impl AsyncBufRead + Unpin), length: u64, body: &mut Vec<u8>) -> io::Result<()> {
     if length > LIMIT.saturating_sub(body.len() as u64) {
         return Err(nonsense());
@@ -132,7 +134,7 @@ async fn part(stream: &mut (impl AsyncBufRead + Unpin), length: u64, body: &mut 
     if read as u64 == length { Ok(()) } else { Err(nonsense()) }
 }
 
-/// Escapes a part of a path (RFC 3986); slashes stay.
+/// Percent-encodes a path (RFC 3986), leaving slashes unchanged.
 pub(crate) fn escaped(path: &str) -> String {
     let mut escaped = String::new();
     for byte in path.bytes() {

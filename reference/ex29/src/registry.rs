@@ -1,21 +1,21 @@
-//! Services as keys of etcd, each on a lease: a service that falls silent is forgotten.
+//! A service registry on etcd. Each instance has a lease and expires when its heartbeats stop.
 
 use crate::error::EtcdError;
 use crate::etcd::EtcdClient;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Services under a prefix: `{prefix}/{service}/{address}`.
+/// Stores service instances under keys of the form `{prefix}/{service}/{address}`.
 pub struct EtcdServiceRegistry {
     client: EtcdClient,
     service_prefix: String,
     lease_ttl: i64,
-    /// The leases of what was registered here.
+    /// The lease ID of each key registered through this registry.
     leases: Mutex<HashMap<String, i64>>,
 }
 
 impl EtcdServiceRegistry {
-    /// A registry whose services live 30 seconds after their last sign of life.
+    /// Creates a registry whose instances expire 30 seconds after their last heartbeat.
     #[must_use]
     pub fn new(client: EtcdClient, prefix: &str) -> Self {
         Self {
@@ -26,7 +26,7 @@ impl EtcdServiceRegistry {
         }
     }
 
-    /// Changes how long they live, in seconds.
+    /// Sets the lease TTL for new registrations, in seconds.
     #[must_use]
     pub fn with_ttl(mut self, seconds: i64) -> Self {
         self.lease_ttl = seconds;
@@ -41,10 +41,11 @@ impl EtcdServiceRegistry {
         self.leases.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Registers a service at an address; its time begins again if it is registered already.
+    /// Registers an instance. Registering it again restarts its TTL.
     ///
     /// # Errors
-    /// If etcd cannot be asked.
+    ///
+    /// Fails if etcd is unreachable or rejects the request.
     pub async fn register(&self, service_name: &str, address: &str) -> Result<(), EtcdError> {
         let key = self.prefix(service_name) + address;
         let lease = self.client.grant_lease(self.lease_ttl).await?;
@@ -53,10 +54,11 @@ impl EtcdServiceRegistry {
         Ok(())
     }
 
-    /// A sign of life.
+    /// Renews an instance's lease.
     ///
     /// # Errors
-    /// `KeyNotFound` if the service is not registered, or no longer.
+    ///
+    /// Returns `KeyNotFound` if the instance is not registered or has expired.
     pub async fn heartbeat(&self, service_name: &str, address: &str) -> Result<(), EtcdError> {
         let key = self.prefix(service_name) + address;
         let lease = self.leases().get(&key).copied().ok_or(EtcdError::KeyNotFound)?;
@@ -66,10 +68,11 @@ impl EtcdServiceRegistry {
         }
     }
 
-    /// Takes a service back.
+    /// Removes an instance.
     ///
     /// # Errors
-    /// `KeyNotFound` if it is not registered, or no longer.
+    ///
+    /// Returns `KeyNotFound` if the instance is not registered or has expired.
     pub async fn deregister(&self, service_name: &str, address: &str) -> Result<(), EtcdError> {
         let key = self.prefix(service_name) + address;
         self.leases().remove(&key);
@@ -80,10 +83,11 @@ impl EtcdServiceRegistry {
         }
     }
 
-    /// The addresses of a service.
+    /// Returns the registered addresses of a service.
     ///
     /// # Errors
-    /// If etcd cannot be asked.
+    ///
+    /// Fails if etcd is unreachable or rejects the request.
     pub async fn discover(&self, service_name: &str) -> Result<Vec<String>, EtcdError> {
         let found = self.client.get_prefix(&self.prefix(service_name)).await?;
         Ok(found.into_iter().map(|(_, address)| address).collect())

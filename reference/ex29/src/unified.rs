@@ -1,4 +1,4 @@
-//! Asking several backends at once.
+//! Service discovery across several backends.
 
 use crate::consul::ConsulClient;
 use crate::dns::DnsServiceDiscovery;
@@ -7,10 +7,10 @@ use crate::etcd::EtcdClient;
 use crate::registry::EtcdServiceRegistry;
 use std::net::{IpAddr, SocketAddr};
 
-/// Where services are in etcd unless something else is said.
+/// The default etcd key prefix for services.
 const PREFIX: &str = "/services";
 
-/// Whatever backends are configured.
+/// Queries the configured backends concurrently and merges their results.
 #[derive(Default)]
 pub struct UnifiedDiscovery {
     etcd: Option<EtcdServiceRegistry>,
@@ -18,7 +18,7 @@ pub struct UnifiedDiscovery {
     dns: Option<DnsServiceDiscovery>,
 }
 
-/// `address:port`, in brackets if the address has colons itself.
+/// Formats `address:port`, putting an IPv6 address in brackets.
 fn host_and_port(address: &str, port: u16) -> String {
     match address.parse::<IpAddr>() {
         Ok(address) => SocketAddr::new(address, port).to_string(),
@@ -27,45 +27,45 @@ fn host_and_port(address: &str, port: u16) -> String {
 }
 
 impl UnifiedDiscovery {
-    /// No backend.
+    /// Creates an instance with no backends.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A new client of etcd, services under `/services`.
+    /// Uses a new in-memory etcd client, with services under `/services`.
     #[must_use]
     pub fn with_etcd(self, endpoints: Vec<String>) -> Self {
         self.with_etcd_client(EtcdClient::new(endpoints), PREFIX)
     }
 
-    /// A new client of Consul.
+    /// Uses a new in-memory Consul client.
     #[must_use]
     pub fn with_consul(self, address: &str) -> Self {
         self.with_consul_client(ConsulClient::new(address))
     }
 
-    /// The simulation of DNS.
+    /// Uses simulated DNS for `domain`.
     #[must_use]
     pub fn with_dns(self, domain: &str) -> Self {
         self.with_dns_client(DnsServiceDiscovery::new(domain))
     }
 
-    /// This client of etcd, services under this prefix.
+    /// Uses the given etcd client, with services under `prefix`.
     #[must_use]
     pub fn with_etcd_client(mut self, client: EtcdClient, prefix: &str) -> Self {
         self.etcd = Some(EtcdServiceRegistry::new(client, prefix));
         self
     }
 
-    /// This client of Consul.
+    /// Uses the given Consul client.
     #[must_use]
     pub fn with_consul_client(mut self, client: ConsulClient) -> Self {
         self.consul = Some(client);
         self
     }
 
-    /// This way to ask DNS.
+    /// Uses the given DNS client.
     #[must_use]
     pub fn with_dns_client(mut self, dns: DnsServiceDiscovery) -> Self {
         self.dns = Some(dns);
@@ -92,7 +92,7 @@ impl UnifiedDiscovery {
         let Some(dns) = &self.dns else {
             return Ok(Vec::new());
         };
-        // A service that DNS does not know is no failure of DNS.
+        // An unknown service is an empty result, not a backend failure.
         let found = match dns.discover_srv(service).await {
             Err(DnsError::NotFound) => Vec::new(),
             answer => answer?,
@@ -101,12 +101,13 @@ impl UnifiedDiscovery {
         Ok(found.iter().map(address).collect())
     }
 
-    /// The addresses of a service as `host:port`, from all backends that answer, each once.
+    /// Returns a service's distinct `host:port` addresses from all backends, ignoring backends that
+    /// fail.
     pub async fn discover(&self, service: &str) -> Vec<String> {
         self.discover_all(service).await.0
     }
 
-    /// The same, and which backends failed.
+    /// Like [`discover`](Self::discover), but also returns the errors of the backends that failed.
     pub async fn discover_all(&self, service: &str) -> (Vec<String>, Vec<DiscoveryError>) {
         let (etcd, consul, dns) = tokio::join!(self.ask_etcd(service), self.ask_consul(service), self.ask_dns(service));
         let answers = [

@@ -1,18 +1,18 @@
-//! What clients are told at their start.
+//! Kafka client configuration.
 
 /// The configuration of a producer or a consumer, in the manner of rdkafka.
 #[derive(Clone, Debug)]
 pub struct KafkaConfig {
-    /// The address of the servers. It is simulated here, and appears in errors only.
+    /// The server address. The broker is simulated, so this only appears in error messages.
     pub bootstrap_servers: String,
-    /// The group of a consumer. One without reads alone.
+    /// The consumer group. With `None`, the consumer reads independently of all others.
     pub group_id: Option<String>,
-    /// Where a group begins that has no position: `earliest` or `latest`.
+    /// The starting point of a group with no stored offset: `earliest` or `latest`.
     pub auto_offset_reset: String,
 }
 
 impl KafkaConfig {
-    /// Reads alone, and from the beginning.
+    /// Creates a configuration with no group that reads from the earliest offset.
     pub fn new(servers: &str) -> Self {
         Self {
             bootstrap_servers: servers.to_owned(),
@@ -21,7 +21,7 @@ impl KafkaConfig {
         }
     }
 
-    /// The same in a group.
+    /// Sets the consumer group.
     pub fn group_id(mut self, id: &str) -> Self {
         self.group_id = Some(id.to_owned());
         self

@@ -1,4 +1,4 @@
-//! Who reads.
+//! The Kafka consumer.
 
 use std::time::Duration;
 
@@ -16,12 +16,12 @@ pub struct StreamConsumer {
     group: GroupKey,
     member: MemberId,
     start: Start,
-    /// Which of its partitions is looked at first.
+    /// Index of the assigned partition to check first on the next poll.
     turn: usize,
 }
 
 impl StreamConsumer {
-    /// A consumer that reads nothing so far.
+    /// Creates a consumer with no subscriptions.
     pub fn new(config: KafkaConfig, topics: Topics) -> Self {
         let member = topics.lock().enrol();
         Self {
@@ -37,14 +37,14 @@ impl StreamConsumer {
         }
     }
 
-    /// Reads these topics from now on, and no others. They need not exist yet.
+    /// Replaces the current subscriptions with `topics`, which need not exist yet.
     pub fn subscribe(&mut self, topics: &[&str]) {
         let topics = topics.iter().map(|&topic| topic.to_owned()).collect();
         self.topics.lock().join(&self.group, self.member, topics, self.start);
         self.topics.changed.notify_waiters();
     }
 
-    /// The next message, if there is one or one comes in time.
+    /// Returns the next message, or `None` if none arrives within `time`.
     pub async fn poll(&mut self, time: Duration) -> Option<Message> {
         timeout(time, self.next()).await.ok()
     }
@@ -52,7 +52,7 @@ impl StreamConsumer {
     async fn next(&mut self) -> Message {
         let changed = self.topics.changed.clone();
         loop {
-            // Before looking: what comes between the look and the wait is noticed.
+            // Register before checking, so that a message sent just after the check still wakes us.
             let changed = changed.notified();
             if let Some(message) = self.topics.lock().take(&self.group, self.member, &mut self.turn) {
                 return message;
@@ -65,7 +65,7 @@ impl StreamConsumer {
 impl Drop for StreamConsumer {
     fn drop(&mut self) {
         self.topics.lock().leave(&self.group, self.member);
-        // Others read its partitions now.
+        // Wake the remaining members, which take over this consumer's partitions.
         self.topics.changed.notify_waiters();
     }
 }

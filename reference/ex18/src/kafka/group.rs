@@ -1,28 +1,28 @@
-//! Groups: who belongs to one, who reads which partition, and how far each is read.
+//! Consumer groups: membership, partition assignment and read offsets.
 
 use std::collections::HashMap;
 
-/// The number of a consumer.
+/// A unique consumer ID.
 pub(super) type MemberId = u64;
 
-/// Which group. A consumer without a name for its group is a group of one.
+/// Identifies a group. A consumer without a group ID gets a private group.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) enum GroupKey {
     Named(String),
     Alone(MemberId),
 }
 
-/// Where a group begins that has no position.
+/// The starting point of a group with no stored offset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Start {
     Earliest,
     Latest,
 }
 
-/// A group. Positions outlive the members.
+/// A consumer group. Its offsets are kept when members leave.
 #[derive(Debug, Default)]
 pub(super) struct Group {
-    /// In the order in which they came.
+    /// The members, in joining order.
     members: Vec<Member>,
     /// For each topic the next offset to read in each of its partitions.
     positions: HashMap<String, Vec<u64>>,
@@ -35,7 +35,8 @@ struct Member {
 }
 
 impl Group {
-    /// Gives the group a position in a topic whose partitions end there, unless it has one.
+    /// Initializes the group's offsets for `topic` if it has none. `ends` yields the end offset of
+    /// each partition.
     pub(super) fn begin(&mut self, topic: &str, ends: impl Iterator<Item = u64>, start: Start) {
         if !self.positions.contains_key(topic) {
             let first = ends.map(|end| if start == Start::Latest { end } else { 0 });
@@ -54,8 +55,10 @@ impl Group {
         self.members.retain(|member| member.id != id);
     }
 
-    /// The partitions that a member reads: of `n` subscribers the `r`-th reads partitions `r`, `r + n`, `r + 2n`.. of a
-    /// topic. So each partition has one reader, and every change of the members is a new division by itself.
+    /// Returns the `(topic, partition)` pairs assigned to a member.
+    ///
+    /// Of a topic's `n` subscribers, the `r`-th gets partitions `r`, `r + n`, `r + 2n` and so on.
+    /// This is recomputed on each call, so membership changes rebalance automatically.
     pub(super) fn owned_by(&self, id: MemberId, partitions: impl Fn(&str) -> Option<usize>) -> Vec<(String, usize)> {
         let mut owned = Vec::new();
         let Some(member) = self.members.iter().find(|member| member.id == id) else {
@@ -71,7 +74,7 @@ impl Group {
         owned
     }
 
-    /// The next offset to read; 0 where the group never was.
+    /// Returns the next offset to read, initializing it to 0 if there is none.
     pub(super) fn position(&mut self, topic: &str, partition: usize) -> &mut u64 {
         let positions = self.positions.entry(topic.to_owned()).or_default();
         if positions.len() <= partition {

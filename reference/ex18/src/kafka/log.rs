@@ -1,4 +1,4 @@
-//! The topics: what was sent, and how far each group has read it.
+//! Broker state: topic logs and consumer group offsets.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,12 +12,13 @@ use crate::Message;
 #[derive(Clone, Debug, Default)]
 pub struct Topics {
     state: Arc<Mutex<State>>,
-    /// Told whenever a consumer that found nothing may find something.
+    /// Notified when a message is sent or partition assignments change.
     pub(super) changed: Arc<Notify>,
 }
 
 impl Topics {
-    /// Nothing is awaited while it is held, and a panic leaves nothing half done.
+    /// Locks the state. Do not hold the guard across an `.await`. Poisoning is ignored because a
+    /// panic cannot leave the state inconsistent.
     pub(super) fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -35,7 +36,7 @@ pub(super) struct State {
 #[derive(Debug)]
 struct Topic {
     partitions: Vec<Vec<Message>>,
-    /// The partition of the next message without a key.
+    /// The partition last used for a message without a key.
     turn: usize,
 }
 
@@ -45,7 +46,7 @@ impl Topic {
         Self { partitions, turn: 0 }
     }
 
-    /// Equal keys go to one partition, and messages without a key in turn to all.
+    /// Picks a partition by hashing the key, or round-robin if there is no key.
     fn choose(&mut self, key: Option<&str>) -> usize {
         let partitions = self.partitions.len();
         match key {
@@ -59,7 +60,7 @@ impl Topic {
 }
 
 impl State {
-    /// Creates a topic, unless it exists.
+    /// Creates a topic. Returns `false` if it already exists.
     pub(super) fn create(&mut self, topic: &str, partitions: u32) -> bool {
         let is_new = !self.topics.contains_key(topic);
         if is_new {
@@ -68,7 +69,8 @@ impl State {
         is_new
     }
 
-    /// Appends a message and says where it is. A topic that does not exist gets one partition.
+    /// Appends a message and returns its partition and offset. A missing topic is created with one
+    /// partition.
     pub(super) fn append(&mut self, mut message: Message) -> (u32, u64) {
         let topic = (self.topics.entry(message.topic.clone())).or_insert_with(|| Topic::new(1));
         let partition = topic.choose(message.key.as_deref());
@@ -79,14 +81,16 @@ impl State {
         place
     }
 
-    /// A number for a consumer.
+    /// Allocates a consumer ID.
     pub(super) fn enrol(&mut self) -> MemberId {
         self.members += 1;
         self.members
     }
 
-    /// Makes a consumer a member of a group with these topics, or gives a member other topics. A topic of which the group
-    /// has no position begins where `start` says; one that does not exist yet will begin at its beginning.
+    /// Adds a consumer to a group, or replaces its subscriptions if it is already a member.
+    ///
+    /// `start` applies to existing topics for which the group has no offsets. Topics created later
+    /// are read from offset 0.
     pub(super) fn join(&mut self, key: &GroupKey, member: MemberId, topics: Vec<String>, start: Start) {
         let group = self.groups.entry(key.clone()).or_default();
         for name in &topics {
@@ -98,7 +102,7 @@ impl State {
         group.join(member, topics);
     }
 
-    /// Lets a consumer go. A named group keeps its positions.
+    /// Removes a consumer from its group. A named group keeps its offsets.
     pub(super) fn leave(&mut self, key: &GroupKey, member: MemberId) {
         match key {
             GroupKey::Alone(_) => {
@@ -112,8 +116,8 @@ impl State {
         }
     }
 
-    /// The next message for a member, if there is one. The partitions that it owns are looked at in turn, from number
-    /// `turn` on: one that is always full does not starve the others.
+    /// Consumes the next message for a member, if any. Its partitions are checked round-robin from
+    /// index `turn`, so that a busy partition cannot starve the others.
     pub(super) fn take(&mut self, key: &GroupKey, member: MemberId, turn: &mut usize) -> Option<Message> {
         let group = self.groups.get_mut(key)?;
         let topics = &self.topics;
@@ -132,7 +136,7 @@ impl State {
     }
 }
 
-/// FNV-1a. That of the standard library is another one in each process.
+/// Hashes with FNV-1a, which unlike `RandomState` gives the same result in every process.
 fn hash(key: &str) -> u64 {
     key.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)

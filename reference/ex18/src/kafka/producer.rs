@@ -1,10 +1,10 @@
-//! Who writes.
+//! The Kafka producer.
 
 use super::config::KafkaConfig;
 use super::log::Topics;
 use crate::{KafkaError, Message};
 
-/// Writes to topics, and tells where each message went.
+/// Appends messages to topics and reports the partition and offset of each.
 #[derive(Debug)]
 pub struct FutureProducer {
     config: KafkaConfig,
@@ -12,18 +12,18 @@ pub struct FutureProducer {
 }
 
 impl FutureProducer {
-    /// A producer with topics of its own, none so far.
+    /// Creates a producer with its own empty simulated broker.
     pub fn new(config: KafkaConfig) -> Self {
         let topics = Topics::default();
         Self { config, topics }
     }
 
-    /// The topics, for the consumers that shall read them.
+    /// Returns a handle to this producer's topics, to pass to consumers.
     pub fn topics(&self) -> Topics {
         self.topics.clone()
     }
 
-    /// Creates a topic of so many partitions.
+    /// Creates a topic. Fails if it already exists or `partitions` is 0.
     pub async fn create_topic(&self, topic: &str, partitions: u32) -> Result<(), KafkaError> {
         let servers = &self.config.bootstrap_servers;
         if partitions == 0 {
@@ -35,7 +35,8 @@ impl FutureProducer {
         Ok(())
     }
 
-    /// Appends a message and returns its partition and its offset. A topic that does not exist is created with one partition.
+    /// Appends a message and returns its partition and its offset. A topic that does not exist is
+    /// created with one partition.
     pub async fn send(&self, topic: &str, key: Option<&str>, payload: &[u8]) -> Result<(i32, i64), KafkaError> {
         let message = Message::new(topic, payload.to_vec());
         let message = match key {

@@ -1,4 +1,4 @@
-//! Who takes messages from a queue, and says when they are dealt with.
+//! The RabbitMQ consumer, which receives and acknowledges messages.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -6,13 +6,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use super::queue::Queues;
 use crate::{Message, RabbitError};
 
-/// A consumer of a queue. What it holds goes back to the queue when it is dropped.
+/// A queue consumer. Dropping it requeues its unacknowledged messages.
 #[derive(Debug)]
 pub struct RabbitConsumer {
     server: Arc<Queues>,
     queue: String,
     tag: String,
-    /// What was delivered and not acknowledged, by id.
+    /// Delivered but unacknowledged messages, by ID.
     held: Mutex<HashMap<String, Message>>,
 }
 
@@ -30,10 +30,11 @@ impl RabbitConsumer {
         self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits for the oldest message that nobody holds, and holds it. It never ends.
+    /// Waits for the oldest ready message and holds it until it is acknowledged. Never returns
+    /// `None`.
     pub async fn next(&self) -> Option<Message> {
         loop {
-            // Before looking: what comes between the look and the wait is noticed.
+            // Register before checking, so that a message sent just after the check still wakes us.
             let filled = self.server.filled.notified();
             if let Some(message) = self.server.take(&self.queue) {
                 self.held().insert(message.id.clone(), message.clone());
@@ -43,7 +44,8 @@ impl RabbitConsumer {
         }
     }
 
-    /// Says that a message was dealt with: it will not come again.
+    /// Acknowledges a message so that it is not redelivered. Fails if this consumer does not hold
+    /// it.
     pub async fn basic_ack(&self, message: &Message) -> Result<(), RabbitError> {
         match self.held().remove(&message.id) {
             Some(_) => Ok(()),

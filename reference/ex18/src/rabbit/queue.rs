@@ -1,4 +1,4 @@
-//! The queues of a server, and what is ready in each.
+//! Queue storage of the simulated RabbitMQ server.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -12,11 +12,11 @@ use crate::{Message, RabbitError};
 pub(super) struct Queues {
     uri: String,
     queues: Mutex<HashMap<String, Queue>>,
-    /// Told whenever something is ready.
+    /// Notified when a message is published or requeued.
     pub(super) filled: Notify,
 }
 
-/// What is ready: by offset, so what comes back is in its place again.
+/// Messages ready for delivery, keyed by offset so that requeuing preserves their order.
 #[derive(Debug, Default)]
 struct Queue {
     ready: BTreeMap<u64, Message>,
@@ -37,7 +37,7 @@ impl Queues {
         self.queues.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// An error that says whose it is.
+    /// Builds an error prefixed with the server URI.
     pub(super) fn refusal(&self, text: &str) -> RabbitError {
         RabbitError(format!("{}: {text}", self.uri))
     }
@@ -56,7 +56,7 @@ impl Queues {
         is_declared.then_some(()).ok_or_else(|| self.no_queue(name))
     }
 
-    /// Adds a message behind all others of the queue that its topic names.
+    /// Appends a message to the queue named by its `topic` field.
     pub(super) fn put(&self, mut message: Message) -> Result<(), RabbitError> {
         let mut queues = self.lock();
         let queue = queues
@@ -76,7 +76,7 @@ impl Queues {
         Some(message)
     }
 
-    /// Puts messages back to where they were.
+    /// Requeues messages at their original positions.
     pub(super) fn put_back(&self, name: &str, messages: impl Iterator<Item = Message>) {
         if let Some(queue) = self.lock().get_mut(name) {
             queue.ready.extend(messages.map(|message| (message.offset, message)));

@@ -1,10 +1,10 @@
-//! The ids of entries: a time and a number within it, compared as numbers.
+//! Stream entry IDs, which compare numerically.
 
 use std::fmt;
 
 use crate::RedisError;
 
-/// `ms-seq`: the millisecond, and the number within it. Derived order compares the first, then the second.
+/// An ID of the form `ms-seq`, ordered by millisecond timestamp and then by sequence number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct EntryId {
     ms: u64,
@@ -12,10 +12,10 @@ pub(super) struct EntryId {
 }
 
 impl EntryId {
-    /// Before every entry.
+    /// An ID smaller than that of any entry.
     pub(super) const ZERO: Self = Self { ms: 0, seq: 0 };
 
-    /// Reads `ms-seq`, or `ms` for `ms-0`.
+    /// Parses `ms-seq`. A bare `ms` means `ms-0`.
     pub(super) fn parse(text: &str) -> Result<Self, RedisError> {
         let (ms, seq) = text.split_once('-').unwrap_or((text, "0"));
         match (number(ms), number(seq)) {
@@ -24,12 +24,13 @@ impl EntryId {
         }
     }
 
-    /// The same; `$` is the last id of the stream.
+    /// Like `parse`, but returns `last` for `$`.
     pub(super) fn parse_or_last(text: &str, last: Self) -> Result<Self, RedisError> {
         if text == "$" { Ok(last) } else { Self::parse(text) }
     }
 
-    /// The id of an entry that is added now: larger than this one, also if the clock stood still or went back.
+    /// Returns the ID for an entry added at `now`. It is greater than `self` even if the clock has
+    /// not advanced or has gone back.
     pub(super) fn following(self, now: u64) -> Self {
         if now > self.ms {
             Self { ms: now, seq: 0 }
@@ -45,7 +46,7 @@ impl EntryId {
     }
 }
 
-/// Digits alone: `parse` would take a `+`.
+/// Parses a string of digits only. `str::parse` would also accept a leading `+`.
 fn number(text: &str) -> Option<u64> {
     text.bytes()
         .all(|byte| byte.is_ascii_digit())

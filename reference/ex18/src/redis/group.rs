@@ -4,29 +4,29 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::entry_id::EntryId;
 
-/// What is known of a consumer group.
+/// A snapshot of a consumer group's state.
 #[derive(Clone, Debug)]
 pub struct ConsumerGroup {
-    /// Its name.
+    /// The group name.
     pub name: String,
     /// The stream that it reads.
     pub stream: String,
-    /// The id of the last entry that it got, or where it was to begin.
+    /// The ID of the last delivered entry, or the start ID if none was delivered.
     pub last_delivered: String,
     /// The ids that are pending for each consumer.
     pub pending: HashMap<String, Vec<String>>,
 }
 
-/// A group at work.
+/// The internal state of a consumer group.
 #[derive(Debug)]
 pub(super) struct Group {
     pub(super) last_delivered: EntryId,
-    /// For whom each entry is pending.
+    /// The consumer that owns each pending entry.
     pending: BTreeMap<EntryId, String>,
 }
 
 impl Group {
-    /// A group to which everything behind `start` is new.
+    /// Creates a group that starts reading after `start`.
     pub(super) fn new(start: EntryId) -> Self {
         Self {
             last_delivered: start,
@@ -34,18 +34,18 @@ impl Group {
         }
     }
 
-    /// Gives a consumer the next entry.
+    /// Records an entry as delivered and pending for `consumer`.
     pub(super) fn deliver(&mut self, id: EntryId, consumer: &str) {
         self.last_delivered = id;
         self.pending.insert(id, consumer.to_owned());
     }
 
-    /// Whether it was pending. It no longer is.
+    /// Removes an entry from the pending list. Returns whether it was pending.
     pub(super) fn acknowledge(&mut self, id: EntryId) -> bool {
         self.pending.remove(&id).is_some()
     }
 
-    /// Whether it was pending. It is so for this consumer now.
+    /// Transfers a pending entry to `consumer`. Returns `false` if it is not pending.
     pub(super) fn claim(&mut self, id: EntryId, consumer: &str) -> bool {
         let owner = self.pending.get_mut(&id);
         owner.map(|owner| consumer.clone_into(owner)).is_some()

@@ -10,9 +10,9 @@ use crate::RedisError;
 /// An entry of a stream.
 #[derive(Clone, Debug)]
 pub struct StreamEntry {
-    /// `ms-seq`, larger than those of all entries before.
+    /// The ID as `ms-seq`, greater than all earlier IDs in the stream.
     pub id: String,
-    /// What it says.
+    /// The entry's field names and values.
     pub fields: HashMap<String, String>,
 }
 
@@ -24,7 +24,7 @@ pub(super) struct Stream {
 }
 
 impl Stream {
-    /// The entries of a stream and one of its groups, which changes while they are read.
+    /// Borrows a stream's entries and, mutably, one of its groups. Fails if either is missing.
     pub(super) fn with_group<'s>(
         streams: &'s mut HashMap<String, Self>,
         stream: &str,
@@ -37,7 +37,7 @@ impl Stream {
     }
 }
 
-/// What was added, by id.
+/// The entries of a stream, ordered by ID.
 #[derive(Debug, Default)]
 pub(super) struct Entries(BTreeMap<EntryId, HashMap<String, String>>);
 
@@ -47,14 +47,14 @@ impl Entries {
         self.0.last_key_value().map_or(EntryId::ZERO, |(id, _)| *id)
     }
 
-    /// Adds an entry behind all others.
+    /// Appends an entry and returns its ID.
     pub(super) fn add(&mut self, now: u64, fields: HashMap<String, String>) -> EntryId {
         let id = self.last().following(now);
         self.0.insert(id, fields);
         id
     }
 
-    /// The entries behind an id, at most so many.
+    /// Returns up to `count` entries with IDs greater than `id`.
     pub(super) fn after(&self, id: EntryId, count: Option<usize>) -> impl Iterator<Item = (EntryId, StreamEntry)> {
         let behind = self.0.range((Excluded(id), Unbounded));
         behind
@@ -62,7 +62,7 @@ impl Entries {
             .map(|(id, fields)| (*id, entry(*id, fields)))
     }
 
-    /// The entry of an id.
+    /// Looks up an entry by ID.
     pub(super) fn get(&self, id: EntryId) -> Option<StreamEntry> {
         self.0.get(&id).map(|fields| entry(id, fields))
     }

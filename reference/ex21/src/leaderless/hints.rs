@@ -1,21 +1,22 @@
-//! Hinted handoff: who is there keeps a note for who is not (DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store*,
-//! 2007, section 4.6).
+//! Hinted handoff: available nodes store writes for unavailable ones (DeCandia et al., *Dynamo:
+//! Amazon's Highly Available Key-value Store*, 2007, section 4.6).
 
 use super::QuorumNode;
 use crate::value::{VersionedValue, keep_newest};
 
-/// A write that its node has missed.
+/// A write waiting for delivery to a node that was unavailable.
 #[derive(Clone, Debug)]
 pub struct HintedWrite {
-    /// Who missed it.
+    /// The node that missed the write.
     pub target_node: String,
     /// The key.
     pub key: String,
-    /// What was written.
+    /// The written value.
     pub value: VersionedValue,
 }
 
-/// Leaves a hint for every absent node with one that is there, in turn: if they fail too, not all hints are away.
+/// Stores a hint for each unavailable node. Holders are chosen round-robin, so that one more
+/// failure does not make all hints unreachable.
 pub(super) async fn leave(nodes: &[QuorumNode], key: &str, value: &VersionedValue) {
     let holders = nodes.iter().filter(|node| node.available).cycle();
     let absent = nodes.iter().filter(|node| !node.available);
@@ -28,7 +29,7 @@ pub(super) async fn leave(nodes: &[QuorumNode], key: &str, value: &VersionedValu
     }
 }
 
-/// Hands over every hint whose holder and target are both there.
+/// Delivers every hint whose holder and target are both available.
 pub(super) async fn hand_over(nodes: &[QuorumNode]) {
     let present = |id: &str| nodes.iter().find(|node| node.available && node.id == id);
     for holder in nodes.iter().filter(|node| node.available) {
@@ -39,7 +40,7 @@ pub(super) async fn hand_over(nodes: &[QuorumNode]) {
         *hints = kept;
         for hint in due {
             if let Some(target) = present(&hint.target_node) {
-                // It may have got something newer meanwhile.
+                // The target may already have a newer version.
                 keep_newest(&target.data, &hint.key, &hint.value).await;
             }
         }

@@ -1,39 +1,39 @@
-//! What becomes of two writes of a key when neither knew of the other.
+//! Resolution of concurrent writes to the same key.
 
 use std::cmp::Ordering;
 use std::fmt;
 
 use chrono::{DateTime, Utc};
 
-/// A value that may meet another one of its key.
+/// A value with the metadata needed to resolve conflicts.
 #[derive(Clone, Debug)]
 pub struct ConflictableValue {
-    /// What was written.
+    /// The written value.
     pub value: String,
-    /// Larger than that of the value that it replaced.
+    /// The version, greater than that of the value it replaced.
     pub version: u64,
-    /// When it was written, by the clock of the leader that took it.
+    /// The time of the write, on the originating leader's clock.
     pub timestamp: DateTime<Utc>,
-    /// Which leader took it.
+    /// The ID of the leader that accepted the write.
     pub origin: String,
 }
 
 impl ConflictableValue {
-    /// The same order at every leader: the time decides, where two clocks say the same the leader's name, and then the version,
-    /// since a leader never gives one to two values of a key.
+    /// Compares by timestamp, then origin, then version. A leader never reuses a version for a key,
+    /// so distinct writes never tie.
     fn order(&self, other: &Self) -> Ordering {
         (self.timestamp, &self.origin, self.version).cmp(&(other.timestamp, &other.origin, other.version))
     }
 }
 
-/// Makes one value of two.
+/// A function that merges two conflicting values.
 pub type MergeFn = Box<dyn Fn(&str, &str) -> String + Send + Sync>;
 
-/// How conflicts are settled.
+/// A strategy for resolving conflicts.
 pub enum ConflictResolver {
-    /// The last write stays, the other one is lost without a word.
+    /// Keeps the later write and silently discards the other.
     LastWriteWins,
-    /// Both go into a new value. The function must not care which comes first, or in which order many are merged.
+    /// Combines both values. The function must be commutative and associative.
     Merge(MergeFn),
 }
 
@@ -47,8 +47,8 @@ impl fmt::Debug for ConflictResolver {
 }
 
 impl ConflictResolver {
-    /// The value that stays. It depends on the two values alone, not on which comes first, who asks, or when: leaders that
-    /// resolve a conflict apart from each other come to the same result.
+    /// Returns the winning or merged value. The result is deterministic and independent of argument
+    /// order, so all leaders resolve a conflict the same way.
     pub(super) fn resolve(&self, v1: &ConflictableValue, v2: &ConflictableValue) -> ConflictableValue {
         let (earlier, later) = match v1.order(v2) {
             Ordering::Greater => (v2, v1),

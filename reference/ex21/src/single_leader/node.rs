@@ -1,4 +1,4 @@
-//! A node that leads or follows.
+//! The nodes of a single-leader cluster.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -10,20 +10,20 @@ use tokio::sync::mpsc::unbounded_channel;
 use super::stream::{Acks, Entries, ReplicationStream};
 use crate::value::VersionedValue;
 
-/// A node of a cluster with one leader, as others see it.
+/// The public state of a node in a single-leader cluster.
 #[derive(Clone, Debug)]
 pub struct ReplicaNode {
-    /// Its name.
+    /// The node ID.
     pub id: String,
-    /// What it holds.
+    /// The node's copy of the data.
     pub data: Arc<RwLock<HashMap<String, VersionedValue>>>,
-    /// Whether it leads.
+    /// Whether the node is the leader.
     pub is_leader: bool,
     /// How many milliseconds a write takes to arrive here.
     pub replication_lag: u64,
 }
 
-/// A node and the way to it.
+/// A node and its incoming replication stream.
 #[derive(Debug)]
 pub(super) struct Replica {
     pub(super) node: ReplicaNode,
@@ -31,7 +31,7 @@ pub(super) struct Replica {
 }
 
 impl Replica {
-    /// A follower that holds nothing.
+    /// Creates a follower with no data.
     pub(super) fn new(id: &str, replication_lag: u64) -> Self {
         let node = ReplicaNode {
             id: id.to_owned(),
@@ -43,19 +43,19 @@ impl Replica {
         Self { node, stream }
     }
 
-    /// Sends entries to it.
+    /// Sends entries that reach this node after its replication lag.
     pub(super) fn send(&self, entries: Entries, acks: Acks) {
         let lag = Duration::from_millis(self.node.replication_lag);
         self.stream.send(entries, lag, acks);
     }
 
-    /// Sends it all that the leader holds; nobody waits for that.
+    /// Sends the leader's snapshot to this node, ignoring the acknowledgement.
     pub(super) fn catch_up(&self, snapshot: Entries) {
         let (nobody, _) = unbounded_channel();
         self.send(snapshot, nobody);
     }
 
-    /// All that it holds.
+    /// Returns a copy of the node's data.
     pub(super) async fn snapshot(&self) -> Entries {
         let data = self.node.data.read().await;
         data.iter().map(|(key, value)| (key.clone(), value.clone())).collect()

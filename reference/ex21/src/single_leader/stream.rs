@@ -1,4 +1,4 @@
-//! The way from the leader to one follower. What is sent arrives in the order of sending, and late.
+//! An ordered, delayed channel from the leader to one follower.
 
 use std::time::Duration;
 
@@ -7,27 +7,28 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::value::{Data, VersionedValue, keep_newest};
 
-/// Keys and what was written to them.
+/// A batch of key-value pairs.
 pub(super) type Entries = Vec<(String, VersionedValue)>;
 
-/// Where a follower says that it has applied what was sent.
+/// The channel on which a follower acknowledges an applied batch.
 pub(super) type Acks = UnboundedSender<()>;
 
-/// Entries on their way.
+/// A batch in transit.
 struct Shipment {
     entries: Entries,
     arrives: Instant,
     acks: Acks,
 }
 
-/// A replication stream: a task applies to the follower what arrives. It ends when the stream is dropped and all has arrived.
+/// A handle to a task that applies batches to a follower. The task exits once the handle is dropped
+/// and all batches are applied.
 #[derive(Debug)]
 pub(super) struct ReplicationStream {
     shipments: UnboundedSender<Shipment>,
 }
 
 impl ReplicationStream {
-    /// A stream to a follower that holds `data`.
+    /// Spawns the task that applies batches to `data`.
     pub(super) fn open(data: Data) -> Self {
         let (shipments, mut arriving) = unbounded_channel::<Shipment>();
         tokio::spawn(async move {
@@ -36,18 +37,18 @@ impl ReplicationStream {
                 for (key, value) in &shipment.entries {
                     keep_newest(&data, key, value).await;
                 }
-                // Nobody waits for the followers that are more than enough.
+                // The writer drops the receiver once it has enough acknowledgements.
                 let _ = shipment.acks.send(());
             }
         });
         Self { shipments }
     }
 
-    /// Sends entries that take `lag` to arrive, and waits for nothing.
+    /// Queues entries for delivery after `lag` and returns immediately.
     pub(super) fn send(&self, entries: Entries, lag: Duration, acks: Acks) {
         let arrives = Instant::now() + lag;
         let shipment = Shipment { entries, arrives, acks };
-        // The task is gone only when the runtime is.
+        // Sending fails only if the runtime has shut down.
         let _ = self.shipments.send(shipment);
     }
 }

@@ -10,14 +10,15 @@ const WRITE: &str = "db_write_fail";
 /// The point at which a read fails.
 const READ: &str = "db_read_timeout";
 
-/// Keys and values. Writes fail at `db_write_fail`, reads at `db_read_timeout`.
+/// A key-value store with the fail points `db_write_fail` and `db_read_timeout`.
 pub struct DatabaseService {
     registry: FailPointRegistry,
     values: RwLock<HashMap<String, String>>,
 }
 
 impl DatabaseService {
-    /// An empty database. Its points are off unless the registry knows them already.
+    /// Creates an empty database. Its fail points start disabled unless `registry` already
+    /// configures them.
     #[must_use]
     pub fn new(mut registry: FailPointRegistry) -> Self {
         for point in [WRITE, READ] {
@@ -31,7 +32,7 @@ impl DatabaseService {
         }
     }
 
-    /// Its fail points.
+    /// Returns the fail point registry.
     #[must_use]
     pub fn registry(&self) -> &FailPointRegistry {
         &self.registry
@@ -40,7 +41,8 @@ impl DatabaseService {
     /// Writes a key.
     ///
     /// # Errors
-    /// At `db_write_fail`; nothing is written then.
+    ///
+    /// Fails without writing if `db_write_fail` fires.
     pub fn write(&self, key: &str, value: &str) -> Result<(), FailPointError> {
         fail_point!(self.registry, WRITE);
         let mut values = self.values.write().unwrap_or_else(PoisonError::into_inner);
@@ -48,22 +50,24 @@ impl DatabaseService {
         Ok(())
     }
 
-    /// The value of a key, empty if it was never written.
+    /// Returns the value of `key`, or an empty string if it was never written.
     ///
     /// # Errors
-    /// At `db_read_timeout`.
+    ///
+    /// Fails if `db_read_timeout` fires.
     pub fn read(&self, key: &str) -> Result<String, FailPointError> {
         fail_point!(self.registry, READ);
         let values = self.values.read().unwrap_or_else(PoisonError::into_inner);
         Ok(values.get(key).cloned().unwrap_or_default())
     }
 
-    /// Turns a point on. One that the registry does not know stays unknown: a misspelt name must not look like a point that is on.
+    /// Enables a fail point. Unknown names are ignored, so that a typo does not register a new
+    /// point.
     pub fn enable_fail(&mut self, name: &str) {
         self.turn(name, true);
     }
 
-    /// Turns a point off, likewise.
+    /// Disables a fail point. Unknown names are ignored.
     pub fn disable_fail(&mut self, name: &str) {
         self.turn(name, false);
     }

@@ -10,26 +10,26 @@ pub(crate) enum Mode {
     Off,
     /// Always.
     On,
-    /// So many times more.
+    /// Fires this many more times.
     Times(u32),
     /// With this probability.
     Chance(f64),
 }
 
-/// A handle of a fail point. All handles of one point share its state, on whatever threads they are.
+/// A handle to a fail point. Clones share its state, including across threads.
 #[derive(Clone)]
 pub struct FailPoint {
     mode: Arc<Mutex<Mode>>,
 }
 
-/// A random number from 0 up to 1: every `RandomState` hashes in a way of its own.
+/// Returns a random number in `[0, 1)`, relying on each `RandomState` having different keys.
 fn random() -> f64 {
-    // 53 bits are as many as a fraction can hold.
+    // Keep 53 bits, the precision of an `f64`.
     (RandomState::new().hash_one(()) >> 11) as f64 / (1_u64 << 53) as f64
 }
 
 impl FailPoint {
-    /// A point that is off.
+    /// Creates a disabled fail point.
     pub(crate) fn new() -> Self {
         Self {
             mode: Arc::new(Mutex::new(Mode::Off)),
@@ -56,7 +56,8 @@ impl FailPoint {
         }
     }
 
-    /// Whether it fires this time. If it fires a limited number of times, this was one of them.
+    /// Returns whether the point fires on this call, and decrements its remaining count if it has
+    /// one.
     #[must_use]
     pub fn fires(&self) -> bool {
         let mut mode = self.mode();

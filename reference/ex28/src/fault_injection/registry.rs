@@ -10,23 +10,24 @@ pub struct FailPointRegistry {
 }
 
 impl FailPointRegistry {
-    /// No point is known.
+    /// Creates an empty registry.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Turns a point on or off. Handles that were given out before see it.
+    /// Enables or disables a point, registering it if needed. Existing handles see the change.
     pub fn cfg(&mut self, name: &str, enabled: bool) {
         self.set(name, if enabled { Mode::On } else { Mode::Off });
     }
 
-    /// Has a point fire the next `times` times, and then no more.
+    /// Makes a point fire on its next `times` evaluations only.
     pub fn cfg_times(&mut self, name: &str, times: u32) {
         self.set(name, Mode::Times(times));
     }
 
-    /// Has a point fire with this probability each time: never from 0 down, always from 1 up.
+    /// Makes a point fire with the given probability: never if it is 0 or less, always if 1 or
+    /// more.
     pub fn cfg_chance(&mut self, name: &str, probability: f64) {
         self.set(name, Mode::Chance(probability));
     }
@@ -36,7 +37,7 @@ impl FailPointRegistry {
         point.set(mode);
     }
 
-    /// A handle of a point, if it is known.
+    /// Returns a handle to the point, if it is registered.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<FailPoint> {
         self.points.get(name).cloned()

@@ -7,19 +7,19 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// An agent.
+/// The connection settings for a Consul agent.
 pub(crate) struct Agent {
     address: String,
     token: Option<String>,
     timeout: Duration,
 }
 
-/// A duration as Consul reads it.
+/// Formats a duration for Consul, such as `500ms`.
 fn written(duration: Duration) -> String {
     format!("{}ms", duration.as_millis())
 }
 
-/// The id of the check that comes with a service.
+/// Returns the ID of a service's health check.
 fn check_of(service_id: &str) -> String {
     format!("service:{service_id}")
 }
@@ -28,7 +28,7 @@ fn parsed(answer: &Response) -> Result<Value, ConsulError> {
     serde_json::from_slice(&answer.body).map_err(|_| ConsulError::ConnectionFailed)
 }
 
-/// A service of an answer. An instance without an address of its own is where its node is.
+/// Parses one entry of a health response. An instance with no address uses its node's address.
 fn service(entry: &Value) -> Option<ConsulService> {
     let service = &entry["Service"];
     let own = service["Address"].as_str().filter(|address| !address.is_empty());
@@ -49,7 +49,8 @@ impl Agent {
         }
     }
 
-    /// Asks; what is neither found nor missing is refused.
+    /// Sends a request. Returns the response for status 200, `None` for 404, and `Refused` for any
+    /// other status.
     async fn ask(&self, method: &str, target: &str, body: &[u8]) -> Result<Option<Response>, ConsulError> {
         let token = self.token.as_ref().map(|token| ("X-Consul-Token", token.as_str()));
         let headers: Vec<(&str, &str)> = token.into_iter().collect();
@@ -130,7 +131,7 @@ impl Catalog for Agent {
         let Some(answer) = self.ask("GET", &target, &[]).await? else {
             return Ok(None);
         };
-        // The value of an empty key is null.
+        // Consul encodes an empty value as null.
         let value = &parsed(&answer)?[0]["Value"];
         let value = BASE64_STANDARD.decode(value.as_str().unwrap_or_default());
         value.map(Some).map_err(|_| ConsulError::ConnectionFailed)

@@ -1,4 +1,4 @@
-//! Asking a name server over UDP.
+//! DNS queries over UDP.
 
 use super::{SrvRecord, wire};
 use crate::error::DnsError;
@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::net::UdpSocket;
 use tokio::time::timeout;
 
-/// The code of a name that does not exist.
+/// The response code for a name that does not exist (NXDOMAIN).
 const NO_SUCH_NAME: u8 = 3;
 
 /// A name server.
@@ -38,7 +38,7 @@ impl Resolver {
     }
 
     async fn ask(&self, name: &str, kind: u16) -> Result<wire::Message, DnsError> {
-        // Hard to guess, so that an answer cannot be forged by who does not see the question.
+        // A random ID makes responses hard to forge without seeing the query.
         let id = RandomState::new().hash_one(name) as u16;
         let question = wire::question(id, name, kind).ok_or(DnsError::NotFound)?;
         let message = match timeout(self.timeout, self.exchange(id, &question)).await {
@@ -52,7 +52,7 @@ impl Resolver {
         }
     }
 
-    /// Sends a question and waits for its answer; what answers another is passed over.
+    /// Sends a query and waits for the response with the same ID, ignoring other packets.
     async fn exchange(&self, id: u16, question: &[u8]) -> io::Result<wire::Message> {
         let any: IpAddr = match self.server {
             SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),

@@ -1,37 +1,38 @@
-//! Questions and answers of DNS as bytes (RFC 1035, section 4; SRV: RFC 2782).
+//! The DNS wire format (RFC 1035, section 4; SRV: RFC 2782).
 
 use super::SrvRecord;
 use std::net::Ipv4Addr;
 
-/// The type of IPv4 addresses.
+/// The record type for IPv4 addresses.
 pub(crate) const A: u16 = 1;
-/// The type of services.
+/// The record type for service locations.
 pub(crate) const SRV: u16 = 33;
-/// The class of the internet.
+/// The Internet record class.
 const IN: u16 = 1;
 
-/// Pointers of a name that are followed: more is a loop.
+/// The limit on compression pointers per name, which guards against loops.
 const JUMPS: usize = 64;
 
-/// What a name server says.
+/// A parsed DNS message.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Message {
-    /// The id of the question.
+    /// The ID that matches a response to its query.
     pub id: u16,
-    /// Whether it is an answer.
+    /// Whether the message is a response (the QR bit).
     pub response: bool,
-    /// 0 is success, 3 an unknown name.
+    /// The response code: 0 for success, 3 for an unknown name.
     pub code: u8,
-    /// The services among the answers.
+    /// The SRV records in the answer section.
     pub services: Vec<SrvRecord>,
-    /// The addresses among the answers.
+    /// The A records in the answer section.
     pub addresses: Vec<Ipv4Addr>,
 }
 
-/// A question for the records of one type of a name. None if it cannot be a name.
+/// Encodes a query for records of type `kind`. Returns `None` if a label of `name` is empty or
+/// longer than 63 bytes.
 pub(crate) fn question(id: u16, name: &str, kind: u16) -> Option<Vec<u8>> {
     let mut bytes = id.to_be_bytes().to_vec();
-    // The name server shall ask others if it must; one question, nothing else.
+    // Rest of the header: recursion desired, one question, no records.
     bytes.extend([0x01, 0x00, 0, 1, 0, 0, 0, 0, 0, 0]);
     for label in name.trim_end_matches('.').split('.') {
         let length = u8::try_from(label.len())
@@ -46,7 +47,7 @@ pub(crate) fn question(id: u16, name: &str, kind: u16) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// Reads a message from its beginning to its end.
+/// A bounds-checked cursor over a message.
 struct Reader<'a> {
     bytes: &'a [u8],
     at: usize,
@@ -68,7 +69,7 @@ impl Reader<'_> {
         Some(())
     }
 
-    /// A name; the rest of it may stand elsewhere in the message.
+    /// Reads a domain name, following compression pointers.
     fn name(&mut self) -> Option<String> {
         let mut labels = Vec::new();
         let mut elsewhere = None;
@@ -97,7 +98,7 @@ impl Reader<'_> {
     }
 }
 
-/// Reads an answer. None if it is none.
+/// Parses a message. Returns `None` if it is malformed.
 pub(crate) fn message(bytes: &[u8]) -> Option<Message> {
     let mut reader = Reader { bytes, at: 0 };
     let (id, flags) = (reader.word()?, reader.word()?);

@@ -10,7 +10,7 @@ pub(crate) struct Zone {
     records: Vec<(String, DnsRecord)>,
 }
 
-/// How names are compared (RFC 4343).
+/// Normalizes a name for comparison: lowercase (RFC 4343), without trailing dots.
 fn canonical(name: &str) -> String {
     name.trim_end_matches('.').to_ascii_lowercase()
 }
@@ -23,7 +23,7 @@ impl Zone {
         }
     }
 
-    /// What `wanted` makes of the records of a name.
+    /// Filters and maps the records for `name` with `wanted`. Returns `NotFound` if none remain.
     fn find<T>(&self, name: &str, wanted: impl Fn(&DnsRecord) -> Option<T>) -> Result<Vec<T>, DnsError> {
         let name = canonical(name);
         let records = self.records.iter().filter(|(of, _)| *of == name);

@@ -1,4 +1,5 @@
-//! etcd's v3 interface as JSON over HTTP: keys and values are base64 (RFC 4648), 64-bit numbers may be strings.
+//! etcd's v3 interface as JSON over HTTP: keys and values are base64 (RFC 4648), 64-bit numbers may
+//! be strings.
 
 use super::KeyValues;
 use crate::error::EtcdError;
@@ -7,7 +8,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// What etcd's gateway answers if it does not find what a request is about, a lease for instance: gRPC's `NOT_FOUND`.
+/// The HTTP status for gRPC's `NOT_FOUND`, returned for example for an unknown lease.
 const NOT_FOUND: u16 = 404;
 
 /// A server's endpoints.
@@ -16,7 +17,8 @@ pub(crate) struct Gateway {
     timeout: Duration,
 }
 
-/// The end of the keys that begin with a prefix: the first that is greater than all of them. All keys, if there is none.
+/// Returns the exclusive `range_end` for a prefix query. If there is no upper bound, returns `[0]`,
+/// which etcd treats as unbounded.
 fn end(prefix: &str) -> Vec<u8> {
     let mut end = prefix.as_bytes().to_vec();
     while let Some(last) = end.pop() {
@@ -28,15 +30,15 @@ fn end(prefix: &str) -> Vec<u8> {
     vec![0]
 }
 
-/// A text of an answer.
+/// Decodes a base64 response field as UTF-8.
 fn text(value: &Value) -> Result<String, EtcdError> {
-    // A value that is empty is left out.
+    // The gateway omits empty values.
     let bytes = BASE64_STANDARD.decode(value.as_str().unwrap_or_default());
     let text = bytes.ok().and_then(|bytes| String::from_utf8(bytes).ok());
     text.ok_or(EtcdError::ConnectionFailed)
 }
 
-/// A number of an answer, 0 if it is left out.
+/// Reads an integer given as a JSON number or string. Returns 0 if it is missing or invalid.
 fn number(value: &Value) -> i64 {
     let written = value.as_str().and_then(|text| text.parse().ok());
     value.as_i64().or(written).unwrap_or_default()
@@ -47,7 +49,7 @@ impl Gateway {
         Self { endpoints, timeout }
     }
 
-    /// Asks the first endpoint that answers.
+    /// Posts `body` to each endpoint in turn until one responds.
     async fn ask(&self, path: &str, body: Value) -> Result<Value, EtcdError> {
         let body = body.to_string();
         let request = Request {
@@ -69,7 +71,7 @@ impl Gateway {
         Err(failure)
     }
 
-    /// Asks about a lease.
+    /// Sends a lease request, mapping status 404 to `LeaseNotFound`.
     async fn ask_lease(&self, path: &str, lease: i64) -> Result<Value, EtcdError> {
         match self.ask(path, json!({ "ID": lease })).await {
             Err(EtcdError::Refused(NOT_FOUND)) => Err(EtcdError::LeaseNotFound),
@@ -91,7 +93,7 @@ impl KeyValues for Gateway {
     }
 
     async fn range(&self, key: &str, prefix: bool) -> Result<Vec<(String, String)>, EtcdError> {
-        // The empty key is not one: all keys begin at the byte 0.
+        // etcd rejects an empty key, so a query for all keys starts at `\0`.
         let first = if prefix && key.is_empty() { "\0" } else { key };
         let mut body = json!({ "key": BASE64_STANDARD.encode(first) });
         if prefix {
@@ -119,7 +121,7 @@ impl KeyValues for Gateway {
 
     async fn keep_alive(&self, lease: i64) -> Result<(), EtcdError> {
         let answer = self.ask_lease("/v3/lease/keepalive", lease).await?;
-        // A lease that is over has no time left.
+        // etcd reports an expired lease with a TTL of 0.
         match number(&answer["result"]["TTL"]) {
             0 => Err(EtcdError::LeaseNotFound),
             _ => Ok(()),

@@ -1,6 +1,7 @@
-//! etcd's data in memory: keys, leases, watches.
+//! An in-memory etcd backend with keys, leases and watches.
 //!
-//! A lease that is over is noticed by whoever looks next, and by a task that waits for its end, for those who only watch.
+//! Every access removes expired leases. Each lease also has a timer task, so that watchers see the
+//! expiry even when the store is idle.
 
 use super::{KeyValues, WatchEvent};
 use crate::error::EtcdError;
@@ -35,7 +36,7 @@ struct Lease {
     end: Instant,
 }
 
-/// The state as it is now: what is over is gone.
+/// Locks the state and removes expired leases and their keys.
 fn now(state: &Mutex<State>) -> MutexGuard<'_, State> {
     let mut state = state.lock().unwrap_or_else(PoisonError::into_inner);
     let now = Instant::now();
@@ -48,7 +49,7 @@ fn now(state: &Mutex<State>) -> MutexGuard<'_, State> {
 }
 
 impl State {
-    /// Ends a lease and deletes its keys; whether there was one.
+    /// Removes a lease and its keys. Returns whether the lease existed.
     fn end(&mut self, lease: i64) -> bool {
         let keys = self.values.iter().filter(|(_, value)| value.lease == Some(lease));
         let keys: Vec<String> = keys.map(|(key, _)| key.clone()).collect();
@@ -66,7 +67,7 @@ impl State {
         was_there
     }
 
-    /// Tells those who watch a key; forgets those who no longer do.
+    /// Notifies the watchers of `key` and removes closed watches.
     fn tell(&mut self, key: &str, value: Option<&str>) {
         self.watches.retain(|(watched, events)| {
             if watched != key {
@@ -81,7 +82,7 @@ impl State {
     }
 }
 
-/// Waits for the end of a lease, however often it is put off.
+/// Removes a lease at its deadline, sleeping again if it has been renewed.
 async fn expire(state: Weak<Mutex<State>>, lease: i64) {
     loop {
         let Some(state) = state.upgrade() else { return };
@@ -94,7 +95,7 @@ async fn expire(state: Weak<Mutex<State>>, lease: i64) {
 }
 
 impl Memory {
-    /// The events of a key from now on.
+    /// Returns a receiver for future changes to `key`.
     pub(crate) fn watch(&self, key: &str) -> mpsc::UnboundedReceiver<WatchEvent> {
         let (sender, receiver) = mpsc::unbounded_channel();
         now(&self.state).watches.push((key.to_owned(), sender));
