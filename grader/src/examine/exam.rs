@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::lanes::{FEW, LANES, in_lanes, lanes};
 use super::{ExamineError, Examiner, Scope};
