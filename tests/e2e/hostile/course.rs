@@ -84,7 +84,7 @@ fn judge(text: &str) -> String {
     let start = text.find("judge::checks! {").expect("it lists its checks");
     let end = start + text[start..].find("\n}").expect("the list ends") + 2;
     format!(
-        "#![allow(dead_code, unused_imports)]\n{}judge::checks! {{\n    driver::Driver;\n    {}\n}}{}",
+        "#![allow(dead_code, unused_imports)]\n{}judge::checks! {{\n    crate::driver::Driver;\n    {}\n}}{}",
         &text[..start],
         HIDDEN.join(",\n    "),
         &text[end..]
