@@ -2,14 +2,14 @@
 
 use ex00::{CausalOrder, ClockError, TimestampedEvent, VectorClock};
 use ex00_protocol::{Clocks, Order, Refusal, Slot};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 use std::mem;
 
 /// The clocks and events of one script.
 #[derive(Default)]
 pub struct Driver {
-    clocks: LiteMap<Slot, VectorClock>,
-    events: LiteMap<Slot, TimestampedEvent<u32>>,
+    clocks: BTreeMap<Slot, VectorClock>,
+    events: BTreeMap<Slot, TimestampedEvent<u32>>,
 }
 
 impl Driver {

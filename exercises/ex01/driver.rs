@@ -2,7 +2,6 @@
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode, hash_key, hash_vnode};
 use ex01_protocol::{DEFAULT_CONFIG, Node, Rings, Slot, config, key, node};
-use runner::LiteMap;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, RwLock};
 use std::thread;
@@ -10,7 +9,7 @@ use std::thread;
 /// The rings of one script.
 #[derive(Default)]
 pub struct Driver {
-    rings: LiteMap<Slot, ConsistentHashRing>,
+    rings: BTreeMap<Slot, ConsistentHashRing>,
 }
 
 impl Driver {

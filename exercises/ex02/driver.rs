@@ -11,14 +11,14 @@ use ex02_protocol::{
     AppendSent, Ballot, Entry, Hint, History, Nodes, Peer, Place, Proposal, Reach, Role, Size, Slot, Stored, Turn,
     VoteSent,
 };
-use runner::LiteMap;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The cluster and the nodes on their own of one script.
 #[derive(Default)]
 pub struct Driver {
     cluster: Option<Cluster>,
-    alone: LiteMap<Slot, Alone>,
+    alone: BTreeMap<Slot, Alone>,
 }
 
 /// A node that gets messages by hand.

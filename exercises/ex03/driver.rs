@@ -2,8 +2,8 @@
 
 use ex03::{CRDT, GCounter, LWWMap, LWWRegister, ORSet, PNCounter, Timestamp};
 use ex03_protocol::{Order, Registry, Slot, counting, replica};
-use runner::{LiteMap, LiteSet};
 use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::thread::sleep;
 use std::time::Duration;
@@ -20,16 +20,16 @@ pub struct Driver {
 
 /// The replicas of one type.
 struct Slots<T> {
-    made: LiteMap<Slot, T>,
+    made: BTreeMap<Slot, T>,
     /// Those that are copies, which do not write.
-    copies: LiteSet<Slot>,
+    copies: BTreeSet<Slot>,
 }
 
 impl<T> Default for Slots<T> {
     fn default() -> Self {
         Self {
-            made: LiteMap::new(),
-            copies: LiteSet::default(),
+            made: BTreeMap::new(),
+            copies: BTreeSet::new(),
         }
     }
 }

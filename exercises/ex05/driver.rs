@@ -10,7 +10,6 @@ use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
 use ex05_protocol::{
     Answer, Asked, At, Contest, Epoch, Info, Locks, Outlived, Refusal, Settings, Slot, Term, Timed, Token,
 };
-use runner::LiteMap;
 use std::collections::BTreeMap;
 use std::mem;
 use std::thread::sleep;
@@ -19,7 +18,7 @@ use std::time::{Duration, Instant};
 /// A service, and what stands behind the script's numbers.
 pub struct Driver {
     epoch: Epoch,
-    guards: LiteMap<Slot, LockGuard>,
+    guards: BTreeMap<Slot, LockGuard>,
     service: LockService,
     tokens: BTreeMap<Slot, u64>,
     /// When the last lease of milliseconds is over, if each was prolonged by all that was asked for.
@@ -30,7 +29,7 @@ impl Default for Driver {
     fn default() -> Self {
         Self {
             epoch: Epoch::default(),
-            guards: LiteMap::new(),
+            guards: BTreeMap::new(),
             service: start(&Settings::default()),
             tokens: BTreeMap::new(),
             short: Instant::now(),

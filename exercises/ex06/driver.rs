@@ -12,8 +12,7 @@ mod topics;
 
 use ex06::{BrokerConfig, BrokerError, Message, MessageBroker};
 use ex06_protocol::{Aged, Broker, Described, Letter, Record, Refusal, Semantics, Slot, group, topic};
-use runner::{LiteMap, LiteSet};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::Instant;
 
 /// Topic and partition.
@@ -28,15 +27,15 @@ pub struct Driver {
     /// How many messages were made.
     messages: u32,
     /// The topics that the broker has.
-    created: LiteSet<Slot>,
+    created: BTreeSet<Slot>,
     /// How many messages were published to each partition.
-    published: LiteMap<Place, u64>,
+    published: BTreeMap<Place, u64>,
     /// The members of the groups, and how they joined.
-    members: LiteMap<Who, (Vec<Slot>, Semantics)>,
+    members: BTreeMap<Who, (Vec<Slot>, Semantics)>,
     /// The offsets that each consumer holds.
-    held: LiteMap<Who, LiteMap<Place, LiteSet<u64>>>,
+    held: BTreeMap<Who, BTreeMap<Place, BTreeSet<u64>>>,
     /// The topics that have a dead letter topic, and whether somebody reads it.
-    letters: LiteMap<Slot, bool>,
+    letters: BTreeMap<Slot, bool>,
 }
 
 impl Default for Driver {
@@ -44,11 +43,11 @@ impl Default for Driver {
         Self {
             broker: MessageBroker::new(BrokerConfig::default()),
             messages: 0,
-            created: LiteSet::default(),
-            published: LiteMap::new(),
-            members: LiteMap::new(),
-            held: LiteMap::new(),
-            letters: LiteMap::new(),
+            created: BTreeSet::new(),
+            published: BTreeMap::new(),
+            members: BTreeMap::new(),
+            held: BTreeMap::new(),
+            letters: BTreeMap::new(),
         }
     }
 }
@@ -165,7 +164,7 @@ impl Broker for Driver {
     }
 
     fn messages_per_topic(&mut self) -> Vec<(String, u64)> {
-        let counts: LiteMap<String, u64> = self.broker.stats().messages_per_topic.into_iter().collect();
+        let counts: BTreeMap<String, u64> = self.broker.stats().messages_per_topic.into_iter().collect();
         counts.into_iter().filter(|(_, count)| *count > 0).collect()
     }
 
@@ -247,7 +246,7 @@ impl Broker for Driver {
     }
 
     fn refuse(&mut self, g: Slot, c: Slot, times: u8) -> Vec<String> {
-        acks::refuse(self, (g, c), times)
+        groups::refuse(self, (g, c), times)
     }
 
     fn create_dead_letters(&mut self, t: Slot) -> bool {

@@ -11,20 +11,20 @@ use ex07::{ActiveSpan, Baggage, Span, SpanBuilder, TraceContext, Tracer};
 use ex07_protocol::{Attributes, Decider, Event, Ids, Kind, Remote, Slot, Status, Times, Tracing, Value, Way};
 use propagation::Headers;
 use recorder::Recorder;
-use runner::LiteMap;
 use sampling::Switch;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What one script is about.
 #[derive(Default)]
 pub struct Driver {
-    contexts: LiteMap<Slot, TraceContext>,
-    carriers: LiteMap<Slot, Headers>,
-    baggage: LiteMap<Slot, Baggage>,
-    builders: LiteMap<Slot, SpanBuilder>,
-    active: LiteMap<Slot, ActiveSpan>,
+    contexts: BTreeMap<Slot, TraceContext>,
+    carriers: BTreeMap<Slot, Headers>,
+    baggage: BTreeMap<Slot, Baggage>,
+    builders: BTreeMap<Slot, SpanBuilder>,
+    active: BTreeMap<Slot, ActiveSpan>,
     /// Data that `end` returned.
-    ended: LiteMap<Slot, Span>,
+    ended: BTreeMap<Slot, Span>,
     tracer: Option<Tracer>,
     switch: Arc<Switch>,
     recorder: Arc<Recorder>,

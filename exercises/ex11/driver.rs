@@ -3,7 +3,8 @@
 use ex11::{CapClassification, CapError, CapProperty, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
 use ex11_protocol::{Holding, Kind, Level, Refusal, Systems, listed, name_of};
-use runner::{LiteMap, LiteSet, block_on};
+use runner::block_on;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
 /// The system of a script, and its clients.
@@ -11,11 +12,11 @@ use std::mem;
 pub struct Driver {
     system: Option<CapSimulator>,
     size: u8,
-    sessions: LiteMap<u8, ClientSession>,
+    sessions: BTreeMap<u8, ClientSession>,
     /// The highest version so far.
     newest: u64,
     /// What was written, by key and version.
-    written: LiteMap<(String, u64), u64>,
+    written: BTreeMap<(String, u64), u64>,
 }
 
 impl Driver {
@@ -220,7 +221,7 @@ impl Systems for Driver {
             CapProperty::Consistency => 'C',
             CapProperty::PartitionTolerance => 'P',
         };
-        let letters: LiteSet<char> = kind_of(kind).properties().into_iter().map(letter).collect();
+        let letters: BTreeSet<char> = kind_of(kind).properties().into_iter().map(letter).collect();
         letters.into_iter().collect()
     }
 

@@ -6,23 +6,23 @@ mod words;
 use cluster::Cluster;
 use ex12::{Acceptor, Learner, MultiPaxos, PaxosInstance, Phase1Message, Phase2Message, ProposalNumber, Proposer};
 use ex12_protocol::{Decision, Events, Number, Order, Paxos, Place, Reach, Reply, Slot, Vote, Word, word_of};
-use runner::LiteMap;
 use runner::aio::{Flavor, Runtime};
+use std::collections::BTreeMap;
 use words::{number, proposal, value, word};
 
 /// The cluster, the roles and the engines of one script.
 #[derive(Default)]
 pub struct Driver {
     cluster: Option<Cluster>,
-    acceptors: LiteMap<Slot, Acceptor>,
-    proposers: LiteMap<Slot, Proposer>,
+    acceptors: BTreeMap<Slot, Acceptor>,
+    proposers: BTreeMap<Slot, Proposer>,
     /// The numbers of each proposer's proposals.
-    issued: LiteMap<Slot, Vec<ProposalNumber>>,
-    learners: LiteMap<Slot, Learner>,
-    instances: LiteMap<Slot, PaxosInstance>,
-    logs: LiteMap<Slot, MultiPaxos>,
+    issued: BTreeMap<Slot, Vec<ProposalNumber>>,
+    learners: BTreeMap<Slot, Learner>,
+    instances: BTreeMap<Slot, PaxosInstance>,
+    logs: BTreeMap<Slot, MultiPaxos>,
     /// How many values were appended to each log.
-    appended: LiteMap<Slot, Word>,
+    appended: BTreeMap<Slot, Word>,
     /// Runs what is async, once something is.
     runtime: Option<Runtime>,
 }

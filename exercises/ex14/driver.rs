@@ -8,7 +8,7 @@ use ex14::{
 };
 use ex14_protocol::{Contact, Found, Id, Kademlia, Message, Refusal, address, node_id, prefix};
 use runner::aio::{Flavor, Runtime};
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Contacts of a bucket of a node.
@@ -28,8 +28,8 @@ pub struct Driver {
 /// All nodes, and what the one that is busy has asked since the step began.
 #[derive(Default)]
 struct Network {
-    nodes: LiteMap<Id, KademliaNode>,
-    dead: LiteSet<Id>,
+    nodes: BTreeMap<Id, KademliaNode>,
+    dead: BTreeSet<Id>,
     busy: Option<Id>,
     asked: Vec<(Id, bool)>,
     under_way: usize,
@@ -288,7 +288,7 @@ impl Kademlia for Driver {
         }
         self.runtime.block_on(async {
             for (local, node) in &mut lock(&self.network).nodes {
-                let mut pinged: LiteMap<usize, usize> = LiteMap::new();
+                let mut pinged: BTreeMap<usize, usize> = BTreeMap::new();
                 for id in (0..size).map(node_id).filter(|id| id != local) {
                     let count = pinged.entry(prefix(local, &id)).or_insert(0);
                     *count += 1;
@@ -351,7 +351,7 @@ impl Kademlia for Driver {
         self.give_back(n, node);
         done.map_err(refusal)?;
         let network = lock(&self.network);
-        let stored: LiteSet<Id> = network
+        let stored: BTreeSet<Id> = network
             .asked
             .iter()
             .filter(|(_, stores)| *stores)

@@ -9,7 +9,7 @@ use arena::Arena;
 use ex15::{LeaderElection, NodeId, PhiAccrualDetector, ShardId, ShardManager};
 use ex15_protocol::{Algorithm, Answer, Clusters, Health, Look, Move, Outcome, Post, Slot, State, Word};
 use member::{Member, THRESHOLD};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use words::{ids, posts};
 
@@ -23,10 +23,10 @@ struct Watcher {
 /// Everything there is in a script.
 #[derive(Default)]
 pub struct Driver {
-    watchers: LiteMap<Slot, Watcher>,
-    nodes: LiteMap<Slot, LeaderElection>,
+    watchers: BTreeMap<Slot, Watcher>,
+    nodes: BTreeMap<Slot, LeaderElection>,
     arena: Option<Arena>,
-    shards: LiteMap<Slot, (ShardManager, u8)>,
+    shards: BTreeMap<Slot, (ShardManager, u8)>,
     member: Option<Member>,
 }
 

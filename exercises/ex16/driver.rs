@@ -8,8 +8,8 @@ mod wires;
 
 use ex16::{MetadataMap, UserServiceClient, UserServiceServer};
 use ex16_protocol::{Answer, Definitions, Grpc, Method, Named, Refusal, Slot};
-use runner::LiteMap;
 use runner::aio::{Flavor, Runtime};
+use std::collections::BTreeMap;
 use std::mem;
 use std::sync::Arc;
 
@@ -18,9 +18,9 @@ pub struct Driver {
     runtime: Runtime,
     metadata: Option<MetadataMap>,
     service: Option<Arc<UserServiceServer>>,
-    clients: LiteMap<Slot, Arc<UserServiceClient>>,
+    clients: BTreeMap<Slot, Arc<UserServiceClient>>,
     /// The id that each e-mail got: in the service, or at an address.
-    ids: LiteMap<(Option<Slot>, Slot), String>,
+    ids: BTreeMap<(Option<Slot>, Slot), String>,
     /// The host of all addresses of this world: no other one in this process has it.
     host: String,
 }
@@ -31,8 +31,8 @@ impl Default for Driver {
             runtime: Runtime::new(Flavor::Paused),
             metadata: None,
             service: None,
-            clients: LiteMap::new(),
-            ids: LiteMap::new(),
+            clients: BTreeMap::new(),
+            ids: BTreeMap::new(),
             host: wires::new_host(),
         }
     }

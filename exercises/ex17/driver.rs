@@ -9,8 +9,8 @@ use ex17::{
     VectorClock,
 };
 use ex17_protocol::{Datum, Library, Slot, actor, counts_of, written};
-use runner::LiteSet;
 use slots::Slots;
+use std::collections::BTreeSet;
 use std::mem;
 use values::{datum_of, value_of};
 
@@ -31,7 +31,7 @@ pub struct Driver {
 
 /// What maps hold: a replicated set of the driver's own, so that no other type of the exercise is needed.
 #[derive(Clone)]
-struct Notes(LiteSet<u32>);
+struct Notes(BTreeSet<u32>);
 
 impl StateCrdt for Notes {
     fn merge(&mut self, other: &Self) {
@@ -221,7 +221,7 @@ impl Library for Driver {
     fn map_insert(&mut self, c: Slot, key: String, note: u32) {
         self.maps
             .get(c, CrdtMap::new)
-            .insert(key, Notes(LiteSet::from_iter([note])));
+            .insert(key, Notes(BTreeSet::from_iter([note])));
     }
 
     fn map_note(&mut self, c: Slot, key: String, note: u32) -> bool {

@@ -13,7 +13,7 @@ mod spans;
 
 use ex19::{Span, TracerProvider};
 use ex19_protocol::{Context, News, Place, Record, Slot, Status, Telemetry, Times, Turn, name};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread::ScopedJoinHandle;
@@ -21,7 +21,7 @@ use std::thread::ScopedJoinHandle;
 /// What one script is about.
 #[derive(Default)]
 pub struct Driver {
-    spans: LiteMap<Slot, Span>,
+    spans: BTreeMap<Slot, Span>,
     /// Spans whose slot another one took. What becomes of a span that is dropped without an end is left open, so none is before the script is over.
     kept: Vec<Span>,
     provider: Option<TracerProvider>,

@@ -124,7 +124,7 @@ impl Fundamentals for Driver {
 
     fn alive(&mut self, timeout: u8, node: Node, silence: u8) -> bool {
         let detector = FailureDetector::new(u64::from(timeout) * HOUR_MS);
-        runner::block_on(detector.is_node_alive(&systems::name(node), ago(silence)))
+        runner::block_on(detector.is_node_alive(&ideas::name(node), ago(silence)))
     }
 
     fn alive_by(&mut self, timeout: u8, interval: u8, threshold: u8, node: Node, silence: u8) -> bool {
@@ -132,7 +132,7 @@ impl Fundamentals for Driver {
         detector.timeout = HOUR * u32::from(timeout);
         detector.heartbeat_interval = HOUR * u32::from(interval);
         detector.suspicion_threshold = u32::from(threshold);
-        runner::block_on(detector.is_node_alive(&systems::name(node), ago(silence)))
+        runner::block_on(detector.is_node_alive(&ideas::name(node), ago(silence)))
     }
 
     fn new_handler(&mut self) -> (u32, u64) {

@@ -11,8 +11,7 @@ use ex23::{
     PartitionRouter, ScatterGather,
 };
 use ex23_protocol::{Aim, Columns, Keys, Move, Part, Partitioning, ascending, node, ratio};
-use runner::LiteSet;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// An entry of an index: partition, key, value.
 type Entry = (u8, u8, u8);
@@ -28,8 +27,8 @@ pub struct Driver {
     global: Option<GlobalSecondaryIndex<u8, u8>>,
     scatter: Option<ScatterGather<u32>>,
     /// What is in the indexes: whether an entry may be there twice is left open.
-    in_local: LiteSet<Entry>,
-    in_global: LiteSet<Entry>,
+    in_local: BTreeSet<Entry>,
+    in_global: BTreeSet<Entry>,
 }
 
 fn sorted<T: Ord>(things: impl IntoIterator<Item = T>) -> Vec<T> {

@@ -4,7 +4,5 @@ mod driver;
 mod judge;
 #[cfg(test)]
 mod spec;
-#[cfg(test)]
-mod workload;
 
 use crate::judge::main;

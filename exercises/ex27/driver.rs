@@ -11,17 +11,16 @@ use ex27::{
 use ex27_protocol::{
     Asked, Ballot, Change, Entry, History, Part, Parts, Place, Reach, Role, Slot, Stored, TERMS, Turn,
 };
-use runner::LiteMap;
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 /// All that a script works with.
 #[derive(Default)]
 pub struct Driver {
-    elections: LiteMap<Slot, RaftElection>,
-    logs: LiteMap<Slot, RaftLog>,
+    elections: BTreeMap<Slot, RaftElection>,
+    logs: BTreeMap<Slot, RaftLog>,
     /// The terms of the nodes that own the logs.
-    terms: LiteMap<Slot, u64>,
-    snapshots: LiteMap<Slot, SnapshotManager>,
+    terms: BTreeMap<Slot, u64>,
+    snapshots: BTreeMap<Slot, SnapshotManager>,
     members: Option<MembershipManager>,
     cluster: Option<Cluster>,
 }

@@ -7,14 +7,14 @@ mod points;
 use ex28::fault_injection::{DatabaseService, FailPoint, FailPointError, FailPointRegistry};
 use ex28::{CRDTCounter, TestingChallenges};
 use ex28_protocol::{Cluster, Container, Flaw, Fusion, Law, NODES, Slot, Testing};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 
 /// The counters, the registry and the database of a script.
 #[derive(Default)]
 pub struct Driver {
-    counters: LiteMap<Slot, CRDTCounter>,
+    counters: BTreeMap<Slot, CRDTCounter>,
     registry: Option<FailPointRegistry>,
-    handles: LiteMap<Slot, Option<FailPoint>>,
+    handles: BTreeMap<Slot, Option<FailPoint>>,
     database: Option<DatabaseService>,
 }
 

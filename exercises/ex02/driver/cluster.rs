@@ -9,18 +9,17 @@ use ex02::{
     RequestVoteResponse,
 };
 use ex02_protocol::{Entry, Place, Proposal, Reach, Role, Shown, Turn, View, Vote};
-use runner::{LiteMap, LiteSet};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Nodes and the network between them.
 pub struct Cluster {
     members: Vec<Member>,
     /// Requests that wait, by link.
-    held: LiteMap<(usize, usize), Held>,
+    held: BTreeMap<(usize, usize), Held>,
     /// How many commands were proposed.
     commands: u32,
     votes: Vec<Vote>,
-    touched: LiteSet<usize>,
+    touched: BTreeSet<usize>,
 }
 
 /// A node of the cluster, and what was last shown of it.
@@ -31,7 +30,7 @@ struct Member {
     /// How many commands were proposed to it.
     proposals: u64,
     /// How many appends it sent to each node.
-    appends: LiteMap<usize, u64>,
+    appends: BTreeMap<usize, u64>,
 }
 
 /// What tells whether an answer to an append is still good: the number of the append on its link, and how many commands
@@ -56,7 +55,7 @@ struct Held {
 }
 
 /// A message under way, from one node to another.
-struct Letter(usize, usize, Content);
+struct Envelope(usize, usize, Content);
 
 impl Member {
     fn new(config: RaftConfig) -> Self {
@@ -65,7 +64,7 @@ impl Member {
             applied: Vec::new(),
             shown: Shown::default(),
             proposals: 0,
-            appends: LiteMap::new(),
+            appends: BTreeMap::new(),
         }
     }
 
@@ -88,10 +87,10 @@ impl Cluster {
         let member = |id| Member::new(config(u64::from(id), nodes, 150, 300));
         Self {
             members: (1..=nodes).map(member).collect(),
-            held: LiteMap::new(),
+            held: BTreeMap::new(),
             commands: 0,
             votes: Vec::new(),
-            touched: LiteSet::default(),
+            touched: BTreeSet::new(),
         }
     }
 
@@ -125,7 +124,7 @@ impl Cluster {
     pub fn arrive_late(&mut self, from: Place, to: Place) -> Turn {
         let (from, to) = (self.place(from), self.place(to));
         let held = self.held.remove(&(from, to)).unwrap_or_default();
-        let mail = held.waiting.into_iter().map(|content| Letter(from, to, content));
+        let mail = held.waiting.into_iter().map(|content| Envelope(from, to, content));
         self.deliver(from, 1 << to, mail.collect());
         self.turn()
     }
@@ -177,24 +176,24 @@ impl Cluster {
     }
 
     /// Delivers messages on the links between a node and those that it reaches. What is sent elsewhere is lost.
-    fn deliver(&mut self, node: usize, reach: Reach, mut mail: VecDeque<Letter>) {
+    fn deliver(&mut self, node: usize, reach: Reach, mut mail: VecDeque<Envelope>) {
         let lengths = self.members.iter().map(|member| member.core.log().len());
         let longest = lengths.max().unwrap_or(0);
         // A follower may be repaired entry by entry. Who says more than that is talking without end.
         let mut patience = 4 * self.members.len() * (longest + 8);
-        while let Some(letter) = mail.pop_front() {
-            let Letter(from, to, _) = letter;
+        while let Some(envelope) = mail.pop_front() {
+            let Envelope(from, to, _) = envelope;
             let other = if from == node { to } else { from };
             let open = reach >> other & 1 == 1 && (from == node || to == node);
             if open && patience > 0 {
                 patience -= 1;
-                self.receive(letter, &mut mail);
+                self.receive(envelope, &mut mail);
             }
         }
     }
 
     /// Takes the outputs of a node: what it applies, and the requests that it sends. Those on a delayed link wait.
-    fn post(&mut self, from: usize, outputs: Vec<RaftOutput<u32>>, mail: &mut VecDeque<Letter>) {
+    fn post(&mut self, from: usize, outputs: Vec<RaftOutput<u32>>, mail: &mut VecDeque<Envelope>) {
         self.touched.insert(from);
         self.members[from].applied.extend(applied(&outputs));
         for (target, request) in vote_requests(&outputs) {
@@ -215,19 +214,19 @@ impl Cluster {
         (place < self.members.len()).then_some(place)
     }
 
-    fn send(&mut self, from: usize, target: u64, content: Content, mail: &mut VecDeque<Letter>) {
+    fn send(&mut self, from: usize, target: u64, content: Content, mail: &mut VecDeque<Envelope>) {
         let Some(to) = self.named(target) else { return };
         match self.held.get_mut(&(from, to)) {
             Some(held) if held.next > 0 => {
                 held.next -= 1;
                 held.waiting.push(content);
             }
-            _ => mail.push_back(Letter(from, to, content)),
+            _ => mail.push_back(Envelope(from, to, content)),
         }
     }
 
-    fn receive(&mut self, letter: Letter, mail: &mut VecDeque<Letter>) {
-        let Letter(from, to, content) = letter;
+    fn receive(&mut self, envelope: Envelope, mail: &mut VecDeque<Envelope>) {
+        let Envelope(from, to, content) = envelope;
         self.touched.insert(to);
         match content {
             Content::AskVote(request) => {
@@ -238,12 +237,12 @@ impl Cluster {
                     self.votes.push(Vote { voter, candidate, term });
                 }
                 self.post(to, outputs, mail);
-                mail.push_back(Letter(to, from, Content::Voted(response)));
+                mail.push_back(Envelope(to, from, Content::Voted(response)));
             }
             Content::Append(request, ticket) => {
                 let (response, outputs) = self.members[to].core.handle_append_entries(request);
                 self.post(to, outputs, mail);
-                mail.push_back(Letter(to, from, Content::Appended(response, ticket)));
+                mail.push_back(Envelope(to, from, Content::Appended(response, ticket)));
             }
             Content::Voted(response) => {
                 let core = &mut self.members[to].core;

@@ -4,8 +4,7 @@ use super::single::Timers;
 use super::{address, config, id, known, meant, member, told};
 use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberUpdate};
 use ex04_protocol::{INTERVAL, News, Peer, State, Tuning, peer_at, peer_named};
-use runner::{LiteMap, LiteSet};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// No wait for something to become true lasts longer, in rounds.
 const LONGEST: u64 = 400;
@@ -15,7 +14,7 @@ pub(super) struct Cluster {
     nodes: Vec<Node>,
     now: u64,
     /// In which rounds somebody told which news: by teller and news, the rounds.
-    told: LiteMap<(Peer, News), LiteSet<u64>>,
+    told: BTreeMap<(Peer, News), BTreeSet<u64>>,
 }
 
 struct Node {
@@ -36,7 +35,7 @@ impl Cluster {
         Self {
             nodes: Vec::new(),
             now: 0,
-            told: LiteMap::new(),
+            told: BTreeMap::new(),
         }
     }
 

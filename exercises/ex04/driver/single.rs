@@ -3,15 +3,14 @@
 use super::{address, config, id, told};
 use ex04::{GossipAction, GossipMessage, GossipProtocol, Member, MemberId, MemberSelector, MemberUpdate};
 use ex04_protocol::{Answers, Deed, INTERVAL, News, Peer, SELF, Tuning, peer_at, peer_named};
-use runner::LiteMap;
-use std::collections::{HashSet, VecDeque};
+use std::collections::{BTreeMap, HashSet, VecDeque};
 
 /// A member, what time it is, and how its peers behave.
 pub(super) struct Single {
     pub(super) node: GossipProtocol,
     now: u64,
     timers: Timers,
-    answers: LiteMap<Peer, Answers>,
+    answers: BTreeMap<Peer, Answers>,
     /// Questions that were put to peers and not answered.
     asked: VecDeque<Asked>,
 }
@@ -27,7 +26,7 @@ struct Asked {
 
 /// Timers by name: a new one of the same name replaces the old.
 #[derive(Default)]
-pub(super) struct Timers(LiteMap<String, u64>);
+pub(super) struct Timers(BTreeMap<String, u64>);
 
 impl Timers {
     pub(super) fn start(&mut self, name: String, at: u64) {
@@ -74,7 +73,7 @@ impl Single {
             node: GossipProtocol::new(id(SELF), address(SELF), config(tuning)),
             now: 0,
             timers: Timers::default(),
-            answers: LiteMap::new(),
+            answers: BTreeMap::new(),
             asked: VecDeque::new(),
         }
     }

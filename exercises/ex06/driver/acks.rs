@@ -1,9 +1,8 @@
 //! Acknowledging and refusing what a consumer holds.
 
-use super::{Driver, Place, Who, group_refusal, groups};
+use super::{Driver, Place, Who, group_refusal};
 use ex06_protocol::{Refusal, consumer, group};
-use runner::LiteSet;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 /// The messages that a consumer holds, in order.
 pub(super) fn holding(world: &Driver, who: Who) -> Vec<(Place, u64)> {
@@ -45,7 +44,7 @@ pub(super) fn nack_at(world: &mut Driver, who: Who, place: Place, offset: u64) -
 
 pub(super) fn acknowledge(world: &mut Driver, who: Who) -> Result<(), Refusal> {
     let held = world.held.remove(&who).unwrap_or_default();
-    let last = |offsets: &LiteSet<u64>| offsets.last().copied();
+    let last = |offsets: &BTreeSet<u64>| offsets.last().copied();
     let offsets: HashMap<Place, u64> = held
         .into_iter()
         .filter_map(|(place, offsets)| Some((place, last(&offsets)?)))
@@ -72,16 +71,4 @@ pub(super) fn nack(world: &mut Driver, who: Who) -> Result<(), Refusal> {
     };
     release(world, who, place, *offset);
     nack_at(world, who, place.clone(), *offset)
-}
-
-pub(super) fn refuse(world: &mut Driver, who: Who, times: u8) -> Vec<String> {
-    let mut came = Vec::new();
-    for _ in 0..times {
-        let records = groups::poll(world, who, 1).unwrap_or_default();
-        came.extend(records.into_iter().map(|record| record.message));
-        if nack(world, who).is_err() {
-            break;
-        }
-    }
-    came
 }

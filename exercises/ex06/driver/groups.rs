@@ -3,7 +3,7 @@
 use super::{Driver, Who, acks, group_refusal};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
 use ex06_protocol::{Letter, Record, Refusal, Semantics, Slot, consumer, group, topic};
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 fn semantics_of(semantics: Semantics) -> DeliverySemantics {
@@ -15,7 +15,7 @@ fn semantics_of(semantics: Semantics) -> DeliverySemantics {
 }
 
 pub(super) fn join(world: &mut Driver, who: Who, topics: &[Slot], semantics: Semantics) -> Result<(), Refusal> {
-    let topics: LiteSet<Slot> = topics.iter().copied().filter(|t| world.created.contains(t)).collect();
+    let topics: BTreeSet<Slot> = topics.iter().copied().filter(|t| world.created.contains(t)).collect();
     if topics.is_empty() || world.members.contains_key(&who) {
         return Ok(());
     }
@@ -109,7 +109,7 @@ const SWEEPS: usize = 8;
 
 /// Lets every member read what there is and acknowledge it, and says from which partitions of `topic` it came.
 fn sweep(world: &mut Driver, members: &[Who], topic: &str) -> Vec<(Slot, Vec<u32>)> {
-    let mut read = LiteMap::<Slot, LiteSet<u32>>::new();
+    let mut read = BTreeMap::<Slot, BTreeSet<u32>>::new();
     for who in members {
         let partitions = read.entry(who.1).or_default();
         for _ in 0..SWEEPS {
@@ -137,7 +137,7 @@ pub(super) fn owners(world: &mut Driver, g: Slot, t: Slot) -> Vec<(Slot, Vec<u32
     let name = topic(t);
     let members: Vec<Who> = world.members.keys().copied().filter(|who| who.0 == g).collect();
     sweep(world, &members, &name);
-    let mut missing: LiteSet<u32> = (0..partitions(world, &name)).collect();
+    let mut missing: BTreeSet<u32> = (0..partitions(world, &name)).collect();
     for number in 0..KEYS {
         if missing.is_empty() {
             break;
@@ -148,4 +148,16 @@ pub(super) fn owners(world: &mut Driver, g: Slot, t: Slot) -> Vec<(Slot, Vec<u32
         }
     }
     sweep(world, &members, &name)
+}
+
+pub(super) fn refuse(world: &mut Driver, who: Who, times: u8) -> Vec<String> {
+    let mut came = Vec::new();
+    for _ in 0..times {
+        let records = poll(world, who, 1).unwrap_or_default();
+        came.extend(records.into_iter().map(|record| record.message));
+        if acks::nack(world, who).is_err() {
+            break;
+        }
+    }
+    came
 }

@@ -4,8 +4,7 @@ use super::acks::{nth, release};
 use super::{Driver, Place, Who, group_refusal};
 use ex06::BrokerError;
 use ex06_protocol::{Refusal, Slot, consumer, group, topic};
-use runner::LiteMap;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 pub(super) fn commit_at(world: &mut Driver, who: Who, place: Place, offset: u64) -> Result<(), Refusal> {
     let (g, c) = (group(who.0), consumer(who.1));
@@ -21,7 +20,7 @@ pub(super) fn commit(world: &mut Driver, who: Who, number: u8) -> Option<u64> {
 }
 
 pub(super) fn committed(world: &Driver, g: Slot) -> Vec<(String, u32, u64)> {
-    let offsets: LiteMap<Place, u64> = world.broker.get_committed_offsets(&group(g)).into_iter().collect();
+    let offsets: BTreeMap<Place, u64> = world.broker.get_committed_offsets(&group(g)).into_iter().collect();
     let offsets = offsets.into_iter().filter(|(_, offset)| *offset > 0);
     offsets
         .map(|((topic, partition), offset)| (topic, partition, offset))

@@ -3,7 +3,7 @@
 use super::{Driver, topic_refusal};
 use ex06::{BrokerError, Message, PublishResult};
 use ex06_protocol::{Letter, Record, Refusal, Slot, topic};
-use runner::LiteSet;
+use std::collections::BTreeSet;
 
 fn size_refusal(error: BrokerError) -> Refusal {
     match error {
@@ -70,7 +70,7 @@ pub(super) fn publish_letter(world: &mut Driver, t: Slot, letter: Letter) -> boo
 }
 
 pub(super) fn spread(world: &mut Driver, t: Slot, keys: u16) -> Vec<u32> {
-    let mut reached = LiteSet::default();
+    let mut reached = BTreeSet::new();
     for number in 0..keys {
         let message = world.message(Some(format!("user-{number}").into_bytes()));
         if let Ok(result) = world.broker.publish(&topic(t), message) {

@@ -3,12 +3,12 @@
 use super::{Driver, contexts};
 use ex07::{Carrier, CompositePropagator, Propagator, TraceContext, W3CTraceContextPropagator};
 use ex07_protocol::{Slot, Way, own_header};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Headers by name. As in HTTP, the case of a name does not matter.
 #[derive(Debug, Default)]
-pub(super) struct Headers(LiteMap<String, String>);
+pub(super) struct Headers(BTreeMap<String, String>);
 
 impl Headers {
     pub(super) fn put(&mut self, key: &str, value: String) {

@@ -5,7 +5,7 @@
 use super::words::{number, reply, value, vote, word};
 use ex12::{Acceptor, Learner, Phase1Message, Phase2Message, ProposalNumber, Proposer, Value};
 use ex12_protocol::{Events, Happening, LEARNERS, PROPOSERS, Place, Reach, Vote, Word};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 
 /// How often a proposer tries that is alone.
 const ATTEMPTS: usize = 2;
@@ -23,11 +23,11 @@ pub struct Cluster {
 /// A proposer, and what is under way between it and each acceptor.
 struct Seat {
     proposer: Proposer,
-    prepares: LiteMap<usize, Vec<ProposalNumber>>,
-    replies: LiteMap<usize, Vec<Phase1Message>>,
+    prepares: BTreeMap<usize, Vec<ProposalNumber>>,
+    replies: BTreeMap<usize, Vec<Phase1Message>>,
     /// The last answer of each acceptor that arrived.
-    arrived: LiteMap<usize, Phase1Message>,
-    offers: LiteMap<usize, Vec<(ProposalNumber, Value)>>,
+    arrived: BTreeMap<usize, Phase1Message>,
+    offers: BTreeMap<usize, Vec<(ProposalNumber, Value)>>,
     /// How often it was to offer.
     wishes: Word,
 }
@@ -36,10 +36,10 @@ impl Seat {
     fn new(id: u64) -> Self {
         Self {
             proposer: Proposer::new(id),
-            prepares: LiteMap::new(),
-            replies: LiteMap::new(),
-            arrived: LiteMap::new(),
-            offers: LiteMap::new(),
+            prepares: BTreeMap::new(),
+            replies: BTreeMap::new(),
+            arrived: BTreeMap::new(),
+            offers: BTreeMap::new(),
             wishes: 0,
         }
     }

@@ -5,7 +5,7 @@ use ex13::{MemStorage, RaftMetrics, RaftNode, RaftState, Request, Router};
 use ex13_protocol::{Look, Reply, Role, voters};
 use openraft::storage::RaftLogStorage;
 use openraft::{Config, SnapshotPolicy};
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -19,9 +19,9 @@ const QUIET: Duration = Duration::from_secs(3);
 pub(super) struct Cluster {
     router: Router,
     config: Config,
-    nodes: LiteMap<u64, Arc<RaftNode>>,
-    disks: LiteMap<u64, MemStorage>,
-    members: LiteSet<u64>,
+    nodes: BTreeMap<u64, Arc<RaftNode>>,
+    disks: BTreeMap<u64, MemStorage>,
+    members: BTreeSet<u64>,
     away: Option<Away>,
 }
 
@@ -96,8 +96,8 @@ impl Cluster {
         let mut cluster = Self {
             router: Router::new(),
             config: config(every),
-            nodes: LiteMap::new(),
-            disks: LiteMap::new(),
+            nodes: BTreeMap::new(),
+            disks: BTreeMap::new(),
             members: (1..=u64::from(size.clamp(1, 5))).collect(),
             away: None,
         };
@@ -114,7 +114,7 @@ impl Cluster {
         &self.router
     }
 
-    pub(super) fn nodes(&self) -> &LiteMap<u64, Arc<RaftNode>> {
+    pub(super) fn nodes(&self) -> &BTreeMap<u64, Arc<RaftNode>> {
         &self.nodes
     }
 
@@ -152,7 +152,7 @@ impl Cluster {
     fn is_quiet(&self) -> bool {
         let present = self.present();
         let logs = present.iter().map(|node| node.metrics());
-        let ends: LiteSet<u64> = logs
+        let ends: BTreeSet<u64> = logs
             .flat_map(|metrics| [metrics.last_log_index, metrics.last_applied])
             .collect();
         ends.len() == 1

@@ -5,22 +5,21 @@ use ex13::{KvStateMachine, MemStorage, NodeInfo, Request, TypeConfig};
 use ex13_protocol::{Op, Progress, Reply, Slot};
 use openraft::storage::{RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta};
 use openraft::{Entry, EntryPayload, Membership, StoredMembership};
-use runner::LiteMap;
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt};
 
 /// The machines of a script, and its snapshots.
 #[derive(Default)]
 pub(super) struct Machines {
-    machines: LiteMap<Slot, Machine>,
-    snapshots: LiteMap<Slot, Sent>,
+    machines: BTreeMap<Slot, Machine>,
+    snapshots: BTreeMap<Slot, Sent>,
 }
 
 struct Machine {
     machine: KvStateMachine,
     storage: MemStorage,
     /// All entries it was given, by index.
-    log: LiteMap<u64, Op>,
+    log: BTreeMap<u64, Op>,
     /// The index of the last entry it was given, or had in a snapshot.
     at: u64,
     /// What its last snapshot holds.
@@ -89,13 +88,13 @@ impl Machines {
             let machine = Machine {
                 machine: open(&storage).await,
                 storage,
-                log: LiteMap::new(),
+                log: BTreeMap::new(),
                 at: 0,
                 kept: 0,
             };
             self.machines.insert(m, machine);
         }
-        &mut self.machines[&m]
+        self.machines.get_mut(&m).expect("inserted above")
     }
 }
 

@@ -9,7 +9,7 @@ use openraft::error::RPCError;
 use openraft::network::{RPCOption, RaftNetwork, RaftNetworkFactory};
 use openraft::raft::VoteRequest;
 use openraft::{Config, Vote};
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
@@ -17,8 +17,8 @@ use tokio::time::{Instant, timeout};
 #[derive(Default)]
 pub(super) struct Peers {
     router: Router,
-    nodes: LiteMap<u64, RaftNode>,
-    stopped: LiteSet<u8>,
+    nodes: BTreeMap<u64, RaftNode>,
+    stopped: BTreeSet<u8>,
 }
 
 impl Peers {

@@ -6,8 +6,7 @@
 use super::words::{elector, ids};
 use ex15::{ElectionMessage, LeaderElection, NodeId};
 use ex15_protocol::{Algorithm, Outcome};
-use runner::LiteMap;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 /// How many messages are carried in an election before it counts as endless.
 const MOST: usize = 2000;
@@ -17,9 +16,9 @@ type Post = Vec<(NodeId, ElectionMessage)>;
 /// The cluster.
 pub struct Arena {
     way: Algorithm,
-    nodes: LiteMap<u64, LeaderElection>,
+    nodes: BTreeMap<u64, LeaderElection>,
     /// What is on its way, by sender and target.
-    wires: LiteMap<(u64, u64), VecDeque<ElectionMessage>>,
+    wires: BTreeMap<(u64, u64), VecDeque<ElectionMessage>>,
     winners: Vec<u64>,
 }
 
@@ -32,7 +31,7 @@ impl Arena {
                 .iter()
                 .map(|id| (*id, elector(*id, way, &nodes_but(&nodes, *id))))
                 .collect(),
-            wires: LiteMap::new(),
+            wires: BTreeMap::new(),
             winners: Vec::new(),
         }
     }

@@ -3,9 +3,9 @@
 use super::words::algorithm;
 use ex15::{ClusterConfig, ClusterManager, NodeId, NodeState};
 use ex15_protocol::{Algorithm, Look, Slot, State};
-use runner::LiteMap;
 use runner::aio::{Flavor, Runtime};
 use std::any::Any;
+use std::collections::BTreeMap;
 use std::net::TcpListener;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -27,7 +27,7 @@ pub struct Member {
     /// Who the manager's seed is: made when it is first needed.
     seed: Option<TcpListener>,
     /// Receivers, which a submission may not hand out.
-    watches: LiteMap<Slot, Box<dyn Any>>,
+    watches: BTreeMap<Slot, Box<dyn Any>>,
 }
 
 fn plain(mut nodes: Vec<NodeId>) -> Vec<u64> {
@@ -54,7 +54,7 @@ impl Member {
             began,
             now: began,
             seed: None,
-            watches: LiteMap::new(),
+            watches: BTreeMap::new(),
         }
     }
 

@@ -1,20 +1,20 @@
 //! The replicas of a script, by number.
 
 use ex17_protocol::Slot;
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The replicas of one type.
 pub(super) struct Slots<T> {
-    made: LiteMap<Slot, T>,
+    made: BTreeMap<Slot, T>,
     /// Those that are copies, which do not write.
-    copies: LiteSet<Slot>,
+    copies: BTreeSet<Slot>,
 }
 
 impl<T> Default for Slots<T> {
     fn default() -> Self {
         Self {
-            made: LiteMap::new(),
-            copies: LiteSet::default(),
+            made: BTreeMap::new(),
+            copies: BTreeSet::new(),
         }
     }
 }

@@ -3,7 +3,7 @@
 use super::{Driver, PATIENCE, text};
 use ex18::{FutureProducer, KafkaConfig, Message, StreamConsumer};
 use ex18_protocol::{Letter, Record, Reset, Slot, Waited, name};
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::task::coop::consume_budget;
 use tokio::time::{Instant, sleep};
@@ -14,9 +14,9 @@ const SERVERS: &str = "localhost:9092";
 #[derive(Default)]
 pub struct Kafka {
     producer: Option<FutureProducer>,
-    consumers: LiteMap<Slot, StreamConsumer>,
+    consumers: BTreeMap<Slot, StreamConsumer>,
     /// The topics that were created or written to.
-    known: LiteSet<Slot>,
+    known: BTreeSet<Slot>,
 }
 
 /// Makes the producer, the first time.
@@ -65,7 +65,7 @@ pub(super) fn send(world: &mut Driver, t: Slot, key: Option<u8>) -> Option<Recor
 }
 
 pub(super) fn spread(world: &mut Driver, t: Slot, keys: u16) -> Vec<i64> {
-    let mut reached = LiteSet::default();
+    let mut reached = BTreeSet::new();
     for number in 0..keys {
         let place = put(world, t, Some(&format!("user-{number}")), b"");
         reached.extend(place.map(|(partition, _)| partition));
@@ -135,7 +135,7 @@ pub(super) fn join(
 
 pub(super) fn subscribe(world: &mut Driver, c: Slot, topics: Vec<Slot>) {
     if let Some(consumer) = world.kafka.consumers.get_mut(&c) {
-        let names: LiteSet<String> = topics.into_iter().map(|t| name('t', t)).collect();
+        let names: BTreeSet<String> = topics.into_iter().map(|t| name('t', t)).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         world.runtime.block_on(async { consumer.subscribe(&names) });
     }
@@ -229,7 +229,7 @@ pub(super) fn share(world: &mut Driver, messages: u16) -> (usize, usize) {
         let (mut one, mut other) = (member(), member());
         let (mut got, more) = tokio::join!(offsets(&mut one, messages), offsets(&mut other, messages));
         got.extend(more);
-        (got.len(), got.into_iter().collect::<LiteSet<u64>>().len())
+        (got.len(), got.into_iter().collect::<BTreeSet<u64>>().len())
     })
 }
 

@@ -1,7 +1,7 @@
 //! Messages on their own.
 
 use ex18::Message;
-use runner::LiteSet;
+use std::collections::BTreeSet;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 const HOUR: u64 = 3_600_000;
@@ -13,7 +13,7 @@ pub(super) fn is_now(milliseconds: u64) -> bool {
 }
 
 pub(super) fn ids(messages: u16) -> usize {
-    let ids: LiteSet<String> = (0..messages).map(|_| Message::new("t0", Vec::new()).id).collect();
+    let ids: BTreeSet<String> = (0..messages).map(|_| Message::new("t0", Vec::new()).id).collect();
     ids.len()
 }
 

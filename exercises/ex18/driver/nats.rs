@@ -3,7 +3,7 @@
 use super::{Driver, LONG, PATIENCE, text};
 use ex18::{Message, NatsClient, NatsSubscription, nats_connect};
 use ex18_protocol::{Heard, Slot, name};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 #[derive(Default)]
 pub struct Nats {
     client: Option<NatsClient>,
-    subscriptions: LiteMap<Slot, NatsSubscription>,
+    subscriptions: BTreeMap<Slot, NatsSubscription>,
     gone: bool,
 }
 

@@ -3,7 +3,7 @@
 use super::{Driver, LONG, PATIENCE, text};
 use ex18::{Message, RabbitChannel, RabbitConnection, RabbitConsumer};
 use ex18_protocol::{Slot, name};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep, timeout};
 pub struct Rabbit {
     connection: Option<RabbitConnection>,
     channels: Vec<RabbitChannel>,
-    consumers: LiteMap<Slot, RabbitConsumer>,
-    held: LiteMap<Slot, Held>,
+    consumers: BTreeMap<Slot, RabbitConsumer>,
+    held: BTreeMap<Slot, Held>,
 }
 
 /// What a consumer got and did not acknowledge, and what it acknowledged last.

@@ -3,7 +3,6 @@
 use super::{Driver, messages};
 use ex18::{ConsumerGroup, RedisStreams, StreamEntry};
 use ex18_protocol::{Pending, Place, Slot, name};
-use runner::LiteMap;
 use std::collections::BTreeMap;
 use std::collections::HashMap;
 
@@ -11,7 +10,7 @@ use std::collections::HashMap;
 #[derive(Default)]
 pub struct Redis {
     streams: Option<RedisStreams>,
-    ids: LiteMap<Slot, Vec<String>>,
+    ids: BTreeMap<Slot, Vec<String>>,
 }
 
 /// The field by which an entry says its number.

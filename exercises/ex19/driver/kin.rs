@@ -3,8 +3,7 @@
 use super::{bare, headers};
 use ex19::{Span, SpanContext, SpanGuard, SpanId, TraceId, TracerProvider, info_span};
 use ex19_protocol::{CALLER, Place, Relative, Slot, Turn, name};
-use runner::LiteMap;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::panic::resume_unwind;
 use std::thread;
 
@@ -14,7 +13,7 @@ struct Stage {
     /// The newest first: they are dropped in the order in which programs do.
     guards: VecDeque<(Slot, SpanGuard)>,
     /// Each slot's span, as a number of `made`.
-    slots: LiteMap<Slot, usize>,
+    slots: BTreeMap<Slot, usize>,
     made: Vec<Span>,
     provider: Option<TracerProvider>,
 }

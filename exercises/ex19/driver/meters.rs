@@ -3,8 +3,8 @@
 use super::join_all;
 use ex19::{Counter, Histogram, Meter};
 use ex19_protocol::Slot;
-use runner::LiteMap;
 use runner::aio::{self, Flavor, Runtime};
+use std::collections::BTreeMap;
 use std::sync::Barrier;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
@@ -20,9 +20,9 @@ fn new_meter() -> Meter {
 #[derive(Default)]
 pub struct Meters {
     runtime: Option<Runtime>,
-    meters: LiteMap<Slot, Meter>,
-    counters: LiteMap<(Slot, Slot), Counter>,
-    histograms: LiteMap<(Slot, Slot), Histogram>,
+    meters: BTreeMap<Slot, Meter>,
+    counters: BTreeMap<(Slot, Slot), Counter>,
+    histograms: BTreeMap<(Slot, Slot), Histogram>,
 }
 
 impl Meters {

@@ -1,8 +1,11 @@
 //! Texts and enumerations.
 
-use super::systems::name;
 use ex20::{ByzantineBehavior, DistributedChallenge, FailureMode, Fallacies, NodeState, distribution_reasons};
 use ex20_protocol::{Failure, Node};
+
+pub(super) fn name(node: u8) -> String {
+    format!("n{node}")
+}
 
 pub(super) fn fallacies() -> Vec<String> {
     let texts: [&'static str; 8] = [

@@ -1,13 +1,10 @@
 //! Nodes and what happens to them.
 
-use super::{Driver, Settings, ideas, wires};
+use super::ideas::{self, name};
+use super::{Driver, Settings, wires};
 use ex20::{DistributedSystem, Node, NodeState};
 use ex20_protocol::{Failure, Fate, State};
 use tokio::time::Instant;
-
-pub(super) fn name(node: u8) -> String {
-    format!("n{node}")
-}
 
 pub(super) fn system(settings: Settings, states: Vec<State>) -> DistributedSystem {
     let nodes = states.into_iter().zip(0..).map(|(state, number)| Node {

@@ -3,11 +3,11 @@
 use chrono::DateTime;
 use ex21::{ConflictResolver, ConflictableValue, MultiLeaderCluster};
 use ex21_protocol::{Rival, Rule, Settled, name};
-use runner::LiteSet;
+use std::collections::BTreeSet;
 
 /// All parts of both: `b+c` and `a+b` make `a+b+c`. It does not matter which comes first, or how often one comes.
 fn union(one: &str, other: &str) -> String {
-    let parts: LiteSet<&str> = one.split('+').chain(other.split('+')).collect();
+    let parts: BTreeSet<&str> = one.split('+').chain(other.split('+')).collect();
     parts.into_iter().collect::<Vec<_>>().join("+")
 }
 

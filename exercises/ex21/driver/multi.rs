@@ -4,13 +4,13 @@ use super::{Driver, answer, conflicts};
 use chrono::Utc;
 use ex21::MultiLeaderCluster;
 use ex21_protocol::{Answer, Copies, Rule, Slot, name};
-use runner::LiteSet;
+use std::collections::BTreeSet;
 
 /// A cluster and its leaders: none is added twice.
 #[derive(Default)]
 pub struct Multi {
     cluster: Option<MultiLeaderCluster>,
-    leaders: LiteSet<Slot>,
+    leaders: BTreeSet<Slot>,
 }
 
 /// Lets the machine's clock go on, so that the next write has a later time than the last one, however coarse the clock is.

@@ -3,8 +3,8 @@
 use super::{Driver, answer};
 use ex21::LeaderlessCluster;
 use ex21_protocol::{Answer, Copies, Hint, Slot, name};
-use runner::LiteMap;
 use runner::aio::BoxedSend;
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
@@ -124,7 +124,7 @@ pub(super) fn hints(world: &mut Driver) -> Vec<Hint> {
         return Vec::new();
     };
     let newest = world.run(async {
-        let mut newest: LiteMap<_, _> = LiteMap::new();
+        let mut newest: BTreeMap<_, _> = BTreeMap::new();
         for node in cluster.nodes().await.into_iter().filter(|node| node.available) {
             for hint in node.hints.read().await.iter() {
                 let said = (hint.value.version, hint.value.value.clone());

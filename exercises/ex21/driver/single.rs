@@ -3,8 +3,8 @@
 use super::{Driver, answer};
 use ex21::{ReplicationMode, SingleLeaderCluster};
 use ex21_protocol::{Answer, Copies, Mode, Slot, Written, name};
-use runner::LiteSet;
 use runner::aio::BoxedSend;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::time::Instant;
 
@@ -12,7 +12,7 @@ use tokio::time::Instant;
 #[derive(Default)]
 pub struct Single {
     cluster: Option<Arc<SingleLeaderCluster>>,
-    nodes: LiteSet<Slot>,
+    nodes: BTreeSet<Slot>,
 }
 
 pub(super) fn lead_nobody(world: &mut Driver, mode: Mode) {

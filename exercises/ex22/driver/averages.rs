@@ -3,14 +3,14 @@
 use super::members::name;
 use ex22::AggregateGossip;
 use ex22_protocol::Node;
-use runner::LiteMap;
 use runner::aio::BoxedSend;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The nodes by number; one that was not mentioned before has the value 0.
 #[derive(Default)]
 pub(super) struct Averages {
-    nodes: LiteMap<Node, Arc<AggregateGossip>>,
+    nodes: BTreeMap<Node, Arc<AggregateGossip>>,
 }
 
 /// How many steps tokio lets a task take before it has to pause. Taking a lock is one, and the lock is kept meanwhile.

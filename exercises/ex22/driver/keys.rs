@@ -3,12 +3,12 @@
 use super::members::name;
 use ex22::{ChitchatCluster, NodeState};
 use ex22_protocol::Node;
-use runner::LiteMap;
+use std::collections::BTreeMap;
 
 /// The nodes by number; one that was not mentioned before has written nothing.
 #[derive(Default)]
 pub(super) struct Keys {
-    nodes: LiteMap<Node, ChitchatCluster>,
+    nodes: BTreeMap<Node, ChitchatCluster>,
 }
 
 /// Keys and values, sorted.

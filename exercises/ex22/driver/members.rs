@@ -3,9 +3,8 @@
 use super::{Driver, wait};
 use ex22::{GossipMessage, GossipMode, GossipProtocol, MemberInfo, MemberState};
 use ex22_protocol::{Message, Mode, News, Node, Own, SELF, State};
-use runner::LiteMap;
 use runner::aio::{BoxedSend, Runtime};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
 
 pub(super) fn name(node: Node) -> String {
@@ -160,7 +159,7 @@ pub(super) fn peers(world: &mut Driver) -> Vec<Node> {
 
 pub(super) fn draws(world: &mut Driver, times: u16) -> Vec<(Node, u32)> {
     let (runtime, node) = of(world);
-    let mut counts: LiteMap<Node, u32> = LiteMap::new();
+    let mut counts: BTreeMap<Node, u32> = BTreeMap::new();
     wait(runtime, async {
         for _ in 0..times {
             for peer in node.select_peers().await {

@@ -5,7 +5,7 @@
 use super::words::{self, Words};
 use ex24::{Checkpoint, PbftMessage, PbftReplica};
 use ex24_protocol::{Lie, Log, Logs, Name, Place, Reach, Traitors, Usurpation, Voice, Word, request};
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Where a group that never falls silent is left alone. A hundred are enough for any script.
 const MOST_LETTERS: usize = 2000;
@@ -21,7 +21,7 @@ enum Parcel {
 struct Letter {
     from: Place,
     parcel: Parcel,
-    reached: LiteSet<Place>,
+    reached: BTreeSet<Place>,
 }
 
 /// Replicas and the network between them.
@@ -29,10 +29,10 @@ pub(super) struct Group {
     faults: u8,
     traitors: Traitors,
     words: Words,
-    honest: LiteMap<Place, PbftReplica>,
+    honest: BTreeMap<Place, PbftReplica>,
     letters: Vec<Letter>,
     /// What each honest replica had executed when that was told last.
-    told: LiteMap<Place, Log>,
+    told: BTreeMap<Place, Log>,
 }
 
 impl Group {
@@ -47,7 +47,7 @@ impl Group {
                 .map(|place| (place, PbftReplica::new(u64::from(place), u32::from(total))))
                 .collect(),
             letters: Vec::new(),
-            told: LiteMap::new(),
+            told: BTreeMap::new(),
         }
     }
 
@@ -314,7 +314,7 @@ impl Group {
             self.letters.push(Letter {
                 from,
                 parcel,
-                reached: LiteSet::default(),
+                reached: BTreeSet::new(),
             });
         }
     }

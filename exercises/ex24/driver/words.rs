@@ -2,12 +2,12 @@
 
 use ex24::{PbftMessage, digest};
 use ex24_protocol::{EMPTY, Log, NO_WORD, Said, Voice, Word, request, word};
-use runner::LiteMap;
+use std::collections::BTreeMap;
 
 /// The digests of the requests that were mentioned: each is computed once.
 #[derive(Default)]
 pub(super) struct Words {
-    digests: LiteMap<Word, [u8; 32]>,
+    digests: BTreeMap<Word, [u8; 32]>,
 }
 
 impl Words {

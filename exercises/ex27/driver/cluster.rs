@@ -2,15 +2,15 @@
 
 use super::node::{Node, Request};
 use ex27_protocol::{Place, Reach, Turn};
-use runner::{LiteMap, LiteSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Nodes and the network between them.
 pub(super) struct Cluster {
     nodes: Vec<Node>,
     /// Every request that was sent, by link.
-    sent: LiteMap<(usize, usize), Vec<Request>>,
+    sent: BTreeMap<(usize, usize), Vec<Request>>,
     commands: u8,
-    touched: LiteSet<usize>,
+    touched: BTreeSet<usize>,
 }
 
 impl Cluster {
@@ -19,9 +19,9 @@ impl Cluster {
         let nodes = usize::from(nodes);
         Self {
             nodes: (0..nodes).map(|place| Node::new(place, nodes)).collect(),
-            sent: LiteMap::new(),
+            sent: BTreeMap::new(),
             commands: 0,
-            touched: LiteSet::default(),
+            touched: BTreeSet::new(),
         }
     }
 

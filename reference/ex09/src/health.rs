@@ -15,7 +15,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
-use crate::registry::Shared;
+use crate::shared::Shared;
 use crate::{HealthCheckDef, LeaseId, ServiceStatus};
 
 /// The longest status line that is read.

@@ -1,9 +1,6 @@
 //! Key-value types, with the options and responses for reads and writes.
 
-use crate::{LeaseId, RegistryError};
-
-/// A commit's sequence number, starting at 1.
-pub type Revision = u64;
+use crate::{LeaseId, RegistryError, Revision};
 
 /// A key's value and metadata at one revision.
 #[derive(Debug, Clone)]

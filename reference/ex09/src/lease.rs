@@ -8,10 +8,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::RegistryError;
-
-/// A lease ID. Never 0.
-pub type LeaseId = u64;
+use crate::{LeaseId, RegistryError};
 
 /// Information about a lease.
 #[derive(Debug, Clone)]

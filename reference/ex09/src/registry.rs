@@ -3,11 +3,12 @@
 //! One blocking lock protects all state and is never held across an `await`. Each operation takes
 //! effect while holding it, which makes operations linearizable.
 
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep_until};
+use tokio::time::Instant;
 
+use crate::shared::Shared;
 use crate::state::State;
 use crate::{
     DeleteResponse, GetOptions, GetResponse, LeaseId, LeaseInfo, PutOptions, PutResponse, RegistryConfig,
@@ -22,17 +23,13 @@ pub struct ServiceRegistry {
     shared: Arc<Shared>,
 }
 
-/// State shared with the background tasks for lease expiry and health checks.
-#[derive(Debug)]
-pub(crate) struct Shared(RwLock<State>);
-
 impl ServiceRegistry {
     /// An empty registry.
     pub fn new(config: RegistryConfig) -> Self {
         let state = State::new(config.clone());
         Self {
             config,
-            shared: Arc::new(Shared(RwLock::new(state))),
+            shared: Arc::new(Shared::new(state)),
         }
     }
 
@@ -194,46 +191,6 @@ impl ServiceRegistry {
     /// Returns the revision of the latest commit.
     pub async fn current_revision(&self) -> Revision {
         self.shared.read().store.revision()
-    }
-}
-
-impl Shared {
-    /// Revokes any expired leases, then takes the read lock.
-    fn read(&self) -> RwLockReadGuard<'_, State> {
-        if self.locked().leases.due(Instant::now()).is_some() {
-            self.write(|_, _| ());
-        }
-        self.locked()
-    }
-
-    /// Takes the write lock, revokes any expired leases and runs `work`.
-    pub(crate) fn write<T>(&self, work: impl FnOnce(&mut State, Instant) -> T) -> T {
-        // Ignore poisoning: commits do not panic, so the state stays consistent.
-        let mut state: RwLockWriteGuard<'_, State> = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        let now = Instant::now();
-        state.expire(now);
-        work(&mut state, now)
-    }
-
-    fn locked(&self) -> RwLockReadGuard<'_, State> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Spawns a task that expires the lease, so watchers are notified even when the registry is
-    /// idle.
-    fn watch_over(self: &Arc<Self>, id: LeaseId) {
-        tokio::spawn(end_on_time(Arc::downgrade(self), id));
-    }
-}
-
-/// Sleeps until the lease's deadline and triggers expiry. Repeats if the lease was renewed, and
-/// returns once the lease or registry no longer exists.
-async fn end_on_time(shared: Weak<Shared>, id: LeaseId) {
-    while let Some(deadline) = shared.upgrade().and_then(|shared| shared.locked().leases.deadline(id)) {
-        sleep_until(deadline).await;
-        if let Some(shared) = shared.upgrade() {
-            shared.write(|_, _| ());
-        }
     }
 }
 

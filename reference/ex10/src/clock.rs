@@ -1,6 +1,6 @@
 //! A clock that can be advanced, scaled, and seen differently by each node.
 
-use crate::network::NodeId;
+use crate::node::NodeId;
 use crate::sync::lock;
 use std::collections::HashMap;
 use std::sync::Mutex;

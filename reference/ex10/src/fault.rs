@@ -1,7 +1,8 @@
 //! Faults that a scenario can inject.
 
 use crate::latency::LatencyConfig;
-use crate::network::{NodeId, PartitionType};
+use crate::network::PartitionType;
+use crate::node::NodeId;
 use std::collections::BTreeSet;
 use std::time::Duration;
 

@@ -1,6 +1,6 @@
 //! Message latency rules and distributions.
 
-use crate::network::{NodeId, concerns};
+use crate::node::{NodeId, concerns};
 use rand::{Rng, rngs::StdRng};
 use std::time::Duration;
 

@@ -62,6 +62,7 @@ mod fault;
 mod invariant;
 mod latency;
 mod network;
+mod node;
 mod runner;
 mod scenario;
 mod sync;
@@ -72,6 +73,7 @@ pub use failpoint::{Failpoint, FailpointAction, FailpointCondition, FailpointErr
 pub use fault::{FaultSpec, FaultTarget, FaultType};
 pub use invariant::{Invariant, InvariantViolation};
 pub use latency::{LatencyConfig, LatencyRule};
-pub use network::{DropRule, NetworkConfig, NetworkError, NetworkPartition, NetworkSimulator, NodeId, PartitionType};
+pub use network::{DropRule, NetworkConfig, NetworkError, NetworkPartition, NetworkSimulator, PartitionType};
+pub use node::NodeId;
 pub use runner::{ChaosConfig, ChaosRunner, SimulationMode};
 pub use scenario::{ChaosScenario, ChaosStep, ScenarioBuilder};

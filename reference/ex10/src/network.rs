@@ -1,14 +1,12 @@
 //! A simulated network with partitions, message loss, corruption and latency.
 
 use crate::latency::{LatencyRule, chance};
+use crate::node::{NodeId, concerns};
 use crate::sync::lock;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use std::collections::HashSet;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
-
-/// The name of a node.
-pub type NodeId = String;
 
 /// Settings that apply to all messages.
 #[derive(Debug, Clone)]
@@ -270,9 +268,4 @@ impl NetworkPartition {
         };
         cut && self.is_active(now)
     }
-}
-
-/// Returns whether a rule's sender and receiver filters match a message. `None` matches any node.
-pub(crate) fn concerns(rule_from: &Option<NodeId>, rule_to: &Option<NodeId>, from: &NodeId, to: &NodeId) -> bool {
-    rule_from.as_ref().is_none_or(|node| node == from) && rule_to.as_ref().is_none_or(|node| node == to)
 }

@@ -1,7 +1,7 @@
 //! Scenarios and their builder.
 
 use crate::fault::FaultSpec;
-use crate::network::NodeId;
+use crate::node::NodeId;
 use std::collections::BTreeSet;
 use std::time::Duration;
 

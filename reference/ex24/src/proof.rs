@@ -117,8 +117,8 @@ fn prove<'a>(group: Group, claim: &Checkpoint, messages: &'a [PbftMessage]) -> O
         _ => None,
     });
     let is_proven = |(view, request): &(u64, &[u8])| {
-        let mut voices = BTreeSet::from([group.primary(*view)]);
-        voices.extend(messages.iter().filter_map(|message| match message {
+        let mut votes = BTreeSet::from([group.primary(*view)]);
+        votes.extend(messages.iter().filter_map(|message| match message {
             PbftMessage::Prepare {
                 view: of,
                 seq,
@@ -127,8 +127,8 @@ fn prove<'a>(group: Group, claim: &Checkpoint, messages: &'a [PbftMessage]) -> O
             } if (of, seq, digest) == (view, &claim.seq, &claim.digest) => Some(*replica_id),
             _ => None,
         }));
-        voices.retain(|replica| group.contains(*replica));
-        claim.digest == digest(request) && group.is_quorum(voices.len())
+        votes.retain(|replica| group.contains(*replica));
+        claim.digest == digest(request) && group.is_quorum(votes.len())
     };
     proofs.filter(is_proven).max()
 }

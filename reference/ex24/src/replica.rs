@@ -13,15 +13,15 @@ const WINDOW: u64 = 4096;
 
 /// The voters for each digest. An equivocating replica counts for several digests, which is safe
 /// because any two quorums share an honest replica.
-type Voices = HashMap<[u8; 32], BTreeSet<u64>>;
+type Votes = HashMap<[u8; 32], BTreeSet<u64>>;
 
 /// The state of one sequence number in the current view.
 #[derive(Debug, Default)]
 struct Slot {
     /// The digest and request of the first accepted pre-prepare.
     proposal: Option<([u8; 32], Vec<u8>)>,
-    prepares: Voices,
-    commits: Voices,
+    prepares: Votes,
+    commits: Votes,
     is_prepared: bool,
 }
 
@@ -270,7 +270,7 @@ impl PbftReplica {
     fn committed(&self, seq: u64) -> Option<Vec<u8>> {
         let slot = self.slots.get(&seq).filter(|slot| slot.is_prepared)?;
         let (digest, request) = slot.proposal.as_ref()?;
-        let voices = slot.commits.get(digest)?.len();
-        self.group.is_quorum(voices).then(|| request.clone())
+        let votes = slot.commits.get(digest)?.len();
+        self.group.is_quorum(votes).then(|| request.clone())
     }
 }
