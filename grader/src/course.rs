@@ -13,6 +13,7 @@ pub mod catalog;
 pub mod config;
 pub mod diagnostic;
 pub mod discovery;
+pub mod statement;
 
 /// The course of this build, path and content.
 static EMBEDDED: &[(&str, &[u8])] = &include!(concat!(env!("OUT_DIR"), "/course.in"));

@@ -243,23 +243,11 @@ impl Kit {
         build.run(observer)
     }
 
-    /// A digest of what the kit of an exercise is built from and its verdicts depend on. Texts that are only read, and the mutants, are no
-    /// part of it: whoever edits them need not wait for a build.
-    pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
-        let folders = [format!("exercises/{exercise}"), format!("reference/{exercise}")];
-        let files = folders.iter().flat_map(|folder| course.below(folder));
-        let mut hasher = blake3::Hasher::new();
-        for (path, bytes) in files.filter(|(path, _)| !path.ends_with(".md") && !path.ends_with("/mutants.toml")) {
-            course::hash_file(&mut hasher, path, bytes);
-        }
-        hasher.finalize().to_hex()[..16].to_owned()
-    }
-
     /// The workspace that the exercise's part is built from.
     pub(crate) fn folder(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
         self.directory.join(format!(
             "{exercise}-{}-{}",
-            Self::exercise_key(course, exercise),
+            course::catalog::exercise_key(course, exercise),
             self.key
         ))
     }
@@ -283,7 +271,7 @@ mod tests {
             fs::create_dir_all(path.parent().expect("it is below the root")).expect("it can be made");
             fs::write(path, text).expect("it can be written");
             let course = Course::read(root.path()).expect("it is laid out as a course");
-            Kit::exercise_key(&course, &"ex00".parse().expect("a number"))
+            course::catalog::exercise_key(&course, &"ex00".parse().expect("a number"))
         };
         for needed in [
             "rubrics",

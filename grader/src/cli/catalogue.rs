@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{CliError, Common, Exit, output, session};
+use crate::course::statement;
 use crate::model::exercise::{Exercise, Module};
 use crate::model::ids::{CheckKind, ExerciseId};
 
@@ -56,7 +57,7 @@ pub(super) fn show(id: &ExerciseId, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let catalog = session::catalog(&course, std::slice::from_ref(id))?;
     let package = &catalog.packages[id];
-    let statement = course.text(&format!("exercises/{id}/statement.md")).unwrap_or_default();
+    let statement = statement::render(&course, package);
     let mut text = format!("{}\n\n", statement.trim_end());
     text += &format!("{}\n\n", permissions(&package.exercise));
     text += "Checks by requirement\n";

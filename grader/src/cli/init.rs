@@ -4,42 +4,27 @@ use std::fs;
 use std::path::Path;
 
 use super::{CliError, Common, Exit, output, session};
-use crate::model::ids::ExerciseId;
+use crate::course::catalog::Package;
+use crate::course::{Course, statement};
+use crate::model::ids::{CheckId, CheckKind, ExerciseId};
 
 /// Writes the templates of some exercises below a directory; what is there already is kept.
 pub(super) fn run(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
-    let known = course.entries("templates");
-    let unknown: Vec<_> = exercises
-        .iter()
-        .filter(|id| !known.iter().any(|name| name == id.as_str()))
-        .map(ToString::to_string)
-        .collect();
-    if !unknown.is_empty() {
-        return Err(CliError::Usage(format!(
-            "the course has no exercise {}; it has {}",
-            unknown.join(", "),
-            known.join(", ")
-        )));
-    }
-    let chosen: Vec<String> = if exercises.is_empty() {
-        known
-    } else {
-        exercises.iter().map(ToString::to_string).collect()
-    };
+    let catalog = session::catalog(&course, exercises)?;
+    let chosen: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     let (mut written, mut kept) = (0, 0);
-    for id in &chosen {
+    for (id, package) in &catalog.packages {
         let folder = format!("templates/{id}");
         let files = course
             .below(&folder)
             .map(|(path, bytes)| (path["templates/".len()..].to_owned(), bytes.to_vec()));
-        // What the student reads, and the public checks to run: `cargo test`.
-        let beside = [("statement.md", "STATEMENT.md"), ("spec.rs", "tests/spec.rs")];
-        let beside = beside.into_iter().filter_map(|(name, path)| {
-            let bytes = course.bytes(&format!("exercises/{id}/{name}"))?;
-            Some((format!("{id}/{path}"), bytes.to_vec()))
-        });
-        for (path, bytes) in files.chain(beside).collect::<Vec<_>>() {
+        let beside = [
+            ("STATEMENT.md", statement::render(&course, package)),
+            ("tests/spec.rs", public_tests(&course, package)),
+        ]
+        .map(|(path, text)| (format!("{id}/{path}"), text.into_bytes()));
+        for (path, bytes) in files.chain(beside) {
             let path = dir.join(path);
             if path.exists() {
                 kept += 1;
@@ -65,4 +50,20 @@ pub(super) fn run(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Resu
         dir.display()
     ))?;
     Ok(Exit::Done)
+}
+
+/// Returns `spec.rs`, with `#[ignore]` on the tests of extensions that are switched off.
+fn public_tests(course: &Course, package: &Package) -> String {
+    let path = format!("exercises/{}/spec.rs", package.exercise.id);
+    let mut text = course.text(&path).unwrap_or_default().into_owned();
+    for spec in &package.specs.specs {
+        let id = CheckId::new(CheckKind::Spec, &spec.name);
+        if package.checks.iter().all(|check| check.id != id)
+            && let Some(at) = text.find(&format!("fn {}(", spec.name))
+        {
+            let line_start = text[..at].rfind('\n').map_or(0, |end| end + 1);
+            text.insert_str(line_start, "#[ignore = \"extension, not graded\"]\n");
+        }
+    }
+    text
 }

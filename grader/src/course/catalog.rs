@@ -6,11 +6,10 @@ use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;
 
-use crate::build::kit::Kit;
-use crate::course::Course;
 use crate::course::config;
 use crate::course::diagnostic::{Diagnostic, Place};
 use crate::course::discovery::{self, Problem, SpecFile};
+use crate::course::{Course, hash_file};
 use crate::model::check::CheckInfo;
 use crate::model::exercise::Exercise;
 use crate::model::ids::{CheckId, CheckKind, ExerciseId};
@@ -102,6 +101,25 @@ impl Catalog {
             .map(|(id, package)| (id.clone(), package.exercise.clone()))
             .collect()
     }
+}
+
+/// Returns a digest of the files that an exercise's judge and verdicts depend on.
+///
+/// Statements, requirements and mutants are left out, so editing them rebuilds nothing.
+pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
+    let folders = [format!("exercises/{exercise}"), format!("reference/{exercise}")];
+    let mut hasher = blake3::Hasher::new();
+    for (path, bytes) in folders.iter().flat_map(|folder| course.below(folder)) {
+        if path.ends_with("/exercise.toml")
+            && let Ok(mut settings) = toml::from_slice::<toml::Table>(bytes)
+        {
+            settings.remove("requirement");
+            hash_file(&mut hasher, path, settings.to_string().as_bytes());
+        } else if !path.ends_with(".md") && !path.ends_with("/mutants.toml") {
+            hash_file(&mut hasher, path, bytes);
+        }
+    }
+    hasher.finalize().to_hex()[..16].to_owned()
 }
 
 fn text(course: &Course, path: &str) -> Result<String, Vec<Diagnostic>> {
@@ -209,7 +227,7 @@ fn package(course: &Course, id: &ExerciseId, crates: &BTreeSet<String>) -> Resul
         specs,
         driver,
         workload,
-        key: Kit::exercise_key(course, id),
+        key: exercise_key(course, id),
         rubric,
         rubric_digest: blake3::hash(rubric_text.as_bytes()).to_hex()[..32].to_owned(),
     })

@@ -185,15 +185,51 @@ impl ProcessLimits {
 }
 
 /// A numbered requirement of the statement.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Requirement {
-    /// `R1`.
+    /// `R` and a number, such as `R1`.
     pub id: String,
-    /// What it asks for.
+    /// A heading of a few words, without a full stop.
+    pub title: Option<String>,
+    /// The full wording: one paragraph of Markdown. Line breaks count as spaces.
     pub text: String,
-    /// The concepts of the course that it is about, `5.4.4.k`.
+    /// Codes of the concepts that it covers, such as `5.4.4.k`.
     pub concepts: Vec<String>,
+    /// Whether it needs API that the course text lacks. `extensions = false` in course.toml drops
+    /// every check that names such a requirement.
+    #[serde(default)]
+    pub extension: bool,
+}
+
+impl Requirement {
+    /// Returns whether `text` has the form of a requirement ID.
+    pub fn is_id(text: &str) -> bool {
+        text.strip_prefix('R')
+            .is_some_and(|digits| !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit()))
+    }
+
+    /// Returns the full wording on one line.
+    pub fn paragraph(&self) -> String {
+        self.text.trim().lines().map(str::trim).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the short form for reports: the title and as many whole sentences as fit in about
+    /// two lines, but at least one. `[…]` marks a cut.
+    pub fn summary(&self) -> String {
+        const MAX_BYTES: usize = 200;
+        let mut text = self.paragraph();
+        let ends = text.match_indices(". ").map(|(at, _)| at + 1);
+        let outside_code = ends.filter(|end| text[..*end].matches('`').count().is_multiple_of(2));
+        let end = outside_code.reduce(|best, end| if end <= MAX_BYTES { end } else { best });
+        if let Some(end) = end.filter(|_| text.len() > MAX_BYTES) {
+            text.replace_range(end.., " […]");
+        }
+        match &self.title {
+            Some(title) => format!("{title}. {text}"),
+            None => text,
+        }
+    }
 }
 
 /// A budget: a workload and what it may cost.

@@ -240,7 +240,7 @@ fn requirements(result: &ExerciseResult<'_>, checks: &[CheckScore]) -> Vec<Requi
         let about = |check: &&CheckScore| check.requirements.contains(&requirement.id);
         RequirementScore {
             id: requirement.id.clone(),
-            text: requirement.text.clone(),
+            text: requirement.summary(),
             concepts: requirement.concepts.clone(),
             passed: tally(checks.iter().filter(about).filter(|check| check.verdict.earns())),
             total: tally(checks.iter().filter(about)),

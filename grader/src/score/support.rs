@@ -74,6 +74,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         id: "R1".to_owned(),
         text: "Tout tient.".to_owned(),
         concepts: vec!["5.4.4.a".to_owned()],
+        ..Requirement::default()
     };
     let exercise = Exercise {
         id: exercise_id(id),

@@ -162,11 +162,19 @@ fn requirements(table: &Table<'_>) -> Option<Vec<Requirement>> {
                 "number requirements in the statement's order",
             );
         }
-        let text = entry.required("text").and_then(|value| value.line());
+        let text = entry.required("text").and_then(|value| value.text());
+        let title = entry.optional("title").and_then(|value| value.line());
+        let extension = entry.optional("extension").and_then(|value| value.flag()) == Some(true);
         let concepts = entry.required("concepts").and_then(|value| concepts(&value));
         entry.finish();
         if let (Some(id), Some(text), Some(concepts)) = (name, text, concepts) {
-            requirements.push(Requirement { id, text, concepts });
+            requirements.push(Requirement {
+                id,
+                title,
+                text,
+                concepts,
+                extension,
+            });
         }
     }
     (requirements.len() == entries.len()).then_some(requirements)

@@ -108,6 +108,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         id: id.to_owned(),
         text: text.to_owned(),
         concepts: concepts.iter().map(|concept| (*concept).to_owned()).collect(),
+        ..Requirement::default()
     };
     let merge = "`merge` prend le maximum composante par composante, y compris pour les nœuds que seule l'horloge reçue connaît, puis ajoute 1 au compteur du nœud local.";
     Exercise {

@@ -1,0 +1,185 @@
+//! Renders `statement.md` with the requirements of `exercise.toml` and the points of the rubric.
+//!
+//! A placeholder takes a whole line:
+//! - `{{requirements}}`: all requirements, as a list.
+//! - `{{requirements R3-R7}}` or `{{requirements R3}}`: some of them.
+//! - `{{points}}`: one table row per public criterion. The statement supplies the header row, so
+//!   that it is in the language of the course.
+
+use crate::course::Course;
+use crate::course::catalog::Package;
+use crate::model::exercise::Requirement;
+use crate::model::rubric::{Criterion, Visibility};
+
+enum Line<'a> {
+    Text,
+    Requirements(&'a [Requirement]),
+    Points,
+    Invalid,
+}
+
+fn parse<'a>(line: &str, all: &'a [Requirement]) -> Line<'a> {
+    let Some(placeholder) = line
+        .trim_end()
+        .strip_prefix("{{")
+        .and_then(|rest| rest.strip_suffix("}}"))
+    else {
+        return Line::Text;
+    };
+    match placeholder.split_whitespace().collect::<Vec<_>>()[..] {
+        ["points"] => Line::Points,
+        ["requirements"] => Line::Requirements(all),
+        ["requirements", range] => {
+            let (first, last) = range.split_once('-').unwrap_or((range, range));
+            match [first, last].map(|id| all.iter().position(|requirement| requirement.id == id)) {
+                [Some(first), Some(last)] if first <= last => Line::Requirements(&all[first..=last]),
+                _ => Line::Invalid,
+            }
+        }
+        _ => Line::Invalid,
+    }
+}
+
+/// Returns the statement as students read it, in Markdown. Invalid placeholders stay as written.
+pub fn render(course: &Course, package: &Package) -> String {
+    let path = format!("exercises/{}/statement.md", package.exercise.id);
+    let mut lines = Vec::new();
+    for line in course.text(&path).unwrap_or_default().lines() {
+        match parse(line, &package.exercise.requirements) {
+            Line::Text | Line::Invalid => lines.push(line.to_owned()),
+            Line::Requirements(selected) => {
+                lines.extend(selected.iter().map(|requirement| list_item(requirement, package)))
+            }
+            Line::Points => {
+                let criteria = package.rubric.criteria().iter();
+                let public = criteria.filter(|criterion| criterion.visibility == Visibility::Public);
+                lines.extend(public.map(|criterion| table_row(criterion, package)));
+            }
+        }
+    }
+    lines.join("\n") + "\n"
+}
+
+fn list_item(requirement: &Requirement, package: &Package) -> String {
+    let id = &requirement.id;
+    let title = requirement
+        .title
+        .as_ref()
+        .map(|title| format!(" {title}."))
+        .unwrap_or_default();
+    let is_graded = package.checks.iter().any(|check| check.requirements.contains(id));
+    let tag = match (requirement.extension, is_graded) {
+        (false, _) => "",
+        (true, true) => " *(extension)*",
+        (true, false) => " *(extension, 0 pt)*",
+    };
+    format!(
+        "- **{id}.{title}**{tag} {} *({})*",
+        requirement.paragraph(),
+        requirement.concepts.join(", ")
+    )
+}
+
+fn table_row(criterion: &Criterion, package: &Package) -> String {
+    let checks = package
+        .checks
+        .iter()
+        .filter(|check| criterion.checks.iter().any(|(id, _)| *id == check.id));
+    let covered: Vec<&str> = checks
+        .flat_map(|check| &check.requirements)
+        .map(String::as_str)
+        .collect();
+    let ids = package
+        .exercise
+        .requirements
+        .iter()
+        .map(|requirement| requirement.id.as_str());
+    format!(
+        "| {} | {}{} | {} |",
+        criterion.title.replace('|', "\\|"),
+        if criterion.bonus { "+" } else { "" },
+        criterion.possible(),
+        ids.filter(|id| covered.contains(id)).collect::<Vec<_>>().join(", ")
+    )
+}
+
+/// Checks that a statement shows the points and each requirement exactly once, and mentions no
+/// unknown requirement. Returns one message per problem.
+pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
+    let mut problems = Vec::new();
+    let mut shown = Vec::new();
+    let mut in_code = false;
+    for (number, line) in (1..).zip(source.lines()) {
+        in_code ^= line.starts_with("```");
+        match parse(line, requirements) {
+            Line::Requirements(selected) => shown.extend(selected.iter().map(|requirement| format!("requirements {}", requirement.id))),
+            Line::Points => shown.push("points".to_owned()),
+            Line::Invalid => problems.push(format!(
+                "line {number}: invalid placeholder `{line}`; use `points`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
+            )),
+            Line::Text if in_code => {}
+            Line::Text => {
+                let ids = line.split(|c: char| !c.is_alphanumeric()).filter(|word| Requirement::is_id(word));
+                let unknown = ids.filter(|id| requirements.iter().all(|requirement| requirement.id != *id));
+                problems.extend(unknown.map(|id| format!("line {number}: unknown requirement `{id}`; add it to exercise.toml")));
+            }
+        }
+    }
+    let expected = requirements
+        .iter()
+        .map(|requirement| format!("requirements {}", requirement.id));
+    for part in expected.chain(["points".to_owned()]) {
+        match shown.iter().filter(|other| **other == part).count() {
+            0 => problems.push(format!("`{{{{{part}}}}}` is missing; add it on a line of its own")),
+            1 => {}
+            count => problems.push(format!("`{{{{{part}}}}}` is shown {count} times; keep one")),
+        }
+    }
+    problems
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::course::catalog::Catalog;
+
+    #[test]
+    fn shipped_statements_show_every_requirement_and_criterion() {
+        let course = Course::embedded();
+        for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
+            let source = course.text(&format!("exercises/{id}/statement.md")).unwrap();
+            assert_eq!(validate(&source, &package.exercise.requirements), [""; 0], "{id}");
+            let text = render(&course, &package);
+            for requirement in &package.exercise.requirements {
+                assert!(text.contains(&requirement.paragraph()), "{id} {}", requirement.id);
+            }
+            for criterion in package.rubric.criteria() {
+                assert!(text.contains(&format!("| {} | {} |", criterion.title, criterion.points)));
+            }
+        }
+    }
+
+    #[test]
+    fn missing_repeated_and_unknown_parts_are_reported() {
+        let requirements = ["R1", "R2"].map(|id| Requirement {
+            id: id.to_owned(),
+            ..Requirement::default()
+        });
+        for (source, expected) in [
+            ("{{requirements}}", "`{{points}}` is missing"),
+            ("{{points}}\n{{requirements R1}}", "R2}}` is missing"),
+            ("{{points}}\n{{requirements R1-R2}}\n{{requirements R2}}", "2 times"),
+            (
+                "{{points}}\n{{requirements}}\n{{requirements R2-R1}}",
+                "line 3: invalid",
+            ),
+            (
+                "{{points}}\n{{requirements}}\n- **R3.** Text",
+                "unknown requirement `R3`",
+            ),
+        ] {
+            let problems = validate(source, &requirements);
+            assert!(problems.len() == 1 && problems[0].contains(expected), "{problems:?}");
+        }
+    }
+}
