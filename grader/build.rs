@@ -1,49 +1,36 @@
-//! Embeds the course, so that the installed program grades anywhere: lists every file of it for `include_bytes!`. Also says of which
-//! sources the program was built: what an earlier build remembers is not for this one.
+//! Packs the course into the blob that `course::embedded` reads, and hashes the grader's sources so
+//! that results cached by another build are not reused.
 
-use std::fmt::Write as _;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-/// Folders and files of the repository that make up the course, relative to its root.
-const PARTS: &[&str] = &[
-    "Cargo.toml",
-    "Cargo.lock",
-    "exercises",
-    "reference",
-    "rubrics",
-    "templates",
-    "tests/submissions",
-    "grader/runner",
-    "grader/judge",
-];
+#[path = "src/course/parts.rs"]
+mod parts;
 
 fn main() -> io::Result<()> {
     let manifest = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
     let root = manifest.parent().expect("the grader is a folder of the repository");
     let mut files = Vec::new();
-    for part in PARTS {
+    for part in parts::PARTS {
         println!("cargo:rerun-if-changed={}", root.join(part).display());
         collect(&root.join(part), &mut files)?;
     }
     files.sort();
-    let mut table = String::from("[\n");
+    let mut blob = Vec::new();
     for file in &files {
-        let name = file
-            .strip_prefix(root)
-            .expect("below the root")
-            .to_string_lossy()
-            .replace('\\', "/");
-        writeln!(table, "    ({name:?}, include_bytes!({file:?})),").expect("a string takes it");
+        let name = file.strip_prefix(root).expect("below the root").to_string_lossy();
+        for field in [name.as_bytes(), &fs::read(file)?] {
+            blob.extend(u32::try_from(field.len()).map_err(io::Error::other)?.to_le_bytes());
+            blob.extend_from_slice(field);
+        }
     }
-    table.push(']');
     println!("cargo:rustc-env=MOULINETTE_SOURCES={:016x}", own_sources(&manifest)?);
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
-    fs::write(out.join("course.in"), table)
+    fs::write(out.join("course.bin"), blob)
 }
 
-/// A number that changes with the program's own sources. It keeps builds apart, no more: collisions are nobody's gain.
+/// Hashes the grader's sources. The hash only tells builds apart, so it need not be cryptographic.
 fn own_sources(manifest: &Path) -> io::Result<u64> {
     let mut files = Vec::new();
     for part in ["src", "Cargo.toml", "build.rs"] {
@@ -73,7 +60,7 @@ fn collect(path: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     for entry in fs::read_dir(path)? {
         let entry = entry?;
         let name = entry.file_name();
-        if name == "target" || name.to_string_lossy().starts_with('.') || entry.file_type()?.is_symlink() {
+        if parts::is_ignored(&name.to_string_lossy()) || entry.file_type()?.is_symlink() {
             continue;
         }
         collect(&entry.path(), files)?;

@@ -20,6 +20,7 @@ mod keep;
 mod kit;
 mod output;
 mod progress;
+mod sample;
 mod session;
 mod verify;
 
@@ -134,6 +135,11 @@ enum Command {
         #[command(subcommand)]
         action: kit::KitAction,
     },
+    /// Convert sample submissions between patches and crates
+    Sample {
+        #[command(subcommand)]
+        action: sample::SampleAction,
+    },
     /// Print the JSON Schema of a file format
     Schema {
         /// Of which
@@ -224,6 +230,7 @@ pub fn main() -> ExitCode {
         Command::Policy => output::print(&crate::submission::policy::guide()).map(|()| Exit::Done),
         Command::Init { dir, exercises } => init::run(&dir, &exercises, &common),
         Command::Kit { action } => kit::run(&action, &common),
+        Command::Sample { action } => sample::run(&action, &common),
         Command::Schema { kind } => output::print(&crate::schema::schema(kind)).map(|()| Exit::Done),
         Command::Doctor => doctor::run(&common),
     };

@@ -64,7 +64,16 @@ impl UnderLoad {
             Some(program) => program.canonicalize()?,
             None => std::env::current_exe()?.with_file_name("moulinette-under-test"),
         };
-        let samples = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/submissions"));
+        let exported = tempfile::tempdir()?;
+        let samples = exported.path();
+        let export = Command::new(std::env::current_exe()?.with_file_name("moulinette-under-test"))
+            .args(["sample", "export"])
+            .arg(samples)
+            .current_dir(env!("CARGO_MANIFEST_DIR"))
+            .output()?;
+        if !export.status.success() {
+            return Err(String::from_utf8_lossy(&export.stderr).into_owned().into());
+        }
         let mut exercises = self.exercises.clone();
         if exercises.is_empty() {
             exercises = names(samples)?;

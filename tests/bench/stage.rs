@@ -21,7 +21,7 @@ pub struct Stage {
 impl Stage {
     /// Writes what the program has embedded, so that both sides measure the same whatever is edited meanwhile.
     pub fn write(work: &Path, wanted: &[String]) -> Result<Self> {
-        let course = Course::embedded();
+        let course = Course::embedded().with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let perfect = |id: &str| {
             course
                 .below(&format!("tests/submissions/{id}/perfect"))

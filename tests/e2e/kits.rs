@@ -1,5 +1,5 @@
-//! A kit whose build is interrupted is completed by the next ones, also when two of them start at once; versions of a course do not
-//! meet in it.
+//! Kits survive interrupted and concurrent builds and damage, and versions of a course share one
+//! cargo target without mixing.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -60,9 +60,31 @@ fn an_interrupted_kit_is_completed_by_two_graders_at_once() {
         .collect();
     assert!(again.is_empty(), "compiled twice: {again:?}");
     damage_is_found(cache.path());
+    a_runtime_edit_reuses_third_party_crates(cache.path());
 }
 
-/// A file of the kit that was changed afterwards is noticed, whatever its time says, and built anew.
+fn a_runtime_edit_reuses_third_party_crates(cache: &Path) {
+    let edited = course::made(false);
+    let runtime = edited.path().join("grader/judge/src/lib.rs");
+    let text = fs::read_to_string(&runtime).expect("the course has it");
+    fs::write(&runtime, text + "// edited\n").expect("it can be written");
+    let third_party = || {
+        let mut libraries = compiled(cache);
+        libraries.retain(|name, _| {
+            !["libex00", "libjudge", "librunner"]
+                .iter()
+                .any(|ours| name.starts_with(ours))
+        });
+        libraries
+    };
+    let before = third_party();
+    let mut command = build(cache);
+    command.arg("--course").arg(edited.path());
+    assert!(finish(command).expect(0).stderr.contains("building the kit"));
+    assert_eq!(third_party(), before);
+}
+
+/// A changed file is detected and rebuilt, even if its modification time is unchanged.
 fn damage_is_found(cache: &Path) {
     let grade = || {
         let mut command = command_with_cache(cache);
@@ -73,12 +95,13 @@ fn damage_is_found(cache: &Path) {
         finish(command).expect(0)
     };
     let mark = |outcome: &Outcome| outcome.json()["mark"].clone();
-    let sound = grade();
+    let intact = grade();
     let protocol = walkdir::WalkDir::new(cache.join("kit"))
         .into_iter()
         .filter_map(Result::ok)
         .find(|entry| {
             entry.file_name().to_string_lossy().starts_with("libex00_protocol")
+                && entry.path().to_string_lossy().contains(".lib/")
                 && entry.path().extension().is_some_and(|extension| extension == "rlib")
         });
     let protocol = protocol.expect("the kit has it").into_path();
@@ -100,8 +123,8 @@ fn damage_is_found(cache: &Path) {
         "{}",
         rebuilt.stderr
     );
-    assert_eq!(mark(&rebuilt), mark(&sound));
-    assert!(!grade().stderr.contains("building"), "it is sound again");
+    assert_eq!(mark(&rebuilt), mark(&intact));
+    assert!(!grade().stderr.contains("building"), "it is intact again");
 }
 
 /// Builds the kit of one exercise.
@@ -148,7 +171,7 @@ fn versions_of_a_course_live_side_by_side() {
         let card = moulinette(command.into_iter().chain(arguments)).expect(0).json();
         card["exercises"][0]["checks"].as_array().expect("there are some").len()
     };
-    // Whichever was built last, each is judged by its own.
+    // Whichever was built last, each version uses its own judge.
     let counts: Vec<usize> = [repository(), other.path(), repository(), other.path()]
         .into_iter()
         .map(graded)

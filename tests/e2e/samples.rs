@@ -9,7 +9,7 @@ use std::{env, fs};
 use moulinette::verify::samples::Expected;
 use serde_json::Value;
 
-use crate::support::{Sample, each, exercises_below, names, repository};
+use crate::support::{Sample, each, exercises_below, moulinette, names, repository, scratch};
 
 /// How many samples are graded in an ordinary run, about: a longer course takes no longer.
 const GRADED: usize = 10;
@@ -28,6 +28,32 @@ fn samples_get_their_verdicts_and_points() {
     })
     .concat();
     assert!(found.is_empty(), "expected.toml says otherwise\n{found}");
+}
+
+#[test]
+fn a_patch_must_be_exported_before_grading() {
+    let stored = |sample: &Sample| repository().join(format!("tests/submissions/{}/{}", sample.exercise, sample.name));
+    let sample = samples()
+        .into_iter()
+        .find(|sample| stored(sample).join("sample.patch").exists());
+    let sample = sample.expect("some samples are patches");
+    let folder = stored(&sample).display().to_string();
+    let refused = moulinette(["grade", "--exercise", &sample.exercise, &folder]).expect(2);
+    assert!(
+        refused.stderr.contains("moulinette sample export"),
+        "{}",
+        refused.stderr
+    );
+
+    let out = scratch();
+    let (to, course) = (out.path().display().to_string(), repository().display().to_string());
+    let name = format!("{}/{}", sample.exercise, sample.name);
+    let outside_checkout = moulinette(["sample", "export", &to, &name]).expect(2);
+    assert!(outside_checkout.stderr.contains("not part of the program"));
+    let export = || moulinette(["sample", "export", &to, &name, "--course", &course]);
+    export().expect(0);
+    assert_eq!(names(&out.path().join(&name)), ["Cargo.toml", "expected.toml", "src"]);
+    assert!(export().expect(2).stderr.contains("already exists"));
 }
 
 /// The samples, in order.

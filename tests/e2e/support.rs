@@ -9,6 +9,7 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 use std::time::Duration;
 use std::{env, fs};
 
+use moulinette::course::{Course, samples};
 use moulinette::host::cache::closed_to_others;
 use serde_json::Value;
 use tempfile::TempDir;
@@ -96,6 +97,16 @@ pub fn repository() -> &'static Path {
         .expect("this package is a folder of it")
 }
 
+/// Returns the repository's course with its samples.
+pub fn checkout() -> &'static Course {
+    static COURSE: LazyLock<Course> = LazyLock::new(|| {
+        Course::embedded()
+            .with_samples(repository())
+            .expect("the samples are readable")
+    });
+    &COURSE
+}
+
 /// The cache of all tests, so that a kit is built once per checkout: the caller's if it names one, else below the target directory,
 /// unless the program runs as root and the users that its jobs run as could not get there.
 pub fn cache() -> &'static Path {
@@ -143,12 +154,24 @@ impl Sample {
         }
     }
 
-    /// Where it is.
+    /// Returns a folder that holds the sample as a crate. A patch is exported on first use.
     pub fn directory(&self) -> PathBuf {
-        repository()
-            .join("tests/submissions")
-            .join(&self.exercise)
-            .join(&self.name)
+        static EXPORTING: Mutex<()> = Mutex::new(());
+        let name = format!("{}/{}", self.exercise, self.name);
+        let stored = repository().join(samples::FOLDER).join(&name);
+        if !stored.join(samples::PATCH).exists() {
+            return stored;
+        }
+        let version = checkout().digest(&[&format!("{}/{}", samples::FOLDER, self.exercise)]);
+        let exported = reachable().join("samples").join(&version.to_hex()[..16]).join(&name);
+        let _guard = EXPORTING.lock().expect("no export has failed");
+        if !exported.exists() {
+            let staged = exported.with_extension(std::process::id().to_string());
+            samples::export(checkout(), &name, &staged).expect("the patch applies");
+            // Another test process may have exported it meanwhile.
+            assert!(fs::rename(&staged, &exported).is_ok() || exported.exists());
+        }
+        exported
     }
 
     /// Its scorecard, for instructors: graded once per run of the tests, anew.

@@ -1,22 +1,32 @@
-//! The rules of the repository that no lint knows. A rule that is neither a test nor a lint is a wish.
+//! Repository conventions that no lint checks.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
+use moulinette::course::catalog::Catalog;
+use moulinette::course::samples;
+use moulinette::verify::files::check_layout;
 use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 
-use crate::support::{exercises_below, names, repository};
+use crate::support::{checkout, exercises_below, names, repository};
 
-/// No file of ours is longer.
-const LINES: usize = 600;
+/// The maximum length of a source file.
+const MAX_LINES: usize = 600;
 
-/// Sources that are data: students' work, good and bad.
+/// Folders of student-style code, to which the conventions do not apply.
 const DATA: [&str; 2] = ["templates/", "tests/submissions/"];
 
-/// The files of the repository: those that git tracks, or all, if this is no checkout.
+/// The entries allowed at the top level, besides hidden ones.
+const TOP_LEVEL: &str = "ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md Cargo.lock Cargo.toml LICENSE POLICY.md README.md \
+    SECURITY.md clippy.toml docs exercises findings grader reference rubrics rustfmt.toml templates tests";
+
+/// The modules of the grader. Each may import only those after it.
+const LAYERS: &str = "cli handout verify grade schema report score run build submission course progress host model";
+
+/// Returns the files that git tracks, or all files outside a git checkout.
 fn files() -> Vec<String> {
     let listed = Command::new("git")
         .args(["ls-files", "-z"])
@@ -63,21 +73,23 @@ fn sources() -> Vec<(String, String)> {
 }
 
 #[track_caller]
-fn nothing(found: &[String], rule: &str) {
+fn assert_none(found: &[String], rule: &str) {
     assert!(found.is_empty(), "{rule}:\n  {}", found.join("\n  "));
 }
 
 #[test]
 fn no_file_is_too_long() {
-    let long = sources().into_iter().filter(|(_, text)| text.lines().count() > LINES);
+    let long = sources()
+        .into_iter()
+        .filter(|(_, text)| text.lines().count() > MAX_LINES);
     let found: Vec<String> = long
         .map(|(file, text)| format!("{file} has {} lines", text.lines().count()))
         .collect();
-    nothing(&found, "split files of more than 600 lines");
+    assert_none(&found, "split files of more than 600 lines");
 }
 
 #[test]
-fn every_source_says_what_it_is() {
+fn every_source_has_a_module_doc() {
     let begins = |text: &str| {
         text.lines()
             .find(|line| !line.trim().is_empty())
@@ -88,11 +100,11 @@ fn every_source_says_what_it_is() {
         .filter(|(_, text)| !begins(text))
         .map(|(file, _)| file)
         .collect();
-    nothing(&found, "begin these with a `//!` comment");
+    assert_none(&found, "begin these with a `//!` comment");
 }
 
 #[test]
-fn nothing_is_left_to_do() {
+fn no_placeholder_macros_remain() {
     // Put together here, so that this file does not contain what it looks for.
     let words: Vec<String> = ["todo", "unimplemented", "dbg"]
         .iter()
@@ -111,7 +123,7 @@ fn nothing_is_left_to_do() {
             );
         }
     }
-    nothing(&found, "finish these");
+    assert_none(&found, "finish these");
 }
 
 #[test]
@@ -130,59 +142,79 @@ fn every_exercise_has_its_folders() {
         .collect();
     let expected: Vec<String> = exercises.iter().map(|id| format!("{id}.toml")).collect();
     assert_eq!(rubrics, expected, "rubrics/ has a file for each exercise");
-    for id in &exercises {
-        let there: BTreeSet<String> = names(&repository().join("exercises").join(id)).into_iter().collect();
-        let known = [
-            "Cargo.toml",
-            "exercise.toml",
-            "statement.md",
-            "spec.rs",
-            "protocol.rs",
-            "driver.rs",
-            "judge.rs",
-            "workload.rs",
-            "mutants.toml",
-            "judge",
-            "driver",
-            "inside.rs",
-            "notes.md",
-        ];
-        let missing: Vec<&str> = known[..9]
-            .iter()
-            .copied()
-            .filter(|name| !there.contains(*name))
-            .collect();
-        let strange: Vec<&String> = there.iter().filter(|name| !known.contains(&name.as_str())).collect();
-        assert!(
-            missing.is_empty() && strange.is_empty(),
-            "exercises/{id} lacks {missing:?}, has {strange:?}"
-        );
+    let catalog = Catalog::read(checkout(), &[]).expect("the course is valid");
+    for package in catalog.packages.values() {
+        assert_eq!(check_layout(checkout(), package), []);
     }
 }
 
 #[test]
-fn every_exercise_has_its_samples() {
+fn every_sample_is_complete() {
     for id in exercises_below("exercises") {
-        let samples = names(&repository().join("tests/submissions").join(&id));
-        for needed in ["perfect", "half-finished", "does-not-compile"] {
+        let folder = repository().join(samples::FOLDER).join(&id);
+        assert!(folder.join("perfect/src").is_dir(), "{id}/perfect must not be a patch");
+        assert!(names(&folder).len() > 3, "{id} has no sample of a typical mistake");
+        for name in names(&folder) {
+            let files = samples::files(checkout(), &format!("{id}/{name}"));
+            let files = files.unwrap_or_else(|error| panic!("{id}/{name}: {error}"));
             assert!(
-                samples.iter().any(|name| name == needed),
-                "{id} has no sample `{needed}`: {samples:?}"
-            );
-        }
-        assert!(
-            samples.len() > 3,
-            "{id} has no sample of a typical mistake: {samples:?}"
-        );
-        for name in samples {
-            let expected: PathBuf = ["tests/submissions", &id, &name, "expected.toml"].iter().collect();
-            assert!(
-                repository().join(&expected).is_file(),
-                "{} is missing",
-                expected.display()
+                files.contains_key(samples::EXPECTED),
+                "{id}/{name} has no expected.toml"
             );
         }
     }
+}
+
+#[test]
+fn the_top_level_has_no_stray_entries() {
+    let mut stray = files();
+    stray.retain(|file| !file.starts_with('.') && !TOP_LEVEL.split(' ').any(|name| Path::new(file).starts_with(name)));
+    assert_none(&stray, "move these into an existing top-level folder");
+}
+
+#[test]
+fn modules_import_only_lower_layers() {
+    let layer = |module: &str| LAYERS.split(' ').position(|name| name == module);
+    let mut found = Vec::new();
+    for (file, text) in sources() {
+        let module = file
+            .strip_prefix("grader/src/")
+            .and_then(|path| path.split(['/', '.']).next());
+        let Some(module) = module.filter(|module| !["lib", "main"].contains(module)) else {
+            continue;
+        };
+        let own = layer(module).unwrap_or_else(|| panic!("add `{module}` to LAYERS"));
+        for import in imports(text.parse().expect("the grader parses"), false) {
+            if layer(&import).is_some_and(|other| other < own) {
+                found.push(format!("{file} imports `{import}`"));
+            }
+        }
+    }
+    assert_none(&found, "move the shared code to a lower layer");
+}
+
+#[test]
+fn imports_are_found_in_paths_and_lists() {
+    let code = r#"use crate::{a::{x, y}, b}; pub(crate) fn f() { crate::c::g("crate::d"); }"#;
+    assert_eq!(imports(code.parse().expect("it is Rust"), false), ["a", "b", "c"]);
+}
+
+/// Returns the names that follow `crate::`. `in_list` is set inside `crate::{...}`.
+fn imports(tokens: TokenStream, in_list: bool) -> Vec<String> {
+    let (mut found, mut at_root) = (Vec::new(), in_list);
+    for token in tokens {
+        match &token {
+            TokenTree::Group(group) => found.extend(imports(group.stream(), at_root)),
+            TokenTree::Ident(name) if at_root => found.push(name.to_string()),
+            _ => {}
+        }
+        at_root = match token {
+            TokenTree::Ident(name) => name == "crate",
+            TokenTree::Punct(mark) => (at_root && mark.as_char() == ':') || (in_list && mark.as_char() == ','),
+            _ => false,
+        };
+    }
+    found
 }
 
 #[test]
@@ -205,10 +237,7 @@ fn the_grader_names_no_exercise() {
         search.visit_file(parsed);
         found.extend(search.found.into_iter().map(|name| format!("{file}: {name}")));
     }
-    nothing(
-        &found,
-        "an exercise is folders and files; the grader knows none by name",
-    );
+    assert_none(&found, "the grader must not hard-code exercise IDs");
 }
 
 /// The files of modules that exist in tests only.
@@ -229,7 +258,7 @@ fn in_tests(attributes: &[syn::Attribute]) -> bool {
     })
 }
 
-/// Looks for names of exercises in code: identifiers and literals that are no sentences. Documentation, messages and tests may give examples.
+/// Finds exercise IDs in identifiers and one-word literals. Docs, messages and tests are exempt.
 struct Search {
     found: Vec<String>,
 }

@@ -1,28 +1,33 @@
-//! The kit: everything that is compiled once and serves every submission.
+//! The kit: everything that is compiled once and reused for every submission.
 //!
-//! For each exercise it holds the crates that a submission may use, the protocol crate, the runner runtime and the judge program.
-//! A kit is addressed by its content: the toolchain, the table of versions, the locked versions and the sources of the two runtimes give the
-//! kit's directory; the exercise's own sources give the folder inside it. So an edited exercise never meets an older build, and two
-//! versions of a course live side by side. Cargo builds it; after that, grading needs neither cargo nor the network.
+//! For each exercise it holds the allowed crates, the protocol crate, the runner runtime and the
+//! judge. Cargo builds it; after that, grading needs neither cargo nor the network.
+//!
+//! All kits of one toolchain share a directory and a cargo target, so third-party crates are
+//! compiled once. Within it, names are content digests: `<kit>` covers the two runtimes and the
+//! third-party versions, and `<ex>` the exercise's sources. Versions of a course therefore coexist.
 //!
 //! ```text
-//! <cache>/kit/<key>/runtime/           runner and judge, one workspace
-//!                  /ex00-<key>/        the exercise, its reference and the list of allowed crates, one workspace
-//!                  /ex00-<key>.lib/    the compiled crates that submissions are built with, linked from the target: all that their compilers see
-//!                  /ex00-<key>.out/    what the reference's build script generated, where the exercise has generated code
-//!                  /ex00-<key>.judge/  the judge program
-//!                  /ex00-<key>.json    what was built; its presence says that the build is complete
-//!                  /target/            cargo's, shared by all of them
-//!                  /twins/             what is compiled of references when it is first needed: see [`crate::build::reference`]
+//! <cache>/kit/<toolchain>/
+//!     runtime-<kit>/           workspace of the runner and judge crates
+//!     ex00-<ex>-<kit>/         workspace of the exercise and its reference
+//!     ex00-<ex>-<kit>.lib/     the only libraries that a submission's compiler can read
+//!     ex00-<ex>-<kit>.out/     generated code, if the exercise has any
+//!     ex00-<ex>-<kit>.judge/   the judge program
+//!     ex00-<ex>-<kit>.json     the `ExerciseKit`, written last to mark the build complete
+//!     target/                  cargo's target directory
+//!     twins/                   baselines: see `build::reference`
 //! ```
 
 use std::collections::BTreeMap;
+use std::io;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
+use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
-use crate::course::{self, Course};
+use crate::course::Course;
+use crate::course::catalog::exercise_key;
 use crate::host::cache;
 use crate::host::toolchain::Toolchain;
 use crate::model::exercise::Exercise;
@@ -31,21 +36,22 @@ use crate::progress::{Event, Observer};
 
 mod cargo;
 mod repair;
+mod versions;
 mod workspace;
 
 pub use cargo::version as cargo_version;
 
-/// The cargo profile that kits are built with. Optimised a little: judges run on every grading, and are built once.
+/// The cargo profile of kits. It optimizes lightly, since judges are built once and run often.
 const PROFILE: &str = "kit";
 
-/// A kit's directory.
+/// The location and version of a course's kit.
 #[derive(Debug, Clone)]
 pub struct Kit {
     directory: PathBuf,
     key: String,
 }
 
-/// What the kit holds for one exercise; paths are absolute.
+/// The compiled files of one exercise. Paths are absolute.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExerciseKit {
     /// The judge program.
@@ -54,15 +60,16 @@ pub struct ExerciseKit {
     pub protocol: Library,
     /// The runner runtime.
     pub runner: Library,
-    /// The crates that a submission may use, under the names it uses them by.
+    /// The crates that a submission may use.
     pub allowed: Vec<Library>,
-    /// Where the compiler finds what those depend on.
+    /// The directory where rustc finds transitive dependencies.
     pub dependencies: PathBuf,
-    /// What the reference's build script generated, if the exercise has generated code: `OUT_DIR` of the submission's compiler.
+    /// The output of the reference's build script, if the exercise has generated code. Submissions
+    /// are compiled with it as `OUT_DIR`.
     #[serde(default)]
     pub generated: Option<PathBuf>,
-    /// Every file that grading uses, with the digest of its content when it was built.
-    pub seals: BTreeMap<PathBuf, String>,
+    /// Every file that grading uses, with its digest at build time.
+    pub digests: BTreeMap<PathBuf, String>,
 }
 
 /// A compiled crate.
@@ -74,17 +81,20 @@ pub struct Library {
     pub path: PathBuf,
 }
 
-/// Why a kit cannot be had: always our fault or the machine's, never the submission's.
+/// A failure to provide a kit. It is never the submission's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum KitError {
-    /// A file or directory of the kit.
+    /// An I/O error whose message includes the path.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// An I/O error from a function that does not report the path.
     #[error("cannot {action} `{path}`: {source}")]
     File {
-        /// What was tried.
+        /// The operation, as a verb.
         action: &'static str,
-        /// On which path.
+        /// The file or directory.
         path: PathBuf,
-        /// Why it failed.
+        /// The cause.
         source: io::Error,
     },
     /// The course's Cargo.toml cannot be used.
@@ -96,9 +106,9 @@ pub enum KitError {
     /// The exercise's own files do not compile.
     #[error("`exercises/{exercise}` or `reference/{exercise}` does not compile:\n{log}")]
     Exercise {
-        /// Which exercise.
+        /// The exercise being built.
         exercise: ExerciseId,
-        /// The end of what cargo said.
+        /// The end of cargo's output.
         log: String,
     },
     /// Cargo failed.
@@ -106,19 +116,19 @@ pub enum KitError {
         "cargo could not build the kit of {exercise}:\n{log}\nthe kit's first build needs the crates of the course: check the network, or that they are in cargo's cache"
     )]
     Build {
-        /// For which exercise.
+        /// The exercise being built.
         exercise: ExerciseId,
-        /// The end of what cargo said.
+        /// The end of cargo's output.
         log: String,
     },
-    /// Cargo succeeded but did not say where a library is.
+    /// Cargo succeeded but did not report an expected artifact.
     #[error(
         "cargo built the kit of {exercise} but named no library for `{library}`; run `moulinette kit clean` and try again"
     )]
     NotBuilt {
-        /// For which exercise.
+        /// The exercise being built.
         exercise: ExerciseId,
-        /// What is missing.
+        /// The missing artifact.
         library: String,
     },
 }
@@ -129,10 +139,11 @@ pub(crate) fn file_error(action: &'static str, path: &Path) -> impl FnOnce(io::E
 }
 
 impl ExerciseKit {
-    /// The files that are not what was built. It takes some milliseconds: digests are faster than disks.
+    /// Returns the files that are missing or have changed since they were built.
     pub fn damaged(&self) -> Vec<PathBuf> {
-        let changed = |(path, seal): &(&PathBuf, &String)| cache::digest(path).map_or(true, |digest| digest != **seal);
-        self.seals
+        let changed =
+            |(path, expected): &(&PathBuf, &String)| cache::digest(path).map_or(true, |digest| digest != **expected);
+        self.digests
             .iter()
             .filter(changed)
             .map(|(path, _)| path.clone())
@@ -141,7 +152,7 @@ impl ExerciseKit {
 }
 
 impl Kit {
-    /// The kit of a course and a toolchain below a cache directory; nothing is built yet.
+    /// Locates the kit of `course` and `toolchain` in `cache`, without building anything.
     pub fn locate(cache: &Path, course: &Course, toolchain: &Toolchain) -> Self {
         let mut hasher = blake3::Hasher::new();
         hasher.update(toolchain.version().as_bytes());
@@ -150,22 +161,22 @@ impl Kit {
         // Versions of a course share a directory, so that cargo reuses third-party crates.
         let directory = cache.join("kit").join(&hasher.finalize().to_hex()[..16]);
         hasher.update(course.digest(&["grader/runner", "grader/judge"]).as_bytes());
-        hasher.update(workspace::versions(course).as_bytes());
+        hasher.update(versions::describe(course).as_bytes());
         let key = hasher.finalize().to_hex()[..16].to_owned();
         Self { directory, key }
     }
 
-    /// The key of its content, for scorecards and caches.
+    /// Returns a digest of the toolchain, the runtimes and the third-party versions.
     pub fn key(&self) -> &str {
         &self.key
     }
 
-    /// Where it is.
+    /// Returns the directory shared by all kits of this toolchain.
     pub fn directory(&self) -> &Path {
         &self.directory
     }
 
-    /// The exercise's part of the kit if it is complete.
+    /// Returns the exercise's files if they have all been built. Does not check their digests.
     pub fn find(&self, course: &Course, exercise: &ExerciseId) -> Option<ExerciseKit> {
         let text = fs::read_to_string(self.stamp(course, exercise)).ok()?;
         let kit: ExerciseKit = serde_json::from_str(&text).ok()?;
@@ -177,8 +188,9 @@ impl Kit {
         (complete && generated).then_some(kit)
     }
 
-    /// The exercise's part of the kit, built if it is not there or damaged. An interrupted build resumes; two builders wait for each
-    /// other.
+    /// Returns the exercise's files, first building them if they are missing or damaged.
+    ///
+    /// An interrupted build resumes, and concurrent builds wait for each other.
     pub fn prepare(
         &self,
         course: &Course,
@@ -190,11 +202,11 @@ impl Kit {
         if let Some(kit) = found().filter(|kit| kit.damaged().is_empty()) {
             return Ok(kit);
         }
-        fs::create_dir_all(&self.directory).map_err(file_error("create", &self.directory))?;
+        fs::create_dir_all(&self.directory)?;
         let lock_path = self.directory.join("lock");
         let _lock = cache::lock(&lock_path).map_err(file_error("lock", &lock_path))?;
-        let former = found();
-        if let Some(kit) = &former {
+        let previous = found();
+        if let Some(kit) = &previous {
             let damaged = kit.damaged();
             let Some(file) = damaged.first().cloned() else {
                 return Ok(kit.clone());
@@ -206,8 +218,8 @@ impl Kit {
             repair::remove(&damaged, &self.directory)?;
         }
         let mut kit = self.build(course, exercise, toolchain, observer)?;
-        if former.is_some_and(|former| former.seals != kit.seals) {
-            // Something is damaged that no seal is on.
+        if previous.is_some_and(|previous| previous.digests != kit.digests) {
+            // The rebuild differs from the original, so an intermediate file is damaged too.
             repair::remove_all(&self.directory)?;
             kit = self.build(course, exercise, toolchain, observer)?;
         }
@@ -243,51 +255,13 @@ impl Kit {
         build.run(observer)
     }
 
-    /// The workspace that the exercise's part is built from.
+    /// Returns the cargo workspace that the exercise is built from.
     pub(crate) fn folder(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
-        self.directory.join(format!(
-            "{exercise}-{}-{}",
-            course::catalog::exercise_key(course, exercise),
-            self.key
-        ))
+        self.directory
+            .join(format!("{exercise}-{}-{}", exercise_key(course, exercise), self.key))
     }
 
     fn stamp(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
         self.folder(course, exercise).with_extension("json")
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::fs;
-
-    use super::*;
-
-    #[test]
-    fn a_text_that_is_only_read_needs_no_new_kit() {
-        let root = tempfile::tempdir().expect("a directory for temporary files");
-        let key = |path: &str, text: &str| {
-            let path = root.path().join(path);
-            fs::create_dir_all(path.parent().expect("it is below the root")).expect("it can be made");
-            fs::write(path, text).expect("it can be written");
-            let course = Course::read(root.path()).expect("it is laid out as a course");
-            course::catalog::exercise_key(&course, &"ex00".parse().expect("a number"))
-        };
-        for needed in [
-            "rubrics",
-            "grader/runner",
-            "grader/judge",
-            "reference/ex00",
-            "exercises/ex00",
-        ] {
-            fs::create_dir_all(root.path().join(needed)).expect("it can be made");
-        }
-        fs::write(root.path().join("Cargo.toml"), "").expect("it can be written");
-        let first = key("Cargo.lock", "");
-        assert_eq!(key("exercises/ex00/statement.md", "R1"), first);
-        assert_eq!(key("exercises/ex00/mutants.toml", "[[mutant]]"), first);
-        let judged = key("exercises/ex00/judge/order.rs", "// a law");
-        assert_ne!(judged, first);
-        assert_ne!(key("reference/ex00/src/lib.rs", "// an answer"), judged);
     }
 }

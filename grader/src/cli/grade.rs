@@ -80,6 +80,7 @@ fn moment(text: &str) -> Result<Timestamp, String> {
 
 /// Grades a submission, shows the report, says by the exit status whether it is good enough.
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
+    super::sample::reject_patch(&args.dir)?;
     let course = session::course(common)?;
     let mut catalog = session::catalog(&course, &args.exercises)?;
     let submission = load::read(

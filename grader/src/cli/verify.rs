@@ -31,7 +31,7 @@ pub struct VerifyArgs {
 
 /// Verifies exercises one after another and prints what is wrong with each.
 pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> {
-    let course = session::course(common)?;
+    let course = super::sample::course_with_samples(common)?;
     let catalog = session::catalog(&course, &args.exercises)?;
     let machine = session::Machine::new(common, SandboxMode::Auto)?;
     let kit = machine.kit(&course);
@@ -88,6 +88,9 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         let coverage = Coverage::of(&catalog);
         sound &= coverage.complaints.is_empty();
         output::print(&coverage.to_string())?;
+    }
+    if !course.has_samples() {
+        output::print(&format!("no samples were checked: {}", super::sample::NO_SAMPLES))?;
     }
     Ok(if sound { Exit::Done } else { Exit::Below })
 }

@@ -1,12 +1,12 @@
-//! Is every public item of the contract used by a check? What no check uses could be missing from a submission, and nobody would notice.
+//! Finds public items of a reference that no check uses, which a submission could omit unnoticed.
 //!
-//! Types need not be named: who reads a field or calls a method needs the type as well.
+//! Types are exempt: using a field or a method already requires the type.
 
 use std::collections::BTreeSet;
 
 use syn::{Fields, ImplItem, Item, TraitItem, Visibility};
 
-/// The public names of some sources that none of the checks' sources mentions.
+/// Returns the public names in `reference` that do not occur in `checks`.
 pub(super) fn unused<'s>(reference: impl Iterator<Item = &'s str>, checks: &[String]) -> BTreeSet<String> {
     let words = |text: &String| -> Vec<String> {
         text.split(|c: char| !c.is_alphanumeric() && c != '_')
@@ -17,7 +17,7 @@ pub(super) fn unused<'s>(reference: impl Iterator<Item = &'s str>, checks: &[Str
     let used: BTreeSet<String> = checks.iter().flat_map(words).collect();
     let mut names = BTreeSet::new();
     for source in reference {
-        // A reference that does not parse does not compile either, and is complained of elsewhere.
+        // A syntax error is reported when the reference is compiled.
         if let Ok(file) = syn::parse_file(source) {
             collect(&file.items, &mut names);
         }

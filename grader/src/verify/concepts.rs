@@ -1,4 +1,4 @@
-//! Is every concept of the course about something that a check looks at?
+//! Checks that every concept of the course is covered by a requirement.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -6,22 +6,22 @@ use std::fmt;
 use crate::course::catalog::Catalog;
 use crate::model::concepts::Concepts;
 
-/// Which concepts have checks.
+/// The coverage of the course's concepts by checks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Coverage {
-    /// How many have one.
+    /// The number of concepts that have a check.
     pub checked: usize,
-    /// How many there are.
+    /// The number of concepts.
     pub total: usize,
-    /// Those that no program can check: code, title, reason.
+    /// The code, title and reason of each concept that is marked `unchecked`.
     pub excused: Vec<(String, String, String)>,
-    /// What is wrong.
+    /// The problems found.
     pub complaints: Vec<String>,
 }
 
 impl Coverage {
-    /// Compares the concepts of a whole course with what the requirements of its exercises say they are about. That each requirement has
-    /// a check is looked at with the exercise.
+    /// Compares the course's concepts with those that its requirements list. [`super::files`]
+    /// checks that each requirement has a check.
     pub fn of(catalog: &Catalog) -> Self {
         let requirements = catalog
             .packages

@@ -1,15 +1,15 @@
-//! The files of an exercise: none missing, none stray, and what they say fits together.
+//! Checks that the files of an exercise are complete and consistent with each other.
 
 use std::collections::BTreeSet;
 
 use super::Complaint;
 use crate::course::Course;
 use crate::course::catalog::Package;
-use crate::course::discovery;
+use crate::course::{discovery, samples};
 use crate::model::ids::CheckKind;
 
-/// Files that every exercise has.
-const NEEDED: &[&str] = &[
+/// The files that every exercise has. One with budgets also has `workload.rs`.
+const REQUIRED: &[&str] = &[
     "Cargo.toml",
     "exercise.toml",
     "statement.md",
@@ -17,52 +17,53 @@ const NEEDED: &[&str] = &[
     "protocol.rs",
     "driver.rs",
     "judge.rs",
+    "main.rs",
     "mutants.toml",
 ];
-/// Files that it may have besides; so may a folder `judge/`.
-const ALLOWED: &[&str] = &["workload.rs", "inside.rs", "notes.md"];
 
-/// What is wrong with the files of an exercise.
-pub(super) fn complaints(course: &Course, package: &Package) -> Vec<Complaint> {
+/// The other files and folders that an exercise may have.
+const OPTIONAL: &[&str] = &["driver", "judge", "notes.md"];
+
+/// The samples that every exercise has.
+const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compile"];
+
+/// Returns the path of each missing or unexpected file of an exercise, with a message.
+pub fn check_layout(course: &Course, package: &Package) -> Vec<(String, &'static str)> {
     let id = &package.exercise.id;
+    let mut names = REQUIRED.to_vec();
+    if !package.exercise.budgets.is_empty() {
+        names.push("workload.rs");
+    }
+    let mut required: Vec<String> = names.iter().map(|name| format!("exercises/{id}/{name}")).collect();
+    required.push(format!("reference/{id}/{}", package.exercise.entry));
+    required.push(format!("templates/{id}/Cargo.toml"));
+    required.push(format!("rubrics/{id}.toml"));
+    if course.has_samples() {
+        let path = |name| format!("{}/{id}/{name}/{}", samples::FOLDER, samples::EXPECTED);
+        required.extend(REQUIRED_SAMPLES.iter().map(path));
+    }
+    required.retain(|path| course.bytes(path).is_none());
+    let mut found: Vec<_> = required.into_iter().map(|path| (path, "is missing")).collect();
+    for name in course.entries(&format!("exercises/{id}")) {
+        if !names.contains(&name.as_str()) && !OPTIONAL.contains(&name.as_str()) {
+            found.push((format!("exercises/{id}/{name}"), "is not used; remove it"));
+        }
+    }
+    found
+}
+
+/// Returns the problems in the files of an exercise.
+pub(super) fn complaints(course: &Course, package: &Package) -> Vec<Complaint> {
     let mut found = Vec::new();
     let mut complain = |place: String, message: String| {
         found.push(Complaint {
-            exercise: id.clone(),
+            exercise: package.exercise.id.clone(),
             place,
             message,
         })
     };
-    let folder = format!("exercises/{id}");
-    let there = course.entries(&folder);
-    for needed in NEEDED.iter().filter(|needed| !there.iter().any(|name| name == *needed)) {
-        complain(format!("{folder}/{needed}"), "is missing".to_owned());
-    }
-    for stray in there.iter().filter(|name| {
-        !NEEDED.contains(&name.as_str()) && !ALLOWED.contains(&name.as_str()) && *name != "judge" && *name != "driver"
-    }) {
-        complain(
-            format!("{folder}/{stray}"),
-            "does not belong to an exercise; remove it".to_owned(),
-        );
-    }
-    for other in [
-        format!("reference/{id}/{}", package.exercise.entry),
-        format!("templates/{id}/Cargo.toml"),
-        format!("rubrics/{id}.toml"),
-    ] {
-        if course.bytes(&other).is_none() {
-            complain(other, "is missing".to_owned());
-        }
-    }
-    let samples = course.entries(&format!("tests/submissions/{id}"));
-    for needed in ["perfect", "half-finished", "does-not-compile"] {
-        if !samples.iter().any(|name| name == needed) {
-            complain(
-                format!("tests/submissions/{id}/{needed}"),
-                "is missing: every exercise has this sample".to_owned(),
-            );
-        }
+    for (path, message) in check_layout(course, package) {
+        complain(path, message.to_owned());
     }
     requirements(package, &mut complain);
     steps(course, package, &mut complain);
@@ -70,7 +71,7 @@ pub(super) fn complaints(course: &Course, package: &Package) -> Vec<Complaint> {
     found
 }
 
-/// Every check names requirements that exist, every requirement has a check, and the statement has them all.
+/// Checks that every check names existing requirements and that every requirement has a check.
 fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
     let known: BTreeSet<&str> = package
@@ -129,7 +130,7 @@ fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
     }
 }
 
-/// Every step of the language is carried out by the driver, and used by a judge.
+/// Checks that the judge uses every step of the protocol.
 fn steps(course: &Course, package: &Package, complain: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
     let place = format!("exercises/{id}/protocol.rs");
@@ -165,7 +166,8 @@ fn steps(course: &Course, package: &Package, complain: &mut impl FnMut(String, S
     }
 }
 
-/// Every public item of the reference is used by a public check, a step or a workload.
+/// Checks that every public item of the reference is used by a public check, the driver or a
+/// workload.
 fn items(course: &Course, package: &Package, complain: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
     let below = |folder: &str| -> Vec<String> {

@@ -1,8 +1,9 @@
-//! Many versions of one submission as one program: each function that differs holds all its bodies, and the one that is asked for runs.
+//! Combines many versions of a crate into one program. Each function that differs contains all its
+//! bodies, and an environment variable selects one.
 //!
-//! Compiling is most of what a mutant costs, and this does it once for all of them (mutant schemata: Untch, Offutt and Harrold, "Mutation
-//! analysis using mutant schemata", ISSTA 1993). What differs outside of bodies cannot be told apart at run time: such a version is built on its own, and
-//! so is one that does not compile among the others.
+//! Compilation is most of a mutant's cost, and this pays it once (Untch, Offutt and Harrold,
+//! "Mutation analysis using mutant schemata", ISSTA 1993). A version that differs outside function
+//! bodies, or does not compile among the others, is built separately.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -19,11 +20,11 @@ struct Change {
     file: String,
     /// The body in the base.
     place: Body,
-    /// The version's.
+    /// The body in the version.
     body: String,
 }
 
-/// The versions of a base that can be told apart when they run.
+/// The versions of a base that can be selected at run time.
 #[derive(Debug)]
 pub(super) struct Metamutant<'r> {
     base: &'r Sources,
@@ -32,7 +33,7 @@ pub(super) struct Metamutant<'r> {
     changes: BTreeMap<usize, Vec<Change>>,
 }
 
-/// Where a version's body stands in what is compiled: the version's number, the file, the lines.
+/// The location of a body in the combined sources: version number, file and lines.
 type Lines = (usize, String, Range<u32>);
 
 impl<'r> Metamutant<'r> {
@@ -53,7 +54,7 @@ impl<'r> Metamutant<'r> {
         }
     }
 
-    /// How many versions it has.
+    /// Returns the number of versions.
     pub fn len(&self) -> usize {
         self.changes.len()
     }
@@ -63,7 +64,7 @@ impl<'r> Metamutant<'r> {
         self.changes.contains_key(&number)
     }
 
-    /// Leaves out the versions that errors are about; whether there were any.
+    /// Removes the versions that `errors` point at. Returns whether any were removed.
     pub fn leave_out(&mut self, errors: &[CompileError]) -> bool {
         let before = self.changes.len();
         let (_, lines) = self.assembled();
@@ -78,7 +79,7 @@ impl<'r> Metamutant<'r> {
         self.changes.len() < before
     }
 
-    /// The sources with all versions in them. Without a number, or with one that no version has, they are the base.
+    /// Returns the combined sources. They behave as the base unless a known version is selected.
     pub fn sources(&self) -> Sources {
         self.assembled().0
     }
@@ -100,7 +101,7 @@ impl<'r> Metamutant<'r> {
                     writeln!(out, "{}", arm(place, &number.to_string(), &change.body)).expect("a string takes it");
                     lines.push((*number, file.clone(), first..line(&out)));
                 }
-                // Where the base's own body cannot stand beside others, none of them can.
+                // An error in the base's arm rules out every version that changes this function.
                 let first = line(&out);
                 writeln!(out, "{} }} }}", arm(place, "_", &text[place.bytes.clone()])).expect("a string takes it");
                 let all = versions
@@ -132,7 +133,7 @@ fn line(text: &str) -> u32 {
     u32::try_from(text.matches('\n').count() + 1).unwrap_or(u32::MAX)
 }
 
-/// The function that says which version runs. None has the number that it gives where none is asked for.
+/// Returns the source of the function that reads the selected version, `usize::MAX` by default.
 fn version() -> String {
     format!(
         "\npub(crate) fn moulinette_version() -> usize {{\n    \
@@ -143,7 +144,7 @@ fn version() -> String {
     )
 }
 
-/// How a version differs, if only in bodies.
+/// Returns the bodies that `version` changes, or `None` if it changes anything else.
 fn changes(outlines: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option<Vec<Change>> {
     if !outlines.keys().copied().eq(version.files.keys()) {
         return None;

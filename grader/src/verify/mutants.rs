@@ -1,4 +1,4 @@
-//! Curated mutants: wrong versions of the reference that named checks must see.
+//! Curated mutants: incorrect versions of the reference that specific checks must catch.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ struct File {
     survivor: Vec<Survivor>,
 }
 
-/// A generated mutant that no check can see, and why.
+/// A generated mutant that is allowed to survive.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Survivor {
@@ -31,7 +31,7 @@ struct Survivor {
     reason: String,
 }
 
-/// Why generated mutants survive, by their names.
+/// Returns the reason for each allowed survivor, by mutant name.
 pub(super) fn reasons(course: &Course, exercise: &ExerciseId) -> BTreeMap<String, String> {
     let text = course
         .text(&format!("exercises/{exercise}/mutants.toml"))
@@ -58,10 +58,10 @@ struct Mutant {
     caught_by: Vec<CheckId>,
 }
 
-/// Each exercise has at least so many.
+/// The minimum number of mutants per exercise.
 const FEWEST: usize = 6;
 
-/// The mutants of an exercise as trials, or what is wrong with its mutants.toml.
+/// Returns the mutants of an exercise as cases, or the problems in its mutants.toml.
 pub(super) fn trials<'p>(
     course: &Course,
     package: &'p Package,
@@ -134,7 +134,7 @@ fn seen(evidence: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<Stri
                     .iter()
                     .any(|check| check.id == **id && (check.verdict.earns() || check.verdict == Verdict::Inconclusive))
             };
-            // A check can lack something that the mutant takes away. A budget is measured on all of it.
+            // A mutant may remove an item that a check needs, but budgets must still compile.
             let unmeasured = checks
                 .iter()
                 .filter(|check| check.id.kind() == CheckKind::Budget && check.verdict == Verdict::NotCompiled)

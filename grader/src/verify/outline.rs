@@ -1,4 +1,5 @@
-//! What a file is besides what its functions do: two files with the same outline can be built as one.
+//! Splits a Rust file into function bodies and the rest, its outline. Files with the same outline
+//! can be compiled as one metamutant.
 
 use std::ops::Range;
 
@@ -10,13 +11,15 @@ use syn::{Block, ReturnType, Signature, Type, TypeParamBound};
 /// The body of a function in some text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Body {
-    /// Where it is, braces included.
+    /// The byte range, braces included.
     pub bytes: Range<usize>,
-    /// The bounds of an `impl Trait` that it gives. Each version has a type of its own, so they are boxed.
+    /// The bounds of an `impl Trait` return type. Each version returns a different type, so the
+    /// results are boxed.
     pub bounds: Option<String>,
 }
 
-/// A file, and the bodies in which one version can stand beside another: not those that run while compiling, nor those that decide a type.
+/// A file and the bodies that can be switched at run time. This excludes `const fn` and functions
+/// with a nested `impl Trait` in their return type.
 pub(super) struct Outline<'t> {
     pub text: &'t str,
     pub bodies: Vec<Body>,
@@ -35,18 +38,18 @@ impl<'t> Outline<'t> {
         Self { text, bodies }
     }
 
-    /// What there is besides the bodies and comments.
+    /// Returns the file's tokens without bodies and comments.
     pub fn outside(&self) -> String {
         let starts = [0].into_iter().chain(self.bodies.iter().map(|body| body.bytes.end));
         let ends = self.bodies.iter().map(|body| body.bytes.start).chain([self.text.len()]);
         let pieces: Vec<&str> = starts.zip(ends).map(|(start, end)| &self.text[start..end]).collect();
         let tokens = pieces.join("{}").parse::<TokenStream>();
-        // A file that is none of Rust is only like itself.
+        // A file that cannot be tokenized only matches an identical file.
         tokens.map_or_else(|_| self.text.to_owned(), |tokens| undocumented(tokens).to_string())
     }
 }
 
-/// Leaves out attributes that are comments.
+/// Removes doc comments.
 fn undocumented(tokens: TokenStream) -> TokenStream {
     let mut kept: Vec<TokenTree> = Vec::new();
     for token in tokens {
@@ -79,7 +82,7 @@ struct Bodies<'t> {
 }
 
 impl Bodies<'_> {
-    /// A function inside of this one belongs to its body.
+    /// Records a body. Nested functions count as part of it.
     fn take(&mut self, signature: &Signature, body: &Block) {
         let bounds = match &signature.output {
             ReturnType::Type(_, result) => match self.bounds(result) {
@@ -95,7 +98,7 @@ impl Bodies<'_> {
         }
     }
 
-    /// The bounds of a type that is an `impl Trait`, none of any other.
+    /// Returns the bounds of an `impl Trait` type, or `None` for a concrete type.
     fn bounds(&self, result: &Type) -> Result<Option<String>, Opaque> {
         let mut opaque = Opaques::default();
         opaque.visit_type(result);

@@ -6,8 +6,8 @@ use serde::Deserialize;
 
 use super::trial::VerifyCase;
 use super::{differences, mark};
-use crate::course::Course;
 use crate::course::catalog::Package;
+use crate::course::{Course, samples};
 use crate::examine::Scope;
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::rules::CourseRules;
@@ -16,13 +16,13 @@ use crate::model::verdict::Verdict;
 use crate::run::checks::record;
 use crate::submission::load::Sources;
 
-/// What expected.toml says.
+/// The contents of a sample's expected.toml.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Expected {
-    /// What the sample is.
+    /// A description of the sample.
     pub about: String,
-    /// The exercise's percentage lies here.
+    /// The range of the expected percentage.
     pub points: Range,
     /// The verdicts: `default`, and the checks that differ from it.
     pub verdicts: BTreeMap<String, Verdict>,
@@ -32,14 +32,14 @@ pub struct Expected {
 #[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Range {
-    /// The least.
+    /// The lower bound.
     pub min: f64,
-    /// The most.
+    /// The upper bound.
     pub max: f64,
 }
 
 impl Expected {
-    /// The verdict of every check of an exercise.
+    /// Returns the expected verdict of every check. Fails if an unknown check is listed.
     pub fn verdicts(&self, package: &Package) -> Result<BTreeMap<CheckId, Verdict>, String> {
         let default = self.verdicts.get("default").copied().unwrap_or(Verdict::Passed);
         let mut all: BTreeMap<CheckId, Verdict> =
@@ -52,24 +52,25 @@ impl Expected {
     }
 }
 
-/// The sources below a folder of the course, as intake would read them.
+/// Returns the sources of the crate in a folder of the course.
 pub(super) fn sources(course: &Course, root: &str) -> Sources {
-    let root = root.trim_end_matches('/');
-    let below = course.below(root).map(|(path, bytes)| (&path[root.len() + 1..], bytes));
+    to_sources(course.texts(root))
+}
+
+fn to_sources(files: samples::Files) -> Sources {
     let mut sources = Sources::default();
-    for (path, bytes) in below {
-        let text = String::from_utf8_lossy(bytes).into_owned();
+    for (path, text) in files {
         if path == "Cargo.toml" {
             sources.manifest = Some(text);
         } else if path.starts_with("src/") && path.ends_with(".rs") {
-            sources.files.insert(path.to_owned(), text);
+            sources.files.insert(path, text);
         }
     }
     sources
 }
 
-/// What a sample is examined for. Measuring takes an optimised build, the most of a grading: it is done where expected.toml says something
-/// of budgets, or that the sample earns everything.
+/// Selects the checks to run. Budgets need a slow optimized build, so they are only measured if
+/// expected.toml lists one or expects full marks.
 fn scope(wanted: &BTreeMap<CheckId, Verdict>, expected: &Expected) -> Scope {
     let of_budgets = expected.verdicts.keys().any(|name| name.starts_with("budget/"));
     if of_budgets || wanted.values().all(|verdict| *verdict == Verdict::Passed) {
@@ -79,7 +80,7 @@ fn scope(wanted: &BTreeMap<CheckId, Verdict>, expected: &Expected) -> Scope {
     }
 }
 
-/// RunResults with the expected verdicts of the budgets that were not measured, for the mark.
+/// Adds the expected verdicts of unmeasured budgets, so that a mark can be computed.
 fn with_budgets(evidence: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> RunResults {
     let mut evidence = evidence.clone();
     if let RunResults::Examined { checks, .. } = &mut evidence {
@@ -91,17 +92,24 @@ fn with_budgets(evidence: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> R
     evidence
 }
 
-/// The samples of an exercise as trials, or what is wrong with their expectations.
+/// Returns the samples of an exercise as cases, or the problems in their files.
 pub(super) fn trials<'p>(
     course: &Course,
     package: &'p Package,
     rules: &'p CourseRules,
 ) -> Result<Vec<VerifyCase<'p>>, Vec<(String, String)>> {
-    let folder = format!("tests/submissions/{}", package.exercise.id);
+    let folder = format!("{}/{}", samples::FOLDER, package.exercise.id);
     let (mut trials, mut problems) = (Vec::new(), Vec::new());
     for name in course.entries(&folder) {
         let root = format!("{folder}/{name}");
-        let place = format!("{root}/expected.toml");
+        let files = match samples::files(course, &format!("{}/{name}", package.exercise.id)) {
+            Ok(files) => files,
+            Err(message) => {
+                problems.push((root, message));
+                continue;
+            }
+        };
+        let place = format!("{root}/{}", samples::EXPECTED);
         let read = course
             .text(&place)
             .ok_or_else(|| "is missing: say which verdicts the sample must get".to_owned());
@@ -123,7 +131,7 @@ pub(super) fn trials<'p>(
                     found
                 };
                 trials.push(VerifyCase {
-                    sources: sources(course, &root),
+                    sources: to_sources(files),
                     place: root,
                     scope,
                     compiles,

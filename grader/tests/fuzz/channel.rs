@@ -36,7 +36,7 @@ fn with<T>(
         path: PathBuf::from("/nowhere"),
     };
     let kit = ExerciseKit {
-        seals: Default::default(),
+        digests: Default::default(),
         judge: PathBuf::from("/nowhere"),
         protocol: library(),
         runner: library(),

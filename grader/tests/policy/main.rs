@@ -6,8 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use moulinette::course::Course;
 use moulinette::course::catalog::Catalog;
+use moulinette::course::{Course, samples};
 use moulinette::model::exercise::Exercise;
 use moulinette::model::verdict::Finding;
 use moulinette::submission::load::{self, Intake, IntakeLimits, Sources};
@@ -50,15 +50,21 @@ fn honest_programs_are_admitted_without_a_word() {
 
 /// Every reference, template and sample of the course: its path, its exercise, its sources.
 fn of_the_course() -> Vec<(PathBuf, Exercise, Sources)> {
-    let course = Course::read(&repository()).unwrap();
+    let course = Course::read(&repository())
+        .unwrap()
+        .with_samples(&repository())
+        .unwrap();
+    let exported = tempfile::tempdir().unwrap();
     let exercises = Catalog::read(&course, &[]).unwrap().exercises();
     let mut found = Vec::new();
     for (id, exercise) in &exercises {
-        let samples = repository().join(format!("tests/submissions/{id}"));
-        let mut folders: Vec<PathBuf> = fs::read_dir(samples)
-            .unwrap()
-            .map(|entry| entry.unwrap().path())
-            .collect();
+        let mut folders = Vec::new();
+        for name in course.entries(&format!("{}/{id}", samples::FOLDER)) {
+            let sample = format!("{id}/{name}");
+            let folder = exported.path().join(&sample);
+            samples::export(&course, &sample, &folder).unwrap();
+            folders.push(folder);
+        }
         folders.extend(["reference", "templates"].map(|folder| repository().join(format!("{folder}/{id}"))));
         for folder in folders {
             let mut read = load::read(&folder, &exercises, std::slice::from_ref(id), &IntakeLimits::default()).unwrap();

@@ -142,7 +142,7 @@ fn rubrics_that_are_none_are_refused() {
     assert!(call().stderr.contains("holds no rubric"));
     let rubric = repository().join("rubrics/ex00.toml");
     symlink(&rubric, place.path().join("EX00.toml")).expect("a link can be made");
-    assert!(call().stderr.contains("EX00.toml` is no rubric"));
+    assert!(call().stderr.contains("EX00.toml` matches no rubric"));
     fs::rename(place.path().join("EX00.toml"), place.path().join("ex00.toml")).expect("it can be renamed");
     grade(&sample, ["--rubrics", place.path().to_str().expect("a plain path")]).expect(0);
 }

@@ -1,16 +1,17 @@
-//! Runs cargo on a kit's workspace and reads what it built.
+//! Runs cargo on a kit's workspace and collects the artifacts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
-use std::io::{self, BufRead, BufReader, ErrorKind, Read};
+use std::io::{self, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::{env, fs, thread};
+use std::{env, thread};
 
+use cargo_metadata::{Artifact, Message, Metadata, NodeDep, PackageId};
+use fs_err as fs;
 use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
-use serde::Deserialize;
 
 use super::{ExerciseKit, KitError, Library, PROFILE, file_error};
 use crate::host::toolchain::Toolchain;
@@ -18,108 +19,31 @@ use crate::host::{cache, signals};
 use crate::model::ids::ExerciseId;
 use crate::progress::{Event, Observer};
 
-/// How much of cargo's log an error shows.
-const LOG: usize = 4000;
+/// The number of characters of cargo's output that an error shows.
+const MAX_LOG_CHARS: usize = 4000;
 
 /// One build of the kit of one exercise.
 pub(super) struct Build<'a> {
     pub workspace: &'a Path,
     pub target: &'a Path,
-    /// Where what submissions are compiled with is collected.
+    /// The destination of the libraries that submissions are compiled with.
     pub libraries: &'a Path,
-    /// Where the judge is kept. In the target directory, the judges of all versions of an exercise have one path.
+    /// The destination of the judge. In cargo's target, all versions of it have the same path.
     pub judges: &'a Path,
-    /// Where what the reference's build script generates is kept, if the exercise has generated code.
+    /// The destination of the reference's generated code, if the exercise has any.
     pub generated: Option<PathBuf>,
     pub exercise: &'a ExerciseId,
     pub toolchain: &'a Toolchain,
 }
 
-#[derive(Deserialize)]
-struct Metadata {
-    packages: Vec<Package>,
-    resolve: Resolve,
-}
-
-#[derive(Deserialize)]
-struct Package {
-    id: String,
-    name: String,
-}
-
-#[derive(Deserialize)]
-struct Resolve {
-    nodes: Vec<Node>,
-}
-
-#[derive(Deserialize)]
-struct Node {
-    id: String,
-    deps: Vec<Dependency>,
-}
-
-#[derive(Deserialize)]
-struct Dependency {
-    name: String,
-    pkg: String,
-}
-
-impl Metadata {
-    fn node(&self, id: &str) -> Option<&Node> {
-        self.resolve.nodes.iter().find(|node| node.id == id)
-    }
-
-    /// These packages and all that they depend on.
-    fn reached<'m>(&'m self, roots: Vec<&'m String>) -> BTreeSet<&'m String> {
-        let mut reached = BTreeSet::new();
-        let mut next = roots;
-        while let Some(id) = next.pop() {
-            if reached.insert(id) {
-                next.extend(
-                    self.node(id)
-                        .iter()
-                        .flat_map(|node| &node.deps)
-                        .map(|dependency| &dependency.pkg),
-                );
-            }
-        }
-        reached
-    }
-}
-
-/// A line of `cargo build --message-format=json`; only artifacts and what build scripts wrote matter.
-#[derive(Deserialize)]
-struct Message {
-    reason: String,
-    #[serde(default)]
-    package_id: String,
-    target: Option<Target>,
-    profile: Option<Profile>,
-    #[serde(default)]
-    filenames: Vec<PathBuf>,
-    executable: Option<PathBuf>,
-    out_dir: Option<PathBuf>,
-}
-
-#[derive(Deserialize)]
-struct Target {
-    kind: Vec<String>,
-}
-
-#[derive(Deserialize)]
-struct Profile {
-    opt_level: String,
-}
-
+/// The output of one cargo build.
 #[derive(Default)]
 struct Artifacts {
-    /// The library of a package by its id: built for programs, not for build scripts.
-    libraries: BTreeMap<String, PathBuf>,
-    /// All of these with their packages: some packages are built more than once, with other features.
-    built: Vec<(String, PathBuf)>,
+    /// The rlib or procedural macro of each package.
+    libraries: BTreeMap<PackageId, PathBuf>,
     judge: Option<PathBuf>,
-    /// Where the build script of a package wrote, by its id.
-    written: BTreeMap<String, PathBuf>,
+    /// The `OUT_DIR` of each package that has a build script.
+    out_dirs: BTreeMap<PackageId, PathBuf>,
 }
 
 impl Build<'_> {
@@ -135,51 +59,43 @@ impl Build<'_> {
             library: library.to_owned(),
         };
         let package = |name: &str| {
-            metadata
-                .packages
-                .iter()
-                .find(|package| package.name == name)
-                .ok_or_else(|| missing(name))
+            let found = metadata.packages.iter().find(|package| package.name == name);
+            found.map(|package| &package.id).ok_or_else(|| missing(name))
         };
-        let open = self.collect(&metadata, &artifacts)?;
-        let judge = self.keep(artifacts.judge.as_deref().ok_or_else(|| missing("judge"))?)?;
-        let generated = match &self.generated {
-            Some(to) => {
-                let reference = &package(self.exercise.as_str())?.id;
-                let from = artifacts.written.get(reference);
-                gather(from.ok_or_else(|| missing("generated code"))?, to)?
-            }
-            None => Vec::new(),
-        };
-        let library = |name: &str, id: &str| {
-            let path = open.get(id).cloned().ok_or_else(|| missing(name))?;
+        let allowed = dependencies(&metadata, package(&format!("{}-allowed", self.exercise))?);
+        let protocol = package(&format!("{}-checks", self.exercise))?;
+        // The protocol shares a package with the judge, but must not use the judge's dependencies.
+        let private = ["judge", "proptest", self.exercise.as_str()];
+        let public = dependencies(&metadata, protocol)
+            .iter()
+            .filter(|it| !private.contains(&it.name.as_str()));
+        let mut needed = closure(&metadata, allowed.iter().chain(public).collect());
+        needed.insert(protocol);
+        let linked = self.link_libraries(&needed, &artifacts)?;
+        let library = |name: &str, id: &PackageId| {
+            let path = linked.get(id).cloned().ok_or_else(|| missing(name))?;
             Ok::<_, KitError>(Library {
                 name: name.to_owned(),
                 path,
             })
         };
-        let allowed = &package(&format!("{}-allowed", self.exercise))?.id;
-        let node = metadata.node(allowed).ok_or_else(|| missing("allowed"))?;
-        // What the judge is made of is in the judge.
-        let mut linked = metadata.reached(vec![allowed, &package("runner")?.id]);
-        linked.insert(&package(&format!("{}-checks", self.exercise))?.id);
-        let files = linked
-            .iter()
-            .filter_map(|id| open.get(*id))
-            .chain([&judge])
-            .chain(&generated);
-        let seal = |path: &PathBuf| Ok((path.clone(), cache::digest(path).map_err(file_error("read", path))?));
+        let judge = self.copy_judge(artifacts.judge.as_deref().ok_or_else(|| missing("judge"))?)?;
+        let generated = match &self.generated {
+            Some(to) => {
+                let from = artifacts.out_dirs.get(package(self.exercise.as_str())?);
+                copy_tree(from.ok_or_else(|| missing("generated code"))?, to)?
+            }
+            None => Vec::new(),
+        };
+        let files = linked.values().chain([&judge]).chain(&generated);
+        let digest = |path: &PathBuf| Ok((path.clone(), cache::digest(path).map_err(file_error("read", path))?));
         Ok(ExerciseKit {
-            seals: files.map(seal).collect::<Result<_, KitError>>()?,
-            protocol: library(
-                &format!("{}_protocol", self.exercise),
-                &package(&format!("{}-checks", self.exercise))?.id,
-            )?,
-            runner: library("runner", &package("runner")?.id)?,
-            allowed: node
-                .deps
+            digests: files.map(digest).collect::<Result<_, KitError>>()?,
+            protocol: library(&format!("{}_protocol", self.exercise), protocol)?,
+            runner: library("runner", package("runner")?)?,
+            allowed: allowed
                 .iter()
-                .map(|dependency| library(&dependency.name, &dependency.pkg))
+                .map(|it| library(&it.name, &it.pkg))
                 .collect::<Result<_, _>>()?,
             dependencies: self.libraries.to_owned(),
             generated: self.generated.clone(),
@@ -187,53 +103,44 @@ impl Build<'_> {
         })
     }
 
-    /// Copies the judge to where no other build puts one.
-    fn keep(&self, built: &Path) -> Result<PathBuf, KitError> {
-        fs::create_dir_all(self.judges).map_err(file_error("create", self.judges))?;
+    /// Copies the judge out of cargo's target, where the next build may overwrite it.
+    fn copy_judge(&self, built: &Path) -> Result<PathBuf, KitError> {
+        fs::create_dir_all(self.judges)?;
         let kept = self.judges.join(built.file_name().unwrap_or_default());
         // Graders may be running an older copy, or a damaged one.
         let new = kept.with_extension("new");
-        fs::copy(built, &new)
-            .and_then(|_| fs::rename(&new, &kept))
-            .map_err(file_error("write", &kept))?;
+        fs::copy(built, &new)?;
+        fs::rename(&new, &kept)?;
         Ok(kept)
     }
 
-    /// Links the libraries that compilers of submissions may read into a directory of their own, and gives them by package. Where
-    /// cargo builds them lie also the judge and the reference.
-    fn collect(&self, metadata: &Metadata, artifacts: &Artifacts) -> Result<BTreeMap<String, PathBuf>, KitError> {
-        fs::create_dir_all(self.libraries).map_err(file_error("create", self.libraries))?;
-        let closed = ["judge", self.exercise.as_str()];
-        let ids: BTreeSet<&str> = metadata
-            .packages
-            .iter()
-            .filter(|package| closed.contains(&package.name.as_str()))
-            .map(|package| package.id.as_str())
-            .collect();
-        let mut open = BTreeMap::new();
-        for (id, built) in artifacts.built.iter().filter(|(id, _)| !ids.contains(id.as_str())) {
-            let linked = self.libraries.join(built.file_name().unwrap_or_default());
-            match fs::remove_file(&linked) {
-                Err(error) if error.kind() != ErrorKind::NotFound => return Err(file_error("replace", &linked)(error)),
-                _ => {}
+    /// Links the libraries of `packages` into their own directory. A submission's compiler must not
+    /// read cargo's target, which also holds the judge and the reference.
+    fn link_libraries(
+        &self,
+        packages: &BTreeSet<&PackageId>,
+        artifacts: &Artifacts,
+    ) -> io::Result<BTreeMap<PackageId, PathBuf>> {
+        fs::create_dir_all(self.libraries)?;
+        let mut links = BTreeMap::new();
+        for (id, built) in artifacts.libraries.iter().filter(|(id, _)| packages.contains(id)) {
+            let link = self.libraries.join(built.file_name().unwrap_or_default());
+            if link.exists() {
+                fs::remove_file(&link)?;
             }
-            fs::hard_link(built, &linked)
-                .or_else(|_| fs::copy(built, &linked).map(drop))
-                .map_err(file_error("link", &linked))?;
-            if artifacts.libraries.get(id) == Some(built) {
-                open.insert(id.clone(), linked);
-            }
+            fs::hard_link(built, &link).or_else(|_| fs::copy(built, &link).map(drop))?;
+            links.insert(id.clone(), link);
         }
-        Ok(open)
+        Ok(links)
     }
 
     fn cargo(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(program());
         command.args(arguments).current_dir(self.workspace).stdin(Stdio::null());
-        // What the caller's own cargo set must not reach this one; what finds the toolchain and the registry must.
+        // Drop build settings inherited from a calling cargo, but keep the registry settings.
         for (name, _) in env::vars_os() {
             let text = name.to_string_lossy();
-            let steers = (text.starts_with("CARGO_")
+            let affects_build = (text.starts_with("CARGO_")
                 && text != "CARGO_HOME"
                 && !text.starts_with("CARGO_NET")
                 && !text.starts_with("CARGO_REGISTR")
@@ -241,7 +148,7 @@ impl Build<'_> {
                 || text.starts_with("RUSTC")
                 || text.starts_with("RUSTFLAGS")
                 || text == "RUST_BACKTRACE";
-            if steers {
+            if affects_build {
                 command.env_remove(&name);
             }
         }
@@ -264,11 +171,6 @@ impl Build<'_> {
     }
 
     fn build(&self, metadata: &Metadata, observer: &dyn Observer) -> Result<Artifacts, KitError> {
-        let names: BTreeMap<_, _> = metadata
-            .packages
-            .iter()
-            .map(|package| (package.id.as_str(), package.name.as_str()))
-            .collect();
         let mut command = self.cargo(&[
             "build",
             "--profile",
@@ -302,26 +204,22 @@ impl Build<'_> {
             text
         });
         let mut artifacts = Artifacts::default();
-        for line in BufReader::new(stdout).lines().map_while(Result::ok) {
-            let Ok(message) = serde_json::from_str::<Message>(&line) else {
-                continue;
-            };
-            if message.reason == "build-script-executed"
-                && let Some(written) = message.out_dir
-            {
-                artifacts.written.insert(message.package_id, written);
-                continue;
+        for message in Message::parse_stream(BufReader::new(stdout)).map_while(Result::ok) {
+            match message {
+                Message::BuildScriptExecuted(script) => {
+                    artifacts.out_dirs.insert(script.package_id, script.out_dir.into());
+                }
+                Message::CompilerArtifact(artifact) => {
+                    if let Some(package) = metadata.packages.iter().find(|it| it.id == artifact.package_id) {
+                        observer.on(Event::KitCompiled {
+                            exercise: self.exercise.clone(),
+                            package: package.name.to_string(),
+                        });
+                    }
+                    artifacts.record(artifact);
+                }
+                _ => {}
             }
-            if message.reason != "compiler-artifact" {
-                continue;
-            }
-            if let Some(name) = names.get(message.package_id.as_str()) {
-                observer.on(Event::KitCompiled {
-                    exercise: self.exercise.clone(),
-                    package: (*name).to_owned(),
-                });
-            }
-            artifacts.take(message);
         }
         // Its number stays its own until it is waited for.
         let ended = waitid(Id::Pid(process), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT);
@@ -340,7 +238,7 @@ impl Build<'_> {
 
     fn failed(&self, log: &[u8]) -> KitError {
         let text = String::from_utf8_lossy(log);
-        let start = text.char_indices().rev().nth(LOG).map_or(0, |(at, _)| at);
+        let start = text.char_indices().rev().nth(MAX_LOG_CHARS).map_or(0, |(at, _)| at);
         let (exercise, log) = (self.exercise.clone(), text[start..].trim().to_owned());
         if log.contains(&format!("could not compile `{exercise}")) {
             KitError::Exercise { exercise, log }
@@ -355,62 +253,70 @@ fn program() -> OsString {
     env::var_os("CARGO").unwrap_or_else(|| "cargo".into())
 }
 
-/// What cargo says of itself.
+/// Returns the output of `cargo --version`.
 pub fn version() -> Result<String, KitError> {
     let output = Command::new(program()).arg("--version").current_dir("/").output();
     let output = output.map_err(KitError::NoCargo)?;
     Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// Copies the files that a build script wrote to a folder that holds nothing else, and gives the copies.
-fn gather(from: &Path, to: &Path) -> Result<Vec<PathBuf>, KitError> {
-    match fs::remove_dir_all(to) {
-        Err(error) if error.kind() != ErrorKind::NotFound => return Err(file_error("replace", to)(error)),
-        _ => {}
+/// Replaces `to` with a copy of `from`, and returns the paths of the copied files.
+fn copy_tree(from: &Path, to: &Path) -> Result<Vec<PathBuf>, KitError> {
+    if to.exists() {
+        fs::remove_dir_all(to)?;
     }
-    fs::create_dir_all(to).map_err(file_error("create", to))?;
+    fs::create_dir_all(to)?;
     let mut copies = Vec::new();
-    for entry in fs::read_dir(from).map_err(file_error("read", from))? {
-        let entry = entry.map_err(file_error("read", from))?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
         let (path, copy) = (entry.path(), to.join(entry.file_name()));
         if path.is_dir() {
-            copies.extend(gather(&path, &copy)?);
+            copies.extend(copy_tree(&path, &copy)?);
         } else {
-            fs::copy(&path, &copy).map_err(file_error("write", &copy))?;
+            fs::copy(&path, &copy)?;
             copies.push(copy);
         }
     }
     Ok(copies)
 }
 
+/// Returns the direct dependencies of a package.
+fn dependencies<'m>(metadata: &'m Metadata, id: &PackageId) -> &'m [NodeDep] {
+    let mut nodes = metadata.resolve.iter().flat_map(|resolve| &resolve.nodes);
+    nodes.find(|node| node.id == *id).map_or(&[], |node| &node.deps)
+}
+
+/// Returns the packages in `pending` and their transitive dependencies.
+fn closure<'m>(metadata: &'m Metadata, mut pending: Vec<&'m NodeDep>) -> BTreeSet<&'m PackageId> {
+    let mut reached = BTreeSet::new();
+    while let Some(dependency) = pending.pop() {
+        if reached.insert(&dependency.pkg) {
+            pending.extend(dependencies(metadata, &dependency.pkg));
+        }
+    }
+    reached
+}
+
 impl Artifacts {
-    fn take(&mut self, message: Message) {
-        let (Some(target), Some(profile)) = (message.target, message.profile) else {
-            return;
-        };
-        if let Some(executable) = message.executable {
-            self.judge = Some(executable);
+    fn record(&mut self, artifact: Artifact) {
+        if let Some(executable) = artifact.executable {
+            self.judge = Some(executable.into());
             return;
         }
-        let is = |kind: &str| target.kind.iter().any(|other| other == kind);
-        if is("proc-macro") {
-            if let Some(file) = message.filenames.into_iter().find(|file| {
-                file.extension()
-                    .is_some_and(|extension| extension == "so" || extension == "dylib")
-            }) {
-                self.built.push((message.package_id.clone(), file.clone()));
-                self.libraries.insert(message.package_id, file);
-            }
-        } else if (is("lib") || is("rlib")) && profile.opt_level != "0" {
-            // What build scripts and macros link is built without optimisation: another copy, never the submission's.
-            if let Some(file) = message
-                .filenames
-                .into_iter()
-                .find(|file| file.extension().is_some_and(|extension| extension == "rlib"))
-            {
-                self.built.push((message.package_id.clone(), file.clone()));
-                self.libraries.insert(message.package_id, file);
-            }
+        let extension = if artifact.target.is_proc_macro() {
+            env::consts::DLL_EXTENSION
+        } else if artifact.profile.opt_level != "0" {
+            "rlib"
+        } else {
+            // Unoptimized libraries are the separate copies that build scripts and macros link.
+            return;
+        };
+        if let Some(file) = artifact
+            .filenames
+            .into_iter()
+            .find(|file| file.extension() == Some(extension))
+        {
+            self.libraries.insert(artifact.package_id, file.into());
         }
     }
 }

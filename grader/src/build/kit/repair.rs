@@ -1,61 +1,60 @@
-//! What is removed of a kit in which files have changed since they were built. Cargo looks at times only, and would take a damaged file
-//! for a good one.
+//! Removes damaged files from a kit. Cargo only compares modification times, so it would not
+//! rebuild them otherwise.
 
-use std::fs;
+use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use fs_err as fs;
 use walkdir::WalkDir;
 
-use super::{KitError, file_error};
+use super::KitError;
 
-/// Cargo's folder in a kit.
+/// Cargo's target directory.
 const TARGET: &str = "target";
 
-/// The folders for what is compiled with what cargo built.
-const MADE_FROM_IT: [&str; 1] = ["twins"];
+/// The directories of programs that are linked against cargo's output.
+const DEPENDENTS: [&str; 1] = ["twins"];
 
-/// Removes damaged files, and the names that cargo has for them: then it builds these again, and what is made with them.
+/// Removes damaged files and their hard links in cargo's target, so that cargo rebuilds them and
+/// their dependents.
 pub(super) fn remove(damaged: &[PathBuf], kit: &Path) -> Result<(), KitError> {
-    let identity = |metadata: fs::Metadata| (metadata.dev(), metadata.ino());
-    let of_damaged: Vec<_> = damaged
+    let identity = |metadata: Metadata| (metadata.dev(), metadata.ino());
+    let inodes: Vec<_> = damaged
         .iter()
         .filter_map(|path| fs::metadata(path).ok())
         .map(identity)
         .collect();
     let names = WalkDir::new(kit.join(TARGET)).into_iter().flatten().filter(|entry| {
-        let metadata = entry.metadata().ok().filter(fs::Metadata::is_file);
-        metadata.is_some_and(|metadata| of_damaged.contains(&identity(metadata)))
+        let metadata = entry.metadata().ok().filter(Metadata::is_file);
+        metadata.is_some_and(|metadata| inodes.contains(&identity(metadata)))
     });
     let names: Vec<PathBuf> = names.map(walkdir::DirEntry::into_path).collect();
     for path in names.iter().chain(damaged).filter(|path| path.exists()) {
-        fs::remove_file(path).map_err(file_error("remove", path))?;
+        fs::remove_file(path)?;
     }
     if names.is_empty() {
         return Ok(());
     }
     // Other exercises may have been built with them since.
-    discard(kit, &MADE_FROM_IT)
+    discard(kit, &DEPENDENTS)
 }
 
 /// Removes everything that is compiled.
 pub(super) fn remove_all(kit: &Path) -> Result<(), KitError> {
     discard(kit, &[TARGET])?;
-    discard(kit, &MADE_FROM_IT)
+    discard(kit, &DEPENDENTS)
 }
 
-/// Removes these folders of a kit, and the word that exercises are complete: cargo looks at each again before it is used.
+/// Removes `folders` and every completion stamp, so that cargo checks each exercise again.
 fn discard(kit: &Path, folders: &[&str]) -> Result<(), KitError> {
-    let entries = fs::read_dir(kit).map_err(file_error("read", kit))?;
+    let entries = fs::read_dir(kit)?;
     for entry in entries.flatten().map(|entry| entry.path()) {
-        let removed = if folders.iter().any(|folder| entry.ends_with(folder)) {
-            fs::remove_dir_all(&entry)
+        if folders.iter().any(|folder| entry.ends_with(folder)) {
+            fs::remove_dir_all(&entry)?;
         } else if entry.extension().is_some_and(|extension| extension == "json") {
-            fs::remove_file(&entry)
-        } else {
-            Ok(())
-        };
-        removed.map_err(file_error("remove", &entry))?;
+            fs::remove_file(&entry)?;
+        }
     }
     Ok(())
 }
@@ -83,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_file_goes_under_all_names_and_nothing_else_does() {
+    fn only_damaged_files_and_their_links_are_removed() {
         let kit = kit(&[
             "target/deps/liba.rlib",
             "target/deps/libb.rlib",
@@ -100,14 +99,14 @@ mod tests {
             "target/deps/liba.rlib",
             "target/deps/libb.rlib",
         ];
-        assert_eq!(files(kit.path()), left, "cargo has no part in a copy");
+        assert_eq!(files(kit.path()), left, "a copy has no link in the target");
         let damaged = [path("ex00.lib/liba.rlib"), path("ex00.lib/gone.rlib")];
         remove(&damaged, kit.path()).expect("all can be removed");
-        assert_eq!(files(kit.path()), ["target/deps/libb.rlib"], "ex01 may be made with it");
+        assert_eq!(files(kit.path()), ["target/deps/libb.rlib"], "ex01 may depend on it");
     }
 
     #[test]
-    fn sources_stay_when_all_that_is_compiled_goes() {
+    fn remove_all_keeps_the_sources() {
         let kit = kit(&[
             "ex00-1/Cargo.toml",
             "ex00-1.json",

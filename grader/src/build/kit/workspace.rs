@@ -1,8 +1,8 @@
 //! Writes the cargo workspaces that a kit is built from.
 
-use std::fs;
 use std::path::Path;
 
+use fs_err as fs;
 use toml::{Table, Value};
 
 use super::{KitError, PROFILE, file_error};
@@ -10,33 +10,12 @@ use crate::course::Course;
 use crate::host::cache;
 use crate::model::exercise::Exercise;
 
-/// Changes whenever the files written here change in a way that an existing kit must not survive.
+/// The version of the kit's layout. Changing it invalidates all existing kits.
 pub(super) const LAYOUT: &str = "5";
 
 /// The package that depends on every crate an exercise allows, so that cargo builds and names them.
 pub(super) fn allowed_package(exercise: &Exercise) -> String {
     format!("{}-allowed", exercise.id)
-}
-
-/// Everything that decides with which versions and features third-party crates are compiled. What the lockfile says of the workspace's own
-/// packages is left out: another exercise is no reason to build the kits of all others again.
-pub(super) fn versions(course: &Course) -> String {
-    let parsed = |path| course.text(path).and_then(|text| text.parse::<Table>().ok());
-    let shared = parsed("Cargo.toml").and_then(|manifest| manifest.get("workspace").cloned());
-    let tables = ["package", "lints", "dependencies"]
-        .map(|key| shared.as_ref().and_then(|shared| shared.get(key)).map(Value::to_string));
-    let locked = parsed("Cargo.lock").and_then(|lock| lock.get("package").and_then(Value::as_array).cloned());
-    let foreign = locked
-        .into_iter()
-        .flatten()
-        .filter(|package| package.get("source").is_some());
-    let foreign = foreign.map(|package| package.to_string());
-    tables
-        .into_iter()
-        .flatten()
-        .chain(foreign)
-        .collect::<Vec<_>>()
-        .join("\n")
 }
 
 /// Writes the workspace of the two runtimes.
@@ -59,7 +38,7 @@ pub(super) fn write_exercise(root: &Path, runtime: &str, course: &Course, exerci
         write(&root.join("Cargo.lock"), lock)?;
     }
     for (path, bytes) in course.below(&checks).chain(course.below(&reference)) {
-        renew(&root.join(path), bytes)?;
+        overwrite(&root.join(path), bytes)?;
     }
     let mut package = Table::new();
     package.insert("name".into(), allowed_package(exercise).into());
@@ -78,7 +57,8 @@ pub(super) fn write_exercise(root: &Path, runtime: &str, course: &Course, exerci
     write(&root.join("allowed/src/lib.rs"), b"")
 }
 
-/// A workspace manifest with the course's table of versions; our own runtimes lie in `runtime`.
+/// Returns a workspace manifest with the course's dependency versions. `runtime` is the path prefix
+/// of the runner and judge crates.
 fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, KitError> {
     let text = course
         .text("Cargo.toml")
@@ -113,7 +93,7 @@ fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, K
         ("opt-level".to_owned(), 1.into()),
         ("debug".to_owned(), false.into()),
         ("incremental".to_owned(), false.into()),
-        // Judges are large and generic. Optimising across the compiler's units takes two fifths of their build, and gains next to nothing.
+        // Thin local LTO takes 40 % of a judge's build time and barely speeds it up.
         ("lto".to_owned(), "off".into()),
         ("strip".to_owned(), "debuginfo".into()),
     ]);
@@ -124,19 +104,19 @@ fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, K
     ]))
 }
 
-/// Writes a file only if it differs: cargo compares times, and an unchanged file must not look new to a build that resumes.
+/// Writes a file only if its content differs, so that cargo does not rebuild it.
 fn write(path: &Path, bytes: &[u8]) -> Result<(), KitError> {
     if fs::read(path).is_ok_and(|there| there == bytes) {
         return Ok(());
     }
-    renew(path, bytes)
+    overwrite(path, bytes)
 }
 
-/// Writes a file so that it looks new. All versions of an exercise are built in one place: one that was given up there must not look older
-/// than what another has left since, or cargo would take that for it.
-fn renew(path: &Path, bytes: &[u8]) -> Result<(), KitError> {
+/// Writes a file with a new modification time. All versions of an exercise share their paths in
+/// cargo's target, so with an old time cargo would reuse the output of another version.
+fn overwrite(path: &Path, bytes: &[u8]) -> Result<(), KitError> {
     if let Some(parent) = path.parent() {
-        fs::create_dir_all(parent).map_err(file_error("create", parent))?;
+        fs::create_dir_all(parent)?;
     }
     cache::write_atomically(path, bytes).map_err(file_error("write", path))
 }
@@ -146,14 +126,13 @@ mod tests {
     use std::fs::{self, File};
     use std::time::SystemTime;
 
-    use super::{renew, versions, write};
-    use crate::course::Course;
+    use super::{overwrite, write};
 
     #[test]
-    fn sources_of_an_exercise_look_new_and_runtimes_do_not() {
+    fn only_overwrite_touches_an_unchanged_file() {
         let place = tempfile::tempdir().expect("a directory for temporary files");
         let path = place.path().join("judge.rs");
-        fs::write(&path, "a law").expect("it can be written");
+        fs::write(&path, "source").expect("it can be written");
         let old = SystemTime::UNIX_EPOCH;
         File::options()
             .write(true)
@@ -165,16 +144,9 @@ mod tests {
                 .and_then(|file| file.modified())
                 .expect("it is there")
         };
-        write(&path, b"a law").expect("it is there already");
+        write(&path, b"source").expect("it is there already");
         assert_eq!(modified(), old);
-        renew(&path, b"a law").expect("it can be replaced");
+        overwrite(&path, b"source").expect("it can be replaced");
         assert_ne!(modified(), old);
-    }
-
-    #[test]
-    fn versions_are_those_of_others_only() {
-        let versions = versions(&Course::embedded());
-        assert!(versions.contains("name = \"proptest\""), "{versions}");
-        assert!(!versions.contains("name = \"judge\""), "{versions}");
     }
 }

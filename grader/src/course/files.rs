@@ -1,0 +1,248 @@
+//! The files of a course, held in memory so that other modules need not know where they came from.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use walkdir::WalkDir;
+
+use super::embedded;
+use super::parts::{PARTS, is_ignored};
+
+/// The folder of a checkout that holds the sample submissions.
+pub const SAMPLES: &str = "tests/submissions";
+
+/// A larger file is assumed to be in the course by mistake.
+const MAX_FILE_BYTES: u64 = 16 << 20;
+
+type Tree = BTreeMap<String, Cow<'static, [u8]>>;
+
+/// The files of a course by path relative to its root, with `/` between folders.
+#[derive(Debug, Clone)]
+pub struct Course {
+    files: Tree,
+    origin: Origin,
+    /// The real paths of the files that `--rubrics` replaced.
+    replaced: BTreeMap<String, PathBuf>,
+}
+
+/// The source of a course's files.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Origin {
+    /// The copy in the program.
+    Embedded,
+    /// A directory.
+    Directory(PathBuf),
+}
+
+/// A failure to read a course.
+#[derive(Debug, thiserror::Error)]
+pub enum CourseError {
+    /// A required file or folder is missing.
+    #[error("`{0}` is not a course: it has no `{1}`; give the directory that holds `exercises/` and `Cargo.toml`")]
+    NotACourse(PathBuf, &'static str),
+    /// A file could not be read. The message includes its path.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// A file is too large to belong to a course.
+    #[error("`{0}` has more than {MAX_FILE_BYTES} bytes; remove it from the course")]
+    TooLarge(PathBuf),
+    /// The `--rubrics` directory has no rubrics.
+    #[error(
+        "`{0}` holds no rubric of the course; --rubrics takes a directory with files like `ex00.toml` or `course.toml`"
+    )]
+    NoRubrics(PathBuf),
+    /// A file in the `--rubrics` directory matches no exercise.
+    #[error("`{0}` matches no rubric of the course; name it after its exercise, as in `ex00.toml`, or remove it")]
+    NoRubric(PathBuf),
+}
+
+impl Course {
+    fn new(files: Tree, origin: Origin) -> Self {
+        Self {
+            files,
+            origin,
+            replaced: BTreeMap::new(),
+        }
+    }
+
+    /// Returns the course that this program was built with.
+    pub fn embedded() -> Self {
+        let files = embedded::files().map(|(path, bytes)| (path.to_owned(), Cow::Borrowed(bytes)));
+        Self::new(files.collect(), Origin::Embedded)
+    }
+
+    /// Reads a course from a directory that is laid out like the repository.
+    pub fn read(root: &Path) -> Result<Self, CourseError> {
+        let mut files = Tree::new();
+        for part in PARTS {
+            if root.join(part).exists() {
+                files.append(&mut read_tree(root, &root.join(part))?);
+            } else if *part != "templates" {
+                // Grading needs every part but the templates.
+                return Err(CourseError::NotACourse(root.to_owned(), part));
+            }
+        }
+        Ok(Self::new(files, Origin::Directory(root.to_owned())))
+    }
+
+    /// Adds the sample submissions that the checkout at `root` has for the course's exercises.
+    pub fn with_samples(mut self, root: &Path) -> Result<Self, CourseError> {
+        for exercise in self.entries("exercises") {
+            let folder = root.join(SAMPLES).join(exercise);
+            if folder.is_dir() {
+                self.files.extend(read_tree(root, &folder)?);
+            }
+        }
+        Ok(self)
+    }
+
+    /// Returns whether [`Self::with_samples`] added any samples.
+    pub fn has_samples(&self) -> bool {
+        self.below(SAMPLES).next().is_some()
+    }
+
+    /// Replaces files of `rubrics/` with those in `directory`.
+    pub fn with_rubrics(mut self, directory: &Path) -> Result<Self, CourseError> {
+        let mut edited = read_tree(directory, directory)?;
+        edited.retain(|name, _| name.ends_with(".toml") && !name.contains('/'));
+        let exercises = self.entries("exercises");
+        for (name, bytes) in edited {
+            let (path, source) = (format!("rubrics/{name}"), directory.join(&name));
+            let is_known = exercises.iter().any(|id| name == format!("{id}.toml"));
+            if !is_known && !self.files.contains_key(&path) {
+                return Err(CourseError::NoRubric(source));
+            }
+            self.files.insert(path.clone(), bytes);
+            self.replaced.insert(path, source);
+        }
+        if self.replaced.is_empty() {
+            return Err(CourseError::NoRubrics(directory.to_owned()));
+        }
+        Ok(self)
+    }
+
+    /// Returns the path to show in messages about a file.
+    pub fn label(&self, path: &str) -> String {
+        match (self.replaced.get(path), &self.origin) {
+            (Some(source), _) => source.display().to_string(),
+            (None, Origin::Directory(root)) => root.join(path).display().to_string(),
+            (None, Origin::Embedded) => path.to_owned(),
+        }
+    }
+
+    /// Returns the source of the course's files.
+    pub fn origin(&self) -> &Origin {
+        &self.origin
+    }
+
+    /// Returns the content of a file.
+    pub fn bytes(&self, path: &str) -> Option<&[u8]> {
+        self.files.get(path).map(AsRef::as_ref)
+    }
+
+    /// Returns a file as text, with invalid UTF-8 replaced.
+    pub fn text(&self, path: &str) -> Option<Cow<'_, str>> {
+        self.bytes(path).map(String::from_utf8_lossy)
+    }
+
+    /// Returns the files below `folder`, sorted, with paths relative to the root.
+    pub fn below<'a>(&'a self, folder: &str) -> impl Iterator<Item = (&'a str, &'a [u8])> {
+        let prefix = format!("{}/", folder.trim_end_matches('/'));
+        self.files
+            .range(prefix.clone()..)
+            .take_while(move |(path, _)| path.starts_with(&prefix))
+            .map(|(path, bytes)| (path.as_str(), bytes.as_ref()))
+    }
+
+    /// Returns the names of the files and folders directly below `folder`.
+    pub fn entries(&self, folder: &str) -> Vec<String> {
+        let skip = folder.trim_end_matches('/').len() + 1;
+        let mut names: Vec<String> = Vec::new();
+        for (path, _) in self.below(folder) {
+            let name = path[skip..].split('/').next().unwrap_or_default();
+            if names.last().is_none_or(|last| last != name) {
+                names.push(name.to_owned());
+            }
+        }
+        names
+    }
+
+    /// Returns the files below `folder` as text, with paths relative to `folder`.
+    pub fn texts(&self, folder: &str) -> BTreeMap<String, String> {
+        let skip = folder.trim_end_matches('/').len() + 1;
+        self.below(folder)
+            .map(|(path, bytes)| (path[skip..].to_owned(), String::from_utf8_lossy(bytes).into_owned()))
+            .collect()
+    }
+
+    /// Hashes the paths and contents of the given files and folders.
+    pub fn digest(&self, parts: &[&str]) -> blake3::Hash {
+        let mut hasher = blake3::Hasher::new();
+        for part in parts {
+            let single = self
+                .files
+                .get_key_value(*part)
+                .map(|(path, bytes)| (path.as_str(), bytes.as_ref()));
+            for (path, bytes) in single.into_iter().chain(self.below(part)) {
+                hash_file(&mut hasher, path, bytes);
+            }
+        }
+        hasher.finalize()
+    }
+}
+
+/// Adds one file to a digest so that no two different sets of files give the same input.
+pub fn hash_file(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
+    hasher.update(&(path.len() as u64).to_le_bytes());
+    hasher.update(path.as_bytes());
+    hasher.update(&(bytes.len() as u64).to_le_bytes());
+    hasher.update(bytes);
+}
+
+/// Reads the files at or below `path`, keyed by their path relative to `root`.
+pub(super) fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
+    let included = |entry: &walkdir::DirEntry| entry.depth() == 0 || !is_ignored(&entry.file_name().to_string_lossy());
+    let mut files = Tree::new();
+    // Unlike a submission, a course is trusted, and is often assembled from links.
+    for entry in WalkDir::new(path).follow_links(true).into_iter().filter_entry(included) {
+        let entry = entry.map_err(io::Error::from)?;
+        if !entry.file_type().is_file() {
+            continue;
+        }
+        if fs_err::metadata(entry.path())?.len() > MAX_FILE_BYTES {
+            return Err(CourseError::TooLarge(entry.into_path()));
+        }
+        let name = entry.path().strip_prefix(root).unwrap_or(entry.path());
+        files.insert(name.to_string_lossy().into_owned(), fs_err::read(entry.path())?.into());
+    }
+    Ok(files)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn prose_and_mutants_do_not_change_the_exercise_key() {
+        let mut course = Course::new(Tree::new(), Origin::Embedded);
+        let mut key_with = |path: &str| {
+            course.files.insert(path.to_owned(), Cow::Borrowed(b"text"));
+            crate::course::catalog::exercise_key(&course, &"ex00".parse().unwrap())
+        };
+        let first = key_with("Cargo.lock");
+        assert_eq!(key_with("exercises/ex00/statement.md"), first);
+        assert_eq!(key_with("exercises/ex00/mutants.toml"), first);
+        let second = key_with("exercises/ex00/judge/order.rs");
+        assert_ne!(second, first);
+        assert_ne!(key_with("reference/ex00/src/lib.rs"), second);
+    }
+
+    #[test]
+    fn the_program_embeds_the_course_without_samples() {
+        let checkout = Course::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("..")).unwrap();
+        assert_eq!(Course::embedded().digest(PARTS), checkout.digest(PARTS));
+        assert!(!Course::embedded().has_samples());
+    }
+}
