@@ -33,7 +33,7 @@ fn main() -> io::Result<()> {
 /// Hashes the grader's sources. The hash only tells builds apart, so it need not be cryptographic.
 fn own_sources(manifest: &Path) -> io::Result<u64> {
     let mut files = Vec::new();
-    for part in ["src", "Cargo.toml", "build.rs"] {
+    for part in ["src", "sandbox/src", "Cargo.toml", "build.rs"] {
         println!("cargo:rerun-if-changed={}", manifest.join(part).display());
         collect(&manifest.join(part), &mut files)?;
     }

@@ -8,9 +8,9 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use crate::build::kit::KitError;
 use crate::examine::ExamineError;
-use crate::host::sandbox::{LayerName, SandboxMode};
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
+use sandbox::{LayerName, SandboxMode};
 
 mod catalogue;
 mod doctor;

@@ -8,7 +8,6 @@ use crate::build::rustc::BuildError;
 use crate::course::Course;
 use crate::course::catalog::Package;
 use crate::host::job_slots::JobSlots;
-use crate::host::sandbox::{LayerState, Sandbox, SandboxError};
 use crate::host::toolchain::Toolchain;
 use crate::host::workdir::Workdir;
 use crate::model::exercise::Network;
@@ -19,6 +18,7 @@ use crate::run::JudgeError;
 use crate::run::result_cache::{Key, ResultCache};
 use crate::submission::load::Sources;
 use crate::submission::policy::{self, Admission};
+use sandbox::{LayerState, Sandbox, SandboxError};
 
 mod assembly;
 mod exam;

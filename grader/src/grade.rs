@@ -11,7 +11,6 @@ use jiff::Timestamp;
 
 use crate::course::catalog::{Catalog, Package};
 use crate::examine::{ExamineError, Examiner, Scope};
-use crate::host::sandbox::LayerState;
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
 use crate::model::result::{ExerciseResult, Session};
@@ -21,6 +20,7 @@ use crate::progress::Event;
 use crate::run::result_cache::ResultCache;
 use crate::score;
 use crate::submission::load::{Intake, Submission};
+use sandbox::LayerState;
 
 /// Grades submissions of a course.
 pub struct Grader<'a> {

@@ -14,13 +14,13 @@ use moulinette::course::Course;
 use moulinette::course::catalog::{Catalog, Package};
 use moulinette::examine::{Examiner, Scope};
 use moulinette::host::job_slots::JobSlots;
-use moulinette::host::sandbox::{ProcessSandbox, SandboxMode};
 use moulinette::host::toolchain::Toolchain;
 use moulinette::model::ids::{CheckKind, ExerciseId};
 use moulinette::model::run_results::RunResults;
 use moulinette::model::verdict::Verdict;
 use moulinette::progress::Silent;
 use moulinette::submission::load::{self, Intake, IntakeLimits, Submission};
+use sandbox::{ProcessSandbox, SandboxMode};
 
 use crate::Result;
 use crate::clock::{self, Used};

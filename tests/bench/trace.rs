@@ -3,7 +3,7 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use moulinette::host::sandbox::{Job, Launcher, Layer, Outcome, Profile, Sandbox, SandboxError};
+use sandbox::{Job, Launcher, Layer, Outcome, Profile, Sandbox, SandboxError};
 use serde::{Deserialize, Serialize};
 
 /// Runs jobs in another sandbox and adds up what they took.

@@ -13,13 +13,13 @@ use moulinette::course::catalog::{Catalog, Package};
 use moulinette::examine::{Examiner, Scope};
 use moulinette::host::cache;
 use moulinette::host::job_slots::JobSlots;
-use moulinette::host::sandbox::{ProcessSandbox, SandboxMode};
 use moulinette::host::toolchain::Toolchain;
 use moulinette::model::ids::CheckKind;
 use moulinette::model::run_results::{CheckRecord, RunResults};
 use moulinette::model::verdict::Verdict;
 use moulinette::progress::Silent;
 use moulinette::submission::load::Sources;
+use sandbox::{ProcessSandbox, SandboxMode};
 
 use self::items::{Files, Lack, Way};
 use self::mentions::Mentions;

@@ -16,7 +16,6 @@ use crate::build::diagnostics::{self, Message};
 use crate::build::kit::ExerciseKit;
 use crate::build::partial::{Editor, Loss, Progress};
 use crate::build::scaffold::Scaffold;
-use crate::host::sandbox::{Job, Outcome, Profile, Sandbox, SandboxError, Termination};
 use crate::host::toolchain::Toolchain;
 use crate::host::workdir::take_over;
 use crate::model::exercise::{Exercise, Optimised};
@@ -25,6 +24,7 @@ use crate::model::limits::Limits;
 use crate::model::run_results::CompileError;
 use crate::model::verdict::Finding;
 use crate::submission::policy::Admitted;
+use sandbox::{Job, Outcome, Profile, Sandbox, SandboxError, Termination};
 
 /// Rounds of editing before everything that is left is taken out. Tried: two or three are enough for one missing item.
 const ROUNDS: usize = 12;

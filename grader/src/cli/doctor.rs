@@ -2,7 +2,7 @@
 
 use super::{CliError, Common, Exit, output, session};
 use crate::build::kit;
-use crate::host::sandbox::{Sandbox, SandboxMode};
+use sandbox::{Sandbox, SandboxMode};
 
 /// The oldest toolchain that builds the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");

@@ -5,8 +5,8 @@ use std::fs;
 use clap::Subcommand;
 
 use super::{CliError, Common, Exit, output, progress, session};
-use crate::host::sandbox::SandboxMode;
 use crate::model::ids::ExerciseId;
+use sandbox::SandboxMode;
 
 /// What to do with the kit.
 #[derive(Debug, Subcommand)]

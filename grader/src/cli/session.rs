@@ -10,9 +10,9 @@ use crate::course::Course;
 use crate::course::catalog::Catalog;
 use crate::host::cache;
 use crate::host::job_slots::JobSlots;
-use crate::host::sandbox::{ProcessSandbox, SandboxMode};
 use crate::host::toolchain::Toolchain;
 use crate::model::ids::ExerciseId;
+use sandbox::{ProcessSandbox, SandboxMode};
 
 /// The course of this call.
 pub(super) fn course(common: &Common) -> Result<Course, CliError> {

@@ -4,11 +4,11 @@ use clap::Args;
 
 use super::{CliError, Common, Exit, output, progress, session};
 use crate::examine::Examiner;
-use crate::host::sandbox::SandboxMode;
 use crate::model::ids::ExerciseId;
 use crate::run::result_cache::ResultCache;
 use crate::verify;
 use crate::verify::concepts::Coverage;
+use sandbox::SandboxMode;
 
 /// The arguments of `moulinette verify`.
 #[derive(Debug, Args)]

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access, geteuid};
+pub use sandbox::closed_to_others;
 use tempfile::NamedTempFile;
 
 /// The cache of a grader that runs as root: jobs run as other users, who must reach the compiled crates in it.
@@ -109,15 +110,6 @@ pub fn lock(path: &Path) -> io::Result<File> {
     let file = File::options().create(true).truncate(false).write(true).open(path)?;
     file.lock()?;
     Ok(file)
-}
-
-/// The first part of a path, from the path itself up to the root, that is closed to other users: a directory that they cannot
-/// enter, or a file that they cannot execute. None if they can reach it.
-pub fn closed_to_others(path: &Path) -> Option<PathBuf> {
-    let open = |part: &&Path| fs::metadata(part).is_ok_and(|metadata| metadata.permissions().mode() & 0o001 != 0);
-    path.ancestors()
-        .find(|part| !part.as_os_str().is_empty() && !open(part))
-        .map(Path::to_owned)
 }
 
 #[cfg(test)]

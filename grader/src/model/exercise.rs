@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+pub use sandbox::Network;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -59,17 +60,6 @@ pub enum Optimised {
     Always,
     /// Nowhere, not even for budgets: where it takes longer than all the rest.
     Never,
-}
-
-/// What network an exercise has.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum Network {
-    /// None.
-    #[default]
-    None,
-    /// The machine's own addresses.
-    Loopback,
 }
 
 /// A module that the policy refuses unless the exercise allows it.

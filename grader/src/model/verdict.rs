@@ -2,22 +2,9 @@
 
 use std::fmt;
 
+pub use sandbox::Resource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-/// What a process may run out of.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Resource {
-    /// Memory.
-    Memory,
-    /// Bytes printed.
-    Output,
-    /// Processes and threads.
-    Processes,
-    /// Bytes on disk.
-    Disk,
-}
 
 /// The outcome of one check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]

@@ -5,7 +5,6 @@ use std::path::Path;
 use judge::wire::{self, Bound, Event, Request};
 
 use crate::build::rustc::Program;
-use crate::host::sandbox::{Job, Profile, Sandbox};
 use crate::model::exercise::{Budget, BudgetUnit, Network};
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::limits::Limits;
@@ -13,6 +12,7 @@ use crate::model::run_results::{CheckRecord, Measurement};
 use crate::model::verdict::Verdict;
 use crate::run::checks::{patience, record};
 use crate::run::judging::{self, JudgeError};
+use sandbox::{Job, Profile, Sandbox};
 
 /// Where and against what the budgets of an exercise are measured.
 pub struct Measuring<'a> {

@@ -10,13 +10,13 @@ use runner::wire::{self, Hello, SpecOutcome, SpecReply};
 
 use crate::build::kit::ExerciseKit;
 use crate::build::rustc::Program;
-use crate::host::sandbox::{Job, Outcome, Profile, Sandbox, SandboxError, Termination};
 use crate::model::exercise::Network;
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::limits::Limits;
 use crate::model::run_results::CheckRecord;
 use crate::model::verdict::{Resource, Verdict};
 use crate::run::judging::{self, JudgeError};
+use sandbox::{Job, Outcome, Profile, Sandbox, SandboxError, Termination};
 
 /// A longer answer of a public check is nonsense.
 const LONGEST_REPLY: u32 = 64 << 10;
@@ -173,7 +173,9 @@ fn judge_spec(outcome: &Outcome, nonce: u64) -> (Verdict, String, Option<Resourc
                 SpecOutcome::Unavailable(message) => (Verdict::NotCompiled, bounded(&message), None),
             }
         }
-        (Termination::TimedOut(_), _) => (Verdict::TimedOut, format!("the test {}", outcome.ending), None),
+        (Termination::TimedOut(_) | Termination::Stalled, _) => {
+            (Verdict::TimedOut, format!("the test {}", outcome.ending), None)
+        }
         (Termination::Exhausted(resource), _) => (
             Verdict::Exhausted,
             format!("the test {}", outcome.ending),
@@ -263,7 +265,7 @@ mod tests {
 
     #[test]
     fn silence_after_a_reply_is_no_pass() {
-        let clock = crate::host::sandbox::Clock::Wall;
+        let clock = sandbox::Clock::Wall;
         let late = verdict(Termination::TimedOut(clock), said(NONCE, SpecOutcome::Passed));
         assert_eq!(late, Verdict::TimedOut);
     }

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use judge::wire::{self, Event, Request};
 
-use crate::host::sandbox::{Job, Launcher, Profile, Sandbox, SandboxError};
 use crate::model::limits::Limits;
 use crate::model::run_results::{Counterexample, StoryLine};
 use crate::model::verdict::{Resource, Verdict};
+use sandbox::{Job, Launcher, Profile, Sandbox, SandboxError};
 
 /// What a judge program says is bounded; a course's judges stay far below.
 const OUTPUT: u64 = 64 << 20;

@@ -6,7 +6,6 @@ use std::sync::{Arc, Mutex};
 
 use moulinette::build::kit::{ExerciseKit, Library};
 use moulinette::build::rustc::Program;
-use moulinette::host::sandbox::{Outcome, ScriptedSandbox, Termination};
 use moulinette::model::exercise::Network;
 use moulinette::model::limits::Limits;
 use moulinette::model::run_results::CheckRecord;
@@ -15,6 +14,7 @@ use moulinette::run::JudgeError;
 use moulinette::run::checks::Checking;
 use proptest::prelude::*;
 use runner::wire::{self, Answer, Hello, Reply, SpecReply, WorkReply};
+use sandbox::{Outcome, ScriptedSandbox, Termination};
 
 use super::{cases, damaged};
 

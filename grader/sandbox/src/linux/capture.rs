@@ -1,0 +1,72 @@
+//! Stores a job's output within its output limit.
+
+use crate::config::Profile;
+use crate::job::Job;
+
+/// The end of standard error survives truncation, because it says why a program aborted.
+const TAIL_BYTES: usize = 1024;
+
+/// An output stream of a job.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Stream {
+    Stdout,
+    Stderr,
+    Channel,
+}
+
+/// The output so far. Standard output and error share the limit; the channel is counted apart.
+#[derive(Default)]
+pub(super) struct Capture {
+    stdout: Vec<u8>,
+    stderr: Vec<u8>,
+    stderr_tail: Vec<u8>,
+    channel: Vec<u8>,
+    limit: usize,
+    /// A compiler's or a judge's output is parsed, so it must be complete.
+    needs_all_output: bool,
+    /// Whether any bytes were dropped.
+    pub truncated: bool,
+    /// Whether bytes that the caller needs were dropped, which ends the job.
+    pub overflow: bool,
+}
+
+impl Capture {
+    pub fn new(job: &Job) -> Self {
+        Self {
+            limit: usize::try_from(job.limits.output).unwrap_or(usize::MAX),
+            needs_all_output: job.profile != Profile::Run,
+            ..Self::default()
+        }
+    }
+
+    /// Appends as many of `bytes` as fit.
+    pub fn push(&mut self, stream: Stream, bytes: &[u8]) {
+        let printed = self.stdout.len() + self.stderr.len();
+        let (used, buffer) = match stream {
+            Stream::Stdout => (printed, &mut self.stdout),
+            Stream::Stderr => (printed, &mut self.stderr),
+            Stream::Channel => (self.channel.len(), &mut self.channel),
+        };
+        let (kept, surplus) = bytes.split_at(bytes.len().min(self.limit - used));
+        buffer.extend_from_slice(kept);
+        if surplus.is_empty() {
+            return;
+        }
+        self.truncated = true;
+        if self.needs_all_output || stream == Stream::Channel {
+            self.overflow = true;
+        } else if stream == Stream::Stderr {
+            self.stderr_tail.extend_from_slice(surplus);
+            let excess = self.stderr_tail.len().saturating_sub(TAIL_BYTES.min(self.limit));
+            self.stderr_tail.drain(..excess);
+        }
+    }
+
+    /// Returns standard output, standard error and the channel's output.
+    pub fn finish(mut self) -> [Vec<u8>; 3] {
+        self.stderr.truncate(self.limit - self.stderr_tail.len());
+        self.stderr.append(&mut self.stderr_tail);
+        self.stdout.truncate(self.limit - self.stderr.len());
+        [self.stdout, self.stderr, self.channel]
+    }
+}

@@ -1,0 +1,112 @@
+//! What an end means: from signals, clocks and last message to an [`Termination`].
+
+use std::time::Duration;
+
+use nix::libc;
+
+use super::protocol::End;
+use crate::{Clock, Limits, Resource, Termination};
+
+/// What programs say when they cannot have more memory. Said and then died of it, that is; saying it alone changes nothing.
+const OUT_OF_MEMORY: &[&[u8]] = &[
+    b"memory allocation of ",
+    b"LLVM ERROR: out of memory",
+    b"std::bad_alloc",
+    b"out of memory",
+];
+/// What a Rust program says when it cannot have another thread and nobody handles that.
+const OUT_OF_TASKS: &[u8] = b"failed to spawn thread: Os { code: 11";
+
+/// The termination of a program that a supervisor saw end like this.
+pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u8]) -> Termination {
+    match end {
+        End::Exited(101) if contains(stderr, OUT_OF_TASKS) => Termination::Exhausted(Resource::Processes),
+        End::Exited(status) => Termination::Exited(*status),
+        End::Signalled(libc::SIGXCPU) | End::Cpu => Termination::TimedOut(Clock::Cpu),
+        End::Signalled(libc::SIGXFSZ) => Termination::Exhausted(Resource::Disk),
+        End::Signalled(libc::SIGABRT) if OUT_OF_MEMORY.iter().any(|message| contains(stderr, message)) => {
+            Termination::Exhausted(Resource::Memory)
+        }
+        // The kernel's last word to a program that ignores SIGXCPU.
+        End::Signalled(libc::SIGKILL) if cpu >= limits.cpu => Termination::TimedOut(Clock::Cpu),
+        End::Signalled(signal) => Termination::Signalled(*signal),
+        End::Memory => Termination::Exhausted(Resource::Memory),
+        End::Wall => Termination::TimedOut(Clock::Wall),
+        End::Processes => Termination::Exhausted(Resource::Processes),
+        // The caller handles the other reasons for a stop: cancellation and too much output.
+        End::Stopped => Termination::Stalled,
+        End::Failed(_) => Termination::Signalled(libc::SIGKILL),
+    }
+}
+
+fn contains(text: &[u8], message: &[u8]) -> bool {
+    text.windows(message.len()).any(|window| window == message)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn of(end: End, cpu: u64, stderr: &str) -> Termination {
+        let limits = Limits {
+            cpu: Duration::from_secs(2),
+            ..Limits::compile()
+        };
+        termination(&end, Duration::from_secs(cpu), &limits, stderr.as_bytes())
+    }
+
+    #[test]
+    fn an_exit_is_an_exit_whatever_was_printed() {
+        assert_eq!(
+            of(End::Exited(0), 0, "memory allocation of 8 bytes failed"),
+            Termination::Exited(0)
+        );
+        assert_eq!(of(End::Exited(101), 0, "panicked"), Termination::Exited(101));
+    }
+
+    #[test]
+    fn an_abort_is_memory_only_after_the_words() {
+        assert_eq!(
+            of(End::Signalled(libc::SIGABRT), 0, "memory allocation of 8 bytes failed"),
+            Termination::Exhausted(Resource::Memory)
+        );
+        assert_eq!(
+            of(End::Signalled(libc::SIGABRT), 0, "stack overflow"),
+            Termination::Signalled(libc::SIGABRT)
+        );
+        assert_eq!(
+            of(End::Signalled(libc::SIGSEGV), 0, "memory allocation of"),
+            Termination::Signalled(libc::SIGSEGV)
+        );
+    }
+
+    #[test]
+    fn limits_show_as_signals() {
+        assert_eq!(
+            of(End::Signalled(libc::SIGXCPU), 2, ""),
+            Termination::TimedOut(Clock::Cpu)
+        );
+        assert_eq!(
+            of(End::Signalled(libc::SIGKILL), 3, ""),
+            Termination::TimedOut(Clock::Cpu)
+        );
+        assert_eq!(
+            of(End::Signalled(libc::SIGKILL), 1, ""),
+            Termination::Signalled(libc::SIGKILL)
+        );
+        assert_eq!(
+            of(End::Signalled(libc::SIGXFSZ), 0, ""),
+            Termination::Exhausted(Resource::Disk)
+        );
+    }
+
+    #[test]
+    fn a_refused_thread_is_a_matter_of_processes() {
+        let message =
+            "failed to spawn thread: Os { code: 11, kind: WouldBlock, message: \"Resource temporarily unavailable\" }";
+        assert_eq!(
+            of(End::Exited(101), 0, message),
+            Termination::Exhausted(Resource::Processes)
+        );
+    }
+}

@@ -1,0 +1,100 @@
+//! Starts the supervisor of one job and waits for it.
+
+use std::ffi::{CString, OsString};
+use std::io;
+use std::os::fd::AsFd;
+use std::os::unix::ffi::OsStrExt;
+use std::process::Command;
+use std::time::Duration;
+
+use nix::sys::signal::{Signal, kill};
+use nix::sys::wait::{WaitStatus, waitpid};
+use nix::unistd::Pid;
+
+use super::capture::Capture;
+use super::classify;
+use super::pipes::Pipes;
+use super::protocol::{LOCK, Report};
+use super::slots::Lease;
+use super::spawn::spawn;
+use crate::{Job, Outcome, Resource, Termination};
+
+/// The raw results of a supervisor that has exited.
+pub(super) struct Finished {
+    pub capture: Capture,
+    /// The report as JSON, or `None` if the supervisor was overdue and had to be killed.
+    pub report: Option<Vec<u8>>,
+    /// The supervisor's own exit status, for error messages.
+    pub status: String,
+}
+
+/// Runs the supervisor command `argv` and blocks until it has exited.
+pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> io::Result<Finished> {
+    // This runtime starts no threads, and works whether or not the caller has one of its own.
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let _context = runtime.enter();
+    let (pipes, supervisor) = start(job, argv, lease)?;
+    let received = runtime.block_on(pipes.communicate(job));
+    if !matches!(received, Ok((_, Some(_)))) {
+        // The supervisor is not reaped yet, so its process ID cannot have been reused.
+        let _ = kill(supervisor, Signal::SIGKILL);
+    }
+    let status = match waitpid(supervisor, None) {
+        Ok(WaitStatus::Exited(_, status)) => format!("status {status}"),
+        Ok(WaitStatus::Signaled(_, signal, _)) => format!("signal {signal}"),
+        Ok(other) => format!("{other:?}"),
+        Err(error) => error.to_string(),
+    };
+    let (capture, report) = received?;
+    Ok(Finished {
+        capture,
+        report,
+        status,
+    })
+}
+
+fn start(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> io::Result<(Pipes, Pid)> {
+    let (pipes, ends) = Pipes::open(job)?;
+    let mut inherited: Vec<_> = ends.iter().map(|(end, number)| (end.as_fd(), *number)).collect();
+    inherited.extend(lease.map(|lease| (lease.lock(), LOCK)));
+    let program = CString::new(argv[0].as_bytes())?;
+    Ok((
+        pipes,
+        spawn(&program, argv.iter().map(OsString::as_os_str), &inherited)?,
+    ))
+}
+
+/// Returns the job's program and arguments, for the log.
+pub(super) fn command_line(job: &Job) -> Command {
+    let mut command = Command::new(&job.program);
+    command.args(&job.args);
+    command
+}
+
+/// Combines the report with the output. `elapsed` is used if the supervisor measured no time.
+pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Duration) -> Outcome {
+    let (overflow, truncated) = (capture.overflow, capture.truncated);
+    let [stdout, stderr, channel] = capture.finish();
+    let cpu = Duration::from_nanos(report.cpu);
+    let wall = if report.wall == 0 {
+        elapsed
+    } else {
+        Duration::from_nanos(report.wall)
+    };
+    let ending = if overflow {
+        Termination::Exhausted(Resource::Output)
+    } else {
+        classify::termination(&report.end, cpu, &job.limits, &stderr)
+    };
+    tracing::debug!(?cpu, ?wall, truncated, "{} {ending}", job.program.display());
+    Outcome {
+        ending,
+        stdout,
+        stderr,
+        truncated,
+        cpu,
+        wall,
+        max_rss: report.max_rss,
+        channel,
+    }
+}
