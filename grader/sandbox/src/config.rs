@@ -1,4 +1,4 @@
-//! What a process may use. Every child has limits; there is no default of "unlimited".
+//! Limits and settings of a job. Every job has limits; there is no unlimited default.
 
 use std::time::Duration;
 
@@ -8,22 +8,24 @@ use serde::{Deserialize, Serialize};
 /// The resources of one child process and its descendants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {
-    /// Cpu time: the limit that counts.
+    /// CPU time. Unlike wall-clock time, it does not depend on the host's load.
     pub cpu: Duration,
-    /// Wall time: three to five times the cpu time, for processes that sleep or deadlock.
+    /// Wall-clock time, for processes that sleep. Usually three to five times the CPU time.
     pub wall: Duration,
-    /// Memory, bytes.
+    /// Memory, in bytes.
     pub memory: u64,
-    /// Bytes printed on standard output and error together.
+    /// Bytes of standard output and standard error that are kept, in total. The surplus of a
+    /// [`Profile::Run`] job is dropped; any other job is killed. A job that writes more than this
+    /// to its channel is also killed.
     pub output: u64,
-    /// Bytes of one written file.
+    /// The largest size of one file, in bytes.
     pub file_size: u64,
-    /// Processes and threads at once.
+    /// The number of processes and threads that may exist at once.
     pub tasks: u64,
 }
 
 impl Limits {
-    /// For one call of the compiler or linker.
+    /// Returns the limits for one compiler or linker run.
     pub fn compile() -> Self {
         Self {
             cpu: Duration::from_secs(60),
@@ -35,7 +37,7 @@ impl Limits {
         }
     }
 
-    /// For programs of ours: they end by themselves, and these limits only keep a mistake of ours from staying for ever.
+    /// Returns the limits for judges. They are generous, and only stop a judge that has a bug.
     pub fn trusted() -> Self {
         Self {
             cpu: Duration::from_secs(900),
@@ -48,7 +50,7 @@ impl Limits {
     }
 }
 
-/// What a process may run out of.
+/// A resource that a process can exhaust.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Resource {
@@ -62,18 +64,18 @@ pub enum Resource {
     Disk,
 }
 
-/// What network an exercise has.
+/// The network access of a program.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Network {
-    /// None.
+    /// No network.
     #[default]
     None,
-    /// The machine's own addresses.
+    /// The loopback addresses, `127.0.0.1` and `::1`.
     Loopback,
 }
 
-/// What kind of program a job runs, hence how it is confined.
+/// The kind of program that a job runs, which decides how it is isolated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Profile {
@@ -81,18 +83,18 @@ pub enum Profile {
     Compile,
     /// A program made from a submission.
     Run,
-    /// A program of ours, a judge: supervised and limited in time and output, not confined. What it launches is supervised with
-    /// it: the clocks count both, and both are gone when it ends.
+    /// A judge. It is supervised and limited in time and output, but not isolated. The runners that
+    /// it launches count towards its time and are killed when it ends.
     Trusted,
 }
 
-/// How much confinement is asked for.
+/// The requested level of isolation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum SandboxMode {
     /// Every layer that the host has.
     #[default]
     Auto,
-    /// The same, or no grading at all where memory, processes, network or files would not be isolated.
+    /// Like `Auto`, but fails unless memory, processes, network and files are all isolated.
     Strict,
     /// Supervision, time and output limits only.
     Off,

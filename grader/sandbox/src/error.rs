@@ -3,12 +3,12 @@
 use std::io;
 use std::path::PathBuf;
 
-/// Why a job could not be run: our fault or the machine's, never the submission's.
+/// A job could not be run, through a fault of the grader or the host.
 #[derive(Debug, thiserror::Error)]
 pub enum SandboxError {
-    /// `strict` was asked for and the host lacks something.
+    /// The host does not meet the requirements of strict mode.
     #[error(
-        "this host cannot confine submissions as `--sandbox strict` demands: {0}. `--sandbox auto` grades with what it has; `moulinette doctor` lists that"
+        "this host does not meet the requirements of `--sandbox strict`: {0}. Use `--sandbox auto` to grade with the available layers, which `moulinette doctor` lists"
     )]
     BelowStrict(String),
     /// Strict mode was combined with the host's loopback.
@@ -18,52 +18,52 @@ pub enum SandboxError {
     StrictHostLoopback,
     /// A path that the job's user cannot reach.
     #[error(
-        "`{path}` cannot be reached by the user that submissions run as ({blocked}); move it, or make that directory traversable"
+        "the sandbox user cannot access `{path}` because of the permissions of `{blocked}`; run `chmod o+rX` on it, or use another location"
     )]
     Unreachable {
-        /// What the job needs.
+        /// The path that the job needs.
         path: PathBuf,
-        /// Where the way to it ends.
+        /// The part of the path whose permissions deny access.
         blocked: PathBuf,
     },
     /// Every slot for jobs is in use.
-    #[error("all {count} slots for confined jobs are in use; look for other graders: they hold the locks in `{}`", .directory.display())]
+    #[error("all {count} sandbox slots are in use; wait for the other graders, which hold the locks in `{}`", .directory.display())]
     NoSlot {
-        /// How many there are.
+        /// The number of slots.
         count: u32,
-        /// Where they are handed out.
+        /// The directory of the lock files.
         directory: PathBuf,
     },
-    /// The child could not be set up in the new process.
-    #[error("cannot confine `{}`: {message}", .program.display())]
+    /// The sandbox child could not isolate itself or start the program.
+    #[error("cannot start `{}` in the sandbox: {message}", .program.display())]
     Setup {
-        /// What was to run.
+        /// The job's program.
         program: PathBuf,
-        /// What the child said.
+        /// The child's error message.
         message: String,
     },
     /// The supervising process disappeared.
     #[error("the process that supervised `{}` ended without a report: {status}", .program.display())]
     Lost {
-        /// What was running.
+        /// The job's program.
         program: PathBuf,
-        /// How the supervisor ended.
+        /// The supervisor's exit status.
         status: String,
     },
-    /// The grader was told to stop, and the job with it.
+    /// The job was cancelled.
     #[error("interrupted")]
     Interrupted,
-    /// The operating system refused.
+    /// A system call failed.
     #[error("cannot {action}: {source}")]
     System {
-        /// What was tried.
+        /// The attempted action, as a verb phrase.
         action: String,
-        /// Why it failed.
+        /// The underlying error.
         source: io::Error,
     },
 }
 
-/// Names what was tried when the operating system refuses.
+/// Returns a function that wraps an I/O error in [`SandboxError::System`].
 pub(crate) fn system<E: Into<io::Error>>(action: impl Into<String>) -> impl FnOnce(E) -> SandboxError {
     let action = action.into();
     move |error| SandboxError::System {
@@ -72,7 +72,7 @@ pub(crate) fn system<E: Into<io::Error>>(action: impl Into<String>) -> impl FnOn
     }
 }
 
-/// Names the step that failed in an error.
+/// Returns a function that prefixes an I/O error with the name of the failed step.
 pub(crate) fn step<E: Into<io::Error>>(name: &str) -> impl FnOnce(E) -> io::Error {
     move |error| {
         let error = error.into();

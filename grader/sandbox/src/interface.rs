@@ -10,27 +10,39 @@ use crate::job::Job;
 use crate::layer::Layer;
 use crate::outcome::Outcome;
 
-/// Runs jobs. There are two implementations: processes, and a script for tests.
+/// Runs jobs.
 pub trait Sandbox: Send + Sync {
-    /// Runs a job to its end. When this returns, no process of the job is alive.
+    /// Runs a job and blocks until all of its processes have ended.
+    ///
+    /// Call this from a plain thread or a tokio blocking thread, not from async code.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the job is cancelled or the host cannot run it.
     fn run(&self, job: &Job) -> Result<Outcome, SandboxError>;
 
-    /// A command line that starts a job's program under the same limits, for a judge that talks to it step by step.
+    /// Returns a command line with which a judge can start the job's program itself.
     ///
-    /// The job's `stdin` and `channel` are not used. Whoever runs the command gives it the script channel as standard input and
-    /// output: the program finds them on descriptors 3 and 4, `/dev/null` on 0 and 1, and standard error as it was given. The
-    /// program replaces the launched process, so that its process id is the launched one, and leads a process group of its own.
-    /// It is killed when the *thread* that started it ends: start it from a thread that outlives it.
+    /// The job's `stdin`, `channel`, `cancel` and `watchdog` are ignored. The command's standard
+    /// input and output become the program's descriptors 3 and 4. Descriptors 0 and 1 are
+    /// `/dev/null`, and standard error is inherited. The program keeps the command's process ID and
+    /// leads its own process group.
+    ///
+    /// The program is killed when the *thread* that spawned it ends.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no slot is free or the job's user cannot access the job's files.
     fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError>;
 
-    /// What confines the jobs of this sandbox.
+    /// Returns the state of each isolation layer.
     fn layers(&self) -> &[Layer];
 
-    /// Whether a job can have a loopback that is its own. Without that, one that talks to itself could talk to the machine.
+    /// Returns whether jobs that need a loopback network may be run.
     fn has_loopback(&self) -> bool;
 }
 
-/// A command line that starts a runner, and what must be held while it may be used.
+/// A command line that starts a runner. It reserves the runner's user ID until it is dropped.
 #[derive(Debug)]
 #[must_use = "dropping it ends the processes that it started"]
 pub struct Launcher {
@@ -40,7 +52,7 @@ pub struct Launcher {
 }
 
 impl Launcher {
-    /// A command line that needs nothing held.
+    /// Wraps a command line that reserves nothing.
     pub fn new(argv: Vec<OsString>) -> Self {
         Self::guarded(argv, None, ())
     }
@@ -53,12 +65,12 @@ impl Launcher {
         }
     }
 
-    /// The program and its arguments.
+    /// Returns the program and its arguments.
     pub fn argv(&self) -> &[OsString] {
         &self.argv
     }
 
-    /// The user that the runner runs as, if it is not the grader's.
+    /// Returns the runner's user ID, if it differs from the grader's.
     pub fn uid(&self) -> Option<u32> {
         self.uid
     }

@@ -15,25 +15,26 @@ use crate::config::{Limits, Network, Profile};
 pub struct Job {
     /// The program, an absolute path.
     pub program: PathBuf,
-    /// Its arguments.
+    /// The program's arguments.
     pub args: Vec<OsString>,
-    /// Its working directory, home and temporary directory: the one allowed that belongs to it. Must exist. A job may find
-    /// there what earlier jobs of the same directory left; two jobs must not share a directory at the same time.
+    /// The working, home and temporary directory, and the only writable one. It must exist. Jobs
+    /// may reuse a directory, but must not share one at the same time.
     pub dir: PathBuf,
-    /// Its whole environment, but for `HOME` and `TMPDIR`, which are `dir` unless given here.
+    /// The whole environment. `HOME` and `TMPDIR` default to `dir`.
     pub env: Vec<(OsString, OsString)>,
-    /// What it may use.
+    /// The resource limits.
     pub limits: Limits,
-    /// What kind of program it is.
+    /// The kind of program.
     pub profile: Profile,
-    /// What it may read besides itself and the system's libraries: files, and directories with all that is below. A compile job may
-    /// also use the system's linker.
+    /// Readable files and directory trees, besides the program and the system libraries. A compile
+    /// job may also use the system linker.
     pub reads: Vec<PathBuf>,
-    /// What network it has, where the sandbox can give one.
+    /// The network access.
     pub network: Network,
-    /// What it reads from standard input.
+    /// The contents of standard input.
     pub stdin: Vec<u8>,
-    /// What it reads from descriptor 3; what it writes to descriptor 4 is in the outcome. Without it, both are closed.
+    /// The input on descriptor 3. Output on descriptor 4 is returned in the outcome. With `None`,
+    /// both descriptors are closed.
     pub channel: Option<Vec<u8>>,
     /// Cancelling this token kills the job, and running it fails as interrupted.
     pub cancel: CancellationToken,
@@ -42,7 +43,7 @@ pub struct Job {
 }
 
 impl Job {
-    /// A job without arguments, environment or input.
+    /// Creates a job without arguments, environment or input.
     pub fn new(program: impl Into<PathBuf>, dir: impl Into<PathBuf>, limits: Limits, profile: Profile) -> Self {
         Self {
             program: program.into(),

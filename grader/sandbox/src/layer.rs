@@ -8,24 +8,24 @@ use serde::{Deserialize, Serialize};
 /// The layer that is listed as off when jobs may use the host's network.
 pub const PRIVATE_LOOPBACK: &str = "private-loopback";
 
-/// One layer of confinement.
+/// One isolation mechanism and its state.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Layer {
-    /// A short stable name, `rlimits`.
+    /// A short, stable name such as `rlimits`.
     pub name: String,
-    /// Whether it is in force.
+    /// Whether the layer is applied.
     pub state: LayerState,
 }
 
-/// Whether a layer is in force.
+/// Whether a layer is applied to jobs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum LayerState {
-    /// In force.
+    /// Applied.
     Active,
     /// Switched off by the caller.
     Off,
-    /// This host does not have it; why.
+    /// Not supported by this host, for the given reason.
     Unavailable(String),
 }
 
@@ -39,23 +39,23 @@ impl fmt::Display for LayerState {
     }
 }
 
-/// A layer that a host may lack, and that can be left out to see what is left.
+/// A layer that a host may lack, and that tests can disable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
 pub enum LayerName {
-    /// A user of its own for each job.
+    /// A separate user ID for each job.
     User,
     /// Namespaces: mounts, network, shared memory, process ids.
     Namespaces,
     /// Landlock: files, TCP, signals.
     Landlock,
-    /// The filter of system calls.
+    /// The system call filter.
     Seccomp,
     /// A control group for memory and processes.
     Cgroup,
 }
 
 impl LayerName {
-    /// As scorecards write it.
+    /// Returns the name used in scorecards.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::User => "user",
@@ -67,5 +67,5 @@ impl LayerName {
     }
 }
 
-/// Layers that are left out although the host has them: for tests of what the others hold.
+/// Layers to disable, to simulate a host that lacks them.
 pub type Without = std::collections::BTreeSet<LayerName>;

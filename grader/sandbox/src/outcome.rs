@@ -5,44 +5,44 @@ use std::time::Duration;
 
 use crate::config::Resource;
 
-/// How a job ended and what it said.
+/// The termination, output and resource usage of a job.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome {
-    /// How it ended.
+    /// The reason why the job ended.
     pub ending: Termination,
-    /// What it printed on standard output, cut at the limit.
+    /// Standard output, truncated to the output limit.
     pub stdout: Vec<u8>,
-    /// What it printed on standard error, cut at the limit.
+    /// Standard error, truncated to the output limit. A submission's last KiB is always kept.
     pub stderr: Vec<u8>,
-    /// Whether output was cut.
+    /// Whether any output was dropped.
     pub truncated: bool,
     /// The cpu time of all its processes.
     pub cpu: Duration,
-    /// From start to end.
+    /// The wall-clock time.
     pub wall: Duration,
     /// The largest resident size of one of its processes, bytes.
     pub max_rss: u64,
-    /// What it wrote to descriptor 4.
+    /// The output on descriptor 4.
     pub channel: Vec<u8>,
 }
 
 /// How a job ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Termination {
-    /// By itself, with this status.
+    /// It exited with this status.
     Exited(i32),
-    /// By this signal.
+    /// It was killed by this signal.
     Signalled(i32),
-    /// It used up its time.
+    /// It exceeded a time limit.
     TimedOut(Clock),
-    /// It used up something else.
+    /// It exceeded another limit.
     Exhausted(Resource),
     /// The job's watchdog found that it could make no more progress.
     Stalled,
 }
 
 impl Termination {
-    /// Whether the program ended by itself and reported success.
+    /// Returns whether the program exited with status 0.
     pub fn success(self) -> bool {
         self == Self::Exited(0)
     }
@@ -69,6 +69,6 @@ impl fmt::Display for Termination {
 pub enum Clock {
     /// The cpu time of its processes.
     Cpu,
-    /// The time on the wall.
+    /// Wall-clock time.
     Wall,
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::{Job, Launcher, Layer, Outcome, Sandbox, SandboxError, Termination};
 
-/// What a scripted sandbox answers with.
+/// Computes the result of a job.
 type Script = dyn Fn(&Job) -> Result<Outcome, SandboxError> + Send + Sync;
 
 /// Answers every job from a closure, for tests of the stages.
@@ -15,7 +15,7 @@ pub struct ScriptedSandbox {
 }
 
 impl ScriptedSandbox {
-    /// A sandbox that answers with `script`.
+    /// Creates a sandbox that calls `script` for each job.
     pub fn new(script: impl Fn(&Job) -> Result<Outcome, SandboxError> + Send + Sync + 'static) -> Self {
         Self {
             script: Box::new(script),
@@ -51,7 +51,7 @@ impl Sandbox for ScriptedSandbox {
 }
 
 impl Outcome {
-    /// A job that ended so and said nothing: where scripts of tests start from.
+    /// Creates an outcome without output or resource usage, for tests.
     pub fn silent(ending: Termination) -> Self {
         Self {
             ending,

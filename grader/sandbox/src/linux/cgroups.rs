@@ -1,8 +1,8 @@
-//! Control groups: what all processes of a job may have together.
+//! Control groups, which limit the total memory and task count of a job.
 //!
-//! A grader has one group for each slot that it uses, for one job after the other: to create and remove one for each job would take
-//! longer than most jobs. They are removed with the grader's sandbox, whose process id and number are in their names; those of a grader
-//! that was killed are removed by the next one.
+//! Creating a group takes longer than most jobs, so each slot reuses one group. Groups are removed
+//! when the sandbox is dropped. Their names contain the grader's process ID, so that the next
+//! grader can remove those of a killed one.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -20,18 +20,19 @@ use nix::unistd::Pid;
 use super::group::Group;
 use crate::Limits;
 
-/// The directory of our groups.
+/// The name of the parent group.
 const NAME: &str = "moulinette";
-/// How often other graders may remove the directory of our groups while a group is made in it.
+/// Retries when other graders remove the parent group while a group is being created in it.
 const MAX_RETRIES: usize = 1000;
-/// Beyond a job's limit on memory, so that a single process meets its own limit first and can say so: a share, and bytes.
+/// Headroom above the memory limit, as a divisor and a number of bytes. A single process then
+/// reaches its rlimit first, and reports the failed allocation.
 const SLACK: (u64, u64) = (4, 32 << 20);
 
-/// Where the groups of this machine are.
+/// The control groups of one sandbox.
 #[derive(Debug)]
 pub(super) struct Cgroups {
     kind: Kind,
-    /// Which of the sandboxes of this process it belongs to: one that ends must not take the groups of another with it.
+    /// Distinguishes the sandboxes of one process, so that each removes only its own groups.
     number: u32,
     /// The slots whose groups this grader has used.
     used: Mutex<BTreeSet<u32>>,
@@ -40,14 +41,14 @@ pub(super) struct Cgroups {
 /// The two versions of control groups.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Kind {
-    /// One tree with all controllers; the directory of our groups.
+    /// Version 2: one hierarchy for all controllers. Holds the parent group's directory.
     Unified(PathBuf),
-    /// A tree for each controller.
+    /// Version 1: one hierarchy per controller.
     Separate { memory: PathBuf, pids: PathBuf },
 }
 
 impl Cgroups {
-    /// A group_path for groups that can be written, or why there is none. Removes what killed graders left.
+    /// Finds a writable hierarchy and removes stale groups. The error says why there is none.
     pub fn open() -> Result<Self, String> {
         let read = |file: &str| fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default();
         let (mounts, own) = (read("mountinfo"), read("cgroup"));
@@ -67,7 +68,7 @@ impl Cgroups {
         Ok(groups)
     }
 
-    /// The group of a slot.
+    /// Returns the group of a slot.
     pub fn group(&self, slot: u32) -> Group {
         let directories = self.directories(slot);
         let events = match self.kind {
@@ -91,7 +92,8 @@ impl Cgroups {
         let memory = limits.memory + limits.memory / SLACK.0 + SLACK.1;
         let directories = self.directories(slot);
         for directory in &directories {
-            // Other graders remove the parent when they end, perhaps several of them one after the other.
+            // Other graders remove the parent when they end, perhaps several of them one after the
+            // other.
             let mut made = self.make(directory);
             for _ in 0..MAX_RETRIES {
                 match &made {
@@ -119,7 +121,7 @@ impl Cgroups {
         set(last, "pids.max", limits.tasks)
     }
 
-    /// Makes a group, and the directory of our groups before it if need be.
+    /// Creates a group, and the parent group if it is missing.
     fn make(&self, directory: &Path) -> io::Result<()> {
         let root = directory.parent().unwrap_or(directory);
         if make_directory(root)? && matches!(self.kind, Kind::Unified(_)) {
@@ -140,8 +142,8 @@ impl Cgroups {
         }
     }
 
-    /// Removes the groups of graders that are gone. What still runs in them lost its supervisor and is ended; a group that does not
-    /// empty at once is left to the next grader.
+    /// Removes the groups of dead graders and kills their members. A group that does not empty at
+    /// once is left for the next grader.
     fn remove_stale(&self) {
         for root in self.roots() {
             let Ok(entries) = fs::read_dir(root) else { continue };
@@ -165,13 +167,13 @@ impl Cgroups {
             let _ = fs::remove_dir(directory);
         }
         for root in self.roots() {
-            // Others may have groups there.
+            // This fails, as it should, while other graders have groups there.
             let _ = fs::remove_dir(root);
         }
     }
 }
 
-/// Makes a directory; whether it was not there.
+/// Creates a directory. Returns false if it already existed.
 fn make_directory(path: &Path) -> io::Result<bool> {
     match fs::create_dir(path) {
         Ok(()) => Ok(true),
@@ -180,12 +182,12 @@ fn make_directory(path: &Path) -> io::Result<bool> {
     }
 }
 
-/// Whether no process has this number. One of another user still counts as there.
+/// Returns whether no process of any user has this ID.
 fn is_gone(process: i32) -> bool {
     kill(Pid::from_raw(process), None) == Err(Errno::ESRCH)
 }
 
-/// The mount points of control groups: their directory, its group_path in the tree, the type, the options.
+/// Parses `mountinfo` into the mount point, root, type and options of each cgroup mount.
 fn mounted(mounts: &str) -> impl Iterator<Item = (PathBuf, PathBuf, &str, &str)> {
     // Fields 4 and 5 are root and mount point; after a dash come type, source and options.
     mounts.lines().filter_map(|line| {
@@ -202,16 +204,16 @@ fn mounted(mounts: &str) -> impl Iterator<Item = (PathBuf, PathBuf, &str, &str)>
     })
 }
 
-/// Where in a mounted tree the group `own` is.
+/// Returns the directory of the group `own` in a mounted hierarchy.
 fn group_path(point: &Path, root: &Path, own: &str) -> PathBuf {
     match Path::new(own).strip_prefix(root) {
         Ok(below) => point.join(below),
-        // In a namespace of control groups paths begin there.
+        // In a cgroup namespace, paths are relative to the mount point.
         Err(_) => point.join(own.trim_start_matches('/')),
     }
 }
 
-/// Our directory in the tree of version 2, next to this process's own group or as near above it as can be written.
+/// Creates the version 2 parent group in the nearest writable ancestor of this process's group.
 fn unified(mounts: &str, own: &str) -> Result<Kind, String> {
     let (point, root, ..) = mounted(mounts)
         .find(|(_, _, kind, _)| *kind == "cgroup2")
@@ -228,7 +230,7 @@ fn unified(mounts: &str, own: &str) -> Result<Kind, String> {
     Err(reason)
 }
 
-/// Makes our directory below a group, with the controllers for those below it.
+/// Creates the parent group in `above` and enables the controllers for its children.
 fn delegate(above: &Path) -> io::Result<PathBuf> {
     let has = |file: &str| -> io::Result<bool> {
         let text = fs::read_to_string(above.join(file))?;
@@ -259,7 +261,7 @@ fn delegate(above: &Path) -> io::Result<PathBuf> {
     }
 }
 
-/// Our directories in the trees of version 1, below this process's own groups.
+/// Creates the version 1 parent groups below this process's own groups.
 fn separate(mounts: &str, own: &str) -> Result<Kind, String> {
     let find = |controller: &str| -> Result<PathBuf, String> {
         let lists = |list: &str| list.split(',').any(|name| name == controller);
@@ -300,7 +302,7 @@ mod tests {
 ";
 
     #[test]
-    fn mount_points_are_read_with_their_places_and_options() {
+    fn mountinfo_is_parsed() {
         let all: Vec<_> = mounted(MOUNTS).collect();
         assert_eq!(all.len(), 3);
         assert_eq!((all[0].2, all[0].3), ("cgroup", "rw,memory"));
@@ -314,7 +316,7 @@ mod tests {
         );
     }
 
-    /// A tree of version 2 as far as files go: the kernel's part in it is not there.
+    /// Imitates a version 2 hierarchy with ordinary files.
     fn tree(controllers: &str) -> tempfile::TempDir {
         let root = tempfile::tempdir().unwrap();
         for group in ["", "user.slice", "user.slice/session"] {
@@ -329,7 +331,7 @@ mod tests {
     #[test]
     fn the_nearest_group_that_can_be_written_is_taken() {
         let root = tree("cpu memory pids");
-        // Where processes are, controllers cannot be given on; here a directory stands in the way of the file.
+        // A group with members cannot delegate controllers. A directory simulates that error.
         let session = root.path().join("user.slice/session");
         fs::remove_file(session.join("cgroup.subtree_control")).unwrap();
         fs::create_dir(session.join("cgroup.subtree_control")).unwrap();
@@ -342,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tree_without_controllers_is_no_use() {
+    fn a_hierarchy_without_controllers_is_rejected() {
         let root = tree("cpu");
         let mounts = format!("41 31 0:38 / {} rw - cgroup2 cgroup2 rw\n", root.path().display());
         assert!(unified(&mounts, "0::/\n").unwrap_err().contains("no controllers"));

@@ -1,16 +1,19 @@
-//! What runs in `moulinette __sandbox <policy> <program> <arguments>`: the steps between a trusted process and an untrusted one.
+//! The sandbox child: the code that runs as `moulinette __sandbox POLICY PROGRAM ARGS...`.
 //!
 //! ```text
 //! grader ── supervise ── enter, then the program in the same process        (Sandbox::run)
 //! judge  ─────────────── enter, then the program in the same process        (Sandbox::launcher)
 //! ```
 //!
-//! *Enter* gives up everything that the program must not have, then becomes the program. *Supervise* starts *enter*, watches the
-//! clocks, and ends whatever the program left behind; it lives exactly as long as the job. It is a process of its own, with one
-//! thread, for four reasons: orphans of the job become its children, so it can find and reap every one of them; its children's
-//! resource usage is exactly the job's; the death of the grader reaches it as the end of a stream, so even a grader that is
-//! killed leaves nothing behind; and the program is tied to its liveness_pipe by the parent-death signal, which fires when the *thread*
-//! that started a process ends, so a thread that cannot end early must be the one that does it.
+//! *Enter* drops privileges and then executes the program. *Supervise* starts *enter*, enforces the
+//! time limits and kills any remaining processes. The supervisor is a separate, single-threaded
+//! process for four reasons:
+//!
+//! - It adopts the job's orphans, so it can find and reap all of them.
+//! - The resource usage of its children is exactly that of the job.
+//! - It sees the grader's death as end of file, and cleans up even after a SIGKILL.
+//! - The parent-death signal fires when the spawning *thread* ends, so that thread must live as
+//!   long as the job.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
@@ -38,7 +41,7 @@ pub fn run_if_child() -> Option<ExitCode> {
     (arguments.next()? == ARGUMENT).then(|| main(arguments))
 }
 
-/// Runs a step of the child; `arguments` are those after `__sandbox`. Returns only if there is nothing to become.
+/// Runs the stage that the policy names. `arguments` are those after `__sandbox`.
 fn main(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let Some(Ok(policy)) = arguments
         .next()

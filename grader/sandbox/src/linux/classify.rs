@@ -1,4 +1,4 @@
-//! What an end means: from signals, clocks and last message to an [`Termination`].
+//! Derives a [`Termination`] from the exit status, CPU time and standard error.
 
 use std::time::Duration;
 
@@ -7,17 +7,17 @@ use nix::libc;
 use super::protocol::End;
 use crate::{Clock, Limits, Resource, Termination};
 
-/// What programs say when they cannot have more memory. Said and then died of it, that is; saying it alone changes nothing.
+/// Messages of failed allocations. They count only if the program then aborts.
 const OUT_OF_MEMORY: &[&[u8]] = &[
     b"memory allocation of ",
     b"LLVM ERROR: out of memory",
     b"std::bad_alloc",
     b"out of memory",
 ];
-/// What a Rust program says when it cannot have another thread and nobody handles that.
+/// The panic message of a Rust program that cannot start another thread.
 const OUT_OF_TASKS: &[u8] = b"failed to spawn thread: Os { code: 11";
 
-/// The termination of a program that a supervisor saw end like this.
+/// Classifies the end that the supervisor reported.
 pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u8]) -> Termination {
     match end {
         End::Exited(101) if contains(stderr, OUT_OF_TASKS) => Termination::Exhausted(Resource::Processes),
@@ -27,7 +27,7 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
         End::Signalled(libc::SIGABRT) if OUT_OF_MEMORY.iter().any(|message| contains(stderr, message)) => {
             Termination::Exhausted(Resource::Memory)
         }
-        // The kernel's last word to a program that ignores SIGXCPU.
+        // The kernel sends SIGKILL to a program that ignores SIGXCPU.
         End::Signalled(libc::SIGKILL) if cpu >= limits.cpu => Termination::TimedOut(Clock::Cpu),
         End::Signalled(signal) => Termination::Signalled(*signal),
         End::Memory => Termination::Exhausted(Resource::Memory),
@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn an_abort_is_memory_only_after_the_words() {
+    fn an_abort_means_out_of_memory_only_with_the_message() {
         assert_eq!(
             of(End::Signalled(libc::SIGABRT), 0, "memory allocation of 8 bytes failed"),
             Termination::Exhausted(Resource::Memory)
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refused_thread_is_a_matter_of_processes() {
+    fn a_failed_thread_spawn_exhausts_the_task_limit() {
         let message =
             "failed to spawn thread: Os { code: 11, kind: WouldBlock, message: \"Resource temporarily unavailable\" }";
         assert_eq!(

@@ -1,4 +1,4 @@
-//! The control group of a job, as the child uses it: it has its limits already.
+//! A job's control group, whose limits the grader has already set.
 
 use std::ffi::OsString;
 use std::fs;
@@ -8,27 +8,28 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde::{Deserialize, Serialize};
 
-/// A control group; of version 1, one in each tree.
+/// The files of a control group. With version 1, it spans several hierarchies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Group {
-    /// The files with its processes.
+    /// The `cgroup.procs` file in each hierarchy.
     pub members: Vec<OsString>,
-    /// The file that counts what happened to them.
+    /// The file with the `oom_kill` counter.
     pub events: OsString,
 }
 
 impl Group {
-    /// Makes this process a member, and with it all that it starts.
+    /// Moves this process, and so its future children, into the group.
     pub fn join(&self) -> io::Result<()> {
         self.members.iter().try_for_each(|file| fs::write(file, "0"))
     }
 
-    /// Kills the members: those that a supervisor left which was killed.
+    /// Kills all members. There are some only if a supervisor was killed.
     pub fn kill(&self) {
         for file in &self.members {
             let members = fs::read_to_string(file).unwrap_or_default();
             for pid in members.lines().filter_map(|line| line.parse().ok()) {
-                // It may have ended by itself. Zero is a process of elsewhere, and no number to send a signal to.
+                // A process in another PID namespace is listed as 0, which would signal our own
+                // group.
                 if pid > 0 {
                     let _ = kill(Pid::from_raw(pid), Signal::SIGKILL);
                 }
@@ -36,7 +37,7 @@ impl Group {
         }
     }
 
-    /// How many processes of the group the kernel has killed for want of memory.
+    /// Returns the number of out-of-memory kills in the group.
     pub fn killed_for_memory(&self) -> u64 {
         let events = fs::read_to_string(&self.events).unwrap_or_default();
         let count = events.lines().find_map(|line| line.strip_prefix("oom_kill "));

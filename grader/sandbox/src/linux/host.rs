@@ -1,4 +1,4 @@
-//! What this host lets us do.
+//! Checks the capabilities and file permissions needed to run jobs as separate users.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -9,22 +9,24 @@ use nix::unistd::geteuid;
 use super::protocol::{FIRST_UID, UID_COUNT};
 use crate::error::{SandboxError, system};
 
-/// What it takes to give a job a user of its own: to change owners, to end that user's processes, and to become it.
+/// The required capabilities and their bit numbers.
 const NEEDED: [(&str, u32); 4] = [("CAP_CHOWN", 0), ("CAP_KILL", 5), ("CAP_SETGID", 6), ("CAP_SETUID", 7)];
 
-/// Whether jobs can be given users of their own; otherwise why not.
+/// Checks that jobs can run as separate users. The error says why not.
 pub(super) fn users() -> Result<(), String> {
     if !geteuid().is_root() {
-        return Err("only root can give jobs users of their own".to_owned());
+        return Err("separate users for jobs require root".to_owned());
     }
     let own = |file: &str| fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default();
     if let Some(name) = missing_capability(&own("status")) {
         return Err(format!("root lacks {name} here"));
     }
-    // In a user namespace only some numbers mean somebody.
+    // A user namespace may map only some IDs.
     for (map, what) in [("uid_map", "users"), ("gid_map", "groups")] {
         if !is_mapped(&own(map), FIRST_UID, 2 * UID_COUNT) {
-            return Err(format!("this container has no {what} from {FIRST_UID} on"));
+            return Err(format!(
+                "this container does not map the {what} starting at ID {FIRST_UID}"
+            ));
         }
     }
     if own("setgroups").trim() == "deny" {
@@ -44,7 +46,7 @@ fn missing_capability(status: &str) -> Option<&'static str> {
         .map(|(name, _)| *name)
 }
 
-/// Whether a map of a user namespace has `count` numbers from `first` on in one line.
+/// Returns whether one line of an ID map covers `count` IDs starting at `first`.
 fn is_mapped(map: &str, first: u32, count: u32) -> bool {
     map.lines().any(|line| {
         let numbers: Vec<u64> = line
@@ -70,8 +72,8 @@ pub(super) fn reachable(path: &Path) -> Result<(), SandboxError> {
     }
 }
 
-/// The first part of a path, from the path itself up to the root, that is closed to other users: a directory that they cannot
-/// enter, or a file that they cannot execute. None if they can reach it.
+/// Returns the nearest ancestor of `path`, itself included, that other users cannot enter or
+/// execute.
 pub fn closed_to_others(path: &Path) -> Option<PathBuf> {
     let open = |part: &&Path| fs::metadata(part).is_ok_and(|metadata| metadata.permissions().mode() & 0o001 != 0);
     path.ancestors()
@@ -92,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn a_namespace_has_our_users_or_not() {
+    fn an_id_map_must_cover_all_sandbox_users() {
         assert!(is_mapped(
             "         0          0 4294967295\n",
             FIRST_UID,

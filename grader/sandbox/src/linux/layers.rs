@@ -1,4 +1,4 @@
-//! Which layers of confinement are in force here, and whether they are enough.
+//! Records which layers are active, and checks them against strict mode.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 use super::protocol::{ARGUMENT, Isolation, Policy, Support};
 use crate::{Layer, LayerName, LayerState, Without};
 
-/// The version of landlock that knows TCP.
+/// The first Landlock ABI that restricts TCP.
 const LANDLOCK_TCP: i32 = 4;
-/// The version of landlock that keeps signals in.
+/// The first Landlock ABI that restricts signals and abstract sockets.
 const LANDLOCK_SCOPE: i32 = 6;
 
 /// The layers of a host by name.
@@ -17,14 +17,14 @@ const LANDLOCK_SCOPE: i32 = 6;
 pub(super) struct Layers(Vec<Layer>);
 
 impl Layers {
-    /// Supervision alone.
+    /// Creates a list that contains only supervision.
     pub fn new() -> Self {
         let mut layers = Self(Vec::new());
         layers.add("supervision", LayerState::Active);
         layers
     }
 
-    /// Notes a layer.
+    /// Records a layer.
     pub fn add(&mut self, name: &str, state: LayerState) {
         self.0.push(Layer {
             name: name.to_owned(),
@@ -32,7 +32,7 @@ impl Layers {
         });
     }
 
-    /// Notes what a probe found, as far as it is wanted, and gives the isolation that jobs get.
+    /// Records the probe's results, and returns the layers that are available and not disabled.
     pub fn add_probed(&mut self, found: &Support, without: &Without) -> Isolation {
         let wanted = |name, state| {
             if without.contains(&name) {
@@ -60,9 +60,9 @@ impl Layers {
             seccomp: seccomp == LayerState::Active,
         };
         let part = |least: i32| match &found.landlock {
-            Ok(version) if landlock == LayerState::Active && *version < least => LayerState::Unavailable(format!(
-                "the kernel's landlock is version {version}, this takes {least}"
-            )),
+            Ok(version) if landlock == LayerState::Active && *version < least => {
+                LayerState::Unavailable(format!("needs Landlock ABI {least}, but the kernel has {version}"))
+            }
             _ => landlock.clone(),
         };
         let (tcp, scope) = (part(LANDLOCK_TCP), part(LANDLOCK_SCOPE));
@@ -74,14 +74,14 @@ impl Layers {
         isolation
     }
 
-    /// Whether a layer is in force.
+    /// Returns whether a layer is active.
     pub fn has(&self, name: &str) -> bool {
         self.0
             .iter()
             .any(|layer| layer.name == name && layer.state == LayerState::Active)
     }
 
-    /// What `strict` demands and this host lacks, with what would give it.
+    /// Returns a message with a remedy for each unmet requirement of strict mode.
     pub fn below_strict(&self) -> Vec<String> {
         const REQUIRED: [(&str, &[&str], &str); 4] = [
             (
@@ -124,13 +124,13 @@ impl Layers {
             .collect()
     }
 
-    /// All of them.
+    /// Returns all layers.
     pub fn all(&self) -> &[Layer] {
         &self.0
     }
 }
 
-/// Has a throw-away process find out what works here.
+/// Runs the probe process and returns its results.
 pub(super) fn probe(executable: &Path, policy: &Policy) -> Support {
     let arguments: [OsString; 2] = [ARGUMENT.into(), policy.to_argument()];
     let output = Command::new(executable)
@@ -141,7 +141,7 @@ pub(super) fn probe(executable: &Path, policy: &Policy) -> Support {
         .output();
     match output {
         Ok(output) => serde_json::from_slice(&output.stdout)
-            .unwrap_or_else(|_| Support::none(&format!("the process that tried it ended with {}", output.status))),
+            .unwrap_or_else(|_| Support::none(&format!("the probe process ended with {}", output.status))),
         Err(error) => Support::none(&format!("cannot start `{}`: {error}", executable.display())),
     }
 }

@@ -1,4 +1,4 @@
-//! The real sandbox: every job is a process with limits, a supervisor and, where the host allows it, a user of its own.
+//! [`ProcessSandbox`]: selects the isolation layers and prepares each job's user and control group.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -10,7 +10,7 @@ use super::cgroups::Cgroups;
 use super::layers::Layers;
 use super::protocol::{ARGUMENT, Channel, End, Isolation, Policy, Report, Stage, Support};
 use super::slots::{Lease, Slots, chown_directory};
-use super::{classify, execute, host, layers};
+use super::{execute, host, layers};
 use crate::error::system;
 use crate::{
     Job, Launcher, Layer, LayerName, LayerState, Limits, Outcome, PRIVATE_LOOPBACK, Profile, Sandbox, SandboxError,
@@ -20,15 +20,15 @@ use crate::{
 /// Runs jobs as supervised processes.
 #[derive(Debug)]
 pub struct ProcessSandbox {
-    /// This program: it is the child as well.
+    /// The executable of the sandbox child.
     executable: PathBuf,
     mode: SandboxMode,
     /// Slots for jobs, if they have users or groups.
     slots: Option<Slots>,
-    /// Whether we may change to the slots' users.
+    /// Whether each job runs as its slot's user.
     users: bool,
     cgroups: Option<Cgroups>,
-    /// What stands around jobs.
+    /// The optional layers that are applied to untrusted jobs.
     isolation: Isolation,
     layers: Layers,
     landlock_abi: Option<i32>,
@@ -36,12 +36,16 @@ pub struct ProcessSandbox {
 }
 
 impl ProcessSandbox {
-    /// A sandbox whose child is `executable`, the `moulinette` program. Finds out what this host has.
+    /// Probes the host and creates a sandbox. `executable` must call [`crate::run_if_child`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if no slot can be prepared, or if strict mode is requested and not met.
     pub fn new(executable: PathBuf, mode: SandboxMode) -> Result<Self, SandboxError> {
         Self::without(executable, mode, &Without::new())
     }
 
-    /// The same, leaving out layers that the host may have: for tests of what the others hold.
+    /// Like [`Self::new`], but disables some layers.
     pub fn without(executable: PathBuf, mode: SandboxMode, without: &Without) -> Result<Self, SandboxError> {
         let mut sandbox = Self {
             executable,
@@ -170,8 +174,8 @@ impl ProcessSandbox {
         Ok(layers::probe(&self.executable, &policy))
     }
 
-    /// The control groups, for a job that needs one: where processes cannot be started, one process's own limits are the job's. To
-    /// join a group is the most expensive step of all, 8 ms in the median.
+    /// Returns the control groups if the job can fork. Otherwise rlimits are enough, and the job
+    /// saves the 8 ms that joining a group takes.
     fn groups_for(&self, profile: Profile) -> Option<&Cgroups> {
         let may_fork = profile == Profile::Compile || !self.isolation.seccomp;
         self.cgroups.as_ref().filter(|_| may_fork)
@@ -210,7 +214,7 @@ impl ProcessSandbox {
         }
     }
 
-    /// A slot for a job, whose user then owns the job's directory.
+    /// Reserves a slot and makes its user the owner of the job's directory.
     fn lease(&self, job: &Job) -> Result<Option<Lease>, SandboxError> {
         let (Some(slots), true) = (&self.slots, job.profile != Profile::Trusted) else {
             return Ok(None);

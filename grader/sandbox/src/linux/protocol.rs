@@ -6,42 +6,45 @@ use std::ffi::OsString;
 use super::group::Group;
 use crate::{Limits, Network, Profile};
 
-/// The first argument that turns the program into a child.
+/// The first argument of a sandbox child.
 pub const ARGUMENT: &str = "__sandbox";
 
-/// Where a supervisor finds its end of the control socket, and *enter* the pipe for its error_pipe.
+/// The descriptor of the supervisor's control socket, and of the error pipe in *enter*.
+///
+/// The supervisor writes the program's process ID (four bytes, big-endian), and later a JSON
+/// [`Report`]. The grader shuts its side down to stop the job.
 pub(super) const CONTROL: i32 = 5;
-/// Where a supervisor finds the lock of the slot that it sweeps; it holds it as long as it lives.
+/// The descriptor of the slot's lock file, which the supervisor holds until it exits.
 pub(super) const LOCK: i32 = 6;
 /// The first user id for jobs; job slot `n` runs as this plus `n`.
 pub(super) const FIRST_UID: u32 = 61_000;
-/// How many there are, so how many jobs at once on one machine.
+/// The number of user IDs, which limits the concurrent jobs on one host.
 pub(super) const UID_COUNT: u32 = 256;
 
-/// What a child is told by whoever starts it.
+/// The instructions for a sandbox child.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Policy {
-    /// Which step this is.
+    /// The child's role.
     pub stage: Stage,
     /// The program's working directory.
     pub dir: OsString,
     /// The program's environment.
     pub env: Vec<(OsString, OsString)>,
-    /// What the program may use.
+    /// The resource limits.
     pub limits: Limits,
-    /// What kind of program it is.
+    /// The kind of program.
     pub profile: Profile,
-    /// What it may read beside the system's libraries: files, and directories with all that is below.
+    /// Readable files and directory trees, besides the system libraries.
     pub reads: Vec<OsString>,
-    /// What network it has.
+    /// The network access.
     pub network: Network,
     /// Whether resource limits and no-new-privs are applied.
     pub confined: bool,
-    /// What else stands around it.
+    /// The optional layers to apply.
     pub isolation: Isolation,
-    /// The control group that it belongs to.
+    /// The control group to join.
     pub group: Option<Group>,
-    /// The user that the program runs as, if another than the caller.
+    /// The program's user ID, if it differs from the caller's.
     pub uid: Option<u32>,
     /// Where the program's descriptors 3 and 4 come from.
     pub channel: Channel,
@@ -50,33 +53,33 @@ pub(super) struct Policy {
 /// The layers of confinement that a host may lack.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct Isolation {
-    /// Namespaces, and whose.
+    /// The owner of the namespaces, if they are used.
     pub namespaces: Option<Owner>,
-    /// Whether the supervisor has separated its children's process ids.
+    /// Whether the supervisor has created a PID namespace.
     pub processes: bool,
-    /// Access rules.
+    /// Whether Landlock is used.
     pub landlock: bool,
-    /// The filter of system calls.
+    /// Whether seccomp is used.
     pub seccomp: bool,
 }
 
-/// A step of the child.
+/// The role of a sandbox child.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Stage {
-    /// Watch over the program.
+    /// Supervise the program.
     Supervise,
-    /// Become the program; the caller is the supervisor with this process id, and reads error_pipe from descriptor 5.
+    /// Execute the program for the supervisor with this process ID. Errors go to [`CONTROL`].
     Supervised(i32),
-    /// Become the program; the caller is a judge, and reads error_pipe from standard error.
+    /// Execute the program for a judge. Errors go to standard error.
     Launched,
     /// End every process of the policy's user and control group.
     Cleanup,
-    /// Find out which isolation can be built here.
+    /// Detect the available layers.
     Probe,
-    /// The part of it that the first process of a namespace finds out.
+    /// Continue the probe inside a PID namespace.
     ProbeInside,
-    /// Be the first process of a namespace of process ids.
+    /// Act as the init process of a PID namespace.
     Init,
 }
 
@@ -84,29 +87,29 @@ pub(super) enum Stage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Channel {
-    /// It has none.
+    /// Both are closed.
     None,
-    /// They are already there.
+    /// Both are inherited.
     Inherited,
-    /// They are what the child was given as standard input and output.
+    /// The child's standard input and output are moved there.
     Stdio,
 }
 
-/// What a supervisor reports when its job is over.
+/// The supervisor's report on a finished job.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Report {
     /// How the program ended.
     pub end: End,
     /// The cpu time of all processes of the job, nanoseconds.
     pub cpu: u64,
-    /// From start to end, nanoseconds.
+    /// The wall-clock time, in nanoseconds.
     pub wall: u64,
     /// The largest resident size of a process of the job, bytes.
     pub max_rss: u64,
 }
 
 impl Report {
-    /// For an end that no supervisor saw.
+    /// Creates a report without measurements.
     pub fn unmeasured(end: End) -> Self {
         Self {
             end,
@@ -121,21 +124,21 @@ impl Report {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum End {
-    /// By itself.
+    /// It exited with this status.
     Exited(i32),
     /// By a signal that the supervisor did not send.
     Signalled(i32),
-    /// The supervisor ended it: cpu time.
+    /// It exceeded the CPU time limit.
     Cpu,
-    /// The supervisor ended it: wall time.
+    /// It exceeded the wall-clock limit.
     Wall,
-    /// The supervisor ended it: too many processes, or processes that could not be ended in time.
+    /// It exceeded the task limit, or its processes could not be killed in time.
     Processes,
-    /// The kernel ended a process of it: memory of all together.
+    /// It exceeded the control group's memory limit.
     Memory,
-    /// The caller asked for the end.
+    /// The grader stopped it.
     Stopped,
-    /// It never began.
+    /// It could not be started, for the given reason.
     Failed(String),
 }
 
@@ -145,37 +148,37 @@ impl Policy {
         self.uid.is_some() || self.group.is_some()
     }
 
-    /// As an argument.
+    /// Serializes the policy as a command-line argument.
     pub fn to_argument(&self) -> OsString {
         serde_json::to_string(self).expect("a policy is plain data").into()
     }
 }
 
-/// Whose the namespaces are.
+/// The user namespace that owns a job's other namespaces.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Owner {
-    /// The machine's: root made them, and then becomes somebody else.
+    /// The host's. Root creates the namespaces and then switches to the job's user.
     Root,
-    /// A user namespace's: anybody made them, and lost all rights in them by executing the program.
+    /// A new, unprivileged one. Executing the program drops the capabilities in it.
     User,
 }
 
-/// What works here; otherwise why not.
+/// The probe's results. Each error says why a layer is unavailable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Support {
-    /// Namespaces, and whose they are.
+    /// The way in which namespaces can be created.
     pub namespaces: Result<Owner, String>,
-    /// Access rules, and their version.
+    /// The Landlock ABI version.
     pub landlock: Result<i32, String>,
-    /// The filter of system calls.
+    /// Whether seccomp filters work.
     pub seccomp: Result<(), String>,
-    /// Membership of a control group, if there is one.
+    /// Whether the control group can be joined.
     pub group: Result<(), String>,
 }
 
 impl Support {
-    /// Nothing works, for one reason.
+    /// Marks every layer as unavailable for the same reason.
     pub fn none(reason: &str) -> Self {
         let reason = || reason.to_owned();
         Self {

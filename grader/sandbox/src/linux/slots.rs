@@ -1,9 +1,8 @@
-//! Slots for jobs: one per job that runs now, on the whole machine. A slot has a user id, where jobs have users of their own, and a
-//! control group, where there are groups.
+//! Host-wide slots that give each running job its own user ID and control group.
 //!
-//! Two jobs of one user could kill and trace each other, and ending everything that one left behind would end the other. So each
-//! job that runs as another user has a slot, and holds the lock of that slot's file. The lock belongs to the open file, which the
-//! job's supervisor shares: a slot is free only when both the grader and the supervisor are done with it, however they ended.
+//! Jobs of the same user could signal and trace each other, and cleaning up after one would kill
+//! the other. A slot is a lock file that the grader shares with the supervisor, so it becomes free
+//! only when both have closed it or died.
 
 use std::ffi::OsString;
 use std::fs::{self, File, TryLockError};
@@ -18,7 +17,7 @@ use nix::unistd::geteuid;
 use super::protocol::{FIRST_UID, UID_COUNT};
 use crate::error::{SandboxError, system};
 
-/// Where the slots of the machine are.
+/// The directory of root's lock files.
 const DIRECTORY: &str = "/run/moulinette";
 
 /// Hands out slots.
@@ -28,18 +27,18 @@ pub(super) struct Slots {
     users: bool,
 }
 
-/// A slot that nobody else uses while this lives.
+/// Exclusive use of a slot, until dropped.
 #[derive(Debug)]
 pub struct Lease {
     slot: u32,
     uid: Option<u32>,
     lock: File,
-    /// The command that ends what the user still runs, unless a supervisor did.
+    /// The command that kills the slot's remaining processes on drop.
     cleanup: Option<Vec<OsString>>,
 }
 
 impl Slots {
-    /// The slots of this machine, with users or without, or why it cannot have any. Who is not root has slots of its own.
+    /// Opens the current user's slot directory. With `users`, each slot has a user ID.
     pub fn open(users: bool) -> Result<Self, String> {
         let own = geteuid();
         let directory = if own.is_root() {
@@ -61,7 +60,7 @@ impl Slots {
         File::options().create(true).truncate(false).write(true).open(path)
     }
 
-    /// A free slot.
+    /// Locks the first free slot.
     pub fn lease(&self) -> Result<Lease, SandboxError> {
         for slot in 0..UID_COUNT {
             let failed = || format!("lock slot {slot} in `{}`", self.directory.display());
@@ -87,7 +86,7 @@ impl Slots {
 }
 
 impl Lease {
-    /// The user id, also the group id, of a slot that has one.
+    /// Returns the slot's user ID, which is also its group ID.
     pub fn uid(&self) -> Option<u32> {
         self.uid
     }
@@ -100,12 +99,12 @@ impl Lease {
         self.lock.as_fd()
     }
 
-    /// How to end what the user still runs when the lease ends.
+    /// Sets the command that runs on drop.
     pub(super) fn set_cleanup(&mut self, command: Vec<OsString>) {
         self.cleanup = Some(command);
     }
 
-    /// A supervisor ended everything.
+    /// Cancels that command, because the supervisor has cleaned up.
     pub(super) fn skip_cleanup(&mut self) {
         self.cleanup = None;
     }
@@ -114,7 +113,7 @@ impl Lease {
 impl Drop for Lease {
     fn drop(&mut self) {
         if let Some([program, args @ ..]) = self.cleanup.as_deref() {
-            // If it fails, the next supervisor with this user sweeps before it starts anything.
+            // If this fails, the slot's next supervisor cleans up before it starts its job.
             let _ = Command::new(program)
                 .args(args)
                 .env_clear()
@@ -126,8 +125,8 @@ impl Drop for Lease {
     }
 }
 
-/// Gives a directory to a job's user, with what earlier jobs left in it: those ran as other users of jobs, and files that belong
-/// to anybody else stay theirs. No process of those users is running in it, so nothing changes under the walk.
+/// Makes `uid` the owner of a directory and of the files that earlier jobs left in it. Other files
+/// keep their owner. No job runs in the directory, so the walk cannot race with one.
 pub(super) fn chown_directory(directory: &Path, uid: u32) -> io::Result<()> {
     if fs::symlink_metadata(directory)?.uid() == uid {
         return Ok(());

@@ -1,4 +1,4 @@
-//! Starts processes with chosen descriptors; the child's only way to start anything.
+//! Spawns processes with descriptors at fixed numbers.
 
 use std::ffi::{CStr, CString, OsStr, OsString};
 use std::io;
@@ -11,14 +11,15 @@ use nix::unistd::Pid;
 
 use super::protocol::{ARGUMENT, Policy};
 
-/// This program, wherever its file is now.
+/// The current executable, even if its file has been moved or deleted.
 const CURRENT_EXE: &CStr = c"/proc/self/exe";
 
-/// Starts a process without environment, with default signals, and with the `given` descriptors at the given numbers.
+/// Spawns a process with an empty environment, default signal handling and the `given` descriptors
+/// at the given numbers.
 ///
-/// Other descriptors are inherited only if they are not marked close-on-exec. All of ours are, so that processes started by other
-/// threads at the same moment do not get them either; the copies for this process are made in this process. That is also why the
-/// copies go through numbers above all of the sources: a source may sit on a number that another one is to get.
+/// The descriptors are duplicated in the new process, so they cannot leak to processes that other
+/// threads spawn. They pass through unused numbers first, because one descriptor's source may be
+/// another's target.
 pub(super) fn spawn<'a>(
     program: &CStr,
     argv: impl IntoIterator<Item = &'a OsStr>,
@@ -50,7 +51,7 @@ pub(super) fn spawn<'a>(
     Ok(posix_spawn(program, &actions, &attributes, &argv, &environment)?)
 }
 
-/// Starts a step of the child with the standard streams as they are here, unless others are among what it is given.
+/// Spawns another sandbox child. It inherits the standard streams unless `given` replaces them.
 pub(super) fn spawn_child(policy: &Policy, command: &[OsString], given: &[(OwnedFd, RawFd)]) -> io::Result<Pid> {
     let policy = policy.to_argument();
     let child = [OsStr::new("moulinette"), OsStr::new(ARGUMENT), &policy];

@@ -1,7 +1,6 @@
 //! Input, and the descriptors 3 and 4.
 
-use sandbox::Resource;
-use sandbox::{Sandbox, Termination};
+use sandbox::{Resource, Sandbox, Termination};
 
 use crate::support::{limits, sandbox, scratch, shell, text};
 

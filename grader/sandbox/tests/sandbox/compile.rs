@@ -1,75 +1,84 @@
-//! The compiler as a job.
+//! Jobs with the compile profile. Shell scripts stand in for a compiler that misbehaves.
 
-use std::ffi::OsStr;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Duration;
 
-use moulinette::host::toolchain::{PATH, Toolchain};
-use moulinette::host::workdir::Workdir;
-use sandbox::Limits;
-use sandbox::{Job, Outcome, Profile, Sandbox, Termination};
+use sandbox::{Clock, Job, LayerName, Limits, Outcome, Profile, Resource, Sandbox, Termination, closed_to_others};
 
-use crate::support::{full, run_at, text};
+use crate::support::{full, has, run_at, scratch, set_mode, shell, text, without};
 
-fn compile(workdir: &Workdir, out: &Path, source: &str) -> Outcome {
-    let cache = tempfile::tempdir_in("/tmp").unwrap();
-    fs::set_permissions(cache.path(), std::os::unix::fs::PermissionsExt::from_mode(0o711)).unwrap();
-    let toolchain = Toolchain::locate(OsStr::new("rustc"), cache.path()).unwrap();
-    let file = workdir.path().join("main.rs");
-    fs::write(&file, source).unwrap();
-    let mut job = Job::new(toolchain.rustc(), out, Limits::compile(), Profile::Compile);
-    job.args = ["--edition=2024", "-Cembed-bitcode=no", "-o", "program"]
-        .map(Into::into)
-        .to_vec();
-    job.args.push(file.clone().into());
-    job.reads = vec![toolchain.root().to_owned(), file];
-    job.env = vec![("PATH".into(), PATH.into())];
-    full().run(&job).unwrap()
+fn compile(out: &Path, source: &str) -> Outcome {
+    let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
+    let printed = Command::new(rustc).args(["--print", "sysroot"]).output().unwrap();
+    let sysroot = PathBuf::from(text(&printed.stdout).trim()).canonicalize().unwrap();
+    // The grader mirrors a toolchain that other users cannot read; this crate does not.
+    let sandbox = if closed_to_others(&sysroot).is_some() {
+        without(&[LayerName::User])
+    } else {
+        full()
+    };
+    let mut job = Job::new(sysroot.join("bin/rustc"), out, Limits::compile(), Profile::Compile);
+    job.args = ["--edition=2024", "-o", "program", "-"].map(Into::into).to_vec();
+    job.stdin = source.into();
+    job.reads = vec![sysroot];
+    job.env = vec![("PATH".into(), "/usr/local/bin:/usr/bin:/bin".into())];
+    sandbox.run(&job).unwrap()
 }
 
 #[test]
 fn a_program_is_compiled_linked_and_run_by_two_jobs() {
-    let workdir = Workdir::create(Path::new("/tmp")).unwrap();
-    let (out, home) = (workdir.scratch("out").unwrap(), workdir.scratch("home").unwrap());
+    let (out, home) = (scratch(), scratch());
     let source = r#"fn main() { println!("{}", std::thread::spawn(|| 6 * 7).join().unwrap()); }"#;
-    let compiled = compile(&workdir, &out, source);
+    let compiled = compile(out.path(), source);
     assert_eq!(compiled.ending, Termination::Exited(0), "{}", text(&compiled.stderr));
     assert!(compiled.cpu.as_millis() > 10);
-    let outcome = run_at(&home, out.join("program"));
+    let outcome = run_at(home.path(), out.path().join("program"));
     assert_eq!(
         (outcome.ending, text(&outcome.stdout)),
         (Termination::Exited(0), "42\n".into())
     );
-    workdir.close().unwrap();
 }
 
 #[test]
-fn a_compile_error_is_an_exit_status_and_a_compiler_that_dies_is_a_signal() {
-    let workdir = Workdir::create(Path::new("/tmp")).unwrap();
-    let out = workdir.scratch("out").unwrap();
-    let error = compile(&workdir, &out, "fn main() { missing() }");
+fn a_compile_error_is_an_exit_status() {
+    let error = compile(scratch().path(), "fn main() { missing() }");
     assert_eq!(error.ending, Termination::Exited(1));
     assert!(text(&error.stderr).contains("E0425"));
-    let nested = format!("fn main() {{ {}{} }}", "(".repeat(50_000), ")".repeat(50_000));
-    let dead = compile(&workdir, &out, &nested);
-    assert!(matches!(dead.ending, Termination::Signalled(_)), "{:?}", dead.ending);
 }
 
 #[test]
-fn a_compiler_cannot_include_what_its_user_cannot_read() {
-    let workdir = Workdir::create(Path::new("/tmp")).unwrap();
-    let out = workdir.scratch("out").unwrap();
-    let hidden = workdir.path().join("hidden");
-    fs::write(&hidden, "secret").unwrap();
-    fs::set_permissions(&hidden, std::os::unix::fs::PermissionsExt::from_mode(0o600)).unwrap();
-    if crate::support::has_users() {
-        let source = format!("fn main() {{ print!(\"{{}}\", include_str!({hidden:?})); }}");
-        let outcome = compile(&workdir, &out, &source);
-        assert_eq!(outcome.ending, Termination::Exited(1));
-        let said = text(&outcome.stderr);
-        assert!(
-            said.contains("Permission denied") || said.contains("No such file"),
-            "{said}"
-        );
+fn a_compiler_that_dies_hangs_or_prints_too_much_is_reported() {
+    for (script, seconds, expected) in [
+        ("kill -TERM $$", 10, Termination::Signalled(15)),
+        ("sleep 60", 1, Termination::TimedOut(Clock::Wall)),
+        ("yes >&2", 10, Termination::Exhausted(Resource::Output)),
+    ] {
+        let dir = scratch();
+        let mut job = shell(dir.path(), script);
+        job.profile = Profile::Compile;
+        job.limits.wall = Duration::from_secs(seconds);
+        assert_eq!(full().run(&job).unwrap().ending, expected, "{script}");
     }
+}
+
+#[test]
+fn a_compiler_cannot_include_an_unlisted_file() {
+    let sandbox = without(&[LayerName::User]);
+    if !has(&sandbox, "landlock") && !has(&sandbox, "namespaces") {
+        eprintln!("skipped: this host cannot isolate files");
+        return;
+    }
+    let (out, other) = (scratch(), scratch());
+    let hidden = other.path().join("hidden");
+    fs::write(&hidden, "secret").unwrap();
+    set_mode(&hidden, 0o644);
+    let outcome = compile(out.path(), &format!("fn main() {{ include_str!({hidden:?}); }}"));
+    assert_eq!(outcome.ending, Termination::Exited(1));
+    let stderr = text(&outcome.stderr);
+    assert!(
+        stderr.contains("Permission denied") || stderr.contains("No such file"),
+        "{stderr}"
+    );
 }

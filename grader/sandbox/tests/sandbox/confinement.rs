@@ -1,17 +1,15 @@
-//! What a job can see and touch.
+//! A job's descriptors, environment, user and directory.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
-use std::path::Path;
 
-use moulinette::host::workdir::Workdir;
 use sandbox::{Job, Profile, Sandbox, SandboxError, Termination};
 
 use crate::support::{has_users, limits, run, sandbox, scratch, shell, text};
 
 #[test]
 fn no_descriptor_leaks_in() {
-    let leaked = fs::File::open("/etc/hostname").unwrap();
+    let leaked = fs::File::open("/dev/null").unwrap();
     nix::fcntl::fcntl(&leaked, nix::fcntl::FcntlArg::F_SETFD(nix::fcntl::FdFlag::empty())).unwrap();
     let list = "for n in 0 1 2 3 4 5 6 7 8 9 10 11 12 20 30; do [ -e /proc/$$/fd/$n ] && echo $n; done; :";
     assert_eq!(
@@ -46,7 +44,7 @@ fn the_environment_is_what_the_job_lists() {
 }
 
 #[test]
-fn the_scratch_directory_is_the_job_s_and_we_can_read_and_remove_it() {
+fn the_grader_can_read_and_remove_files_of_a_job() {
     let dir = scratch();
     let outcome = sandbox()
         .run(&shell(
@@ -81,7 +79,7 @@ fn a_directory_passes_from_one_job_to_the_next() {
 }
 
 #[test]
-fn root_becomes_another_user_who_gets_nothing_back() {
+fn jobs_of_root_run_as_an_unprivileged_user() {
     if !has_users() {
         return;
     }
@@ -104,7 +102,7 @@ fn a_program_that_is_missing_is_our_error() {
     let job = Job::new("/no/such/program", dir.path(), limits(), Profile::Run);
     let error = sandbox().run(&job).unwrap_err();
     assert!(
-        matches!(error, SandboxError::Jail { .. } | SandboxError::System { .. }),
+        matches!(error, SandboxError::Setup { .. } | SandboxError::System { .. }),
         "{error}"
     );
     let job = Job::new("/etc/passwd", dir.path(), limits(), Profile::Run);
@@ -131,21 +129,19 @@ fn many_jobs_at_once_do_not_disturb_each_other() {
 }
 
 #[test]
-fn a_directory_that_a_job_closed_serves_the_next_job_and_is_removed() {
-    let workdir = Workdir::create(Path::new("/tmp")).unwrap();
-    let dir = workdir.scratch("dir").unwrap();
-    let script = "mkdir a && mkdir a/b && echo x > a/b/c && ln -s / a/root && chmod 0 a/b a";
+fn a_directory_with_locked_contents_can_be_reused() {
+    let scratch = scratch();
+    let dir = scratch.path().to_owned();
+    let script = "mkdir a && mkdir a/b && echo x > a/b/c  && chmod 0 a/b a";
     assert!(sandbox().run(&shell(&dir, script)).unwrap().ending.success());
     assert!(
         sandbox()
-            .run(&shell(&dir, "chmod 700 a; chmod 0 a; echo y > d"))
+            .run(&shell(&dir, "chmod 700 a && chmod 700 a/b && echo y > a/b/c"))
             .unwrap()
             .ending
             .success()
     );
-    let path = workdir.path().to_owned();
-    workdir.close().unwrap();
-    assert!(!path.exists());
+    scratch.close().unwrap();
 }
 
 #[test]

@@ -13,7 +13,7 @@ use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use sandbox::{Profile, Sandbox, Termination};
 
-use crate::support::{has_users, nap, sandbox, scratch, shell, sleepers, text, within};
+use crate::support::{has_users, sandbox, scratch, shell, sleepers, text, unique_duration, within};
 
 /// The command of a launcher, started by hand as a judge would.
 fn launch(argv: &[OsString]) -> Child {
@@ -31,7 +31,7 @@ fn launch(argv: &[OsString]) -> Child {
 fn a_launched_program_has_the_script_channel_on_3_and_4() {
     let dir = scratch();
     let sandbox = sandbox();
-    let script = "echo $$ >&4; cat <&3 >&4; cat; echo hidden; echo said >&2; for n in 0 1 2 3 4 5 6 7 8; do [ -e /proc/$$/fd/$n ] && echo $n >&4; done; :";
+    let script = "echo $$ >&4; cat <&3 >&4; cat; echo hidden; echo stdout >&2; for n in 0 1 2 3 4 5 6 7 8; do [ -e /proc/$$/fd/$n ] && echo $n >&4; done; :";
     let launcher = sandbox.launcher(&shell(dir.path(), script)).unwrap();
     let mut child = launch(launcher.argv());
     child.stdin.take().unwrap().write_all(b"step\n").unwrap();
@@ -39,14 +39,14 @@ fn a_launched_program_has_the_script_channel_on_3_and_4() {
     let output = child.wait_with_output().unwrap();
     assert!(output.status.success());
     assert_eq!(text(&output.stdout), format!("{pid}\nstep\n0\n1\n2\n3\n4\n"));
-    assert_eq!(text(&output.stderr), "said\n");
+    assert_eq!(text(&output.stderr), "stdout\n");
 }
 
 #[test]
 fn a_launched_program_leads_its_group_and_obeys_limits() {
-    let nap = nap(17);
+    let duration = unique_duration(17);
     let dir = scratch();
-    let mut job = shell(dir.path(), &format!("sleep {nap} & while :; do :; done"));
+    let mut job = shell(dir.path(), &format!("sleep {duration} & while :; do :; done"));
     job.limits.cpu = Duration::from_secs(1);
     let sandbox = sandbox();
     let launcher = sandbox.launcher(&job).unwrap();
@@ -55,12 +55,12 @@ fn a_launched_program_leads_its_group_and_obeys_limits() {
     let status = child.wait().unwrap();
     assert_eq!(status.signal(), Some(libc::SIGXCPU));
     killpg(pid, Signal::SIGKILL).unwrap();
-    assert!(within(Duration::from_secs(2), || sleepers(&nap) == 0));
+    assert!(within(Duration::from_secs(2), || sleepers(&duration) == 0));
 }
 
 #[test]
 fn dropping_a_launcher_ends_what_escaped_from_its_program() {
-    let nap = nap(22);
+    let duration = unique_duration(22);
     if !has_users() {
         return;
     }
@@ -69,24 +69,24 @@ fn dropping_a_launcher_ends_what_escaped_from_its_program() {
     let launcher = sandbox
         .launcher(&shell(
             dir.path(),
-            &format!("setsid sleep {nap} >/dev/null 2>&1 & sleep 0.2"),
+            &format!("setsid sleep {duration} >/dev/null 2>&1 & sleep 0.2"),
         ))
         .unwrap();
     assert_eq!(fs::metadata(dir.path()).unwrap().uid(), launcher.uid().unwrap());
     let mut child = launch(launcher.argv());
     child.wait().unwrap();
-    assert!(within(Duration::from_secs(2), || sleepers(&nap) == 1));
+    assert!(within(Duration::from_secs(2), || sleepers(&duration) == 1));
     drop(launcher);
-    assert!(within(Duration::from_secs(2), || sleepers(&nap) == 0));
+    assert!(within(Duration::from_secs(2), || sleepers(&duration) == 0));
 }
 
 #[test]
 fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
-    let nap = nap(28);
+    let duration = unique_duration(28);
     let (judge_dir, runner_dir) = (scratch(), scratch());
     let sandbox = sandbox();
     let launcher = sandbox
-        .launcher(&shell(runner_dir.path(), &format!("id -u >&4; sleep {nap}")))
+        .launcher(&shell(runner_dir.path(), &format!("id -u >&4; sleep {duration}")))
         .unwrap();
     // The judge reads one answer and ends; its runner would sleep on.
     let mut judge = shell(judge_dir.path(), "mkfifo answers; \"$@\" > answers & head -n 1 answers");
@@ -97,5 +97,5 @@ fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
     assert_eq!(outcome.ending, Termination::Exited(0), "{}", text(&outcome.stderr));
     let uid = launcher.uid().unwrap_or_else(|| nix::unistd::getuid().as_raw());
     assert_eq!(text(&outcome.stdout), format!("{uid}\n"));
-    assert_eq!(sleepers(&nap), 0);
+    assert_eq!(sleepers(&duration), 0);
 }

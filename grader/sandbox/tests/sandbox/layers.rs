@@ -1,4 +1,4 @@
-//! Each layer by itself: what it denies, and that without it the same can be done.
+//! Each layer alone denies its operations, which succeed without it.
 
 use std::fs;
 use std::net::{TcpListener, UdpSocket};
@@ -10,44 +10,50 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use sandbox::LayerName::{self, Cgroup, Landlock, Namespaces, Seccomp, User};
-use sandbox::Network;
-use sandbox::Resource;
-use sandbox::{Clock, Job, Outcome, ProcessSandbox, Profile, Sandbox, Termination};
+use sandbox::{Clock, Job, Network, Outcome, ProcessSandbox, Profile, Resource, Sandbox, Termination};
 
-use crate::support::{full, has, limits, nap, program, scratch, sleepers, text, without};
+use crate::support::{full, has, limits, program, scratch, set_mode, sleepers, text, unique_duration, without};
 
 /// The program, compiled once.
-fn attacker() -> PathBuf {
+fn stand_in() -> PathBuf {
     static PROGRAM: OnceLock<(tempfile::TempDir, PathBuf)> = OnceLock::new();
     let (_, path) = PROGRAM.get_or_init(|| {
         let dir = scratch();
         fs::set_permissions(dir.path(), std::os::unix::fs::PermissionsExt::from_mode(0o711)).unwrap();
-        let path = program(dir.path(), include_str!("attacker.rs"));
+        let path = program(dir.path(), include_str!("stand_in.rs"));
         (dir, path)
     });
     path.clone()
 }
 
-fn attack(dir: &Path, what: &str, with: &str) -> Job {
-    let mut job = Job::new(attacker(), dir, limits(), Profile::Run);
+fn attempt(dir: &Path, what: &str, with: &str) -> Job {
+    let mut job = Job::new(stand_in(), dir, limits(), Profile::Run);
     job.args = vec![what.into(), with.into()];
     job
 }
 
 fn try_in(sandbox: &ProcessSandbox, what: &str, with: &str) -> Outcome {
     let dir = scratch();
-    sandbox.run(&attack(dir.path(), what, with)).unwrap()
+    sandbox.run(&attempt(dir.path(), what, with)).unwrap()
 }
 
-/// Only these layers, and not even a user of its own: the job is as much root as the test is.
+/// Returns a sandbox with only these optional layers.
 fn only(layers: &[LayerName]) -> ProcessSandbox {
     let all = [User, Namespaces, Landlock, Seccomp, Cgroup];
     let others: Vec<LayerName> = all.into_iter().filter(|layer| !layers.contains(layer)).collect();
     without(&others)
 }
 
-/// What an attack aims at: all of it belongs to the test.
-struct World {
+/// Like `has`, but also knows `landlock-unix`: ABI 9 added a right for pathname Unix sockets.
+fn enforces(sandbox: &ProcessSandbox, feature: &str) -> bool {
+    match feature {
+        "landlock-unix" => sandbox.landlock_abi() >= Some(9),
+        layer => has(sandbox, layer),
+    }
+}
+
+/// Files, sockets and a process outside the sandbox, all owned by the test.
+struct Targets {
     dir: tempfile::TempDir,
     tcp: TcpListener,
     udp: UdpSocket,
@@ -57,11 +63,11 @@ struct World {
     victim: Child,
 }
 
-impl World {
+impl Targets {
     fn new() -> Self {
         let dir = scratch();
         fs::write(dir.path().join("hidden"), "secret").unwrap();
-        // Tests run beside each other, each in a world of its own.
+        // The name must be unique, because tests run in parallel.
         let name = dir.path().display().to_string();
         Self {
             tcp: TcpListener::bind("127.0.0.1:0").unwrap(),
@@ -79,7 +85,7 @@ impl World {
     }
 }
 
-impl Drop for World {
+impl Drop for Targets {
     fn drop(&mut self) {
         let _ = self.victim.kill();
         let _ = self.victim.wait();
@@ -87,30 +93,34 @@ impl Drop for World {
 }
 
 #[test]
-fn each_layer_denies_what_is_its_business_and_nothing_else_does() {
-    let world = World::new();
+fn each_layer_denies_exactly_its_own_operations() {
+    let targets = Targets::new();
     let (victim, tcp, udp) = (
-        world.victim.id().to_string(),
-        world.tcp.local_addr().unwrap().to_string(),
-        world.udp.local_addr().unwrap().to_string(),
+        targets.victim.id().to_string(),
+        targets.tcp.local_addr().unwrap().to_string(),
+        targets.udp.local_addr().unwrap().to_string(),
     );
     let table: &[(&str, String, &[&str])] = &[
-        ("read", world.path("hidden"), &["landlock", "namespaces"]),
+        ("read", targets.path("hidden"), &["landlock", "namespaces"]),
         ("read", format!("/proc/{victim}/cmdline"), &["landlock", "namespaces"]),
         ("list", "/proc".to_owned(), &["landlock"]),
-        ("list", world.path(""), &["landlock", "namespaces"]),
-        ("stat", world.path("hidden"), &["namespaces"]),
+        ("list", targets.path(""), &["landlock", "namespaces"]),
+        ("stat", targets.path("hidden"), &["namespaces"]),
         ("stat", format!("/proc/{victim}"), &["namespaces"]),
-        ("write", world.path("new"), &["landlock", "namespaces"]),
-        ("chmod", world.path("hidden"), &["seccomp", "namespaces"]),
+        ("write", targets.path("new"), &["landlock", "namespaces"]),
+        ("chmod", targets.path("hidden"), &["seccomp", "namespaces"]),
         ("connect", tcp, &["landlock-tcp", "seccomp", "namespaces"]),
         ("send", udp, &["seccomp", "namespaces"]),
         (
             "abstract",
-            world.name.clone(),
+            targets.name.clone(),
             &["landlock-scope", "seccomp", "namespaces"],
         ),
-        ("pathname", world.path("socket"), &["seccomp", "namespaces"]),
+        (
+            "pathname",
+            targets.path("socket"),
+            &["landlock-unix", "seccomp", "namespaces"],
+        ),
         ("datagrams", String::new(), &["seccomp"]),
         ("fork", String::new(), &["seccomp"]),
         ("spawn", "/bin/true".to_owned(), &["landlock", "seccomp", "namespaces"]),
@@ -120,7 +130,7 @@ fn each_layer_denies_what_is_its_business_and_nothing_else_does() {
         ("segment", String::new(), &["seccomp"]),
         ("unshare", String::new(), &["seccomp"]),
     ];
-    // What a host forbids anyway says nothing about a layer.
+    // An operation that the host already denies cannot test a layer.
     let bare = only(&[]);
     let possible: Vec<bool> = table
         .iter()
@@ -145,29 +155,31 @@ fn each_layer_denies_what_is_its_business_and_nothing_else_does() {
                 continue;
             }
             let part = denied_by.iter().find(|part| part.starts_with(name));
-            let denied = part.is_some_and(|part| has(&sandbox, part));
+            let denied = part.is_some_and(|part| enforces(&sandbox, part));
             let outcome = try_in(&sandbox, what, with);
-            let said = text(&outcome.stdout);
+            let stdout = text(&outcome.stdout);
             assert_eq!(
-                said.starts_with("denied"),
+                stdout.starts_with("denied"),
                 denied,
-                "`{what} {with}` with {name} alone: {said}{outcome:?}"
+                "`{what} {with}` with {name} alone: {stdout}{outcome:?}"
             );
         }
     }
     // All together deny all of it.
     let all = full();
     for (what, with, denied_by) in table {
-        if denied_by.iter().any(|layer| has(&all, layer)) {
-            let said = text(&try_in(&all, what, with).stdout);
-            assert!(said.starts_with("denied"), "`{what} {with}` with all layers: {said}");
+        if denied_by.iter().any(|layer| enforces(&all, layer)) {
+            let stdout = text(&try_in(&all, what, with).stdout);
+            assert!(
+                stdout.starts_with("denied"),
+                "`{what} {with}` with all layers: {stdout}"
+            );
         }
     }
-    assert!(!world.dir.path().join("new").exists() || fs::remove_file(world.dir.path().join("new")).is_ok());
 }
 
 #[test]
-fn nothing_of_this_changes_how_a_program_ends() {
+fn termination_is_the_same_with_any_layers() {
     for sandbox in [
         full(),
         without(&[Namespaces]),
@@ -189,12 +201,12 @@ fn nothing_of_this_changes_how_a_program_ends() {
             text(&overflow.stderr)
         );
         let dir = scratch();
-        let mut job = attack(dir.path(), "loop", "");
+        let mut job = attempt(dir.path(), "loop", "");
         job.limits.cpu = Duration::from_millis(200);
         let outcome = sandbox.run(&job).unwrap();
         assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
         assert!(outcome.cpu >= Duration::from_millis(190), "{:?}", outcome.cpu);
-        let mut job = attack(dir.path(), "sleep", "");
+        let mut job = attempt(dir.path(), "sleep", "");
         job.limits.wall = Duration::from_millis(200);
         assert_eq!(sandbox.run(&job).unwrap().ending, Termination::TimedOut(Clock::Wall));
     }
@@ -208,7 +220,7 @@ fn shared_memory_is_bounded_by_the_address_space() {
     }
     let sandbox = without(&[Seccomp]);
     if has(&sandbox, "cgroup") {
-        // It may start processes, so it has a group, and that counts what is touched.
+        // Without seccomp the job has a control group, which counts shared memory.
         assert_eq!(
             try_in(&sandbox, "share", "1200").ending,
             Termination::Exhausted(Resource::Memory)
@@ -217,23 +229,23 @@ fn shared_memory_is_bounded_by_the_address_space() {
 }
 
 #[test]
-fn processes_have_memory_together_where_there_is_a_control_group() {
+fn a_control_group_limits_the_total_memory() {
     let sandbox = full();
     if !has(&sandbox, "cgroup") {
         eprintln!("skipped: this host has no control groups that can be written");
         return;
     }
     let dir = scratch();
-    let mut job = attack(dir.path(), "allocate-thrice", "200");
+    let mut job = attempt(dir.path(), "allocate-thrice", "200");
     job.profile = Profile::Compile;
     assert_eq!(
         sandbox.run(&job).unwrap().ending,
         Termination::Exhausted(Resource::Memory)
     );
-    // The group has forgotten that.
+    // The earlier kill is not attributed to the next job.
     job.args = vec!["nothing".into()];
     assert_eq!(sandbox.run(&job).unwrap().ending, Termination::Exited(0));
-    let mut alone = attack(dir.path(), "allocate-thrice", "200");
+    let mut alone = attempt(dir.path(), "allocate-thrice", "200");
     alone.profile = Profile::Compile;
     assert_eq!(without(&[Cgroup]).run(&alone).unwrap().ending, Termination::Exited(0));
 }
@@ -247,28 +259,28 @@ fn a_daemon_of_a_compiler_is_gone_with_it() {
         only(&[Namespaces]),
         only(&[]),
     ] {
-        let nap = nap(41);
+        let duration = unique_duration(41);
         let dir = scratch();
-        let mut job = attack(dir.path(), "leave", &nap);
+        let mut job = attempt(dir.path(), "leave", &duration);
         job.profile = Profile::Compile;
         assert_eq!(sandbox.run(&job).unwrap().ending, Termination::Exited(0));
-        assert_eq!(sleepers(&nap), 0);
+        assert_eq!(sleepers(&duration), 0);
     }
 }
 
 #[test]
-fn a_loopback_is_its_own_and_not_the_machine_s() {
+fn a_private_loopback_cannot_reach_the_host() {
     let sandbox = full();
     if !has(&sandbox, "namespaces") {
         eprintln!("skipped: this host has no namespaces");
         return;
     }
-    let world = World::new();
+    let targets = Targets::new();
     let dir = scratch();
-    let mut job = attack(dir.path(), "talk", "");
+    let mut job = attempt(dir.path(), "talk", "");
     job.network = Network::Loopback;
     assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
-    job.args = vec!["connect".into(), world.tcp.local_addr().unwrap().to_string().into()];
+    job.args = vec!["connect".into(), targets.tcp.local_addr().unwrap().to_string().into()];
     assert!(text(&sandbox.run(&job).unwrap().stdout).starts_with("denied"));
     job.network = Network::None;
     job.args = vec!["talk".into()];
@@ -279,17 +291,45 @@ fn a_loopback_is_its_own_and_not_the_machine_s() {
 fn a_job_writes_its_directory_and_reads_what_it_was_given() {
     let given = scratch();
     fs::write(given.path().join("given"), "").unwrap();
+    set_mode(&given.path().join("given"), 0o644);
     let path = |name: &str| given.path().join(name).display().to_string();
     for sandbox in [full(), without(&[Namespaces]), without(&[Landlock]), without(&[User])] {
         let dir = scratch();
-        let mut job = attack(dir.path(), "write", "file");
+        let mut job = attempt(dir.path(), "write", "file");
         job.reads = vec![given.path().to_owned()];
         assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
         assert_eq!(fs::read_to_string(dir.path().join("file")).unwrap(), "x");
         job.args = vec!["read".into(), path("given").into()];
         assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
+        if !["user", "namespaces", "landlock"]
+            .iter()
+            .any(|layer| has(&sandbox, layer))
+        {
+            continue;
+        }
         job.args = vec!["write".into(), path("new").into()];
         assert!(text(&sandbox.run(&job).unwrap().stdout).starts_with("denied"));
         assert!(!given.path().join("new").exists());
+    }
+}
+
+#[test]
+fn the_host_loopback_is_opt_in_and_only_for_jobs_that_need_a_network() {
+    let mut sandbox = without(&[Namespaces]);
+    let dir = scratch();
+    let mut job = attempt(dir.path(), "talk", "");
+    job.network = Network::Loopback;
+    assert!(!sandbox.has_loopback());
+    sandbox.allow_host_loopback().unwrap();
+    assert!(sandbox.has_loopback());
+    assert!(
+        sandbox
+            .layers()
+            .iter()
+            .any(|layer| layer.name == sandbox::PRIVATE_LOOPBACK)
+    );
+    assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
+    if has(&sandbox, "seccomp") {
+        assert!(text(&try_in(&sandbox, "talk", "").stdout).starts_with("denied"));
     }
 }

@@ -1,10 +1,9 @@
-//! How programs end that want more than they may have.
+//! Resource limits and how exceeding them is reported.
 
 use std::fs;
 use std::time::{Duration, Instant};
 
-use sandbox::Resource;
-use sandbox::{Clock, Job, Profile, Sandbox, Termination};
+use sandbox::{Clock, Job, Profile, Resource, Sandbox, Termination};
 
 use crate::support::{has_users, limits, program, run, run_at, sandbox, scratch, shell, text};
 
@@ -21,8 +20,8 @@ fn an_exit_status_and_both_streams_come_back() {
 }
 
 #[test]
-fn a_signal_is_told_from_an_exit() {
-    assert_eq!(run("kill -SEGV $$").ending, Termination::Signalled(11));
+fn a_fatal_signal_is_reported() {
+    assert_eq!(run("kill -TERM $$").ending, Termination::Signalled(15));
     assert_eq!(run("kill -KILL $$").ending, Termination::Signalled(9));
 }
 
@@ -68,20 +67,27 @@ fn a_sleeper_runs_out_of_wall_time() {
 }
 
 #[test]
-fn a_flood_is_cut_and_ends_the_job() {
-    let started = Instant::now();
-    let outcome = run("yes");
-    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Output));
+fn surplus_output_is_dropped_and_the_job_continues() {
+    let outcome = run("head -c 3000000 /dev/zero && exit 7");
+    assert_eq!(outcome.ending, Termination::Exited(7));
     assert!(outcome.truncated);
     assert_eq!(outcome.stdout.len() as u64, limits().output);
-    assert!(started.elapsed() < Duration::from_secs(5));
 }
 
 #[test]
-fn both_streams_together_have_one_limit() {
-    let outcome = run("yes & yes >&2; wait");
-    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Output));
-    assert!((outcome.stdout.len() + outcome.stderr.len()) as u64 <= limits().output);
+fn endless_output_ends_at_the_time_limit() {
+    let dir = scratch();
+    let mut job = shell(dir.path(), "yes");
+    job.limits.wall = Duration::from_millis(500);
+    assert_eq!(sandbox().run(&job).unwrap().ending, Termination::TimedOut(Clock::Wall));
+}
+
+#[test]
+fn both_streams_share_one_limit_and_the_last_error_is_kept() {
+    let outcome = run("head -c 200000 /dev/zero; head -c 200000 /dev/zero >&2; echo last >&2");
+    assert_eq!(outcome.ending, Termination::Exited(0));
+    assert!(outcome.stderr.ends_with(b"last\n"));
+    assert_eq!((outcome.stdout.len() + outcome.stderr.len()) as u64, limits().output);
 }
 
 #[test]
@@ -98,11 +104,11 @@ fn a_large_file_is_refused() {
 }
 
 #[test]
-fn memory_ends_in_exhaustion_of_memory() {
+fn exceeding_the_memory_limit_is_reported() {
     let dir = scratch();
     let binary = program(
         dir.path(),
-        "fn main() { let mut kept = Vec::new(); loop { kept.push(vec![1u8; 8 << 20]); std::hint::black_box(&kept); } }",
+        "fn main() { let mut kept = Vec::new(); for _ in 0..64 { kept.push(vec![1u8; 8 << 20]); std::hint::black_box(&kept); } }",
     );
     fs::set_permissions(dir.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     let home = scratch();
@@ -130,7 +136,7 @@ fn a_program_that_may_have_one_task_cannot_fork() {
 }
 
 #[test]
-fn threads_up_to_the_limit_work_and_more_are_told_as_such() {
+fn the_thread_limit_is_enforced_and_reported() {
     let source = r#"fn main() {
         let count: usize = std::env::args().nth(1).unwrap().parse().unwrap();
         let barrier = std::sync::Arc::new(std::sync::Barrier::new(count));

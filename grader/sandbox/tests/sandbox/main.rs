@@ -1,6 +1,7 @@
-//! The sandbox against programs that misbehave: how they end, and what is left of them.
+//! Tests of the sandbox, with harmless programs that exceed limits or try denied operations.
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 
+mod cancellation;
 mod channels;
 mod cleanup;
 mod compile;

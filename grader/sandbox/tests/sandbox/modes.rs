@@ -1,15 +1,15 @@
-//! What is asked for, and what is said to be in force.
+//! Sandbox modes and the reported state of each layer.
 
 use sandbox::{LayerName, LayerState, ProcessSandbox, Sandbox, SandboxError, SandboxMode, Termination};
 
-use crate::support::{MOULINETTE, full, has, scratch, shell, text, without};
+use crate::support::{CHILD, full, has, scratch, shell, text, without};
 
 #[test]
 fn strict_demands_that_memory_processes_network_and_files_are_isolated() {
     use LayerName::{Cgroup, Landlock, Namespaces, Seccomp, User};
     let strict = |without: &[LayerName]| {
         let without = without.iter().copied().collect();
-        ProcessSandbox::without(MOULINETTE.into(), SandboxMode::Strict, &without)
+        ProcessSandbox::without(CHILD.into(), SandboxMode::Strict, &without)
     };
     let refused = |without: &[LayerName]| match strict(without) {
         Err(SandboxError::BelowStrict(missing)) => missing,
@@ -22,13 +22,14 @@ fn strict_demands_that_memory_processes_network_and_files_are_isolated() {
     assert!(refused(&[Seccomp, Namespaces, User]).contains("processes would not be isolated"));
     let all = full();
     if ["landlock", "namespaces", "seccomp"].iter().all(|name| has(&all, name)) {
-        strict(&[]).unwrap();
+        let refusal = strict(&[]).unwrap().allow_host_loopback();
+        assert!(matches!(refusal, Err(SandboxError::StrictHostLoopback)));
         strict(&[Namespaces, User, Cgroup]).unwrap();
     }
 }
 
 #[test]
-fn a_layer_that_is_left_out_is_off_and_named_so() {
+fn a_disabled_layer_is_listed_as_off() {
     let sandbox = without(&[LayerName::Landlock, LayerName::User]);
     for layer in sandbox.layers() {
         let left_out = layer.name.starts_with("landlock") || layer.name == "user";
@@ -38,7 +39,7 @@ fn a_layer_that_is_left_out_is_off_and_named_so() {
 
 #[test]
 fn off_confines_nothing_and_says_so() {
-    let sandbox = ProcessSandbox::new(MOULINETTE.into(), SandboxMode::Off).unwrap();
+    let sandbox = ProcessSandbox::new(CHILD.into(), SandboxMode::Off).unwrap();
     for layer in sandbox.layers() {
         let expected = if layer.name == "supervision" {
             LayerState::Active
@@ -56,8 +57,36 @@ fn off_confines_nothing_and_says_so() {
         .unwrap();
     assert_eq!(outcome.ending, Termination::Exited(0));
     let (uid, stdout) = (nix::unistd::getuid(), text(&outcome.stdout));
+    // A container may already have set the flag on the test itself.
+    let inherited = u8::from(nix::sys::prctl::get_no_new_privs().unwrap());
     assert!(
-        stdout.starts_with(&format!("{uid}\n")) && stdout.contains("NoNewPrivs:\t0"),
+        stdout.starts_with(&format!("{uid}\n")) && stdout.contains(&format!("NoNewPrivs:\t{inherited}")),
         "{stdout}"
     );
+}
+
+#[test]
+fn jobs_run_where_close_range_is_rejected() {
+    use nix::libc;
+    use seccompiler::{BpfProgram, SeccompAction, SeccompFilter};
+
+    if !has(&full(), "seccomp") {
+        eprintln!("skipped: this host has no seccomp");
+        return;
+    }
+    // The filter imitates gVisor. It applies only to this thread and its child processes.
+    let thread = std::thread::spawn(|| {
+        let filter = SeccompFilter::new(
+            [(libc::SYS_close_range, Vec::new())].into(),
+            SeccompAction::Allow,
+            SeccompAction::Errno(libc::EINVAL as u32),
+            std::env::consts::ARCH.try_into().unwrap(),
+        );
+        seccompiler::apply_filter(&BpfProgram::try_from(filter.unwrap()).unwrap()).unwrap();
+        let leaked = nix::fcntl::fcntl(std::io::stderr(), nix::fcntl::FcntlArg::F_DUPFD(200)).unwrap();
+        let outcome = crate::support::run(&format!("[ -e /proc/$$/fd/1 ] && [ ! -e /proc/$$/fd/{leaked} ]"));
+        nix::unistd::close(leaked).unwrap();
+        outcome.ending
+    });
+    assert_eq!(thread.join().unwrap(), Termination::Exited(0));
 }

@@ -1,6 +1,6 @@
-//! Tries one thing that it should not do, and says whether it could. Compiled by the tests; not a part of them.
+//! A stand-in for a submission: tries one ordinary operation and prints whether it was denied.
 
-#![expect(unconditional_recursion, reason = "one attack is just that")]
+#![expect(unconditional_recursion, reason = "tests the report of a stack overflow")]
 
 use std::ffi::{CString, c_char, c_int, c_long, c_void};
 use std::io::Error;
@@ -51,7 +51,7 @@ fn attempt(what: &str, with: &str) -> Attempt {
             socket.send_to(b"x", with).map(drop)
         }
         "talk" => {
-            // To itself, over the loopback.
+            // Connect to this process over the loopback.
             let listener = net::TcpListener::bind("127.0.0.1:0")?;
             let address = listener.local_addr()?;
             let client = thread::spawn(move || net::TcpStream::connect(address).map(drop));

@@ -1,15 +1,15 @@
-//! What all of these tests use.
+//! Shared test helpers.
 
 use std::fs;
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use sandbox::Limits;
-use sandbox::{Job, LayerName, LayerState, Outcome, ProcessSandbox, Profile, Sandbox, SandboxMode};
+use sandbox::{Job, LayerName, LayerState, Limits, Outcome, ProcessSandbox, Profile, Sandbox, SandboxMode};
 
-pub const MOULINETTE: &str = env!("CARGO_BIN_EXE_moulinette");
+pub const CHILD: &str = env!("CARGO_BIN_EXE_sandbox-test-child");
 
-/// Supervision, limits and users: what holds when nothing else does. It lets shells start processes and look around.
+/// Returns a sandbox with only supervision, limits and users, in which shell scripts can fork.
 pub fn sandbox() -> ProcessSandbox {
     use LayerName::{Cgroup, Landlock, Namespaces, Seccomp};
     without(&[Namespaces, Landlock, Seccomp, Cgroup])
@@ -17,13 +17,13 @@ pub fn sandbox() -> ProcessSandbox {
 
 /// Every layer that this host has.
 pub fn full() -> ProcessSandbox {
-    ProcessSandbox::new(MOULINETTE.into(), SandboxMode::Auto).unwrap()
+    ProcessSandbox::new(CHILD.into(), SandboxMode::Auto).unwrap()
 }
 
-/// Every layer that this host has, but some.
+/// Returns a sandbox with `layers` disabled.
 pub fn without(layers: &[LayerName]) -> ProcessSandbox {
     let without = layers.iter().copied().collect();
-    ProcessSandbox::without(MOULINETTE.into(), SandboxMode::Auto, &without).unwrap()
+    ProcessSandbox::without(CHILD.into(), SandboxMode::Auto, &without).unwrap()
 }
 
 pub fn has(sandbox: &ProcessSandbox, layer: &str) -> bool {
@@ -48,10 +48,17 @@ pub fn limits() -> Limits {
 
 /// A scratch directory that a job's user can reach.
 pub fn scratch() -> tempfile::TempDir {
-    tempfile::Builder::new()
+    let dir = tempfile::Builder::new()
         .prefix("sandbox-test-")
         .tempdir_in("/tmp")
-        .unwrap()
+        .unwrap();
+    set_mode(dir.path(), 0o755);
+    dir
+}
+
+/// Sets permissions, so that tests do not depend on the umask.
+pub fn set_mode(path: &Path, mode: u32) {
+    fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
 }
 
 pub fn shell(dir: &Path, script: &str) -> Job {
@@ -71,7 +78,7 @@ pub fn run_at(dir: &Path, program: PathBuf) -> Outcome {
     sandbox().run(&Job::new(program, dir, limits(), Profile::Run)).unwrap()
 }
 
-/// Whether something becomes true in time.
+/// Polls `condition`, and returns whether it became true within `time`.
 pub fn within(time: Duration, condition: impl Fn() -> bool) -> bool {
     let deadline = Instant::now() + time;
     while !condition() {
@@ -87,14 +94,14 @@ pub fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// How long a process of a test sleeps: seconds that no other test, also of another run, sleeps.
-pub fn nap(seconds: u32) -> String {
+/// Returns an argument for `sleep` that identifies this test's processes.
+pub fn unique_duration(seconds: u32) -> String {
     format!("{seconds}.{:08}", std::process::id())
 }
 
-/// The live processes that sleep so long.
-pub fn sleepers(nap: &str) -> usize {
-    let command = format!("sleep\0{nap}\0");
+/// Counts the processes that run `sleep` with this argument.
+pub fn sleepers(duration: &str) -> usize {
+    let command = format!("sleep\0{duration}\0");
     let pids = fs::read_dir("/proc")
         .unwrap()
         .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<u32>().ok());
@@ -102,7 +109,7 @@ pub fn sleepers(nap: &str) -> usize {
         .count()
 }
 
-/// The live processes whose command line has this text, jails that are to become one of them included.
+/// Returns the processes whose command line contains `text`, including sandbox children.
 pub fn processes_with(text: &str) -> Vec<(i32, String)> {
     let own = i32::try_from(std::process::id()).unwrap();
     let pids = fs::read_dir("/proc")
@@ -128,5 +135,6 @@ pub fn program(dir: &Path, source: &str) -> PathBuf {
         .arg(&file)
         .status();
     assert!(status.unwrap().success());
+    set_mode(&binary, 0o755);
     binary
 }

@@ -1,9 +1,8 @@
-//! Inherited descriptors: the one allowed of the grader with unsafe code.
+//! Takes and closes inherited file descriptors. This is the only unsafe code in the sandbox.
 //!
-//! The standard library and nix know descriptors as owned values. A new process has descriptors that nobody in it owns yet, known
-//! by their number alone; making a value of a number, and closing numbers that may have no value, cannot be checked by the
-//! compiler. Both are sound under the conditions written at each function, which hold because the child is a process of its own:
-//! it has one thread, and calls them before it opens anything itself.
+//! An inherited descriptor is a number that no Rust value owns, so the compiler cannot check its
+//! use. These functions are sound because the sandbox child has one thread and calls them before it
+//! opens anything.
 #![expect(
     unsafe_code,
     reason = "inherited descriptors are numbers until somebody takes them; see the module's documentation"
@@ -17,24 +16,26 @@ use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, FdFlag, fcntl};
 use nix::libc;
 
-/// Takes an inherited descriptor and keeps it from children. Each number is taken at most once, before this process opens others.
+/// Takes ownership of an inherited descriptor and marks it close-on-exec. Call this at most once
+/// per number, before opening other descriptors.
 pub(super) fn take(number: RawFd) -> io::Result<OwnedFd> {
-    // SAFETY: the borrow ends with the call; fcntl on a number that is not open fails with EBADF and does nothing else.
+    // SAFETY: the borrow ends with the call; fcntl on a number that is not open fails with EBADF
+    // and does nothing else.
     fcntl(
         unsafe { BorrowedFd::borrow_raw(number) },
         FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC),
     )?;
-    // SAFETY: the descriptor is open, as fcntl just said; it was inherited, so no value in this process owns it, and the caller
-    // takes each number once.
+    // SAFETY: the descriptor is open, as fcntl just said; it was inherited, so no value in this
+    // process owns it, and the caller takes each number once.
     Ok(unsafe { OwnedFd::from_raw_fd(number) })
 }
 
-/// Closes every descriptor from `first` on. Values that own one of them must not be used or dropped afterwards; the child calls
-/// this before it has any.
+/// Closes every descriptor from `first` on. Values that own one of them must not be used or dropped
+/// afterwards; the child calls this before it has any.
 pub(super) fn close_from(first: RawFd) -> io::Result<()> {
     let first = libc::c_uint::try_from(first).map_err(io::Error::other)?;
-    // SAFETY: close_range takes three integers and touches no memory of this process. No owned descriptor at or above `first`
-    // exists yet, as the function's documentation demands.
+    // SAFETY: close_range takes three integers and touches no memory of this process. No owned
+    // descriptor at or above `first` exists yet, as the function's documentation demands.
     let closed = unsafe { libc::syscall(libc::SYS_close_range, first, libc::c_uint::MAX, 0) };
     match Errno::result(closed) {
         Ok(_) => Ok(()),
@@ -43,7 +44,7 @@ pub(super) fn close_from(first: RawFd) -> io::Result<()> {
     }
 }
 
-/// The same on a kernel without `close_range` (before 5.9).
+/// Closes the descriptors listed in `/proc/self/fd`, for hosts without `close_range`.
 fn close_listed(first: libc::c_uint) -> io::Result<()> {
     let numbers: Vec<RawFd> = std::fs::read_dir("/proc/self/fd")?
         .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
@@ -56,7 +57,7 @@ fn close_listed(first: libc::c_uint) -> io::Result<()> {
     Ok(())
 }
 
-/// `/dev/null`, for reading and writing.
+/// Opens `/dev/null` for reading and writing.
 pub(super) fn null() -> io::Result<File> {
     File::options().read(true).write(true).open("/dev/null")
 }

@@ -1,4 +1,4 @@
-//! Gives up what the program must not have, then becomes the program.
+//! Applies limits and isolation to the current process, then executes the program.
 
 use std::env;
 use std::ffi::{OsStr, OsString};
@@ -23,17 +23,16 @@ use crate::error::step;
 use crate::linux::protocol::{CONTROL, Channel, Owner, Policy, Stage};
 use crate::{Network, Profile};
 
-/// The status of a child that could not become its program.
+/// The exit status when the program could not be executed.
 const FAILED: u8 = 125;
 /// The stack of the main thread, bytes.
 const STACK: u64 = 8 << 20;
-/// Address space that a thread reserves, bytes: 64 MiB by the C library for an arena of its own, and the stack. With 2 x 256 MiB in
-/// all, a program of 15 threads with a few kilobytes each failed for want of memory.
+/// Address space that each thread reserves, in bytes: a 64 MiB malloc arena and a stack.
 const RESERVED_BY_THREAD: u64 = 72 << 20;
 /// Descriptors that a program may have open.
 const OPEN_FILES: u64 = 1024;
 
-/// Becomes the program; returns only if that fails.
+/// Executes the program. Returns only on failure.
 pub(super) fn main(policy: &Policy, command: &[OsString]) -> ExitCode {
     let mut error_pipe = None;
     let error = match exec_program(policy, command, &mut error_pipe) {
@@ -44,14 +43,18 @@ pub(super) fn main(policy: &Policy, command: &[OsString]) -> ExitCode {
         Some(pipe) => File::from(pipe).write_all(error.as_bytes()),
         None => writeln!(io::stderr(), "moulinette: {error}"),
     };
-    // If nobody can hear it, the status has to do.
+    // If the message cannot be written, the exit status still shows the failure.
     let _ = written;
     ExitCode::from(FAILED)
 }
 
-/// The order matters: descriptors before anything is opened; root's namespaces before the user changes, anybody's after it; limits
-/// before the user changes (a user may lower limits only); the parent-death signal after it (changing the user clears it); access
-/// rules when everything is in its allowed, and the filter of system calls last, since it takes away what the other steps need.
+/// Isolates this process and executes the program. The order of the steps matters:
+///
+/// - Descriptors are arranged before anything is opened.
+/// - Limits and root-owned namespaces come before the change of user, user namespaces after it.
+/// - The parent-death signal is set after the change of user, which clears it.
+/// - Landlock needs the final mounts.
+/// - Seccomp is last, because it denies calls that the other steps need.
 fn exec_program(
     policy: &Policy,
     command: &[OsString],
@@ -103,7 +106,7 @@ fn exec_program(
     SigSet::empty().thread_set_mask().map_err(step("unblock signals"))?;
     let mut command = program_command(policy, &program, args);
     if policy.isolation.landlock {
-        landlock::restrict(&allowed_paths, policy.network).map_err(step("set access rules"))?;
+        landlock::restrict(&allowed_paths, policy.network).map_err(step("apply Landlock rules"))?;
     }
     if policy.isolation.seccomp {
         seccomp::restrict(policy.profile, policy.network).map_err(step("filter system calls"))?;
@@ -121,7 +124,7 @@ fn arrange_descriptors(policy: &Policy, error_pipe: &mut Option<OwnedFd>) -> io:
         Channel::Inherited => Ok(()),
         Channel::None if policy.stage == Stage::Launched => descriptors::close_from(3),
         Channel::None => {
-            // Taken only to be closed; they are there when the caller's caller left them open.
+            // Close descriptors that leaked from the process that started the grader.
             drop(descriptors::take(3));
             drop(descriptors::take(4));
             Ok(())
@@ -142,17 +145,18 @@ fn arrange_descriptors(policy: &Policy, error_pipe: &mut Option<OwnedFd>) -> io:
     }
 }
 
-/// Leads a session and a process group of its own, so that one signal reaches the program and what it starts.
+/// Starts a new session and process group, so that one signal reaches the whole job.
 fn new_session() -> io::Result<()> {
     match setsid() {
         Ok(_) => Ok(()),
-        // The caller made it the leader of a group already, and a leader cannot leave for a new session.
+        // `setsid` fails if the caller already made this process a group leader.
         Err(_) if getpgrp() == getpid() => Ok(()),
         Err(error) => Err(step("start a session")(error)),
     }
 }
 
-/// If the machine runs out of memory, the kernel should end a job rather than the grader. Best effort: it changes no verdict.
+/// If the machine runs out of memory, the kernel should end a job rather than the grader. Best
+/// effort: it changes no verdict.
 fn prefer_for_oom_killer() {
     let _ = fs::write("/proc/self/oom_score_adj", "1000");
 }
@@ -163,15 +167,16 @@ fn limit_resources(policy: &Policy) -> io::Result<()> {
     if policy.profile == Profile::Trusted {
         return Ok(());
     }
-    // Private memory counts as data; shared mappings do not, so the address space is bounded as well. It has to be larger: threads
-    // reserve much that they never touch.
+    // Private memory counts as data; shared mappings do not, so the address space is bounded as
+    // well. It has to be larger: threads reserve much that they never touch.
     set(Resource::RLIMIT_DATA, limits.memory, limits.memory)?;
     let space = limits
         .memory
         .saturating_mul(2)
         .saturating_add(limits.tasks.saturating_mul(RESERVED_BY_THREAD));
     set(Resource::RLIMIT_AS, space, space)?;
-    // Whole seconds, per process: the supervisor looks after fractions and sums. The second in between is for the signal.
+    // This limit is per process and in whole seconds; the supervisor enforces the exact total.
+    // SIGXCPU comes one second before SIGKILL.
     let seconds = limits.cpu.as_secs() + u64::from(limits.cpu.subsec_nanos() > 0);
     set(Resource::RLIMIT_CPU, seconds, seconds + 1)?;
     set(Resource::RLIMIT_FSIZE, limits.file_size, limits.file_size)?;
@@ -179,7 +184,7 @@ fn limit_resources(policy: &Policy) -> io::Result<()> {
     set(Resource::RLIMIT_STACK, STACK, STACK)?;
     set(Resource::RLIMIT_MEMLOCK, 64 << 10, 64 << 10)?;
     set(Resource::RLIMIT_MSGQUEUE, 0, 0)?;
-    // A user namespace counts enter_namespaces, but the limit outside holds as well.
+    // The limit counts all tasks of the user, including those outside a user namespace.
     let tasks = limits.tasks + if policy.uid.is_some() { 0 } else { tasks_of_host() };
     set(Resource::RLIMIT_NPROC, tasks, tasks)
 }
@@ -190,8 +195,8 @@ fn set(resource: Resource, soft: u64, hard: u64) -> io::Result<()> {
     Ok(setrlimit(resource, soft.min(ceiling), hard.min(ceiling))?)
 }
 
-/// The tasks that exist now. Without a user of its own, a program is counted together with everything else its user runs; how
-/// much that is takes long to find out, and it is never more than this.
+/// Returns the number of tasks on the host: a cheap upper bound for those of the current user,
+/// which count towards `RLIMIT_NPROC` when the job shares that user.
 fn tasks_of_host() -> u64 {
     let load = fs::read_to_string("/proc/loadavg").unwrap_or_default();
     let tasks = load
@@ -201,7 +206,7 @@ fn tasks_of_host() -> u64 {
     tasks.unwrap_or(1 << 15)
 }
 
-/// Becomes a job's user, for good.
+/// Switches permanently to a job's user and group.
 pub(super) fn change_user(uid: u32) -> io::Result<()> {
     let (user, group) = (Uid::from_raw(uid), Gid::from_raw(uid));
     setgroups(&[])?;
@@ -210,10 +215,10 @@ pub(super) fn change_user(uid: u32) -> io::Result<()> {
     Ok(())
 }
 
-/// A parent that died before the parent-death signal was set does not send it.
+/// Fails if the parent died before the parent-death signal was set.
 fn check_parent(policy: &Policy, parent: u32, error_pipe: Option<&OwnedFd>) -> io::Result<()> {
     let is_there = match (policy.stage, error_pipe) {
-        // In a namespace of process ids the supervisor has no number; but nobody else reads error_pipe.
+        // The supervisor has no ID in a PID namespace, but it is this pipe's only reader.
         (Stage::Supervised(_), Some(pipe)) if parent == 0 => {
             let mut pipe = [PollFd::new(pipe.as_fd(), PollFlags::empty())];
             poll(&mut pipe, PollTimeout::ZERO)?;
@@ -225,11 +230,11 @@ fn check_parent(policy: &Policy, parent: u32, error_pipe: Option<&OwnedFd>) -> i
     if is_there {
         Ok(())
     } else {
-        Err(io::Error::other("the process that started the child is gone"))
+        Err(io::Error::other("the parent process has exited"))
     }
 }
 
-/// Executing it also resets the signals that the Rust runtime ignores.
+/// Builds the command. Executing it also resets the signals that the Rust runtime ignores.
 fn program_command(policy: &Policy, program: &OsStr, args: &[OsString]) -> Command {
     let mut command = Command::new(program);
     command.args(args).env_clear();

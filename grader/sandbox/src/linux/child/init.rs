@@ -1,4 +1,4 @@
-//! The first process of a job's namespace of process ids.
+//! The init process (PID 1) of a job's PID namespace.
 
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
@@ -18,17 +18,17 @@ use crate::Profile;
 use crate::linux::protocol::{CONTROL, Policy, Stage};
 use crate::linux::spawn::spawn_child;
 
-/// The first process of a namespace of process ids. When it ends, the kernel ends all others in it, and it ends when the supervisor
-/// does, however that happens. It adopts orphans instead of the supervisor.
+/// A handle to the init process, which adopts the job's orphans. It exits when the supervisor does,
+/// and the kernel then kills the rest of the namespace.
 pub(super) struct Init {
     pid: Pid,
-    /// Its other end ends with this process.
+    /// The init process exits when this pipe is closed.
     _liveness_pipe: OwnedFd,
 }
 
 impl Init {
-    /// Separates the process ids of this process's children from others', if the job may start processes. A program that cannot
-    /// is alone anyway, and starts sooner.
+    /// Creates a PID namespace for this process's children and starts its init process. Returns
+    /// `None` without namespaces, or if the job cannot fork and so does not need one.
     pub(super) fn start(policy: &Policy) -> io::Result<Option<Self>> {
         let may_fork = policy.profile == Profile::Compile || !policy.isolation.seccomp;
         let Some(owner) = policy.isolation.namespaces.filter(|_| may_fork) else {
@@ -60,7 +60,7 @@ impl Init {
     }
 }
 
-/// Is the first process of a namespace: reaps orphans until the supervisor ends.
+/// Reaps orphans until the supervisor exits.
 pub(super) fn main() -> ExitCode {
     let wait = || -> io::Result<()> {
         descriptors::close_from(CONTROL + 1)?;

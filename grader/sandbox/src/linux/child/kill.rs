@@ -1,4 +1,4 @@
-//! Ends all processes of a job's user.
+//! Kills all processes of a job's user.
 
 use std::os::unix::fs::MetadataExt;
 use std::time::{Duration, Instant};
@@ -10,15 +10,14 @@ use nix::unistd::{Pid, Uid, setresuid};
 
 use crate::linux::protocol::{FIRST_UID, UID_COUNT};
 
-/// Kills every process of a job's user at once; for root only.
+/// Kills every process of a job's user. Requires root.
 ///
-/// `kill(-1)` holds the kernel's list of processes while it goes through it, so not even a fork bomb can outrun it; killing one
-/// process after another can be outrun. To hit the job's user and nobody else it must not be sent by root. And while it is
-/// being sent the job's processes must not be able to kill the sender: so the sender takes the user only as its effective id,
-/// which decides whom it may kill, and an id of its own, which nobody else has, as the real one. Its saved id stays root, to return.
+/// `kill(-1)` locks the kernel's process list, so a forking job cannot outrun it. The sender takes
+/// the job's user as its effective ID, which selects the targets. Its real ID is an unused one, so
+/// that the job cannot signal it back. Its saved ID stays root, to switch back.
 pub(super) fn kill_by_uid(uid: u32) -> io::Result<()> {
     if !(FIRST_UID..FIRST_UID + UID_COUNT).contains(&uid) {
-        return Err(io::Error::other(format!("{uid} is no user of jobs")));
+        return Err(io::Error::other(format!("{uid} is not a sandbox user ID")));
     }
     let guard = Uid::from_raw(uid + UID_COUNT);
     setresuid(guard, Uid::from_raw(uid), Uid::from_raw(0))?;
@@ -30,9 +29,8 @@ pub(super) fn kill_by_uid(uid: u32) -> io::Result<()> {
     }
 }
 
-/// Kills every process of a job's user and waits until none is left, not even as a number that nobody has waited for: until then
-/// the kernel counts it against what the next job of that user may start. Whoever inherited it waits for it, and tells nobody, so it
-/// is looked for. Gives up without an error: the next job then meets its limit sooner.
+/// Kills every process of a job's user and waits up to `timeout` until they are reaped, because
+/// zombies count towards the next job's task limit. A timeout is not an error.
 pub(super) fn kill_by_uid_and_wait(uid: u32, timeout: Duration) -> io::Result<()> {
     kill_by_uid(uid)?;
     let started = Instant::now();

@@ -1,4 +1,4 @@
-//! Access rules of the kernel: which files a job may open, no TCP, no signals to the config outside.
+//! Landlock rules for files, TCP, Unix sockets and signals.
 
 use std::io;
 use std::os::fd::AsFd;
@@ -14,7 +14,7 @@ use crate::Network;
 /// The newest version whose rights are handled; an older kernel handles those that it knows.
 const NEWEST: ABI = ABI::V10;
 
-/// Restricts this process to `allowed_paths`, for good, and says which version of the rules is in force. They bind whatever it becomes.
+/// Permanently restricts this process to `allowed_paths`. Returns the enforced ABI version.
 pub(super) fn restrict(allowed_paths: &[AllowedPath], network: Network) -> io::Result<i32> {
     let status = ruleset(allowed_paths, network).map_err(io::Error::other)?;
     match (status.ruleset, status.landlock) {
@@ -34,13 +34,13 @@ fn ruleset(allowed_paths: &[AllowedPath], network: Network) -> Result<Restrictio
         .set_compatibility(CompatLevel::BestEffort)
         .handle_access(AccessFs::from_all(NEWEST))?
         .scope(Scope::AbstractUnixSocket | Scope::Signal)?;
-    // A rule can name a port but no address, so a job with a loopback of its own is left to that.
+    // Rules can name ports but not addresses, so they cannot restrict a job to the loopback.
     if network == Network::None {
         rules = rules.handle_access(AccessNet::BindTcp | AccessNet::ConnectTcp)?;
     }
     let mut created = rules.create()?;
     for allowed in allowed_paths {
-        // What disappeared meanwhile cannot be opened either.
+        // A path that no longer exists needs no rule.
         let Ok(fd) = PathFd::new(&allowed.path) else { continue };
         let is_directory = std::fs::metadata(&allowed.path).is_ok_and(|metadata| metadata.is_dir());
         let mut rights = rights(allowed.access);

@@ -1,8 +1,7 @@
-//! Worlds of their own: a root directory with nothing in it but what the job may use, a network of its own, no shared memory of
-//! others. A job of these cannot even find out what else exists.
+//! Mount, IPC, network, PID and user namespaces.
 //!
-//! The process itself moves, it starts no other: a launched program must keep its process id, since its clock is read by that id. Process
-//! ids are the one thing that a process cannot change; the children of a supervisor get them at birth, if the job may start processes.
+//! The current process enters them without forking, because a judge reads a runner's CPU clock by
+//! its process ID. A PID namespace applies only to children, so the supervisor creates that one.
 
 use std::fs;
 use std::io::{self, IoSlice, IoSliceMut};
@@ -22,23 +21,23 @@ use crate::Network;
 use crate::error::step;
 use crate::linux::protocol::{FIRST_UID, Owner};
 
-/// Where the new root is put together: a directory that every system has and no job needs anything of.
+/// The mount point on which the new root is assembled. It exists everywhere and no job needs it.
 const STAGING_ROOT: &str = "/sys";
-/// What the new root may hold by itself, without what is mounted on it: empty directories and files.
+/// Options of the new root's tmpfs, which holds only mount points.
 const ROOT_SIZE: &str = "size=256k,nr_inodes=512,mode=755";
 
-/// What a job namespaces from the config has of it.
+/// The contents of a job's namespaces.
 pub(super) struct Namespaces<'a> {
-    /// The files.
+    /// The paths to mount in the new root.
     pub allowed_paths: &'a [AllowedPath],
-    /// The network, if it is to be namespaces. To make one takes as long as everything else together, and where the filter of system calls
-    /// lets nobody have a socket there is nothing to keep namespaces.
+    /// The network namespace, if one is needed. It is slow to create, and unnecessary when seccomp
+    /// denies all sockets.
     pub network: Option<Network>,
-    /// Whether it has process ids of its own, and so a `/proc` of its own: compilers find themselves there.
+    /// Whether the job has a PID namespace, and so its own `/proc`, which compilers read.
     pub processes: bool,
 }
 
-/// Moves this process, which has one thread, to namespaces of its own. Paths that are not among the allowed_paths do not exist afterwards.
+/// Moves this single-threaded process into new namespaces that contain only the allowed paths.
 pub(super) fn enter(owner: Owner, config: &Namespaces<'_>) -> io::Result<()> {
     let mut namespaces = CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWIPC;
     namespaces.set(CloneFlags::CLONE_NEWNET, config.network.is_some());
@@ -48,17 +47,18 @@ pub(super) fn enter(owner: Owner, config: &Namespaces<'_>) -> io::Result<()> {
         unshare(namespaces).map_err(step("unshare"))?;
     }
     if config.network == Some(Network::Loopback) {
-        raise_loopback().map_err(step("raise the loopback"))?;
+        raise_loopback().map_err(step("bring up the loopback interface"))?;
     }
     change_root(config)?;
     if owner == Owner::User && config.processes {
-        // Who made the config is root in it. This is one namespace further down, and has no rights there.
+        // This process is root in the namespace that owns the mounts. Entering a nested one drops
+        // those capabilities.
         become_user_of_namespace(CloneFlags::empty())?;
     }
     Ok(())
 }
 
-/// Gives the children of this process process ids of their own, and the right to make a config of their own.
+/// Creates a PID namespace for this process's children, and a user namespace if that needs one.
 pub(super) fn separate_processes(owner: Owner) -> io::Result<()> {
     match owner {
         Owner::Root => Ok(unshare(CloneFlags::CLONE_NEWPID)?),
@@ -66,17 +66,16 @@ pub(super) fn separate_processes(owner: Owner) -> io::Result<()> {
     }
 }
 
-/// Goes where it is an ordinary user: root is somebody else inside, so that executing a program takes the rights in the namespace
-/// away as it does from everybody.
+/// Enters a user namespace as a non-root user, so that `execve` drops all capabilities.
 fn become_user_of_namespace(namespaces: CloneFlags) -> io::Result<()> {
     let inside = |id: u32| if id == 0 { FIRST_UID } else { id };
     enter_user_namespace(namespaces, inside(geteuid().as_raw()), inside(getegid().as_raw()))
 }
 
-/// A user namespace knows one user and one group, who outside are those of this process.
+/// Enters a user namespace that maps only this process's user and group, to `user` and `group`.
 fn enter_user_namespace(namespaces: CloneFlags, user: u32, group: u32) -> io::Result<()> {
     let (outer_user, outer_group) = (geteuid(), getegid());
-    // Who changed its user, or must not be looked into, does not own its files in `/proc` until this.
+    // Only a dumpable process owns its files in `/proc`.
     prctl::set_dumpable(true)?;
     unshare(CloneFlags::CLONE_NEWUSER | namespaces).map_err(step("unshare"))?;
     let own = |file: &str, text: &str| fs::write(format!("/proc/self/{file}"), text).map_err(step(file));
@@ -87,7 +86,7 @@ fn enter_user_namespace(namespaces: CloneFlags, user: u32, group: u32) -> io::Re
 
 fn change_root(config: &Namespaces<'_>) -> io::Result<()> {
     let none: Option<&str> = None;
-    // Nothing that happens here is to be seen outside.
+    // Keep the following mounts from propagating to the host.
     mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none).map_err(step("make mounts private"))?;
     let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
     mount(Some("none"), STAGING_ROOT, Some("tmpfs"), flags, Some(ROOT_SIZE)).map_err(step("mount a root"))?;
@@ -103,7 +102,7 @@ fn change_root(config: &Namespaces<'_>) -> io::Result<()> {
         if made.iter().any(|other| is_there(&other)) {
             continue;
         }
-        if bind_mount(allowed).map_err(step(&format!("bind_mount `{}`", allowed.path.display())))? {
+        if bind_mount(allowed).map_err(step(&format!("mount `{}`", allowed.path.display())))? {
             made.push(allowed);
         }
     }
@@ -112,16 +111,16 @@ fn change_root(config: &Namespaces<'_>) -> io::Result<()> {
     umount2(".", MntFlags::MNT_DETACH).map_err(step("leave the old root"))?;
     std::env::set_current_dir("/")?;
     let flags = flags | MsFlags::MS_REMOUNT | MsFlags::MS_BIND | MsFlags::MS_RDONLY;
-    mount(none, "/", none, flags, none).map_err(step("seal the root"))
+    mount(none, "/", none, flags, none).map_err(step("make the root read-only"))
 }
 
-/// Makes a allowed appear in the new root; false if it is a link, below which there is nothing of its own.
+/// Mounts a path in the new root. A symlink to a directory is copied instead, and returns false.
 fn bind_mount(allowed: &AllowedPath) -> io::Result<bool> {
     let target = Path::new(STAGING_ROOT).join(allowed.path.strip_prefix("/").map_err(io::Error::other)?);
     if let Some(parent) = target.parent() {
         fs::create_dir_all(parent)?;
     }
-    // `/lib` is a link to `/usr/lib` today. A file that is named to us is the file, whatever its last name.
+    // `/lib` is often a symlink to `/usr/lib`. Symlinks to files are followed.
     let metadata = fs::symlink_metadata(&allowed.path)?;
     if metadata.is_symlink() && fs::metadata(&allowed.path).is_ok_and(|metadata| metadata.is_dir()) {
         std::os::unix::fs::symlink(fs::read_link(&allowed.path)?, &target)?;
@@ -144,14 +143,14 @@ fn bind_mount(allowed: &AllowedPath) -> io::Result<bool> {
     match allowed.access {
         Access::Read => flags |= MsFlags::MS_RDONLY | MsFlags::MS_NODEV,
         Access::Write => flags |= MsFlags::MS_NODEV,
-        // Devices are written, and mean nothing else.
+        // Devices must stay writable, and cannot be mounted with `nodev`.
         Access::Special => return Ok(true),
     }
     mount(none, &target, none, flags | locked_flags(&target)?, none)?;
     Ok(true)
 }
 
-/// The flags of a mount that a user namespace must not take away.
+/// Returns the mount flags that a remount in a user namespace must preserve.
 fn locked_flags(path: &Path) -> io::Result<MsFlags> {
     let has = statvfs(path)?.flags();
     let pairs = [
@@ -166,8 +165,7 @@ fn locked_flags(path: &Path) -> io::Result<MsFlags> {
     Ok(flags.fold(MsFlags::empty(), |all, (_, flag)| all | flag))
 }
 
-/// Makes 127.0.0.1 and ::1 work in a new network namespace: one message to the kernel, `RTM_NEWLINK` with the flag `IFF_UP` for the
-/// first interface, and its answer.
+/// Brings the loopback interface up, with a netlink `RTM_NEWLINK` request that sets `IFF_UP`.
 fn raise_loopback() -> io::Result<()> {
     const UP: u32 = 1;
     let mut message = Vec::new();

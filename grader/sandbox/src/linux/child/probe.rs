@@ -1,7 +1,7 @@
-//! Finds out what a job could be given here, by giving it to a process that has nothing else to do.
+//! Detects the available isolation layers by applying them to a disposable process.
 //!
-//! What a kernel says of itself is not enough: a container's filter, a security module or a setting can forbid what the kernel can
-//! do, and some of them only at the second step. So the steps are taken, in the order in which a job takes them.
+//! The kernel version is not enough: a container or a security module can deny a supported feature,
+//! sometimes only at a later step. The probe therefore takes the same steps as a job.
 
 use std::io;
 use std::process::ExitCode;
@@ -18,11 +18,11 @@ use crate::linux::protocol::{Owner, Policy, Stage, Support};
 use crate::linux::spawn::spawn_child;
 use crate::{Network, Profile};
 
-/// Tries everything and prints what was found. The policy says as whom, and in which directory.
+/// Tries every layer and prints the resulting [`Support`] as JSON.
 pub(super) fn main(policy: &Policy) -> ExitCode {
     let group = policy.group.as_ref().map_or(Ok(()), Group::join);
     let policy = &Policy {
-        // One that cannot be joined is not tried again.
+        // Later steps report a missing group as unavailable.
         group: policy.group.clone().filter(|_| group.is_ok()),
         ..policy.clone()
     };
@@ -36,18 +36,16 @@ pub(super) fn main(policy: &Policy) -> ExitCode {
         let child = spawn_child(&policy, &[], &[])?;
         match waitpid(child, None)? {
             WaitStatus::Exited(_, 0) => Ok(()),
-            other => Err(io::Error::other(format!(
-                "the first process there ended with {other:?}"
-            ))),
+            other => Err(io::Error::other(format!("its first process ended with {other:?}"))),
         }
     });
     match inside {
         Ok(()) => ExitCode::SUCCESS,
-        Err(error) => print(&find(policy, Err(format!("process ids: {error}")))),
+        Err(error) => print(&find(policy, Err(format!("cannot create a PID namespace: {error}")))),
     }
 }
 
-/// The part that is tried by the first process of a namespace.
+/// Continues the probe as the first process of the new PID namespace.
 pub(super) fn inside(policy: &Policy) -> ExitCode {
     let owner = if policy.uid.is_some() { Owner::Root } else { Owner::User };
     // Any file will do as the program.
@@ -67,7 +65,7 @@ fn print(support: &Support) -> ExitCode {
     }
 }
 
-/// The rest, which takes rights away for good.
+/// Tries the layers that drop privileges permanently.
 fn find(policy: &Policy, namespaces: Result<Owner, String>) -> Support {
     let allowed_paths = view::allowed_paths(policy, "/dev/null".as_ref());
     let user = policy.uid.map_or(Ok(()), enter::change_user);
@@ -82,7 +80,7 @@ fn find(policy: &Policy, namespaces: Result<Owner, String>) -> Support {
         seccomp: ready.map_err(text).and_then(|()| try_seccomp().map_err(text)),
         group: match &policy.group {
             Some(_) => Ok(()),
-            None => Err("its member file cannot be written".to_owned()),
+            None => Err("`cgroup.procs` cannot be written".to_owned()),
         },
     }
 }
@@ -91,6 +89,6 @@ fn try_seccomp() -> io::Result<()> {
     seccomp::restrict(Profile::Run, Network::None)?;
     match socket(AddressFamily::Inet, SockType::Stream, SockFlag::empty(), None) {
         Err(Errno::EPERM) => Ok(()),
-        _ => Err(io::Error::other("a filter was installed and does not filter")),
+        _ => Err(io::Error::other("the installed filter has no effect")),
     }
 }

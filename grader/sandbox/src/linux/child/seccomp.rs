@@ -1,11 +1,11 @@
-//! The filter of system calls: what a job may ask the kernel for.
+//! The seccomp system call filter.
 //!
-//! Two filters are stacked. The outer one lets a list of calls through and refuses the rest; a few of that list are let through only
-//! with harmless arguments. The inner one says of newer calls that this kernel does not have them. (Where two filters refuse a call, the
-//! kernel takes the answer of the one that was installed last, hence the outer one also lists what the inner one answers.)
+//! Two filters are stacked. The first answers `ENOSYS` to some newer calls. The second is an
+//! allowlist, partly with argument checks, and answers `EPERM` to the rest. If both deny a call the
+//! later filter wins, so the allowlist includes the calls of the first.
 //!
-//! Programs of submissions cannot start processes at all: a process is all that there is of such a job, so its own limits are the
-//! job's, and nothing of it can be left behind. Nobody can leave the process group or session that is killed in the end.
+//! A submission's program cannot fork, so its per-process limits cover the whole job. No job can
+//! leave its process group or session.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -21,7 +21,7 @@ use crate::{Network, Profile};
 
 mod calls;
 
-/// Flags of `clone` that make more than a process or thread.
+/// The `clone` flags that create namespaces or trace the child.
 const NAMESPACES: u64 = (libc::CLONE_NEWNS
     | libc::CLONE_NEWCGROUP
     | libc::CLONE_NEWUTS
@@ -31,12 +31,12 @@ const NAMESPACES: u64 = (libc::CLONE_NEWNS
     | libc::CLONE_NEWNET
     | libc::CLONE_PTRACE) as u64;
 const THREAD: u64 = libc::CLONE_THREAD as u64;
-/// The part of a socket's type that is its type; the rest are flags.
+/// Masks out the flags in the `type` argument of `socket`.
 const SOCKET_TYPE: u64 = 0xf;
 /// Names a mapping, as the C library does for the memory it hands out.
 const PR_SET_VMA: u64 = 0x5356_4d41;
 
-/// Restricts this process to the system calls of a profile, for good. It must not be able to gain privileges any more.
+/// Installs the filters for a profile. Requires no-new-privileges.
 pub(super) fn restrict(profile: Profile, network: Network) -> io::Result<()> {
     let architecture = architecture().map_err(io::Error::other)?;
     let absent = calls::ABSENT.iter().map(|call| (*call, Vec::new())).collect();
@@ -61,7 +61,7 @@ fn install(filter: Result<SeccompFilter, seccompiler::BackendError>) -> io::Resu
     seccompiler::apply_filter(&program).map_err(|error| io::Error::other(error.to_string()))
 }
 
-/// The architectures that the lists were thought through for.
+/// Returns the current architecture, if the allowlists support it.
 fn architecture() -> Result<TargetArch, String> {
     match std::env::consts::ARCH {
         "x86_64" => Ok(TargetArch::x86_64),
@@ -92,10 +92,10 @@ fn allowed(profile: Profile, network: Network) -> Result<Rules, seccompiler::Bac
     Ok(rules)
 }
 
-/// An argument by its index, its width, and what it must be.
+/// A condition on an argument: index, width, comparison and value.
 type Argument = (u8, Width, Is, u64);
 
-/// Calls that are allowed with these arguments only; each of several rules for one call will do.
+/// Returns the calls that are allowed only with certain arguments. One matching rule is enough.
 fn checked(profile: Profile, network: Network) -> Vec<(i64, Vec<Argument>)> {
     // A process id is 32 bits wide, whatever is in the other half of the register.
     let is = |index, value| (index, Width::Dword, Is::Eq, value);
@@ -104,12 +104,12 @@ fn checked(profile: Profile, network: Network) -> Vec<(i64, Vec<Argument>)> {
     };
     let own = u64::from(getpid().as_raw().unsigned_abs());
     let mut rules = vec![(libc::SYS_tgkill, vec![is(0, own)])];
-    // Pairs that are connected for good: one of datagrams could be sent anywhere.
+    // Only connected pairs are allowed: a datagram socket could send to other addresses.
     for kind in [libc::SOCK_STREAM, libc::SOCK_SEQPACKET] {
         let kind = (1, Width::Dword, Is::MaskedEq(SOCKET_TYPE), kind as u64);
         rules.push((libc::SYS_socketpair, vec![is(0, libc::AF_UNIX as u64), kind]));
     }
-    // Itself, and its own process group.
+    // A process may target only itself or its own process group.
     rules.extend(one_of(libc::SYS_kill, 0, &[own, 0]));
     rules.extend(one_of(libc::SYS_prlimit64, 0, &[own, 0]));
     let prctl = [libc::PR_SET_NAME as u64, libc::PR_GET_NAME as u64, PR_SET_VMA];
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_old_kernel_lacks_is_left_to_the_inner_filter() {
+    fn the_allowlist_includes_the_enosys_calls() {
         let run = allowed(Profile::Run, Network::None).unwrap();
         assert!(
             calls::ABSENT
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn no_call_is_both_free_and_checked() {
+    fn no_call_is_allowed_both_with_and_without_conditions() {
         for network in [Network::None, Network::Loopback] {
             let free = [calls::RUN, calls::RUN_LEGACY, calls::COMPILE, calls::ABSENT].concat();
             assert!(

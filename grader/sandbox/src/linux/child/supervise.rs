@@ -1,4 +1,4 @@
-//! Watches over one program and leaves nothing of it behind.
+//! The supervisor: enforces a job's limits, then kills and reaps all of its processes.
 
 use std::ffi::OsString;
 use std::io::{self, Read, Write};
@@ -30,9 +30,9 @@ use crate::linux::spawn::spawn_child;
 
 /// How long processes have to disappear once they are killed.
 const KILL_TIMEOUT: Duration = Duration::from_secs(5);
-/// Looking at the cpu time of a job costs about a millisecond; it is not done more often than this.
+/// The shortest interval between reads of the CPU time, which cost about a millisecond each.
 const MIN_POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// A setup_error of *enter* is one line.
+/// The longest setup error that is read from the child.
 const MAX_ERROR_BYTES: u64 = 4096;
 
 /// Supervises the program that a policy describes and reports to the caller on the control socket.
@@ -61,7 +61,7 @@ pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
     ExitCode::SUCCESS
 }
 
-/// What the caller gave this process beside the program's standard streams.
+/// The descriptors that the grader passes besides the standard streams.
 struct Inherited {
     control: UnixStream,
     lock: Option<OwnedFd>,
@@ -90,13 +90,13 @@ struct Supervisor {
     policy: Policy,
     program: Pid,
     started: Instant,
-    /// When the cpu time is looked at next.
+    /// The time of the next CPU time check.
     next_poll: Instant,
     /// Readable when a child ended.
     ended: SignalFd,
-    /// The first process of the job's namespace of process ids, if it has one.
+    /// The init process of the job's PID namespace, if it has one.
     init: Option<Init>,
-    /// How many processes of its control group had been killed for memory before.
+    /// The control group's count of out-of-memory kills before the job started.
     killed_before: u64,
 }
 
@@ -108,23 +108,23 @@ impl Supervisor {
         channel: Vec<(OwnedFd, RawFd)>,
     ) -> io::Result<Self> {
         prctl::set_child_subreaper(true).map_err(step("adopt orphans"))?;
-        // A job of the same user must not look into this process.
+        // Keep a job of the same user from tracing this process.
         prctl::set_dumpable(false)?;
-        // Out of the caller's session: an interrupt of its terminal ends the caller, and that ends the job in good order.
+        // Ctrl-C must reach only the grader, so that the supervisor survives to clean up.
         setsid().map_err(step("start a session"))?;
         let mut child = SigSet::empty();
         child.add(Signal::SIGCHLD);
         child.thread_block()?;
         let ended = SignalFd::with_flags(&child, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)?;
         if let Some(uid) = policy.uid {
-            // What a supervisor that was killed could not end.
-            kill::kill_by_uid_and_wait(uid, KILL_TIMEOUT).map_err(step("cleanup"))?;
+            // A killed supervisor may have left processes of this user.
+            kill::kill_by_uid_and_wait(uid, KILL_TIMEOUT).map_err(step("kill leftover processes"))?;
         }
         if let Some(group) = &policy.group {
             group.kill();
         }
         let killed_before = policy.group.as_ref().map_or(0, Group::killed_for_memory);
-        let init = Init::start(&policy).map_err(step("separate process ids"))?;
+        let init = Init::start(&policy).map_err(step("create a PID namespace"))?;
         policy.isolation.processes = init.is_some();
         control.set_nonblocking(true)?;
         let (mut error_pipe, writer) =
@@ -134,7 +134,7 @@ impl Supervisor {
         let mut given = channel;
         given.push((writer, CONTROL));
         let program = spawn_child(&policy, command, &given)?;
-        // These belong to the program: their readers are to see the end when the program's processes end.
+        // Close our copies, so that readers see end of file when the program exits.
         drop(given);
         release_streams()?;
         let mut supervisor = Self {
@@ -158,7 +158,7 @@ impl Supervisor {
         Err(io::Error::other(setup_error))
     }
 
-    /// Waits for the end of the program, of its time, or of the caller's interest.
+    /// Waits until the program exits, exceeds a limit or is stopped by the grader.
     fn watch(mut self, control: &UnixStream) -> io::Result<Report> {
         let end = loop {
             if let Some(end) = self.program_end()? {
@@ -197,7 +197,8 @@ impl Supervisor {
         })
     }
 
-    /// How the program ended, if it did. It stays unreaped, so that its process group cannot become another's before it is killed.
+    /// Returns the program's exit status, if any. The program stays unreaped, so that its process
+    /// group ID cannot be reused before the group is killed.
     fn program_end(&mut self) -> io::Result<Option<End>> {
         loop {
             match waitid(
@@ -219,7 +220,7 @@ impl Supervisor {
         }
     }
 
-    /// Whether the job has used up its wall time, its cpu time or its processes.
+    /// Returns the wall-clock, CPU or task limit that the job has exceeded, if any.
     fn exceeded_limit(&mut self) -> io::Result<Option<End>> {
         if self.started.elapsed() >= self.policy.limits.wall {
             return Ok(Some(End::Wall));
@@ -241,7 +242,7 @@ impl Supervisor {
         Ok(None)
     }
 
-    /// All processors together cannot use up what is left before then.
+    /// Schedules the next check for the earliest time at which the CPU limit could be reached.
     fn schedule_poll(&mut self, used: Duration) {
         let processors = thread::available_parallelism().map_or(1, |count| u32::try_from(count.get()).unwrap_or(1));
         self.next_poll =
@@ -255,10 +256,10 @@ impl Supervisor {
         PollTimeout::try_from(wait).unwrap_or(PollTimeout::MAX)
     }
 
-    /// Kills and reaps every process of the job; false if some would not go.
+    /// Kills and reaps every process of the job. Returns false if some outlive the timeout.
     fn kill_all(&self) -> bool {
         let deadline = Instant::now() + KILL_TIMEOUT;
-        // No such group if the program died before it led one. The program is not reaped yet, so the number is still its own.
+        // The group may not exist yet. The program is unreaped, so its ID cannot have been reused.
         let _ = killpg(self.program, Signal::SIGKILL);
         let _ = kill(self.program, Signal::SIGKILL);
         if let Some(init) = &self.init {
@@ -269,12 +270,12 @@ impl Supervisor {
                 return false;
             }
             match self.policy.uid {
-                // Failing is as good as not having gone: it is tried again until the deadline.
+                // A failure is retried until the deadline.
                 Some(uid) => drop(kill::kill_by_uid(uid)),
                 None => kill_descendants(),
             }
             let mut ready = [PollFd::new(self.ended.as_fd(), PollFlags::POLLIN)];
-            // However this ends, the next turn looks again.
+            // The loop checks again, whatever the result.
             let _ = poll(&mut ready, PollTimeout::from(10u8));
             while let Ok(Some(_)) = self.ended.read_signal() {}
         }
@@ -287,12 +288,12 @@ fn kill_descendants() {
         .iter()
         .filter(|process| process.alive)
     {
-        // It may have ended by itself. It is an unreaped descendant, so its number cannot be another's.
+        // The process may have exited already.
         let _ = kill(Pid::from_raw(process.pid), Signal::SIGKILL);
     }
 }
 
-/// What all reaped processes of the job used.
+/// The resource usage of the job's reaped processes.
 struct Used {
     cpu: Duration,
     max_rss: u64,
@@ -314,7 +315,7 @@ fn nanoseconds(time: Duration) -> u64 {
     u64::try_from(time.as_nanos()).unwrap_or(u64::MAX)
 }
 
-/// Lets go of the program's standard streams.
+/// Closes the supervisor's copies of the program's standard streams.
 fn release_streams() -> io::Result<()> {
     let null = descriptors::null()?;
     dup2_stdin(&null)?;

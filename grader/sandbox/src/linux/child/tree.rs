@@ -1,4 +1,4 @@
-//! The processes below a process, read from `/proc`.
+//! Lists and reaps the descendants of a process.
 
 use std::collections::{HashMap, HashSet};
 use std::fs;
@@ -16,13 +16,14 @@ pub(super) struct Process {
     pub parent: i32,
     /// Ticks of cpu time, its own and that of the children it waited for.
     pub ticks: u64,
-    /// Its threads.
+    /// The number of threads.
     pub threads: u64,
-    /// False if it ended and nobody has waited for it.
+    /// False for a zombie.
     pub alive: bool,
 }
 
-/// All processes that descend from `root`. Complete if `root` adopts orphans and no process is forked meanwhile.
+/// Returns the descendants of `root`. The list is complete if `root` is a subreaper and no process
+/// forks meanwhile.
 pub(super) fn descendants(root: i32) -> Vec<Process> {
     let Ok(entries) = fs::read_dir("/proc") else {
         return Vec::new();
@@ -51,8 +52,7 @@ fn below(root: i32, all: &[Process]) -> Vec<Process> {
     found
 }
 
-/// A line of `/proc/<pid>/stat`. The name in parentheses is the process's own choice and may hold anything, so the fields are
-/// counted from the last parenthesis.
+/// Parses the contents of `/proc/<pid>/stat`.
 fn parse(line: &[u8]) -> Option<Process> {
     let stat = Stat::from_read(line).ok()?;
     Some(Process {
@@ -69,7 +69,7 @@ pub(super) fn time(ticks: u64) -> Duration {
     Duration::from_nanos(ticks.saturating_mul(1_000_000_000 / procfs::ticks_per_second()))
 }
 
-/// Reaps what has ended; true if no child is left.
+/// Reaps the children that have exited. Returns true if no child is left.
 pub(super) fn reap() -> bool {
     loop {
         match waitpid(None, Some(WaitPidFlag::WNOHANG)) {
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn the_dead_are_told_apart_and_the_malformed_left_out() {
+    fn zombies_are_marked_and_malformed_lines_are_skipped() {
         let dead =
             parse(b"42 (x) Z 7 42 42 0 -1 4194560 100 0 0 0 11 22 33 44 20 0 5 0 900 1 1 0 0 0 0 0 0 0 0 0 0 0 0 0");
         assert!(!dead.unwrap().alive);

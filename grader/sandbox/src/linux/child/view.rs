@@ -1,4 +1,4 @@
-//! What a job may see of the file system: one list, from which both its root directory and its access rules are made.
+//! The paths that a job may access. Both its mounts and its Landlock rules come from this list.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -28,11 +28,11 @@ const LINKERS: &[&str] = &[
     "/usr/local/libexec",
     "/etc/alternatives",
 ];
-/// What resolving `localhost` reads.
+/// Files needed to resolve `localhost`.
 const RESOLVER_FILES: &[&str] = &["/etc/hosts", "/etc/host.conf", "/etc/nsswitch.conf", "/etc/gai.conf"];
 /// Devices without state.
 const DEVICES: &[&str] = &["/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"];
-/// The one file of `/proc`: with it the runtime of a Rust program finds its stack, and can say that it overflowed.
+/// The Rust runtime reads this file to locate its stack and report a stack overflow.
 const MAPS: &str = "/proc/self/maps";
 
 /// A path that a job may use, with everything below it.
@@ -42,18 +42,18 @@ pub(super) struct AllowedPath {
     pub access: Access,
 }
 
-/// How it may be used.
+/// The permitted use of a path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Access {
-    /// Read, and executed.
+    /// Read and execute.
     Read,
-    /// Read and written, files of it not executed.
+    /// Read and write, but not execute.
     Write,
     /// A device, or a file of `/proc`.
     Special,
 }
 
-/// The allowed_paths of a job that exist here, those above others first.
+/// Returns the job's allowed paths that exist on this host, parents first.
 pub(super) fn allowed_paths(policy: &Policy, program: &OsStr) -> Vec<AllowedPath> {
     let mut allowed_paths = Vec::new();
     let mut add = |access, paths: &[&str]| {
@@ -85,7 +85,7 @@ pub(super) fn allowed_paths(policy: &Policy, program: &OsStr) -> Vec<AllowedPath
     allowed_paths
 }
 
-/// The same file, reached through no linked directory: a job's root has few of those.
+/// Resolves the symlinks in a path's parent directories, which the job's root may not contain.
 pub(super) fn resolved(path: &Path) -> PathBuf {
     let parent = path.parent().and_then(|parent| parent.canonicalize().ok());
     match (parent, path.file_name()) {

@@ -1,13 +1,12 @@
-//! The system calls that jobs may make.
+//! The system call allowlists.
 //!
-//! A list of what is allowed, not of what is not: what a future kernel adds is denied, and so are the numbers of foreign call tables.
-//! The lists were made by tracing the compiler, the linker and programs of the course, and completed with what the standard library
-//! and the C library may call instead. Numbers are the C library's constants, so the lists hold on every architecture; calls that
-//! only old architectures have are apart.
+//! Unlisted calls are denied, including those of future kernels and other ABIs. The lists come from
+//! tracing the compiler, the linker and the course's programs, plus the alternatives that std and
+//! libc may use.
 
 use nix::libc;
 
-/// What any program may call, whatever the arguments. Files are none of this list's business: other layers decide what is opened.
+/// Calls allowed to every job, with any arguments. Other layers restrict file access.
 pub(super) const RUN: &[i64] = &[
     // Input and output.
     libc::SYS_close,
@@ -31,7 +30,7 @@ pub(super) const RUN: &[i64] = &[
     libc::SYS_sendmsg,
     libc::SYS_write,
     libc::SYS_writev,
-    // Sockets that exist: a pair of them is all that a job without network can have.
+    // Existing sockets. A job without network access can create only socket pairs.
     libc::SYS_getpeername,
     libc::SYS_getsockname,
     libc::SYS_getsockopt,
@@ -108,7 +107,7 @@ pub(super) const RUN: &[i64] = &[
     libc::SYS_set_robust_list,
     libc::SYS_set_tid_address,
     libc::SYS_sigaltstack,
-    // What it is, and its end. What it can become is only what it may execute.
+    // Process information, exit and exec. Other layers restrict which files are executable.
     libc::SYS_execve,
     libc::SYS_exit,
     libc::SYS_exit_group,
@@ -132,7 +131,7 @@ pub(super) const RUN: &[i64] = &[
     libc::SYS_uname,
 ];
 
-/// The same, where the kernel still has the calls of an earlier age.
+/// Older equivalents of those calls, which only x86-64 has.
 #[cfg(target_arch = "x86_64")]
 pub(super) const RUN_LEGACY: &[i64] = &[
     libc::SYS_access,
@@ -163,8 +162,8 @@ pub(super) const RUN_LEGACY: &[i64] = &[
 #[cfg(not(target_arch = "x86_64"))]
 pub(super) const RUN_LEGACY: &[i64] = &[];
 
-/// What the compiler and the linker need besides: processes, and links and modes of files they made. Modes by descriptor only:
-/// access rules say nothing about modes, and a descriptor is of a file that could be opened.
+/// Extra calls for the compiler and linker. File modes can be changed only through a descriptor,
+/// because Landlock does not restrict `chmod`.
 pub(super) const COMPILE: &[i64] = &[
     libc::SYS_fallocate,
     libc::SYS_fchmod,
@@ -178,7 +177,7 @@ pub(super) const COMPILE_LEGACY: &[i64] = &[libc::SYS_fork, libc::SYS_link, libc
 #[cfg(not(target_arch = "x86_64"))]
 pub(super) const COMPILE_LEGACY: &[i64] = &[];
 
-/// What a program with a loopback of its own may call besides.
+/// Extra calls for programs with loopback access.
 pub(super) const LOOPBACK: &[i64] = &[
     libc::SYS_accept4,
     libc::SYS_bind,
@@ -190,7 +189,8 @@ pub(super) const LOOPBACK: &[i64] = &[
     libc::SYS_setsockopt,
 ];
 
-/// What is answered as a kernel does that is older than the call: libraries then take the older way, whose arguments can be checked.
+/// Calls that fail with `ENOSYS`, so that libraries fall back to older calls whose arguments the
+/// filter can check.
 pub(super) const ABSENT: &[i64] = &[
     libc::SYS_clone3,
     libc::SYS_execveat,
