@@ -89,6 +89,9 @@ pub struct Common {
         hide_env = true
     )]
     sandbox_without: Vec<LayerName>,
+    /// Without namespaces, run network exercises on the host's network (disposable containers only)
+    #[arg(long, global = true)]
+    allow_host_loopback: bool,
     /// Colours: `auto` uses them on a terminal unless NO_COLOR is set
     #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
     color: Color,

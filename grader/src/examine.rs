@@ -7,10 +7,10 @@ use crate::build::kit::{Kit, KitError};
 use crate::build::rustc::BuildError;
 use crate::course::Course;
 use crate::course::catalog::Package;
+use crate::host::isolation;
 use crate::host::job_slots::JobSlots;
 use crate::host::toolchain::Toolchain;
 use crate::host::workdir::Workdir;
-use crate::model::exercise::Network;
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::run_results::{CheckRecord, RunResults};
 use crate::progress::{Event, Observer};
@@ -18,7 +18,7 @@ use crate::run::JudgeError;
 use crate::run::result_cache::{Key, ResultCache};
 use crate::submission::load::Sources;
 use crate::submission::policy::{self, Admission};
-use sandbox::{LayerState, Sandbox, SandboxError};
+use sandbox::{Sandbox, SandboxError};
 
 mod assembly;
 mod exam;
@@ -108,17 +108,12 @@ pub struct Examiner<'a> {
 impl Examiner<'_> {
     /// Why an exercise cannot be examined on this machine, if so.
     pub fn obstacle(&self, package: &Package) -> Option<&'static str> {
-        let lacks_network = package.exercise.network != Network::None && !self.sandbox.has_loopback();
-        lacks_network.then_some(
-            "this machine cannot give a program a loopback network of its own (it takes network namespaces); grade it on one that can",
-        )
+        isolation::unsupported(self.sandbox, package.exercise.network)
     }
 
     /// The names of the sandbox's layers in force.
     pub fn layers(&self) -> Vec<String> {
-        let layers = self.sandbox.layers().iter();
-        let active = layers.filter(|layer| layer.state == LayerState::Active);
-        active.map(|layer| layer.name.clone()).collect()
+        isolation::active_layers(self.sandbox)
     }
 
     /// Examines the sources of one exercise, unless a memory knows what came of it; whether it did.

@@ -11,16 +11,16 @@ use jiff::Timestamp;
 
 use crate::course::catalog::{Catalog, Package};
 use crate::examine::{ExamineError, Examiner, Scope};
+use crate::host::isolation;
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
 use crate::model::result::{ExerciseResult, Session};
 use crate::model::run_results::RunResults;
-use crate::model::scorecard::{Digests, ExerciseDigests, LackingLayer, SandboxReport, Scorecard};
+use crate::model::scorecard::{Digests, ExerciseDigests, Scorecard};
 use crate::progress::Event;
 use crate::run::result_cache::ResultCache;
 use crate::score;
 use crate::submission::load::{Intake, Submission};
-use sandbox::LayerState;
 
 /// Grades submissions of a course.
 pub struct Grader<'a> {
@@ -110,7 +110,7 @@ impl Grader<'_> {
                 .unwrap_or_default()
                 .to_owned(),
             seed: self.examiner.seed,
-            sandbox: self.sandbox_report(),
+            sandbox: isolation::report(self.examiner.sandbox, self.sandbox_mode),
             submitted_at: self.submitted_at,
             ignored: submission.ignored.clone(),
             started_at,
@@ -119,37 +119,6 @@ impl Grader<'_> {
             stages_ms: BTreeMap::new(),
         };
         Ok(score::score(&results, &self.catalog.rules, &session))
-    }
-
-    fn sandbox_report(&self) -> SandboxReport {
-        let layers = self.examiner.sandbox.layers().iter();
-        let lacking: Vec<LackingLayer> = layers
-            .filter(|layer| layer.state != LayerState::Active)
-            .map(|layer| LackingLayer {
-                name: layer.name.clone(),
-                reason: layer.state.to_string(),
-            })
-            .collect();
-        let warning = if self.sandbox_mode == "off" {
-            Some(
-                "graded without a sandbox: the submission could read, change and forge anything that the grader can"
-                    .to_owned(),
-            )
-        } else if lacking.is_empty() {
-            None
-        } else {
-            let lacking: Vec<String> = lacking
-                .iter()
-                .map(|layer| format!("{} ({})", layer.name, layer.reason))
-                .collect();
-            Some(format!("the sandbox was not complete: {}", lacking.join(", ")))
-        };
-        SandboxReport {
-            mode: self.sandbox_mode.to_owned(),
-            layers: self.examiner.layers(),
-            lacking,
-            warning,
-        }
     }
 
     /// Examines the exercises, some at once, and gives them in the catalogue's order.

@@ -1,13 +1,18 @@
-//! `moulinette doctor`: what this machine has, and what to do about what it lacks.
+//! `moulinette doctor`: checks that this host can grade, and suggests remedies.
+
+use std::error::Error;
+
+use sandbox::{Job, LayerState, Limits, Network, Profile, Sandbox, SandboxMode};
 
 use super::{CliError, Common, Exit, output, session};
 use crate::build::kit;
-use sandbox::{Sandbox, SandboxMode};
+use crate::host::isolation;
+use crate::host::workdir::Workdir;
 
 /// The oldest toolchain that builds the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
 
-/// Looks at the machine. It is well when a submission could be graded.
+/// Prints the state of the host. Returns [`Exit::Failed`] if no submission could be graded.
 pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let machine = session::Machine::new(common, SandboxMode::Auto)?;
@@ -48,19 +53,56 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
         course.entries("exercises").len(),
         kit.key()
     );
-    text += "sandbox\n";
-    for layer in machine.sandbox.layers() {
-        text += &format!("  {:<20} {}\n", layer.name, layer.state);
-    }
+    let test = test_sandbox(&machine);
+    text += &describe_sandbox(&machine.sandbox, test.as_ref().err().map(AsRef::as_ref));
     output::print(&text)?;
-    Ok(if linker.is_some() && cargo.is_ok() && !is_old {
+    Ok(if linker.is_some() && cargo.is_ok() && !is_old && test.is_ok() {
         Exit::Done
     } else {
         Exit::Failed
     })
 }
 
-/// The first two numbers of a version, `(1, 95)`.
+/// Starts the compiler in the sandbox, as grading would.
+fn test_sandbox(machine: &session::Machine) -> Result<(), Box<dyn Error>> {
+    let workdir = Workdir::create(&machine.scratch)
+        .map_err(|error| format!("cannot write to `{}`: {error}", machine.scratch.display()))?;
+    let mut job = Job::new(
+        machine.toolchain.rustc(),
+        workdir.scratch("doctor")?,
+        Limits::compile(),
+        Profile::Compile,
+    );
+    job.args = vec!["--version".into()];
+    job.reads = vec![machine.toolchain.root().to_owned()];
+    let outcome = machine.sandbox.run(&job)?;
+    if outcome.ending.success() {
+        return Ok(());
+    }
+    let stderr = String::from_utf8_lossy(&outcome.stderr);
+    Err(format!("`rustc --version` {}: {}", outcome.ending, stderr.trim()).into())
+}
+
+/// Lists the layers. None is called active if the test job failed.
+fn describe_sandbox(sandbox: &dyn Sandbox, failure: Option<&dyn Error>) -> String {
+    let mut text = match failure {
+        Some(error) => format!("sandbox     cannot run jobs: {error}\n"),
+        None => "sandbox\n".to_owned(),
+    };
+    for layer in sandbox.layers() {
+        let state = match &layer.state {
+            LayerState::Active if failure.is_some() => "not confirmed".to_owned(),
+            state => state.to_string(),
+        };
+        text += &format!("  {:<20} {state}\n", layer.name);
+    }
+    if let Some(reason) = isolation::unsupported(sandbox, Network::Loopback) {
+        text += &format!("network exercises cannot be graded: {reason}\n");
+    }
+    text
+}
+
+/// Returns the major and minor numbers of a version, such as `(1, 95)`.
 fn release(version: &str) -> Option<(u32, u32)> {
     let number = version
         .split(' ')

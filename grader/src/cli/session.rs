@@ -69,7 +69,10 @@ impl Machine {
         let executable = env::current_exe()
             .map_err(|error| CliError::Failed(format!("cannot find this program's own file: {error}")))?;
         let without = common.sandbox_without.iter().copied().collect();
-        let sandbox = ProcessSandbox::without(executable, mode, &without).map_err(|error| failed(&error))?;
+        let mut sandbox = ProcessSandbox::without(executable, mode, &without).map_err(|error| failed(&error))?;
+        if common.allow_host_loopback {
+            sandbox.allow_host_loopback().map_err(|error| failed(&error))?;
+        }
         Ok(Self {
             cores: JobSlots::of(&cache),
             cache,

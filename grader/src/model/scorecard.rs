@@ -304,6 +304,9 @@ pub struct SandboxReport {
     /// The layers that were not, and why.
     #[serde(default)]
     pub lacking: Vec<LackingLayer>,
+    /// Whether network exercises were allowed on the host's network (`--allow-host-loopback`).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub host_loopback: bool,
     /// What a reader of the card must know about it.
     #[serde(default)]
     pub warning: Option<String>,

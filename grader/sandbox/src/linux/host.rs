@@ -1,7 +1,7 @@
 //! Checks the capabilities and file permissions needed to run jobs as separate users.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use nix::unistd::geteuid;
@@ -70,6 +70,23 @@ pub(super) fn reachable(path: &Path) -> Result<(), SandboxError> {
         }),
         None => Ok(()),
     }
+}
+
+/// Checks that other users can read a file or enter a directory, which a strict umask may prevent.
+/// The job would otherwise fail as if by its own fault.
+pub(super) fn check_readable(path: &Path) -> Result<(), SandboxError> {
+    let Ok(metadata) = fs::metadata(path) else {
+        return Ok(());
+    };
+    let needed = if metadata.is_dir() { 0o001 } else { 0o004 };
+    // The permissions of an earlier job's output are not the host's fault.
+    if metadata.mode() & needed != 0 || (FIRST_UID..FIRST_UID + UID_COUNT).contains(&metadata.uid()) {
+        return Ok(());
+    }
+    Err(SandboxError::Unreachable {
+        path: path.to_owned(),
+        blocked: path.to_owned(),
+    })
 }
 
 /// Returns the nearest ancestor of `path`, itself included, that other users cannot enter or

@@ -221,6 +221,7 @@ impl ProcessSandbox {
         };
         if self.users {
             host::reachable(&job.program)?;
+            job.reads.iter().try_for_each(|path| host::check_readable(path))?;
             job.dir.parent().map_or(Ok(()), host::reachable)?;
         }
         let mut lease = slots.lease()?;

@@ -162,3 +162,21 @@ fn a_program_in_a_closed_directory_is_named_as_unreachable() {
         "{error}"
     );
 }
+
+#[test]
+fn an_unreadable_input_is_an_error_of_the_host() {
+    if !has_users() {
+        return;
+    }
+    let (dir, input) = (scratch(), scratch());
+    fs::set_permissions(input.path(), fs::Permissions::from_mode(0o750)).unwrap();
+    let mut job = shell(dir.path(), "");
+    job.reads = vec![input.path().to_owned()];
+    let result = sandbox().run(&job);
+    assert!(matches!(result, Err(SandboxError::Unreachable { .. })), "{result:?}");
+}
+
+#[test]
+fn a_job_has_a_fixed_umask() {
+    assert_eq!(text(&run("umask").stdout), "0022\n");
+}

@@ -391,6 +391,7 @@ fn session() -> Session {
         toolchain: "rustc 1.95.0".to_owned(),
         seed: 7,
         sandbox: SandboxReport {
+            host_loopback: false,
             mode: "auto".to_owned(),
             layers: vec!["rlimits".to_owned(), "seccomp".to_owned()],
             lacking: Vec::new(),
