@@ -116,6 +116,15 @@ fn generated_code_and_a_loopback_are_there_and_a_build_script_is_ignored() {
     let mark = place.path().join("mark");
     let submission = submission(&mark);
     for without in ["", "cgroup", "user,cgroup", "landlock", "seccomp"] {
+        let mut doctor = command();
+        doctor.arg("doctor");
+        if !without.is_empty() {
+            doctor.args(["--sandbox-without", without]);
+        }
+        if finish(doctor).stdout.contains("network exercises cannot be graded") {
+            eprintln!("skipped: this host has no namespaces without `{without}`");
+            continue;
+        }
         let card = card(course.path(), submission.path(), without);
         let checks = card["exercises"][0]["checks"].as_array().expect("a list");
         for name in ["spec/test_generated", "spec/test_loopback", "spec/test_outside"] {
@@ -135,6 +144,6 @@ fn generated_code_and_a_loopback_are_there_and_a_build_script_is_ignored() {
         (&"unfinished".into(), &Value::Null)
     );
     let reason = exercise["checks"][0]["detail"].as_str().expect("it says why");
-    assert!(reason.contains("network namespaces"), "{reason}");
+    assert!(reason.contains("--allow-host-loopback"), "{reason}");
     assert!(!mark.exists(), "the submission's script did not run");
 }

@@ -1,18 +1,18 @@
-//! What the command line says of the sandbox, and what is left when the program is killed.
+//! Sandbox options and warnings on the command line, and cleanup after the grader is killed.
 
 use std::fs;
 use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-use crate::support::{Sample, cache, command, finish, moulinette, names, scratch};
+use crate::support::{Sample, cache, command, copy, finish, moulinette, names, scratch};
 
 fn sample() -> Sample {
     Sample::named("ex00", "half-finished")
 }
 
 #[test]
-fn strict_refuses_below_its_demands_and_names_what_is_missing() {
+fn strict_mode_names_the_missing_layers() {
     let mut grade = command();
     grade.args(["grade", "--exercise", "ex00", "--sandbox", "strict"]);
     grade
@@ -75,7 +75,47 @@ fn a_card_says_which_layers_were_lacking_and_why() {
     assert!(warning.contains("landlock (off)"), "{warning}");
 }
 
-/// The processes whose command line names a path below a directory.
+#[test]
+fn without_namespaces_a_network_exercise_is_left_out_unless_the_host_loopback_is_allowed() {
+    let submission = scratch();
+    for exercise in ["ex00", "ex09"] {
+        copy(
+            &Sample::named(exercise, "perfect").directory(),
+            &submission.path().join(exercise),
+        );
+    }
+    let grade = |options: &[&str]| {
+        let mut grade = command();
+        grade.args(["grade", "-e", "ex00", "-e", "ex09", "--sandbox-without", "namespaces"]);
+        grade.args(options).arg(submission.path());
+        finish(grade)
+    };
+    let card = grade(&["--format", "json", "--allow-host-loopback"]).expect(0).json();
+    assert_eq!(card["sandbox"]["host_loopback"], true);
+    assert_eq!(card["exercises"][1]["state"], "graded");
+    for format in ["terminal", "json", "markdown", "junit", "html", "gradescope"] {
+        let text = grade(&["--format", format]).expect(70).stdout;
+        for part in ["ex00", "ex09", "--allow-host-loopback"] {
+            assert!(text.contains(part), "{format} lacks {part}: {text}");
+        }
+    }
+    let refused = grade(&["--allow-host-loopback", "--sandbox", "strict"]).expect(70);
+    assert!(
+        refused.stdout.is_empty() && refused.stderr.contains("--sandbox strict"),
+        "{}",
+        refused.stderr
+    );
+}
+
+#[test]
+fn doctor_fails_if_no_job_can_run() {
+    let mut doctor = command();
+    doctor.arg("doctor").env("TMPDIR", "/dev/null");
+    let text = finish(doctor).expect(70).stdout;
+    assert!(text.contains("cannot run jobs") && !text.contains(" active"), "{text}");
+}
+
+/// Returns the processes whose command line names a path below a directory.
 fn processes_below(directory: &Path) -> Vec<String> {
     let wanted = directory.display().to_string();
     let entries = fs::read_dir("/proc").expect("it can be listed").flatten();
@@ -87,7 +127,7 @@ fn processes_below(directory: &Path) -> Vec<String> {
 }
 
 #[test]
-fn a_killed_grader_leaves_nothing_that_runs_and_nothing_that_the_next_one_trips_over() {
+fn a_killed_grader_leaves_no_processes_and_does_not_affect_the_next_run() {
     let before = sample().card();
     let temporary = scratch();
     fs::set_permissions(temporary.path(), std::os::unix::fs::PermissionsExt::from_mode(0o711)).expect("it is ours");
