@@ -40,7 +40,7 @@ impl Default for Driver {
 }
 
 /// The configuration of servers: the machine chooses the port.
-pub fn config() -> GrpcServerConfig {
+fn config() -> GrpcServerConfig {
     GrpcServerConfig {
         listen_addr: "127.0.0.1:0".to_owned(),
         enable_reflection: false,
@@ -50,7 +50,7 @@ pub fn config() -> GrpcServerConfig {
 }
 
 /// A server that was built.
-pub async fn built(builder: GrpcServerBuilder) -> GrpcServer {
+async fn built(builder: GrpcServerBuilder) -> GrpcServer {
     match builder.build().await {
         Ok(server) => server,
         Err(error) => panic!("`build` on 127.0.0.1:0 failed: {error}"),
@@ -58,7 +58,7 @@ pub async fn built(builder: GrpcServerBuilder) -> GrpcServer {
 }
 
 /// Starts it.
-pub async fn started(builder: GrpcServerBuilder) -> SocketAddr {
+async fn started(builder: GrpcServerBuilder) -> SocketAddr {
     let server = built(builder).await;
     let address = server.local_addr();
     tokio::spawn(async move { server.serve().await });
@@ -66,18 +66,18 @@ pub async fn started(builder: GrpcServerBuilder) -> SocketAddr {
 }
 
 /// A connection to a server.
-pub fn channel(address: SocketAddr) -> Channel {
+fn channel(address: SocketAddr) -> Channel {
     let endpoint = Endpoint::from_shared(format!("http://{address}"));
     endpoint.expect("an address").connect_lazy()
 }
 
 /// A client of a server.
-pub fn client(address: SocketAddr) -> TaskServiceClient<Channel> {
+fn client(address: SocketAddr) -> TaskServiceClient<Channel> {
     TaskServiceClient::new(channel(address))
 }
 
 /// What must come, unless it never does.
-pub async fn in_time<T>(event: impl Future<Output = T>) -> Option<T> {
+async fn in_time<T>(event: impl Future<Output = T>) -> Option<T> {
     let mut event = std::pin::pin!(event);
     for _ in 0..polling::looks() {
         if let Ok(come) = tokio::time::timeout(polling::LOOK, &mut event).await {
@@ -89,18 +89,18 @@ pub async fn in_time<T>(event: impl Future<Output = T>) -> Option<T> {
 }
 
 /// The answer, unless it never comes.
-pub async fn soon<T>(answer: impl Future<Output = Result<T, Status>>) -> Result<T, Code> {
+async fn soon<T>(answer: impl Future<Output = Result<T, Status>>) -> Result<T, Code> {
     let answer = in_time(answer).await.ok_or(NOTHING)?;
     answer.map_err(|status| number(status.code()))
 }
 
 /// The number of a code.
-pub fn number(code: tonic::Code) -> Code {
+fn number(code: tonic::Code) -> Code {
     u8::try_from(code as i32).unwrap_or(OTHER)
 }
 
 /// The code of a result.
-pub fn code<T>(result: &Result<T, Code>) -> Code {
+fn code<T>(result: &Result<T, Code>) -> Code {
     result.as_ref().err().copied().unwrap_or(ex08_protocol::OK)
 }
 
@@ -112,7 +112,7 @@ fn is_recent(time: i64) -> bool {
 }
 
 /// What is told of a task.
-pub fn view(task: Task) -> TaskView {
+fn view(task: Task) -> TaskView {
     let mut metadata: Vec<_> = task.metadata.into_iter().collect();
     metadata.sort();
     TaskView {

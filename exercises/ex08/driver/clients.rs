@@ -56,7 +56,7 @@ fn milliseconds(time: Duration) -> u64 {
 }
 
 /// Attempts that end with these codes, on a clock that stands still but for waits.
-pub async fn retry(policy: Policy, codes: Vec<Code>) -> Tried {
+pub(super) async fn retry(policy: Policy, codes: Vec<Code>) -> Tried {
     let (_listener, endpoint) = listening();
     let mut settings = settings(vec![endpoint]);
     settings.retry_policy = RetryPolicy {
@@ -74,7 +74,7 @@ pub async fn retry(policy: Policy, codes: Vec<Code>) -> Tried {
 }
 
 /// Attempts that never end.
-pub async fn stalled(retried: bool) -> Tried {
+pub(super) async fn stalled(retried: bool) -> Tried {
     let (_listener, endpoint) = listening();
     let mut settings = settings(vec![endpoint]);
     settings.request_timeout_ms = 500;
@@ -127,7 +127,7 @@ async fn attempts(settings: GrpcClientConfig, codes: Vec<Code>, for_ever: bool) 
 }
 
 /// Who gets connections.
-pub async fn balance(strategy: Balance, n: u8, keep: Vec<bool>) -> Option<Vec<u8>> {
+pub(super) async fn balance(strategy: Balance, n: u8, keep: Vec<bool>) -> Option<Vec<u8>> {
     let (_listeners, endpoints): (Vec<TcpListener>, Vec<String>) = (0..n).map(|_| listening()).unzip();
     let mut settings = settings(endpoints.clone());
     settings.load_balancing = match strategy {
@@ -153,7 +153,7 @@ pub async fn balance(strategy: Balance, n: u8, keep: Vec<bool>) -> Option<Vec<u8
 }
 
 /// Calls through a client, counted by the servers.
-pub async fn spread(calls: u8) -> Vec<u32> {
+pub(super) async fn spread(calls: u8) -> Vec<u32> {
     let mut endpoints = Vec::new();
     for _ in 0..2 {
         endpoints.push(format!("http://{}", started(GrpcServerBuilder::new(config())).await));

@@ -31,7 +31,7 @@ fn told(status: HealthStatus) -> Health {
 }
 
 /// Sets, watches, sets again, and reads what was heard until nothing is left.
-pub async fn health(before: Vec<Health>, after: Vec<(bool, Health)>) -> (Health, Health, Vec<Health>) {
+pub(super) async fn health(before: Vec<Health>, after: Vec<(bool, Health)>) -> (Health, Health, Vec<Health>) {
     let service = HealthCheckService::new();
     for health in before {
         service.set_status("a", status(health)).await;
@@ -54,7 +54,7 @@ pub async fn health(before: Vec<Health>, after: Vec<(bool, Health)>) -> (Health,
 }
 
 /// Asks for both.
-pub async fn extras(configured: bool, added: bool) -> (Code, Code) {
+pub(super) async fn extras(configured: bool, added: bool) -> (Code, Code) {
     let mut config = config();
     config.enable_health_check = configured;
     config.enable_reflection = configured;

@@ -13,7 +13,7 @@ use tonic::Response;
 const WHILE: Duration = Duration::from_millis(120);
 
 /// A message of a size.
-pub async fn message(limit: u32, size: u32) -> (bool, Code) {
+pub(super) async fn message(limit: u32, size: u32) -> (bool, Code) {
     let mut config = config();
     config.max_message_size = limit as usize;
     let mut client = client(started(GrpcServerBuilder::new(config)).await)
@@ -25,7 +25,7 @@ pub async fn message(limit: u32, size: u32) -> (bool, Code) {
 }
 
 /// A call that never ends.
-pub async fn timeout() -> (Code, Code) {
+pub(super) async fn timeout() -> (Code, Code) {
     let mut config = config();
     config.request_timeout_ms = 150;
     let mut client = client(started(GrpcServerBuilder::new(config)).await);
@@ -45,7 +45,7 @@ pub async fn timeout() -> (Code, Code) {
 }
 
 /// The end of a server while a call runs.
-pub async fn shutdown(more: u8) -> (bool, Result<u32, Code>, bool) {
+pub(super) async fn shutdown(more: u8) -> (bool, Result<u32, Code>, bool) {
     let server = built(GrpcServerBuilder::new(config())).await;
     let address = server.local_addr();
     let (stop, stopped) = oneshot::channel::<()>();
@@ -77,7 +77,7 @@ pub async fn shutdown(more: u8) -> (bool, Result<u32, Code>, bool) {
 }
 
 /// Two where one is allowed.
-pub async fn crowd() -> (bool, bool) {
+pub(super) async fn crowd() -> (bool, bool) {
     let mut config = config();
     config.max_concurrent_connections = 1;
     let address = started(GrpcServerBuilder::new(config)).await;
@@ -100,7 +100,7 @@ pub async fn crowd() -> (bool, bool) {
 }
 
 /// An address that is taken.
-pub async fn taken() -> String {
+pub(super) async fn taken() -> String {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("the loopback");
     let mut config = config();
     config.listen_addr = listener.local_addr().expect("an address").to_string();

@@ -59,7 +59,7 @@ impl Interceptor for Recorder {
 }
 
 /// A call through a chain.
-pub async fn chain(names: Vec<String>, refuses: Option<u8>) -> (Vec<String>, Code) {
+pub(super) async fn chain(names: Vec<String>, refuses: Option<u8>) -> (Vec<String>, Code) {
     let log = Log::default();
     let mut builder = GrpcServerBuilder::new(config());
     for (at, name) in names.into_iter().enumerate() {
@@ -77,7 +77,7 @@ pub async fn chain(names: Vec<String>, refuses: Option<u8>) -> (Vec<String>, Cod
 }
 
 /// The names of the library's interceptors.
-pub fn names() -> Vec<String> {
+pub(super) fn names() -> Vec<String> {
     let auth = AuthInterceptor::new(Arc::new(Validator(Opinion::Good)));
     let metrics = MetricsInterceptor::new(Arc::new(Collector::default()));
     vec![
@@ -88,7 +88,7 @@ pub fn names() -> Vec<String> {
 }
 
 /// A call through interceptors that set metadata.
-pub async fn metadata(value: String) -> (Option<String>, Option<String>) {
+pub(super) async fn metadata(value: String) -> (Option<String>, Option<String>) {
     let log = Log::default();
     let recorder = |name: &str, sets: Option<String>| Recorder {
         name: name.to_owned(),
@@ -138,7 +138,7 @@ fn with_header<T>(message: T, header: Option<String>) -> Request<T> {
 }
 
 /// The interceptor alone.
-pub fn auth(header: Option<String>, opinion: Opinion) -> (Code, Option<String>, Vec<String>) {
+pub(super) fn auth(header: Option<String>, opinion: Opinion) -> (Code, Option<String>, Vec<String>) {
     let interceptor = AuthInterceptor::new(Arc::new(Validator(opinion)));
     let mut request = with_header((), header);
     let answer = interceptor.intercept_request(&mut request);
@@ -153,7 +153,7 @@ pub fn auth(header: Option<String>, opinion: Opinion) -> (Code, Option<String>, 
 }
 
 /// The interceptor in a server.
-pub async fn guarded(header: Option<String>, opinion: Opinion) -> Code {
+pub(super) async fn guarded(header: Option<String>, opinion: Opinion) -> Code {
     let auth = AuthInterceptor::new(Arc::new(Validator(opinion)));
     let builder = GrpcServerBuilder::new(config()).with_interceptor(auth);
     let mut client = client(started(builder).await);
@@ -188,7 +188,7 @@ impl MetricsCollector for Collector {
 }
 
 /// Calls of a server that measures.
-pub async fn metrics(calls: Vec<bool>) -> (Vec<(String, Code)>, i64) {
+pub(super) async fn metrics(calls: Vec<bool>) -> (Vec<(String, Code)>, i64) {
     let collector = Arc::new(Collector::default());
     let metrics = MetricsInterceptor::new(Arc::clone(&collector) as Arc<dyn MetricsCollector>);
     let mut client = client(started(GrpcServerBuilder::new(config()).with_interceptor(metrics)).await);

@@ -12,10 +12,10 @@ use tonic::Streaming;
 use tonic::transport::Channel;
 
 /// A client of the service.
-pub type Client = TaskServiceClient<Channel>;
+pub(super) type Client = TaskServiceClient<Channel>;
 
 /// Creates a task.
-pub async fn create(
+pub(super) async fn create(
     mut client: Client,
     title: String,
     description: String,
@@ -30,14 +30,14 @@ pub async fn create(
 }
 
 /// Reads a task.
-pub async fn get(mut client: Client, id: String) -> Result<Task, Code> {
+pub(super) async fn get(mut client: Client, id: String) -> Result<Task, Code> {
     soon(client.get_task(GetTaskRequest { id }))
         .await
         .map(tonic::Response::into_inner)
 }
 
 /// Reads the whole list.
-pub async fn list(mut client: Client, state: Option<State>) -> Result<Vec<TaskView>, Code> {
+pub(super) async fn list(mut client: Client, state: Option<State>) -> Result<Vec<TaskView>, Code> {
     let request = ListTasksRequest {
         status: state.map(status),
     };
@@ -53,7 +53,7 @@ pub async fn list(mut client: Client, state: Option<State>) -> Result<Vec<TaskVi
 }
 
 /// Creates tasks by one stream.
-pub async fn import(mut client: Client, titles: Vec<String>) -> Result<ImportSummary, Code> {
+pub(super) async fn import(mut client: Client, titles: Vec<String>) -> Result<ImportSummary, Code> {
     let requests: Vec<_> = titles.into_iter().map(named).collect();
     soon(client.import_tasks(tokio_stream::iter(requests)))
         .await
@@ -61,7 +61,7 @@ pub async fn import(mut client: Client, titles: Vec<String>) -> Result<ImportSum
 }
 
 /// Something to create.
-pub fn named(title: String) -> CreateTaskRequest {
+pub(super) fn named(title: String) -> CreateTaskRequest {
     CreateTaskRequest {
         title,
         ..CreateTaskRequest::default()
@@ -69,7 +69,7 @@ pub fn named(title: String) -> CreateTaskRequest {
 }
 
 /// Sends changes one by one.
-pub async fn update(mut client: Client, changes: Vec<(String, State)>) -> (Vec<TaskView>, Code) {
+pub(super) async fn update(mut client: Client, changes: Vec<(String, State)>) -> (Vec<TaskView>, Code) {
     let (sender, receiver) = mpsc::channel(1);
     let mut views = Vec::new();
     // The answer may begin with the first event only.
@@ -115,7 +115,7 @@ pub async fn update(mut client: Client, changes: Vec<(String, State)>) -> (Vec<T
 }
 
 /// Follows a task that is changed.
-pub async fn follow(mut client: Client, id: String, changes: Vec<State>) -> (Vec<i32>, Code) {
+pub(super) async fn follow(mut client: Client, id: String, changes: Vec<State>) -> (Vec<i32>, Code) {
     let mut states = Vec::new();
     let request = WatchTaskRequest { id: id.clone() };
     let mut events = match soon(client.watch_task(request)).await {
@@ -151,7 +151,7 @@ async fn next(events: &mut Streaming<TaskEvent>) -> Result<Option<Task>, Code> {
 }
 
 /// The number of a state on the wire.
-pub fn status(state: State) -> i32 {
+pub(super) fn status(state: State) -> i32 {
     match state {
         State::Pending => 0,
         State::InProgress => 1,

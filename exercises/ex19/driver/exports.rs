@@ -18,7 +18,7 @@ impl<T> Default for Kept<T> {
 }
 
 /// The names of spans.
-pub type Recorder = Kept<String>;
+pub(super) type Recorder = Kept<String>;
 
 impl<T: Clone + Ord> Kept<T> {
     /// In order: the contract fixes none.
