@@ -7,6 +7,7 @@ use ex08::{
     HealthCheckService, HealthStatus, Interceptor, LoadBalancingStrategy, LoggingInterceptor, RetryPolicy, ServerError,
     TokenValidator,
 };
+use std::net::TcpListener;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -129,7 +130,7 @@ async fn test_server_error_display() {
 #[tokio::test]
 async fn test_client_error_display() {
     assert!(ClientError::RetriesExhausted.to_string().contains("retries"));
-    let endpoint = served(&Arc::default()).await;
+    let (_listener, endpoint) = listening();
     let client: GrpcClient<()> = GrpcClient::connect(client_config(vec![endpoint])).await.unwrap();
     let call = |_: ()| async { Err::<Response<()>, _>(Status::unavailable("never")) };
     let error = client.call_with_retry((), call).await.unwrap_err();
@@ -169,7 +170,6 @@ async fn test_interceptor_chain() {
     interceptor.intercept_request(&mut request).unwrap();
     assert_eq!(calls.load(Ordering::SeqCst), 1);
     assert_eq!(interceptor.name(), "test");
-    interceptor.completed("/taskservice.TaskService/GetTask", Code::Ok, Duration::ZERO);
     LoggingInterceptor::new().intercept_request(&mut request).unwrap();
 }
 
@@ -222,6 +222,13 @@ async fn test_metadata_extraction() {
     assert_eq!(id, Some("12345"));
 }
 
+/// A socket that clients can connect to, and its URL.
+fn listening() -> (TcpListener, String) {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("the loopback");
+    let endpoint = format!("http://{}", listener.local_addr().unwrap());
+    (listener, endpoint)
+}
+
 /// A server on a port that the machine chooses, and its address.
 async fn served(calls: &Arc<AtomicU32>) -> String {
     let config = GrpcServerConfig {
@@ -265,7 +272,7 @@ async fn test_unary_calls() {
 /// R9: a call is tried again after Unavailable.
 #[tokio::test]
 async fn test_call_with_retry() {
-    let endpoint = served(&Arc::default()).await;
+    let (_listener, endpoint) = listening();
     let client: GrpcClient<()> = GrpcClient::connect(client_config(vec![endpoint])).await.unwrap();
     let attempts = Arc::new(AtomicU32::new(0));
     let counter = Arc::clone(&attempts);

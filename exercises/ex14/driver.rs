@@ -34,6 +34,8 @@ struct Network {
     asked: Vec<(Id, bool)>,
     under_way: usize,
     at_once: usize,
+    /// Whether nodes were created without a transport, by [`WithoutTransport`].
+    offline: bool,
 }
 
 /// The way from node to node.
@@ -58,6 +60,18 @@ impl Transport for Wire {
         Box::pin(deliver(network, from, Id(to.id.0), message))
     }
 }
+
+/// Lets a single node be checked in a submission that has only the course text's constructor.
+/// An inherent `KademliaNode::with_transport` takes precedence over this one.
+#[allow(dead_code, reason = "the reference has the inherent function")]
+trait WithoutTransport {
+    fn with_transport(local: NodeAddr, wire: Arc<Wire>) -> KademliaNode {
+        lock(&wire.0).offline = true;
+        KademliaNode::new(local.id)
+    }
+}
+
+impl WithoutTransport for KademliaNode {}
 
 async fn deliver(
     network: Arc<Mutex<Network>>,
@@ -118,13 +132,17 @@ impl Driver {
         // Whoever lacks it hears of it here, and not in a task of the submission's, which may swallow it.
         let _ = no_answer();
         let id = node_id(n);
-        let mut network = lock(&self.network);
-        if !network.nodes.contains_key(&id) && !network.dead.contains(&id) {
-            let wire = Arc::new(Wire(Arc::clone(&self.network)));
-            network
-                .nodes
-                .insert(id, KademliaNode::with_transport(contact(id, 1), wire));
+        let network = lock(&self.network);
+        if network.nodes.contains_key(&id) || network.dead.contains(&id) {
+            return;
         }
+        if network.offline {
+            runner::unavailable("a network of several nodes needs `KademliaNode::with_transport`");
+        }
+        drop(network);
+        let wire = Arc::new(Wire(Arc::clone(&self.network)));
+        let node = KademliaNode::with_transport(contact(id, 1), wire);
+        lock(&self.network).nodes.insert(id, node);
     }
 
     /// Takes a node out for a call; a dead one comes back to life alone.

@@ -39,11 +39,17 @@ fn drifting(rate: i64) -> PhysicalClock {
     clock
 }
 
-/// The vector clocks of the processes after each event.
+/// The vector clocks of the processes after each event. `VectorClock` need not be `Clone`, so each
+/// prefix of the history is replayed.
 fn clocks(history: &[Happening]) -> Vec<VectorClock> {
+    let after = |(at, last): (usize, &Happening)| replay(&history[..=at]).swap_remove(last.process as usize);
+    history.iter().enumerate().map(after).collect()
+}
+
+/// Returns the vector clock of each process at the end of `history`.
+fn replay(history: &[Happening]) -> Vec<VectorClock> {
     let mut clocks: Vec<VectorClock> = (0..PROCESSES).map(VectorClock::new).collect();
     let mut sent: HashMap<usize, HashMap<u32, u64>> = HashMap::new();
-    let mut after = Vec::new();
     for (at, happening) in history.iter().enumerate() {
         let clock = &mut clocks[happening.process as usize];
         match happening.event {
@@ -57,9 +63,8 @@ fn clocks(history: &[Happening]) -> Vec<VectorClock> {
                 }
             }
         }
-        after.push(clock.clone());
     }
-    after
+    clocks
 }
 
 fn relation(comparison: VectorComparison) -> Relation {

@@ -13,15 +13,16 @@ use ex29_protocol::{
     Slot, System, Wanted,
 };
 use runner::aio::{Flavor, Runtime};
+use std::cell::OnceCell;
 use std::net::IpAddr;
 use std::time::Duration;
 
 /// The clients of a script, made when they are needed first.
 pub struct Driver {
     runtime: Runtime,
-    etcd: Option<EtcdClient>,
+    etcd: OnceCell<EtcdClient>,
     registry: Option<EtcdServiceRegistry>,
-    consul: Option<ConsulClient>,
+    consul: OnceCell<ConsulClient>,
     leases: Vec<i64>,
     watches: Vec<WatchStream>,
 }
@@ -30,9 +31,9 @@ impl Default for Driver {
     fn default() -> Self {
         Self {
             runtime: Runtime::new(Flavor::Paused),
-            etcd: None,
+            etcd: OnceCell::new(),
             registry: None,
-            consul: None,
+            consul: OnceCell::new(),
             leases: Vec::new(),
             watches: Vec::new(),
         }
@@ -77,37 +78,37 @@ fn sorted<T: Ord>(mut all: Vec<T>) -> Vec<T> {
 
 impl Discovery for Driver {
     fn put(&mut self, key: String, value: String) -> Result<(), Failure> {
-        let etcd = self.etcd();
+        let etcd = self.etcd().clone();
         let put = async { EtcdClient::put(&etcd, &key, &value).await };
         self.runtime.block_on(put).map_err(etcd_failure)
     }
 
     fn lease_put(&mut self, key: String, value: String, lease: Slot) -> Result<(), Failure> {
-        let (etcd, lease) = (self.etcd(), self.lease(lease));
+        let (etcd, lease) = (self.etcd().clone(), self.lease(lease));
         let put = async { EtcdClient::put_with_lease(&etcd, &key, &value, lease).await };
         self.runtime.block_on(put).map_err(etcd_failure)
     }
 
     fn get(&mut self, key: String) -> Result<Option<String>, Failure> {
-        let etcd = self.etcd();
+        let etcd = self.etcd().clone();
         let get = async { EtcdClient::get(&etcd, &key).await };
         self.runtime.block_on(get).map_err(etcd_failure)
     }
 
     fn prefix(&mut self, prefix: String) -> Result<Vec<(String, String)>, Failure> {
-        let etcd = self.etcd();
+        let etcd = self.etcd().clone();
         let found = async { EtcdClient::get_prefix(&etcd, &prefix).await };
         self.runtime.block_on(found).map(sorted).map_err(etcd_failure)
     }
 
     fn delete(&mut self, key: String) -> Result<bool, Failure> {
-        let etcd = self.etcd();
+        let etcd = self.etcd().clone();
         let delete = async { EtcdClient::delete(&etcd, &key).await };
         self.runtime.block_on(delete).map_err(etcd_failure)
     }
 
     fn grant(&mut self, ttl: u16) -> Result<(), Failure> {
-        let etcd = self.etcd();
+        let etcd = self.etcd().clone();
         let grant = async { EtcdClient::grant_lease(&etcd, i64::from(ttl)).await };
         let lease = self.runtime.block_on(grant).map_err(etcd_failure)?;
         self.leases.push(lease);
@@ -115,13 +116,13 @@ impl Discovery for Driver {
     }
 
     fn keep_alive(&mut self, lease: Slot) -> Result<(), Failure> {
-        let (etcd, lease) = (self.etcd(), self.lease(lease));
+        let (etcd, lease) = (self.etcd().clone(), self.lease(lease));
         let keep = async { EtcdClient::keep_alive(&etcd, lease).await };
         self.runtime.block_on(keep).map_err(etcd_failure)
     }
 
     fn revoke(&mut self, lease: Slot) -> Result<(), Failure> {
-        let (etcd, lease) = (self.etcd(), self.lease(lease));
+        let (etcd, lease) = (self.etcd().clone(), self.lease(lease));
         let revoke = async { EtcdClient::revoke_lease(&etcd, lease).await };
         self.runtime.block_on(revoke).map_err(etcd_failure)
     }
@@ -131,7 +132,7 @@ impl Discovery for Driver {
     }
 
     fn watch(&mut self, key: String) -> Result<(), Failure> {
-        let etcd = self.etcd();
+        let etcd = self.etcd().clone();
         let watch = async { EtcdClient::watch(&etcd, &key).await };
         let watch = self.runtime.block_on(watch).map_err(etcd_failure)?;
         self.watches.push(watch);
@@ -166,28 +167,28 @@ impl Discovery for Driver {
     }
 
     fn ttl(&mut self, seconds: u16) {
-        let registry = memory::registry(self.etcd());
+        let registry = memory::registry(EtcdClient::clone(self.etcd()));
         self.registry = Some(EtcdServiceRegistry::with_ttl(registry, i64::from(seconds)));
     }
 
     fn enrol(&mut self, instance: Instance, checked: bool) -> Result<(), Failure> {
-        let consul = self.consul();
+        let consul = self.consul().clone();
         memory::enrol(&self.runtime, &consul, instance, checked)
     }
 
     fn withdraw(&mut self, id: String) -> Result<(), Failure> {
-        let consul = self.consul();
+        let consul = self.consul().clone();
         let withdraw = async { ConsulClient::deregister_service(&consul, &id).await };
         self.runtime.block_on(withdraw).map_err(consul_failure)
     }
 
     fn update(&mut self, id: String, health: Health) -> Result<(), Failure> {
-        let consul = self.consul();
+        let consul = self.consul().clone();
         memory::update(&self.runtime, &consul, &id, health)
     }
 
     fn healthy(&mut self, name: String) -> Result<Vec<Instance>, Failure> {
-        let consul = self.consul();
+        let consul = self.consul().clone();
         let found = async { ConsulClient::healthy_services(&consul, &name).await };
         self.runtime
             .block_on(found)
@@ -196,13 +197,13 @@ impl Discovery for Driver {
     }
 
     fn kv_put(&mut self, key: String, value: Vec<u8>) -> Result<bool, Failure> {
-        let consul = self.consul();
+        let consul = self.consul().clone();
         let put = async { ConsulClient::kv_put(&consul, &key, &value).await };
         self.runtime.block_on(put).map_err(consul_failure)
     }
 
     fn kv_get(&mut self, key: String) -> Result<Option<Vec<u8>>, Failure> {
-        let consul = self.consul();
+        let consul = self.consul().clone();
         let get = async { ConsulClient::kv_get(&consul, &key).await };
         self.runtime.block_on(get).map_err(consul_failure)
     }
@@ -259,27 +260,26 @@ impl Discovery for Driver {
 }
 
 impl Driver {
-    /// The client of the script's etcd: a clone.
-    fn etcd(&mut self) -> EtcdClient {
+    /// The client of the script's etcd. Steps call `.clone()` on it to check that clones share
+    /// their data. If the client is not `Clone`, as in the course text, that copies the reference.
+    fn etcd(&self) -> &EtcdClient {
         let new = || EtcdClient::new(vec!["localhost:2379".to_owned()]);
         let runtime = &self.runtime;
-        let etcd = self.etcd.get_or_insert_with(|| runtime.block_on(async { new() }));
-        EtcdClient::clone(etcd)
+        self.etcd.get_or_init(|| runtime.block_on(async { new() }))
     }
 
     /// Makes the registry if there is none yet.
     fn with_registry(&mut self) {
         if self.registry.is_none() {
-            self.registry = Some(memory::registry(self.etcd()));
+            self.registry = Some(memory::registry(EtcdClient::clone(self.etcd())));
         }
     }
 
-    /// The client of the script's Consul: a clone.
-    fn consul(&mut self) -> ConsulClient {
+    /// The client of the script's Consul. Steps clone it like the etcd client.
+    fn consul(&self) -> &ConsulClient {
         let new = || ConsulClient::new("localhost:8500");
         let runtime = &self.runtime;
-        let consul = self.consul.get_or_insert_with(|| runtime.block_on(async { new() }));
-        ConsulClient::clone(consul)
+        self.consul.get_or_init(|| runtime.block_on(async { new() }))
     }
 
     /// The id of a lease; one that nobody has, if it was never granted.

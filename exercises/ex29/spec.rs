@@ -16,7 +16,7 @@ async fn test_etcd_get() {
     let client = EtcdClient::new(vec!["localhost:2379".to_owned()]);
     assert!(client.get("key").await.is_ok());
     assert!(client.put("key", "value").await.is_ok());
-    assert_eq!(client.get("key").await, Ok(Some("value".to_owned())));
+    assert_eq!(client.get("key").await.unwrap(), Some("value".to_owned()));
 }
 
 /// R2: prefixes can be asked for.
@@ -65,8 +65,8 @@ async fn test_consul_register() {
 #[tokio::test]
 async fn test_consul_kv() {
     let client = ConsulClient::new("localhost:8500");
-    assert_eq!(client.kv_put("key", b"value").await, Ok(true));
-    assert_eq!(client.kv_get("key").await, Ok(Some(b"value".to_vec())));
+    assert!(client.kv_put("key", b"value").await.unwrap());
+    assert_eq!(client.kv_get("key").await.unwrap(), Some(b"value".to_vec()));
 }
 
 /// R8: the simulation has one host for every service.
@@ -79,7 +79,7 @@ async fn test_dns_based() {
         (endpoints[0].address, endpoints[0].port),
         (IpAddr::from([127, 0, 0, 1]), 8080)
     );
-    assert_eq!(dns.discover_a("web").await, Ok(vec![IpAddr::from([127, 0, 0, 1])]));
+    assert_eq!(dns.discover_a("web").await.unwrap(), [IpAddr::from([127, 0, 0, 1])]);
 }
 
 /// R8: names in Kubernetes.

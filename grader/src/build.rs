@@ -6,3 +6,4 @@ pub mod partial;
 pub(crate) mod reference;
 pub mod rustc;
 pub mod scaffold;
+pub mod shims;

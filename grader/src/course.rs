@@ -4,6 +4,7 @@ pub mod catalog;
 pub mod config;
 pub mod diagnostic;
 pub mod discovery;
+pub(crate) mod source_edit;
 pub mod embedded;
 mod files;
 mod parts;

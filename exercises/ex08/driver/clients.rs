@@ -90,7 +90,7 @@ pub(super) async fn stalled(retried: bool) -> Tried {
 }
 
 async fn attempts(settings: GrpcClientConfig, codes: Vec<Code>, for_ever: bool) -> Tried {
-    let Ok(client) = Client::connect(settings).await else {
+    let Ok(client) = GrpcClient::<()>::connect(settings).await else {
         return Tried {
             outcome: Outcome::NoClient,
             waits: Vec::new(),

@@ -1,8 +1,21 @@
 //! Requests and messages as the script language has them.
 
-use ex24::{PbftMessage, digest};
+use ex24::PbftMessage;
 use ex24_protocol::{EMPTY, Log, NO_WORD, Said, Voice, Word, request, word};
 use std::collections::BTreeMap;
+
+/// Hashes a request with the submission's `digest`. The course text has no such function, so a
+/// submission without one gets SHA-256.
+fn digest(request: &[u8]) -> [u8; 32] {
+    #[allow(dead_code, reason = "the glob import below shadows it")]
+    fn digest(request: &[u8]) -> [u8; 32] {
+        <sha2::Sha256 as sha2::Digest>::digest(request).into()
+    }
+    {
+        use ex24::*;
+        digest(request)
+    }
+}
 
 /// The digests of the requests that were mentioned: each is computed once.
 #[derive(Default)]

@@ -86,6 +86,6 @@ pub(super) fn crowd(threads: u8, each: u32) -> u32 {
         }
     });
     let all = (0..threads).flat_map(|thread| (0..each).map(move |number| key(thread, number)));
-    let there = |key: &String| DatabaseService::read(database, key).as_ref() == Ok(key);
+    let there = |key: &String| DatabaseService::read(database, key).is_ok_and(|value| value == *key);
     all.filter(there).count() as u32
 }

@@ -25,7 +25,6 @@ mod imports;
 mod names;
 mod outline;
 mod round;
-pub(crate) mod text;
 
 use outline::Outline;
 use round::{Hit, Round};

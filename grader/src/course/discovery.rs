@@ -13,13 +13,15 @@ mod flavor;
 mod header;
 mod hidden;
 mod listed;
+mod shims;
 
 pub use flavor::Flavor;
 pub use header::Header;
 pub use hidden::{Check, hidden_checks};
 pub use listed::{language_steps, workload_names};
+pub use shims::{Shim, shims};
 
-use crate::build::partial::text::{Patch, blank, bytes, patch};
+use crate::course::source_edit::{Patch, blank, bytes, patch};
 
 /// The public checks of an exercise, ready to be called by name.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use syn::{ItemUse, UseTree};
 
-use super::text::{Patch, blank, bytes};
+use crate::course::source_edit::{Patch, blank, bytes};
 
 /// One `use` item.
 #[derive(Debug)]

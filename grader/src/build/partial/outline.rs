@@ -7,7 +7,7 @@ use syn::Item;
 
 use super::imports::Import;
 use super::names::Names;
-use super::text::bytes;
+use crate::course::source_edit::bytes;
 
 mod reader;
 

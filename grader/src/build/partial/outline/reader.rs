@@ -11,7 +11,7 @@ use syn::{
 
 use super::{Kind, Part, StandIn, Start};
 use crate::build::partial::imports::Import;
-use crate::build::partial::text::bytes;
+use crate::course::source_edit::bytes;
 
 /// What was found so far.
 #[derive(Default)]

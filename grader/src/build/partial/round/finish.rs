@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Action, Loss, Round};
 use crate::build::partial::outline::{Kind, StandIn, Start};
-use crate::build::partial::text::{blank, instead, patch};
+use crate::course::source_edit::{blank, instead, patch};
 
 /// What a round comes to.
 pub(in crate::build::partial) struct Edited {

@@ -18,7 +18,7 @@ pub(crate) fn blank(text: &str) -> String {
 }
 
 /// Something else, on as many lines: `front` stands on the first line, `back` on the last.
-pub(super) fn instead(text: &str, front: &str, back: &str) -> String {
+pub(crate) fn instead(text: &str, front: &str, back: &str) -> String {
     let lines: String = text.chars().filter(|c| *c == '\n').collect();
     format!("{front}{lines}{back}")
 }

@@ -1,0 +1,11 @@
+//! Access to fields that the course text declares private, for submissions that follow the text.
+//!
+//! This file is not a module. The grader adds each item to a submission that lacks it.
+
+pub struct NodeId(pub [u8; 32]);
+
+pub struct Key(pub [u8; 32]);
+
+pub struct KademliaNode {
+    pub storage: HashMap<Key, Vec<u8>>,
+}

@@ -1,0 +1,13 @@
+//! Access to fields that the course text declares private, for submissions that follow the text.
+//!
+//! This file is not a module. The grader adds each item to a submission that lacks it.
+
+impl SagaEventStore {
+    pub fn new() -> Self {
+        Self { events: Vec::new() }
+    }
+
+    pub fn events(&self) -> &[crate::SagaEvent] {
+        &self.events
+    }
+}
