@@ -1,7 +1,7 @@
-//! What a submission lacks costs only the checks that need it.
+//! A missing item costs only the checks that need it.
 //!
-//! Every public thing of the references is taken away, one at a time: names, methods, variants, fields, derived traits. Grading happens
-//! in process. An ordinary run leaves budgets out: what is tested is the way from the compiler's messages to the checks.
+//! Public items of the references (exports, methods, variants, fields, derives) are removed one at
+//! a time, and the result is graded in process. Budgets are skipped by default.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
@@ -28,11 +28,11 @@ use crate::support::{PROGRAM, cache as shared_cache, each};
 mod items;
 mod mentions;
 
-/// How many checks are run for an exercise in an ordinary run, about: what is taken away from one does not depend on how many others there are.
+/// The approximate number of check runs per exercise, by default.
 const RUNS: usize = 120;
-/// Every so many exercises are looked at in an ordinary run.
+/// By default, one in this many exercises is tested.
 const STEP: usize = 3;
-/// Chooses what is taken away by a part of its title.
+/// The environment variable that selects items to remove by a substring of their title.
 const CHOICE: &str = "MOULINETTE_TESTS_WITHOUT";
 
 /// All that examining needs, owned.
@@ -90,7 +90,7 @@ impl Bench {
             .expect("the harness does not fail")
     }
 
-    /// The reference without something, checked. None if nothing is left that compiles: then the item cannot be missed alone.
+    /// Grades the reference without an item. Returns `None` if it then no longer compiles.
     fn without<'l>(&self, package: &Package, files: &Files, lack: &'l Lack) -> Option<Reduced<'l>> {
         let reduced = |way| match self.examine(package, items::without(files, way)) {
             RunResults::Examined { checks, .. } => Some(Reduced { way, checks }),
@@ -110,7 +110,7 @@ impl Bench {
         files.collect()
     }
 
-    /// For each check, the names that it can come to use.
+    /// Returns the identifiers that each check can reach.
     fn names(&self, package: &Package) -> BTreeMap<String, BTreeSet<String>> {
         let folder = format!("exercises/{}", package.exercise.id);
         let text = |path: &str| self.course.text(path).expect("the exercise has it").into_owned();
@@ -127,7 +127,7 @@ impl Bench {
         let hidden = Mentions::of(hidden.iter().map(String::as_str));
         let reach = |check: &moulinette::model::check::CheckInfo| match check.id.kind() {
             CheckKind::Spec => public.reach([check.id.name()]),
-            // Every script begins with a world of the driver's, as its `Default` makes it.
+            // Every script starts with `Driver::default`.
             CheckKind::Hidden => hidden.reach([check.id.name(), "default"]),
             CheckKind::Budget => {
                 let mut budgets = package.exercise.budgets.iter();
@@ -143,22 +143,22 @@ impl Bench {
     }
 }
 
-/// What is left of a reference without something.
+/// The results of a reference with one item removed.
 struct Reduced<'l> {
-    /// How it came to be without.
+    /// The edit that removed it.
     way: &'l Way,
-    /// What its checks came to.
+    /// The check results.
     checks: Vec<CheckRecord>,
 }
 
 impl Reduced<'_> {
-    /// The checks that do not hold.
+    /// Returns the IDs of the checks that did not pass.
     fn lost(&self) -> Vec<String> {
         let lost = self.checks.iter().filter(|check| check.verdict != Verdict::Passed);
         lost.map(|check| check.id.to_string()).collect()
     }
 
-    /// What is wrong with the outcome, given the names that each check can come to use.
+    /// Describes each unexpected result, given the identifiers that each check can reach.
     fn complaints(&self, names: &BTreeMap<String, BTreeSet<String>>) -> Vec<String> {
         let mut found: Vec<String> = self
             .checks
@@ -174,7 +174,7 @@ impl Reduced<'_> {
     fn complaint(&self, check: &CheckRecord, names: &BTreeMap<String, BTreeSet<String>>) -> Option<String> {
         let id = check.id.to_string();
         match check.verdict {
-            // Too little time for a budget says nothing of what is missing.
+            // An inconclusive budget is unrelated to the missing item.
             Verdict::Passed | Verdict::Inconclusive => None,
             Verdict::NotCompiled if check.detail.trim().is_empty() => {
                 Some(format!("{id} is not compiled and does not say why"))
@@ -192,7 +192,6 @@ impl Reduced<'_> {
 fn a_missing_public_item_costs_only_the_checks_that_need_it() {
     let bench = Bench::new();
     let mut complaints = Vec::new();
-    // Every so many exercises; all of them if things are chosen by name.
     let step = if is_chosen() { 1 } else { STEP };
     for (id, package) in bench.catalog.packages.iter().step_by(step) {
         let files = bench.reference(package);
@@ -221,13 +220,13 @@ fn a_missing_public_item_costs_only_the_checks_that_need_it() {
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
 }
 
-/// Whether things are chosen by name.
+/// Returns whether the environment selects the items.
 fn is_chosen() -> bool {
     env::var_os(CHOICE).is_some()
 }
 
-/// What is taken away: every so many things, to end in time. `MOULINETTE_TESTS_WITHOUT` names others by a part of their title;
-/// `without` is part of all.
+/// Returns an evenly spaced sample of the items, or those that [`CHOICE`] selects. The value
+/// `without` selects all.
 fn chosen(all: Vec<Lack>, checks: usize) -> Vec<Lack> {
     if let Ok(part) = env::var(CHOICE) {
         return all.into_iter().filter(|lack| lack.title.contains(&part)).collect();

@@ -1,20 +1,20 @@
-//! Partial credit when only part compiles: takes out of a check's source what the submission lacks, and says what was lost by it.
+//! Partial credit: disables the parts of the checks that need API which the submission lacks.
 //!
-//! The compiler's errors are mapped to parts of the source: a function's body becomes a call of `runner::unavailable`, a helper
-//! that cannot be declared is removed, a field's type becomes `()`, an import disappears. What used the part fails in the next round,
-//! and is taken out then. Lines keep their numbers. The *first* message travels along: later ones are about our own edits.
+//! Each compiler error is mapped to a part of the check's source, which is then edited:
 //!
-//! | the error lies in | what happens |
-//! |---|---|
-//! | the body of a function | it becomes `{ runner::unavailable("message [E0599]") }` |
-//! | the signature of a step | the same: signatures of steps hold plain data only |
-//! | the signature of a helper; a constant, an alias, a type, an `impl` | it is removed |
-//! | a method that the submission's trait does not have | the method is removed |
-//! | a value that says nothing, for a field that a struct lacks | it is left out: `None`, `false`, `Vec::new()` |
-//! | the type of a field | it becomes `()` |
-//! | a leaf of a `use` | it is removed, and in the same round whatever mentions it is taken out, if it is spelled like a type |
+//! - A function body becomes `{ runner::unavailable("message [E0599]") }`.
+//! - A helper with a broken signature, a constant, an alias, a type or an `impl` is removed.
+//! - A method that the submission's trait does not declare is removed.
+//! - An empty initializer (`None`, `false`, `Vec::new()`) of a missing field is removed.
+//! - The type of a field becomes `()`.
+//! - An unresolved import is removed. If it names a type, its users are disabled in the same round.
 //!
-//! What must stay: the world that runs scripts, its language, public functions (they are called by name), and what a macro lists.
+//! Code that used an edited part fails in the next round and is disabled then. It inherits the
+//! original error message, because later errors only describe our own edits. Line numbers never
+//! change.
+//!
+//! `Driver`, its protocol implementation, public functions and functions listed in macros are never
+//! removed, because generated code refers to them.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -29,56 +29,60 @@ mod round;
 use outline::Outline;
 use round::{Hit, Round};
 
-/// The longest message of a loss, in characters.
-const MESSAGE: usize = 300;
+/// Maximum length of a [`Loss`] message, in characters.
+const MAX_MESSAGE_CHARS: usize = 300;
 
-/// Edits one source of an exercise's checks, round by round.
+/// Edits one source file of an exercise's checks after each failed compilation.
 #[derive(Debug, Clone)]
 pub struct Editor {
-    /// The folder of all our sources.
+    /// The folder that contains all check sources.
     folder: String,
-    /// This one, in it.
+    /// This file's path relative to `folder`.
     file: String,
     text: String,
     lost: BTreeMap<String, Loss>,
-    /// What is not there any more, by the name that other code calls it.
+    /// The reason for each removed name.
     causes: BTreeMap<String, Loss>,
 }
 
-/// Why a part of a source was taken out.
+/// The reason why a part of a source file was disabled.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Loss {
-    /// What the compiler said first.
+    /// The compiler's original error message.
     pub message: String,
-    /// `E0599`, or empty.
+    /// The error code, such as `E0599`. May be empty.
     pub code: String,
 }
 
-/// What a round of editing did.
+/// The result of one round of editing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Progress {
     /// The text has changed.
     Edited,
-    /// No error lies in this source.
+    /// None of the errors is in this file.
     Nothing,
-    /// These errors lie in this source, and nothing can be taken out for them.
+    /// These errors are in this file, but no edit can resolve them.
     Stuck(Vec<Message>),
 }
 
-/// A source that is not Rust, which no submission can cause.
+/// A syntax error in a check's source. This is the course's fault.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{file}:{line}: is not valid Rust: {message}")]
 pub struct Unreadable {
-    /// Which.
+    /// The file's path.
     pub file: String,
-    /// The line, from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// What the parser says.
+    /// The parser's message.
     pub message: String,
 }
 
 impl Editor {
-    /// Edits `text`, the source `file` of `folder`; what the compiler calls it ends in both.
+    /// Creates an editor for `text`, the contents of `folder/file`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not valid Rust.
     pub fn new(folder: &str, file: &str, text: &str) -> Result<Self, Unreadable> {
         Outline::of(text).map_err(|error| Unreadable {
             file: file.to_owned(),
@@ -94,39 +98,41 @@ impl Editor {
         })
     }
 
-    /// The text as it is now.
+    /// Returns the current text.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// What was taken out so far: a function by its name, a method or a field by its owner's and its own, `Clocks::tick`.
+    /// Returns the parts disabled so far. Methods and fields have keys such as `Clocks::tick`.
     pub fn lost(&self) -> &BTreeMap<String, Loss> {
         &self.lost
     }
 
-    /// What is not there any more, by name, and why.
+    /// Returns the reason for each removed name.
     pub fn causes(&self) -> &BTreeMap<String, Loss> {
         &self.causes
     }
 
-    /// Takes note of what is gone from a source that this one imports from: what fails here for want of it gets the first reason.
+    /// Records names removed from another module, so that errors about them get the original
+    /// reason.
     pub fn learn(&mut self, causes: &BTreeMap<String, Loss>) {
         for (name, loss) in causes {
             self.causes.entry(name.clone()).or_insert_with(|| loss.clone());
         }
     }
 
-    /// Whether a message is about this source.
+    /// Returns whether `message` points into this file.
     pub fn concerns(&self, message: &Message) -> bool {
         !self.hit(message).places.is_empty()
     }
 
-    /// Takes out what the errors of one round of compilation are about.
+    /// Disables the parts that the errors of one compilation point to.
     pub fn apply(&mut self, messages: &[Message]) -> Progress {
         self.edit(messages, |round| round.cascade())
     }
 
-    /// Takes out everything that can be, when rounds do not come to an end: only what must be declared stays.
+    /// Disables every part that can be disabled. This is the last resort when editing makes no
+    /// progress.
     pub fn take_out_everything(&mut self, messages: &[Message]) -> Progress {
         self.edit(messages, |round| round.everything())
     }
@@ -148,7 +154,7 @@ impl Editor {
         let stuck: Vec<_> = hits.iter().filter(|hit| !round.hit(hit)).collect();
         finish(&mut round);
         let edited = round.finish();
-        // An edit that would break what it was to repair is not made.
+        // Discard an edit that changes nothing, moves lines or breaks the syntax.
         if edited.text == self.text || lines(&edited.text) != lines(&self.text) || Outline::of(&edited.text).is_err() {
             let stuck: Vec<_> = stuck.into_iter().map(|hit| hit.message.clone()).collect();
             return Progress::Stuck(if stuck.is_empty() { everything() } else { stuck });
@@ -163,8 +169,8 @@ impl Editor {
         Progress::Edited
     }
 
-    /// A message with the places in this source that it points to: primary ones if any lies here, else those it mentions, else those
-    /// of its notes. A message about another of our sources (they share a folder, or lie in folders of it) may mention this one: that is no reason to edit it.
+    /// Locates `message` in this file, preferring primary spans, then secondary spans, then notes.
+    /// A message whose primary span is in another check file gets no location.
     fn hit<'m>(&self, message: &'m Message) -> Hit<'m> {
         let place = |span: &Span| {
             let mut places = span.places();
@@ -195,7 +201,8 @@ impl Editor {
         }
     }
 
-    /// The folder of all our sources as the name of a file spells it, if it is the name of this source.
+    /// If the compiler's path `file` names this file, returns its prefix up to and including
+    /// `folder`.
     fn root<'f>(&self, file: &'f str) -> Option<&'f str> {
         let root = file.strip_suffix(&self.file)?;
         let before = root.strip_suffix('/')?.strip_suffix(&self.folder)?;
@@ -208,7 +215,7 @@ fn lines(text: &str) -> usize {
 }
 
 impl Loss {
-    /// The loss that a message is the reason of.
+    /// Creates a loss from a compiler error.
     fn of(message: &Message) -> Self {
         let labels = message
             .spans
@@ -216,21 +223,21 @@ impl Loss {
             .filter(|span| span.primary)
             .map(|span| span.label.as_str());
         let label = labels.into_iter().find(|label| !label.is_empty());
-        // `mismatched types` says nothing without `expected u64, found u32`.
+        // `mismatched types` is useless without its label, `expected u64, found u32`.
         let text = match label {
             Some(label) if !message.text.contains('`') => format!("{}: {label}", message.text),
             _ => message.text.clone(),
         };
         Self {
-            message: plain(&text, MESSAGE),
+            message: plain(&text, MAX_MESSAGE_CHARS),
             code: message.code.clone(),
         }
     }
 
-    /// The same, with the line of our source in which it shows.
+    /// Appends the offending source line to the message.
     fn seen_in(self, line: &str) -> Self {
         Self {
-            message: plain(&format!("{}, in `{}`", self.message, line.trim()), MESSAGE),
+            message: plain(&format!("{}, in `{}`", self.message, line.trim()), MAX_MESSAGE_CHARS),
             ..self
         }
     }

@@ -1,30 +1,31 @@
-//! Plans what is compiled beside a submission: the checks' sources and a `main` that serves them, in memory.
+//! Generates the crates that are compiled against a submission.
 //!
-//! Two programs are planned. The *runner* holds the driver (scripts of hidden checks) and the public checks, and is compiled without
-//! optimisation, since compiling is most of the cost. The *bench* holds the workloads, is optimised, and counts allocations.
+//! The *runner* contains the driver and the public checks. It is not optimised, because compiling
+//! takes longer than running it. The *bench* contains the workloads, is optimised, and counts
+//! allocations.
 
 use std::fmt::Write as _;
 
 use crate::course::discovery::SpecFile;
 use crate::model::ids::ExerciseId;
 
-/// A crate to compile: its root and the modules beside it.
+/// The sources of a generated crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Scaffold {
     /// The crate's name.
     pub name: &'static str,
     /// The text of `main.rs`.
     pub main: String,
-    /// The sources of checks by file name; these are what partial compilation edits.
+    /// The check sources by file name. Partial compilation may edit these.
     pub checks: Vec<(String, String)>,
 }
 
-/// The program that answers scripts and, if there are any to run, has the public checks.
+/// Generates the program that executes scripts and, if given, the public checks.
 pub fn runner(exercise: &ExerciseId, driver: &[(String, String)], public: Option<&SpecFile>) -> Scaffold {
     let (mut table, mut checks) = (String::new(), driver.to_vec());
     if let Some(public) = public {
         for spec in &public.specs {
-            writeln!(table, "    ({:?}, {}),", spec.name, spec.entry()).expect("a string takes it");
+            writeln!(table, "    ({:?}, {}),", spec.name, spec.entry()).expect("writing to a String cannot fail");
         }
         checks.push(("spec.rs".to_owned(), public.text.clone()));
     }
@@ -45,7 +46,7 @@ pub fn runner(exercise: &ExerciseId, driver: &[(String, String)], public: Option
     }
 }
 
-/// The program that runs workloads.
+/// Generates the program that runs workloads.
 pub fn bench(exercise: &ExerciseId, workload: &str) -> Scaffold {
     let main = format!(
         "//! Generated: serves the workloads of {exercise}.\n\

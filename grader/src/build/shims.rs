@@ -72,7 +72,12 @@ fn plan<'a>(shims: &[Shim], files: &'a Files) -> Vec<Vec<Edit<'a>>> {
         // Placed next to the struct, the method sees its private fields in any module layout.
         Shim::Method { owner, code, .. } => index
             .structs(owner)
-            .map(|found| (found.file, (found.end..found.end, format!(" impl {owner} {{ {code} }}"))))
+            .map(|found| {
+                (
+                    found.file,
+                    (found.end..found.end, format!(" impl {owner} {{ {code} }}")),
+                )
+            })
             .collect(),
     };
     shims.iter().map(edits).collect()
@@ -81,7 +86,10 @@ fn plan<'a>(shims: &[Shim], files: &'a Files) -> Vec<Vec<Edit<'a>>> {
 fn edited(files: &Files, edits: &[Edit<'_>]) -> Files {
     let edit = |(path, text): (&String, &String)| {
         let patches = edits.iter().filter(|(file, _)| file == path);
-        (path.clone(), patch(text, patches.map(|(_, patch)| patch.clone()).collect()))
+        (
+            path.clone(),
+            patch(text, patches.map(|(_, patch)| patch.clone()).collect()),
+        )
     };
     files.iter().map(edit).collect()
 }

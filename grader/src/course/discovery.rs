@@ -1,7 +1,7 @@
-//! Finds the checks of an exercise by reading its files, and makes its public checks callable.
+//! Finds the checks of an exercise by parsing its files.
 //!
-//! Registration is ordinary code: a public check is a test function of spec.rs, a hidden one is listed in `judge::checks!`.
-//! Nothing is run to find them, so what a submission does cannot change which checks there are.
+//! A public check is a test function in spec.rs. A hidden check is listed in `judge::checks!`. No
+//! code runs during discovery, so a submission cannot change the set of checks.
 
 use std::fmt;
 use std::ops::Range;
@@ -26,7 +26,7 @@ use crate::course::source_edit::{Patch, blank, bytes, patch};
 /// The public checks of an exercise, ready to be called by name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpecFile {
-    /// The text of spec.rs without its test attributes, line for line, its checks visible to the crate's root.
+    /// The text of spec.rs with test attributes removed and checks made `pub`, on the same lines.
     pub text: String,
     /// The checks, in the order of the file.
     pub specs: Vec<Spec>,
@@ -37,29 +37,29 @@ pub struct SpecFile {
 pub struct Spec {
     /// The name of its function.
     pub name: String,
-    /// The line of its name, from 1.
+    /// The 1-based line of its name.
     pub line: u32,
-    /// The requirements it checks and what it says of them.
+    /// Its requirements and summary.
     pub header: Header,
-    /// What it runs on.
+    /// The runtime that it needs.
     pub flavor: Flavor,
 }
 
 impl Spec {
-    /// An expression of type `fn()` that runs it, for the crate that has the file as its module `spec`.
+    /// Returns a `fn()` expression that runs the check from a crate with a `spec` module.
     pub fn entry(&self) -> String {
         self.flavor.entry(&format!("spec::{}", self.name))
     }
 }
 
-/// Something in an exercise's files that its author must change.
+/// A mistake in an exercise's files.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Problem {
-    /// Which file.
+    /// The file's path.
     pub file: String,
-    /// Which line, from 1; 0 when it is about the whole file.
+    /// The 1-based line, or 0 for the whole file.
     pub line: u32,
-    /// What is wrong and what to do.
+    /// The mistake and its remedy.
     pub message: String,
 }
 
@@ -92,7 +92,11 @@ impl Problem {
     }
 }
 
-/// Reads a spec.rs: `file` is how problems call it, `text` what it holds.
+/// Finds the public checks in the `text` of a spec.rs. `file` names it in error messages.
+///
+/// # Errors
+///
+/// Fails if the file has no checks, or has tests that the runner cannot call.
 pub fn discover(file: &str, text: &str) -> Result<SpecFile, Vec<Problem>> {
     let parsed = parse(file, text).map_err(|problem| vec![problem])?;
     let (mut specs, mut patches, mut problems) = (Vec::new(), Vec::new(), Vec::new());
@@ -110,7 +114,7 @@ pub fn discover(file: &str, text: &str) -> Result<SpecFile, Vec<Problem>> {
                 file,
                 module.ident.span(),
                 format!(
-                    "`mod {}`: checks are found at the top level of this file only; take the module away",
+                    "`mod {}`: checks are found at the top level of this file only; move them out of the module",
                     module.ident
                 ),
             )),
@@ -130,7 +134,7 @@ pub fn discover(file: &str, text: &str) -> Result<SpecFile, Vec<Problem>> {
     }
 }
 
-/// The check that a function is, with its test attribute; nothing if it is a helper.
+/// Returns the check that `function` defines and its test attribute, or `None` for a helper.
 fn spec<'a>(file: &str, function: &'a ItemFn) -> Result<Option<(Spec, &'a Attribute)>, Problem> {
     let name = &function.sig.ident;
     let wrong = |message: String| Problem::new(file, name.span(), format!("`{name}` {message}"));
@@ -154,7 +158,7 @@ fn spec<'a>(file: &str, function: &'a ItemFn) -> Result<Option<(Spec, &'a Attrib
                 Some("should_panic") => {
                     "is a `should_panic` test: a panic is how a check fails; use `std::panic::catch_unwind` inside it".to_owned()
                 }
-                Some("ignore") => "is ignored: take it away, or let it run".to_owned(),
+                Some("ignore") => "is ignored: remove the test or its `#[ignore]`".to_owned(),
                 _ => "has an attribute that the grader does not know: keep the test attribute and `allow` only".to_owned(),
             }));
         }
@@ -163,7 +167,7 @@ fn spec<'a>(file: &str, function: &'a ItemFn) -> Result<Option<(Spec, &'a Attrib
     if !signature.inputs.is_empty() || signature.output != ReturnType::Default || !signature.generics.params.is_empty()
     {
         return Err(wrong(
-            "is a test: it takes nothing and returns nothing; use `expect` where it uses `?`".to_owned(),
+            "must have no parameters and no return type; use `expect` instead of `?`".to_owned(),
         ));
     }
     match (flavor.is_async(), signature.asyncness.is_some()) {
@@ -183,7 +187,7 @@ fn spec<'a>(file: &str, function: &'a ItemFn) -> Result<Option<(Spec, &'a Attrib
     )))
 }
 
-/// The changes that make a check callable from the crate's root.
+/// Returns the patches that make a check callable from the crate root.
 fn callable(text: &str, function: &ItemFn, test: Range<usize>) -> Vec<Patch> {
     let mut patches = vec![(test.clone(), blank(&text[test]))];
     if let Visibility::Inherited = function.vis {
@@ -195,14 +199,14 @@ fn callable(text: &str, function: &ItemFn, test: Range<usize>) -> Vec<Patch> {
     patches
 }
 
-/// The items of a file as Rust. What functions do is left out: nothing here asks for it, and it is most of a file.
+/// Parses a file. Function bodies are skipped for speed, as discovery does not need them.
 fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
     let wrong = |at, error: &dyn fmt::Display| Problem::new(file, at, format!("is not valid Rust: {error}"));
     let tokens: TokenStream = text.parse().map_err(|error: LexError| wrong(error.span(), &error))?;
     syn::parse2(without_bodies(tokens)).map_err(|error| wrong(error.span(), &error))
 }
 
-/// The same items with functions that are empty.
+/// Empties the bodies of top-level functions.
 fn without_bodies(tokens: TokenStream) -> TokenStream {
     let (mut is_function, mut is_argument) = (false, false);
     let emptied = tokens.into_iter().map(|token| match token {
@@ -215,11 +219,11 @@ fn without_bodies(tokens: TokenStream) -> TokenStream {
         token => {
             match &token {
                 TokenTree::Ident(word) => is_function |= word == "fn",
-                // It was the type of a function, or a function without a body.
+                // The `fn` began a function pointer type or a declaration without a body.
                 TokenTree::Punct(mark) if mark.as_char() == ';' => is_function = false,
                 _ => {}
             }
-            // Braces in a signature are values of constants: `Buffer<{ SIZE }>`.
+            // Braces in a signature enclose const arguments: `Buffer<{ SIZE }>`.
             is_argument = matches!(&token, TokenTree::Punct(mark) if ['<', ',', '='].contains(&mark.as_char()));
             token
         }
@@ -227,7 +231,7 @@ fn without_bodies(tokens: TokenStream) -> TokenStream {
     emptied.collect()
 }
 
-/// The line of a span, from 1.
+/// Returns the 1-based line of a span.
 fn line_of(span: proc_macro2::Span) -> u32 {
     u32::try_from(span.start().line).unwrap_or(0)
 }

@@ -1,29 +1,29 @@
-//! Changes to a text that keep its line numbers.
+//! Source edits that preserve line numbers.
 
 use std::ops::Range;
 
 use syn::spanned::Spanned;
 
-/// A replacement of some bytes of a text.
+/// A byte range and its replacement.
 pub(crate) type Patch = (Range<usize>, String);
 
-/// The bytes of a piece of syntax, attributes and comments of documentation included.
+/// Returns the byte range of a syntax node, including attributes and doc comments.
 pub(crate) fn bytes(piece: &impl Spanned) -> Range<usize> {
     piece.span().byte_range()
 }
 
-/// Nothing, on as many lines.
+/// Replaces every character except newlines with a space.
 pub(crate) fn blank(text: &str) -> String {
     text.chars().map(|c| if c == '\n' { '\n' } else { ' ' }).collect()
 }
 
-/// Something else, on as many lines: `front` stands on the first line, `back` on the last.
+/// Returns `front` and `back`, separated by as many newlines as `text` contains.
 pub(crate) fn instead(text: &str, front: &str, back: &str) -> String {
     let lines: String = text.chars().filter(|c| *c == '\n').collect();
     format!("{front}{lines}{back}")
 }
 
-/// The text with replacements, which may not overlap; one inside another gives way to it.
+/// Applies `patches` to `text`. A patch that starts inside another is skipped.
 pub(crate) fn patch(text: &str, mut patches: Vec<Patch>) -> String {
     patches.sort_by_key(|(range, _)| (range.start, std::cmp::Reverse(range.end)));
     let mut out = String::with_capacity(text.len());

@@ -1,4 +1,4 @@
-//! Finds what of a crate is public, and takes one thing at a time away from its sources.
+//! Lists a crate's public items and removes them one at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -10,27 +10,28 @@ use syn::{Attribute, Fields, Ident, ImplItem, Item, ItemUse, TraitItem, Type, Us
 /// A crate's sources by path.
 pub type Files = BTreeMap<String, String>;
 
-/// One public thing that a submission may lack.
+/// A public item that a submission may lack.
 #[derive(Debug, Clone)]
 pub struct Lack {
-    /// How it is called in messages, `clock.rs: VectorClock::tick`.
+    /// Its name in messages, such as `clock.rs: VectorClock::tick`.
     pub title: String,
-    /// Ways to be without it, the rudest first; the first that leaves a crate that compiles is the one that counts.
+    /// Ways to remove it, most thorough first. The first one that still compiles is used.
     pub ways: Vec<Way>,
 }
 
-/// A way to be without something.
+/// One way to remove an item.
 #[derive(Debug, Clone)]
 pub struct Way {
-    /// What is replaced in which file by what.
+    /// The source edits.
     edits: Vec<Edit>,
-    /// The names of which a check must mention one to be lost; none if what is missing is used without being named, as derived traits are.
+    /// A check may be lost only if it mentions one of these names. Empty for items that are used
+    /// implicitly, such as derived traits.
     pub names: Vec<String>,
 }
 
 type Edit = (String, Range<usize>, String);
 
-/// The files without something.
+/// Returns `files` with the item removed.
 pub fn without(files: &Files, way: &Way) -> Files {
     let mut files = files.clone();
     let mut edits = way.edits.clone();
@@ -44,7 +45,7 @@ pub fn without(files: &Files, way: &Way) -> Files {
     files
 }
 
-/// Everything public of a crate whose entry file is `entry`.
+/// Lists the public items of the crate whose entry file is `entry`.
 pub fn public(files: &Files, entry: &str) -> Vec<Lack> {
     let parsed: BTreeMap<&String, syn::File> = files
         .iter()
@@ -104,7 +105,7 @@ fn methods(item: &Item) -> Option<(String, Vec<Ident>)> {
 struct Finder<'a> {
     files: &'a Files,
     names: BTreeSet<String>,
-    /// Of each trait of the crate.
+    /// The method names of each trait.
     methods: BTreeMap<String, Vec<Ident>>,
     found: Vec<Lack>,
 }
@@ -115,7 +116,7 @@ impl Finder<'_> {
         self.found.push(Lack { title, ways });
     }
 
-    /// Each name of a public `use`: the crate keeps it, its users do not see it.
+    /// Hides each name of a `pub use` from other crates.
     fn exports(&mut self, path: &str, item: &ItemUse) {
         if !is_public(&item.vis) {
             return;
@@ -132,7 +133,7 @@ impl Finder<'_> {
                 .filter(|(other, _)| *other != at)
                 .map(|(_, (prefix, ident))| format!("pub use {prefix}{ident};"))
                 .collect();
-            // The lines below stay where they are.
+            // Preserve line numbers.
             kept += &"\n".repeat(self.files[path][item.span().byte_range()].matches('\n').count());
             let hidden = format!("#[allow(unused_imports)]\npub(crate) use {prefix}{ident};\n");
             let edits = vec![
@@ -164,7 +165,7 @@ impl Finder<'_> {
                 };
                 if let Some((implemented, _)) = &item.trait_ {
                     let name = implemented.segments.last().expect("a path has segments");
-                    // No code can name it or ask for it: without it a type does something else, and lacks nothing.
+                    // Removing `Drop` changes behaviour, not the API.
                     if name.ident == "Drop" {
                         return;
                     }
@@ -191,14 +192,14 @@ impl Finder<'_> {
         for field in fields.iter().filter(|field| is_public(&field.vis)) {
             if let Some(name) = &field.ident {
                 let renamed = Way::new(self.renamed(name), &[name]);
-                // What is written `..rest` needs the fields that it does not name to be visible.
+                // Struct update syntax needs all fields to be visible, including unnamed ones.
                 let hidden = Way::new(private(path, &field.vis), &[name, of]);
                 self.add(path, &format!("{of}.{name}"), vec![renamed, hidden]);
             }
         }
     }
 
-    /// Everything of one name under another, throughout the crate.
+    /// Returns the edits that rename `name` throughout the crate.
     fn renamed(&self, name: &Ident) -> Vec<Edit> {
         let mut edits = Vec::new();
         for (file, text) in self.files {
@@ -210,7 +211,7 @@ impl Finder<'_> {
         edits
     }
 
-    /// A derived trait, each by itself.
+    /// Removes each derived trait separately.
     fn derives(&mut self, path: &str, of: &Ident, attributes: &[Attribute]) {
         for attribute in attributes
             .iter()
@@ -238,7 +239,7 @@ impl Finder<'_> {
         }
     }
 
-    /// A variant under another name, wherever the crate itself uses it.
+    /// Renames a variant throughout the crate.
     fn variant(&mut self, path: &str, of: &Ident, variant: &Ident) {
         let other = format!("{variant}ByAnotherName");
         let mut edits = vec![(path.to_owned(), variant.span().byte_range(), other.clone())];
@@ -263,7 +264,7 @@ fn tokens(text: &str) -> TokenStream {
     text.parse().expect("what parses has tokens")
 }
 
-/// Where a name is written; in macros as well.
+/// Collects the occurrences of `name`, including those in macros.
 fn named(tokens: TokenStream, name: &Ident, found: &mut Vec<Range<usize>>) {
     for token in tokens {
         match token {
@@ -274,7 +275,7 @@ fn named(tokens: TokenStream, name: &Ident, found: &mut Vec<Range<usize>>) {
     }
 }
 
-/// Where `Of::variant` or `Self::variant` is written; in macros as well.
+/// Collects the occurrences of `Of::variant` and `Self::variant`, including those in macros.
 fn paths(tokens: TokenStream, of: &Ident, variant: &Ident, found: &mut Vec<Range<usize>>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     for (at, token) in tokens.iter().enumerate() {

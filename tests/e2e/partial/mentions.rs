@@ -1,18 +1,19 @@
-//! Which names a piece of an exercise can come to use: its own, and those of what it uses, by name alone.
+//! Computes the identifiers that a check can reach, directly or through helpers.
 //!
-//! Names say more than is needed (two things of one name count as one), never less. So what does not mention an item does not need it.
+//! Items with the same name are merged, so the result is an over-approximation: a check that does
+//! not reach an item does not need it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 
-/// What is written in the definitions of each name.
+/// The identifiers used in the definitions of each name.
 #[derive(Debug, Default)]
 pub struct Mentions(BTreeMap<String, BTreeSet<String>>);
 
 impl Mentions {
-    /// Of some files.
+    /// Indexes source texts.
     pub fn of<'t>(texts: impl IntoIterator<Item = &'t str>) -> Self {
         let mut mentions = Self::default();
         for text in texts {
@@ -26,7 +27,7 @@ impl Mentions {
         mentions
     }
 
-    /// All names that the definitions of some names lead to.
+    /// Returns all identifiers reachable from `names`.
     pub fn reach<'n>(&self, names: impl IntoIterator<Item = &'n str>) -> BTreeSet<String> {
         let mut open: Vec<String> = names.into_iter().map(str::to_owned).collect();
         let mut reached: BTreeSet<String> = open.iter().cloned().collect();
@@ -84,7 +85,7 @@ impl<'ast> Visit<'ast> for Definitions<'_> {
         self.define(&node.ident, node);
     }
 
-    /// What implements traits for a type is used without being named.
+    /// Trait implementations are used without being named.
     fn visit_item_impl(&mut self, node: &'ast syn::ItemImpl) {
         if let (Some(_), syn::Type::Path(path)) = (&node.trait_, &*node.self_ty)
             && let Some(segment) = path.path.segments.last()

@@ -1,4 +1,4 @@
-//! The `use` lines of a source, leaf by leaf.
+//! Removes individual names from `use` items.
 
 use std::ops::Range;
 
@@ -13,13 +13,13 @@ pub(super) struct Import {
     tree: Node,
 }
 
-/// A tree of imports: a path, and what hangs on it.
+/// A node of a `use` tree.
 #[derive(Debug)]
 struct Node {
     bytes: Range<usize>,
-    /// The comma behind it in its group.
+    /// The comma that follows it in its group.
     comma: Option<Range<usize>>,
-    /// What it imports, if nothing hangs on it.
+    /// The imported name, if the node has no children.
     leaf: Leaf,
     children: Vec<Node>,
     /// Whether it cannot be resolved.
@@ -36,7 +36,7 @@ pub(super) struct Leaf {
 }
 
 impl Import {
-    /// The leaves of a `use` item.
+    /// Parses a `use` item.
     pub fn of(item: &ItemUse) -> Self {
         Self {
             whole: bytes(item),
@@ -44,32 +44,32 @@ impl Import {
         }
     }
 
-    /// Whether these bytes are in it.
+    /// Returns whether the item contains `bytes`.
     pub fn contains(&self, bytes: &Range<usize>) -> bool {
         self.whole.start <= bytes.start && bytes.start < self.whole.end
     }
 
-    /// Whether it imports from a crate that is there whatever the submission lacks: an error in it is not the submission's.
+    /// Returns whether the item imports from one of our crates. The submission cannot break those.
     pub fn is_ours(&self) -> bool {
         let root = self.tree.root();
         ["std", "core", "alloc", "runner"].contains(&root) || root.ends_with("_protocol")
     }
 
-    /// All its leaves.
+    /// Returns all imported names.
     pub fn leaves(&self) -> Vec<&Leaf> {
         let mut leaves = Vec::new();
         self.tree.leaves(&mut leaves);
         leaves
     }
 
-    /// Marks what an error at these bytes is about, and gives the leaves that are lost by it.
+    /// Marks the subtree at `bytes` as unresolved and returns its names.
     pub fn lose(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
         let mut lost = Vec::new();
         self.tree.lose(bytes, &mut lost);
         lost
     }
 
-    /// The changes that take out what is marked.
+    /// Returns the patches that remove the marked subtrees.
     pub fn patches(&self, text: &str) -> Vec<Patch> {
         if self.tree.is_lost() {
             return vec![(self.whole.clone(), blank(&text[self.whole.clone()]))];
@@ -132,7 +132,7 @@ impl Node {
         }
     }
 
-    /// The crate that the path begins with.
+    /// Returns the first segment of the path.
     fn root(&self) -> &str {
         let mut node = self;
         while let Some(first) = node.children.first() {

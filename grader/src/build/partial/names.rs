@@ -1,4 +1,4 @@
-//! Which names a piece of a source mentions, by its tokens: macros are looked into, since they are tokens too.
+//! Indexes the identifiers in a source file, including those in macro arguments.
 
 use std::ops::Range;
 
@@ -11,23 +11,23 @@ pub(super) struct Names(Vec<Name>);
 /// One identifier.
 #[derive(Debug)]
 pub(super) struct Name {
-    /// Its bytes.
+    /// Its byte range.
     pub bytes: Range<usize>,
     /// Its text.
     pub text: String,
-    /// Whether it starts a path, and so is looked up in the file's scope: neither `.name` nor `x::name` nor `'name`.
+    /// Whether it is looked up in the file's scope, unlike `.name`, `x::name` and `'name`.
     pub starts_path: bool,
 }
 
 impl Names {
-    /// The identifiers of a text that was lexed.
+    /// Collects the identifiers in `tokens`.
     pub fn of(tokens: TokenStream) -> Self {
         let mut names = Vec::new();
         collect(tokens, &mut names);
         Self(names)
     }
 
-    /// The identifiers in some bytes of the text, in order.
+    /// Returns the identifiers in a byte range, in order.
     pub fn within(&self, bytes: &Range<usize>) -> impl Iterator<Item = &Name> {
         let first = self.0.partition_point(|name| name.bytes.start < bytes.start);
         let end = bytes.end;
@@ -56,8 +56,8 @@ fn collect(tokens: TokenStream, names: &mut Vec<Name>) {
     }
 }
 
-/// Whether a name is one of a type, a trait, a variant or a constant by the usual spelling. A name in small letters may be that of a
-/// local variable or a method too, so a mention of it proves nothing.
+/// Returns whether `name` is capitalized like a type, trait, variant or constant. A lowercase name
+/// may also be an unrelated local variable or method.
 pub(super) fn is_distinctive(name: &str) -> bool {
     name.starts_with(|c: char| c.is_uppercase())
 }

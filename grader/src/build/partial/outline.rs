@@ -1,4 +1,4 @@
-//! The parts of a source that can be taken out on their own, and where they are.
+//! Splits a source file into parts that can be disabled separately.
 
 use std::ops::Range;
 
@@ -13,54 +13,54 @@ mod reader;
 
 use reader::Reader;
 
-/// A source, cut into parts.
+/// The parts of a source file.
 #[derive(Debug)]
 pub(super) struct Outline {
-    /// Everything but imports. A part stands behind the one that it is inside of.
+    /// All parts except imports. A parent comes before its children.
     pub parts: Vec<Part>,
     /// The `use` lines.
     pub imports: Vec<Import>,
     /// Every identifier.
     pub names: Names,
-    /// The values that a world starts with, where that is written by hand.
-    pub starts: Vec<Start>,
+    /// The field initializers in a hand-written `impl Default for Driver`.
+    pub initializers: Vec<Initializer>,
 }
 
-/// The first value of a field, in the world's own `Default`.
+/// A field initializer in `Driver::default`.
 #[derive(Debug)]
-pub(super) struct Start {
+pub(super) struct Initializer {
     /// The field's name.
     pub field: String,
     /// Name and value, `clocks: BTreeMap::new()` or `clocks`.
     pub whole: Range<usize>,
 }
 
-/// One part of a source.
+/// An item, method or field.
 #[derive(Debug)]
 pub(super) struct Part {
-    /// What it is.
+    /// The kind of syntax.
     pub kind: Kind,
-    /// What other code calls it; empty for an `impl`.
+    /// The identifier. Empty for an `impl`.
     pub name: String,
-    /// How a report calls it: `clock`, `Driver::clock`, `Clocks::tick`.
+    /// The name in reports: `clock`, `Driver::clock`, `Clocks::tick`.
     pub key: String,
-    /// All of it, attributes included.
+    /// The byte range, including attributes.
     pub whole: Range<usize>,
-    /// The part it is inside of.
+    /// The index of the enclosing part.
     pub parent: Option<usize>,
-    /// Whether the rest of the program needs it to be there.
+    /// Whether generated code refers to this part, so that it cannot be removed.
     pub keep: bool,
 }
 
-/// What a part is.
+/// The kind of a [`Part`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Kind {
     /// A function or method, with its body if it has one.
     Function {
         /// The block, braces included.
         body: Option<Range<usize>>,
-        /// What can stand in for the body.
-        stand_in: StandIn,
+        /// The stub that can replace the body.
+        stub_kind: Stub,
     },
     /// A field of a struct or of a variant, with its type.
     Field(Range<usize>),
@@ -74,50 +74,53 @@ pub(super) enum Kind {
     Other,
 }
 
-/// What can stand in for the body of a function.
+/// The kind of stub that can replace a function body.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum StandIn {
+pub(super) enum Stub {
     /// A call that does not return.
     Call,
-    /// A future that calls it.
+    /// An async block that contains such a call.
     Future,
-    /// Nothing: the body decides the type.
+    /// No stub fits, because the body determines the return type.
     Nothing,
 }
 
 impl Outline {
-    /// Cuts a source into parts.
+    /// Parses `text` into parts.
     pub fn of(text: &str) -> syn::Result<Self> {
         let tokens: TokenStream = text.parse()?;
         let file: syn::File = syn::parse_str(text)?;
         let Reader {
-            parts, imports, starts, ..
+            parts,
+            imports,
+            initializers,
+            ..
         } = Reader::of(&file.items);
         let mut outline = Self {
             parts,
             imports,
             names: Names::of(tokens),
-            starts,
+            initializers,
         };
-        outline.keep_what_macros_name(&file.items);
+        outline.keep_macro_arguments(&file.items);
         Ok(outline)
     }
 
-    /// The innermost part around a place.
+    /// Returns the index of the innermost part that contains the start of `bytes`.
     pub fn part_at(&self, bytes: &Range<usize>) -> Option<usize> {
         let around = |part: &Part| part.whole.start <= bytes.start && bytes.start < part.whole.end;
         let parts = self.parts.iter().enumerate().filter(|(_, part)| around(part));
         parts.min_by_key(|(_, part)| part.whole.len()).map(|(index, _)| index)
     }
 
-    /// The parts directly inside of one.
+    /// Returns the indices of the direct children of `parent`.
     pub fn children(&self, parent: usize) -> impl Iterator<Item = usize> {
         let inside = move |(index, part): (usize, &Part)| (part.parent == Some(parent)).then_some(index);
         self.parts.iter().enumerate().filter_map(inside)
     }
 
-    /// A macro around items, `runner::workloads! { compare }`, uses functions by name: they must stay.
-    fn keep_what_macros_name(&mut self, items: &[Item]) {
+    /// Protects the functions named in item macros such as `runner::workloads! { compare }`.
+    fn keep_macro_arguments(&mut self, items: &[Item]) {
         for item in items {
             if let Item::Macro(item) = item {
                 let named: Vec<_> = self.names.within(&bytes(item)).map(|name| name.text.clone()).collect();

@@ -1,4 +1,4 @@
-//! One round of editing: which parts go, and why.
+//! One round of editing: decides which parts to disable, and records why.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -6,19 +6,19 @@ use std::ops::Range;
 use super::Loss;
 use super::imports::Leaf;
 use super::names::is_distinctive;
-use super::outline::{Kind, Outline, Part, StandIn, Start};
+use super::outline::{Initializer, Kind, Outline, Part, Stub};
 use crate::build::diagnostics::Message;
 
 mod finish;
 
-/// Codes of errors about a member that a trait does not have: taking out the member is enough.
+/// Error codes for a member that the trait does not declare. Removing the member fixes them.
 const NO_SUCH_MEMBER: [&str; 3] = ["E0407", "E0437", "E0438"];
 
-/// Codes of errors about a value for a field that a struct or a variant does not have.
+/// Error codes for initializing a field that does not exist.
 const NO_SUCH_FIELD: [&str; 2] = ["E0559", "E0560"];
 
-/// Values that say nothing: without the field it is as if they were given.
-const NOTHING: [&str; 6] = [
+/// Empty values. Omitting one for a missing field does not change the meaning of a check.
+const EMPTY_VALUES: [&str; 6] = [
     "None",
     "false",
     "Vec::new()",
@@ -27,34 +27,34 @@ const NOTHING: [&str; 6] = [
     "HashMap::new()",
 ];
 
-/// How a body begins that was taken out.
+/// The prefixes of bodies that are already stubs.
 const STUBS: [&str; 2] = ["{ runner::unavailable(", "{ async move { runner::unavailable("];
 
-/// What happens to a part.
+/// The edit to make to a part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Action {
-    /// The body of a function is replaced, or the type of a field.
+    /// Replace a function's body or a field's type.
     Replace,
-    /// All of it disappears.
+    /// Remove the whole part.
     Remove,
 }
 
-/// Which half of a part an error lies in.
+/// The section of a part that contains an error.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Half {
+enum Section {
     /// The body of a function.
     Body,
     /// Everything else.
     Head,
 }
 
-/// An error in a source.
+/// A compiler error located in this file.
 pub(super) struct Hit<'m> {
     /// The compiler's message.
     pub message: &'m Message,
-    /// What it is about.
+    /// The byte ranges that caused the error.
     pub places: Vec<Range<usize>>,
-    /// What it mentions beside.
+    /// The byte ranges of its secondary spans.
     pub mentioned: Vec<Range<usize>>,
 }
 
@@ -62,15 +62,15 @@ pub(super) struct Hit<'m> {
 pub(super) struct Round<'a> {
     text: &'a str,
     outline: &'a mut Outline,
-    /// What earlier rounds took out, by name.
+    /// Names removed in earlier rounds.
     earlier: &'a BTreeMap<String, Loss>,
     actions: BTreeMap<usize, (Action, Loss)>,
-    /// Names that are gone since this round.
+    /// Names removed in this round.
     gone: BTreeMap<String, Loss>,
-    /// Those of them whose mentions are still to be looked for.
+    /// Removed names whose uses have not been disabled yet.
     pending: Vec<String>,
-    /// Values for fields that are not there, and that can be left out.
-    idle: Vec<Range<usize>>,
+    /// Empty initializers of missing fields, to be removed.
+    omitted: Vec<Range<usize>>,
     first: Option<Loss>,
 }
 
@@ -83,12 +83,12 @@ impl<'a> Round<'a> {
             actions: BTreeMap::new(),
             gone: BTreeMap::new(),
             pending: Vec::new(),
-            idle: Vec::new(),
+            omitted: Vec::new(),
             first: None,
         }
     }
 
-    /// Takes out what an error is about; false if nothing can be.
+    /// Disables the parts that an error points to. Returns `false` if that is impossible.
     pub fn hit(&mut self, hit: &Hit<'_>) -> bool {
         let mut done = false;
         for place in &hit.places {
@@ -108,11 +108,11 @@ impl<'a> Round<'a> {
         let leaves = self.outline.imports[import].lose(place);
         for Leaf { name, path } in leaves {
             let mut loss = Loss::of(message);
-            // One message may be about several leaves; each user is told about its own.
+            // One message may list several imports. Report each one separately.
             if message.code == "E0432" || message.code == "E0433" {
                 loss.message = format!("unresolved import `{path}`");
             }
-            // What another module of ours lost, it lost for a reason.
+            // If we removed the name from another module, report the original reason.
             if path.starts_with("super::") || path.starts_with("crate::") {
                 let known = path.rsplit("::").next().and_then(|imported| self.earlier.get(imported));
                 loss = known.cloned().unwrap_or(loss);
@@ -127,17 +127,17 @@ impl<'a> Round<'a> {
 
     fn hit_part(&mut self, index: usize, place: &Range<usize>, hit: &Hit<'_>) -> bool {
         let part = &self.outline.parts[index];
-        let half = match &part.kind {
+        let section = match &part.kind {
             Kind::Function { body: Some(body), .. } if body.start <= place.start && place.start < body.end => {
-                Half::Body
+                Section::Body
             }
-            _ => Half::Head,
+            _ => Section::Head,
         };
-        if half == Half::Body
+        if section == Section::Body
             && NO_SUCH_FIELD.contains(&hit.message.code.as_str())
-            && let Some(value) = idle_value(self.text, place)
+            && let Some(value) = empty_initializer(self.text, place)
         {
-            self.idle.push(value);
+            self.omitted.push(value);
             return true;
         }
         let loss = self.cause(part, place, hit.message);
@@ -151,55 +151,59 @@ impl<'a> Round<'a> {
             if !fields.is_empty() {
                 let mut done = false;
                 for field in fields {
-                    done |= self.take(field, Half::Head, &loss, "");
+                    done |= self.disable(field, Section::Head, &loss, "");
                 }
                 return done;
             }
         }
-        if half == Half::Body
-            && let Some(field) = self.started_at(place)
+        if section == Section::Body
+            && let Some(field) = self.initialized_at(place)
         {
-            return self.take(field, Half::Head, &loss, "");
+            return self.disable(field, Section::Head, &loss, "");
         }
-        self.take(index, half, &loss, &hit.message.code)
+        self.disable(index, section, &loss, &hit.message.code)
     }
 
-    /// The field of the world whose first value is at a place: without it the rest of the world still starts.
-    fn started_at(&self, place: &Range<usize>) -> Option<usize> {
-        let around = |start: &&Start| start.whole.start <= place.start && place.end <= start.whole.end;
-        let start = self.outline.starts.iter().find(around)?;
+    /// Returns the driver field whose initializer contains `place`. Disabling only that field keeps
+    /// the driver constructible.
+    fn initialized_at(&self, place: &Range<usize>) -> Option<usize> {
+        let around = |start: &&Initializer| start.whole.start <= place.start && place.end <= start.whole.end;
+        let start = self.outline.initializers.iter().find(around)?;
         let field = |part: &Part| matches!(part.kind, Kind::Field(_)) && part.name == start.field;
-        let of_world = |part: &Part| part.parent.is_some_and(|parent| self.outline.parts[parent].keep);
-        self.outline.parts.iter().position(|part| field(part) && of_world(part))
+        let of_driver = |part: &Part| part.parent.is_some_and(|parent| self.outline.parts[parent].keep);
+        self.outline
+            .parts
+            .iter()
+            .position(|part| field(part) && of_driver(part))
     }
 
-    /// Takes out a part as gently as can be; false if it was already, or must stay.
-    fn take(&mut self, index: usize, half: Half, loss: &Loss, code: &str) -> bool {
+    /// Disables a part with the smallest possible edit. Returns `false` if no edit is left to make.
+    fn disable(&mut self, index: usize, section: Section, loss: &Loss, code: &str) -> bool {
         if self.is_gone(index) {
             return true;
         }
         let part = &self.outline.parts[index];
         let (parent, keep) = (part.parent, part.keep);
         match &part.kind {
-            Kind::Function { .. } => self.take_function(index, half, loss, code),
+            Kind::Function { .. } => self.disable_function(index, section, loss, code),
             Kind::Field(field) => {
                 if &self.text[field.clone()] != "()" || self.actions.contains_key(&index) {
                     self.act(index, Action::Replace, loss);
                     return true;
                 }
-                parent.is_some_and(|parent| self.take(parent, Half::Head, loss, ""))
+                parent.is_some_and(|parent| self.disable(parent, Section::Head, loss, ""))
             }
             Kind::Member if NO_SUCH_MEMBER.contains(&code) => self.act(index, Action::Remove, loss),
-            Kind::Member => parent.is_some_and(|parent| self.take(parent, Half::Head, loss, "")),
+            Kind::Member => parent.is_some_and(|parent| self.disable(parent, Section::Head, loss, "")),
             Kind::Data if keep => self.blank_fields(index, loss),
             Kind::Data | Kind::TraitImpl | Kind::Other => !keep && self.act(index, Action::Remove, loss),
         }
     }
 
-    fn take_function(&mut self, index: usize, half: Half, loss: &Loss, code: &str) -> bool {
+    fn disable_function(&mut self, index: usize, section: Section, loss: &Loss, code: &str) -> bool {
         let part = &self.outline.parts[index];
         let fresh = self.can_stub(part);
-        if half == Half::Body && fresh {
+        if section == Section::Body && fresh {
             return self.act(index, Action::Replace, loss);
         }
         let parent = part.parent.map(|parent| (parent, &self.outline.parts[parent]));
@@ -210,27 +214,27 @@ impl<'a> Round<'a> {
             Some((_, owner)) if owner.kind == Kind::TraitImpl && NO_SUCH_MEMBER.contains(&code) => {
                 self.act(index, Action::Remove, loss)
             }
-            Some((parent, owner)) if owner.kind == Kind::TraitImpl => self.take(parent, Half::Head, loss, ""),
+            Some((parent, owner)) if owner.kind == Kind::TraitImpl => self.disable(parent, Section::Head, loss, ""),
             _ if part.keep => fresh && self.act(index, Action::Replace, loss),
             _ => self.act(index, Action::Remove, loss),
         }
     }
 
-    /// Whether a function has a body that can still be replaced.
+    /// Returns whether `part` is a function whose body can still be replaced with a stub.
     fn can_stub(&self, part: &Part) -> bool {
         match &part.kind {
             Kind::Function {
                 body: Some(body),
-                stand_in,
+                stub_kind,
             } => {
                 let body = &self.text[body.clone()];
-                *stand_in != StandIn::Nothing && !STUBS.iter().any(|stub| body.starts_with(stub))
+                *stub_kind != Stub::Nothing && !STUBS.iter().any(|stub| body.starts_with(stub))
             }
             _ => false,
         }
     }
 
-    /// Blanks every field of a struct that must stay; false if they are blank already.
+    /// Changes the type of every field to `()`. Returns `false` if nothing changed.
     fn blank_fields(&mut self, index: usize, loss: &Loss) -> bool {
         let fields: Vec<_> = self.outline.children(index).collect();
         let mut done = false;
@@ -282,7 +286,7 @@ impl<'a> Round<'a> {
         removed(&index) || self.outline.parts[index].parent.is_some_and(|parent| removed(&parent))
     }
 
-    /// Takes out what mentions a type that is gone: without this it would fail in the next round.
+    /// Disables the users of removed types now, which saves a compilation.
     pub fn cascade(&mut self) {
         while let Some(name) = self.pending.pop() {
             let Some(loss) = self.gone.get(&name).filter(|_| is_distinctive(&name)).cloned() else {
@@ -291,20 +295,20 @@ impl<'a> Round<'a> {
             for index in 0..self.outline.parts.len() {
                 match self.mention(index, &name) {
                     None => {}
-                    Some((Half::Head, _)) => {
-                        self.take(index, Half::Head, &loss, "");
+                    Some((Section::Head, _)) => {
+                        self.disable(index, Section::Head, &loss, "");
                     }
-                    Some((Half::Body, places)) => places.iter().for_each(|place| {
-                        let part = self.started_at(place);
-                        self.take(part.unwrap_or(index), Half::Body, &loss, "");
+                    Some((Section::Body, places)) => places.iter().for_each(|place| {
+                        let part = self.initialized_at(place);
+                        self.disable(part.unwrap_or(index), Section::Body, &loss, "");
                     }),
                 }
             }
         }
     }
 
-    /// Where a part mentions a name: in its head, or where in its body. Parts inside of it answer for themselves.
-    fn mention(&self, index: usize, name: &str) -> Option<(Half, Vec<Range<usize>>)> {
+    /// Returns where a part uses `name`, preferring its signature to its body. Ignores child parts.
+    fn mention(&self, index: usize, name: &str) -> Option<(Section, Vec<Range<usize>>)> {
         let part = &self.outline.parts[index];
         let inner: Vec<_> = match &part.kind {
             Kind::Function { body, .. } => body.iter().cloned().collect(),
@@ -322,13 +326,14 @@ impl<'a> Round<'a> {
         let inside = |place: &Range<usize>| inner.iter().any(|inner| inner.contains(&place.start));
         let (body, head): (Vec<_>, Vec<_>) = places.partition(inside);
         match &part.kind {
-            _ if !head.is_empty() => Some((Half::Head, head)),
-            Kind::Function { .. } if !body.is_empty() => Some((Half::Body, body)),
+            _ if !head.is_empty() => Some((Section::Head, head)),
+            Kind::Function { .. } if !body.is_empty() => Some((Section::Body, body)),
             _ => None,
         }
     }
 
-    /// The reason of an error: if it comes from an edit of an earlier round, the reason of that.
+    /// Returns the reason to report for an error. An error caused by an earlier edit inherits that
+    /// edit's reason.
     fn cause(&self, part: &Part, place: &Range<usize>, message: &Message) -> Loss {
         let labels = message.spans.iter().map(|span| span.label.as_str());
         let quoted = std::iter::once(message.text.as_str())
@@ -345,7 +350,7 @@ impl<'a> Round<'a> {
             .cloned()
             .unwrap_or_else(|| {
                 let loss = Loss::of(message);
-                // `mismatched types` names nothing of the submission; what the check calls does.
+                // `mismatched types` does not name the API involved, but the source line does.
                 if message.text.contains('`') {
                     loss
                 } else {
@@ -354,7 +359,7 @@ impl<'a> Round<'a> {
             })
     }
 
-    /// The line of a place, and what the place covers beyond it.
+    /// Extends `place` to cover the whole of its first line.
     fn line_from(&self, place: &Range<usize>) -> Range<usize> {
         let text = self.text.as_bytes();
         let start = text[..place.start]
@@ -368,10 +373,10 @@ impl<'a> Round<'a> {
         start..end.max(place.end)
     }
 
-    /// Takes out everything that can be.
+    /// Disables every part that can be disabled.
     pub fn everything(&mut self) {
         let loss = self.first.clone().unwrap_or_else(|| Loss {
-            message: "the checks do not fit this submission".to_owned(),
+            message: "the checks do not compile with this API".to_owned(),
             code: String::new(),
         });
         for index in 0..self.outline.parts.len() {
@@ -380,7 +385,7 @@ impl<'a> Round<'a> {
             match (&part.kind, part.keep, part.parent) {
                 (Kind::Data, true, _) => self.blank_fields(index, &loss),
                 (Kind::Function { .. }, true, _) | (Kind::Function { .. }, false, Some(_)) => {
-                    self.take(index, Half::Body, &loss, "")
+                    self.disable(index, Section::Body, &loss, "")
                 }
                 (_, false, None) => self.act(index, Action::Remove, &loss),
                 _ => false,
@@ -389,12 +394,12 @@ impl<'a> Round<'a> {
     }
 }
 
-/// The value for the field whose name is at a place, with the name and the comma behind, if it is one that says nothing.
-fn idle_value(text: &str, name: &Range<usize>) -> Option<Range<usize>> {
+/// Returns the range of the initializer `name: value,` if its value is empty.
+fn empty_initializer(text: &str, name: &Range<usize>) -> Option<Range<usize>> {
     let value = text[name.end..].strip_prefix(':')?;
     let length = value.find([',', '}'])?;
     let comma = usize::from(value[length..].starts_with(','));
-    NOTHING
+    EMPTY_VALUES
         .contains(&value[..length].trim())
         .then(|| name.start..name.end + 1 + length + comma)
 }

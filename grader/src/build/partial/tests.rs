@@ -52,7 +52,7 @@ fn a_body_is_replaced_and_lines_stay() {
 }
 
 #[test]
-fn a_value_that_says_nothing_is_no_reason_to_lose_a_body() {
+fn an_empty_initializer_of_a_missing_field_is_omitted() {
     let text = "fn a() -> S {\n    S { n: 1, x: None, y: false }\n}\nfn b() -> S {\n    S { x: Some(1), n: 2 }\n}\n";
     let mut editor = editor(text);
     let errors = ["x: None", "y: false", "x: Some"].map(|needle| {
@@ -66,7 +66,7 @@ fn a_value_that_says_nothing_is_no_reason_to_lose_a_body() {
 }
 
 #[test]
-fn leaves_of_an_import_go_one_by_one() {
+fn imported_names_are_removed_separately() {
     for (lost, left) in [
         ("B", "use x::{A,   c::{D, E as F}};\n"),
         ("D", "use x::{A, B, c::{   E as F}};\n"),
@@ -83,7 +83,7 @@ fn leaves_of_an_import_go_one_by_one() {
 }
 
 #[test]
-fn what_mentions_a_lost_type_goes_in_the_same_round() {
+fn users_of_a_missing_type_are_disabled_in_the_same_round() {
     let mut editor = editor(
         "use x::{A, b};\npub struct Driver { a: Vec<A>, n: u8 }\nfn helper(a: A) {}\nfn user() { matches!(1, A::One); }\nfn other() { y.A; m::A; b() }\n",
     );
@@ -99,14 +99,14 @@ fn what_mentions_a_lost_type_goes_in_the_same_round() {
         "{}",
         editor.text()
     );
-    // The user of a name in small letters is left to the compiler, and gets the first message.
+    // Uses of a lowercase name fail in the next round and inherit the original message.
     let later = error_at(&editor, "b() }", "E0425");
     assert_eq!(editor.apply(&[later]), Progress::Edited);
     assert_eq!(editor.lost()["other"].message, "unresolved import `x::b`");
 }
 
 #[test]
-fn the_world_and_its_language_stay() {
+fn the_driver_and_its_protocol_impl_are_kept() {
     let text = "use ex00_protocol::Steps;\n#[derive(Default)]\npub struct Driver { a: A, b: B }\nimpl Steps for Driver { fn s(&mut self) { 1 } }\n";
     let mut editor = editor(text);
     let derive = error_at(&editor, "Default", "E0277");
@@ -130,7 +130,7 @@ fn the_world_and_its_language_stay() {
 }
 
 #[test]
-fn a_world_that_lacks_a_field_still_starts() {
+fn a_driver_with_a_disabled_field_is_constructible() {
     let text = "use x::{A, B};\npub struct Driver { a: A, b: u8, c: u8 }\nimpl Default for Driver {\nfn default() -> Self {\nlet c = 1;\nSelf { a: A::new(), b: B\n::new(), c }\n}\n}\n";
     let mut editor = editor(text);
     let missing = ["A, B", "B}"].map(|at| error_at(&editor, at, "E0432"));
@@ -197,7 +197,7 @@ fn functions_that_are_called_by_name_stay() {
 }
 
 #[test]
-fn an_opaque_return_type_gets_a_future_or_goes() {
+fn an_opaque_return_type_is_stubbed_or_removed() {
     let mut editor =
         editor("fn a() -> impl Future<Output = u8> { gone1 }\nfn b() -> Option<impl Iterator> { gone2 }\n");
     let errors: Vec<_> = ["gone1", "gone2"].map(|at| error_at(&editor, at, "E0425")).into();
@@ -227,7 +227,7 @@ fn an_import_of_ours_is_not_the_submissions_fault() {
 }
 
 #[test]
-fn errors_elsewhere_are_not_ours() {
+fn errors_in_other_files_are_ignored() {
     let mut editor = editor("fn a() {}\n");
     let mut elsewhere = error("E0425", "no", 0..2);
     elsewhere.spans[0].file = "runner/main.rs".to_owned();
@@ -260,7 +260,7 @@ fn a_message_about_another_source_may_mention_this_one() {
 }
 
 #[test]
-fn what_another_module_lost_is_the_reason_here() {
+fn reasons_carry_over_between_modules() {
     let mut driver = editor("use x::Clock;\nfn helper(clock: Clock) {}\n");
     let missing = error_at(&driver, "Clock;", "E0432");
     assert_eq!(driver.apply(&[missing]), Progress::Edited);
@@ -303,7 +303,7 @@ fn a_source_that_is_not_rust_names_its_line() {
     );
 }
 
-/// Errors anywhere, with codes that are treated differently.
+/// Generates errors at arbitrary offsets, with each specially handled code.
 fn errors() -> impl Strategy<Value = Vec<Message>> {
     let code = prop::sample::select(vec!["E0432", "E0407", "E0599", "E0277", ""]);
     let error = (code, 0..4000_usize, 0..200_usize)
@@ -315,7 +315,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn edits_keep_lines_parse_and_come_to_an_end(rounds in prop::collection::vec(errors(), 1..6), spec in any::<bool>()) {
+    fn edits_keep_lines_parse_and_terminate(rounds in prop::collection::vec(errors(), 1..6), spec in any::<bool>()) {
         let text = if spec { fixture::SPEC } else { fixture::DRIVER };
         let mut editor = editor(text);
         for errors in &rounds {

@@ -58,7 +58,8 @@ impl<'a> Index<'a> {
 
     fn add(&mut self, file: &'a str, item: &[TokenTree]) {
         match item {
-            [.., Ident(keyword), Ident(name), last @ Group(body)] | [.., Ident(keyword), Ident(name), Group(body), last]
+            [.., Ident(keyword), Ident(name), last @ Group(body)]
+            | [.., Ident(keyword), Ident(name), Group(body), last]
                 if keyword == "struct" =>
             {
                 self.structs.push(Struct {
@@ -71,7 +72,11 @@ impl<'a> Index<'a> {
             [header @ .., Group(body)] => {
                 let header: BTreeSet<_> = header.iter().filter_map(identifier).collect();
                 if header.contains("impl") {
-                    let words: Vec<_> = body.stream().into_iter().filter_map(|token| identifier(&token)).collect();
+                    let words: Vec<_> = body
+                        .stream()
+                        .into_iter()
+                        .filter_map(|token| identifier(&token))
+                        .collect();
                     let methods = words.windows(2).filter(|pair| pair[0] == "fn");
                     self.impls.push((header, methods.map(|pair| pair[1].clone()).collect()));
                 }

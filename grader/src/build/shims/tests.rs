@@ -15,9 +15,15 @@ fn shimmed(source: &str, rejected: &str) -> Option<String> {
 #[test]
 fn only_listed_fields_become_public() {
     for (source, expected) in [
-        ("/// é\npub struct Id([u8; 2], u8);", "/// é\npub struct Id(pub [u8; 2], u8);"),
+        (
+            "/// é\npub struct Id([u8; 2], u8);",
+            "/// é\npub struct Id(pub [u8; 2], u8);",
+        ),
         ("\u{feff}struct Id(u8);", "\u{feff}struct Id(pub u8);"),
-        ("mod a { struct Id(pub(\ncrate) u8); }", "mod a { struct Id(pub \n u8); }"),
+        (
+            "mod a { struct Id(pub(\ncrate) u8); }",
+            "mod a { struct Id(pub \n u8); }",
+        ),
         (
             "struct Node { a: Map<fn() -> u8, data>, /** Data. */ data: u8 }",
             "struct Node { a: Map<fn() -> u8, data>, /** Data. */ pub data: u8 }",

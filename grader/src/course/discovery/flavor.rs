@@ -1,32 +1,32 @@
-//! What a test function runs on: nothing, or one of the runtimes that `#[tokio::test]` starts.
+//! Reads the async runtime settings from a test attribute.
 
 use syn::meta::ParseNestedMeta;
 use syn::{Attribute, Error, LitBool, LitInt, LitStr, Meta};
 
-/// What a public check runs on.
+/// The runtime that a public check needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Flavor {
-    /// `#[test]`: the thread that calls it.
+    /// `#[test]`: no runtime.
     Sync,
     /// `#[tokio::test]`: one thread, real time.
     CurrentThread,
-    /// `#[tokio::test(start_paused = true)]`: one thread, a clock that moves when everything waits.
+    /// `#[tokio::test(start_paused = true)]`: one thread, virtual time.
     Paused,
     /// `#[tokio::test(flavor = "multi_thread", worker_threads = 4)]`.
     MultiThread {
-        /// How many threads run tasks.
+        /// The number of worker threads.
         workers: usize,
     },
 }
 
-/// Worker threads of a multi-thread check that does not say how many; the machine's number would make verdicts depend on it.
+/// Default number of worker threads. It is fixed so that verdicts do not depend on the host.
 const WORKERS: usize = 2;
 
-/// The most worker threads that a check may ask for.
-const MOST_WORKERS: usize = 16;
+/// Maximum number of worker threads.
+const MAX_WORKERS: usize = 16;
 
 impl Flavor {
-    /// The flavor that a test attribute asks for.
+    /// Parses a test attribute.
     pub(super) fn of(attribute: &Attribute) -> Result<Self, Error> {
         let path = attribute.path();
         let wrong = |message: &str| Err(Error::new_spanned(path, message));
@@ -38,7 +38,7 @@ impl Flavor {
             (["test"], Meta::Path(_)) => Ok(Self::Sync),
             (["tokio", "test"], Meta::Path(_)) => Ok(Self::CurrentThread),
             (["tokio", "test"], Meta::List(_)) => Self::of_tokio(attribute),
-            _ => wrong("the grader knows `#[test]` and `#[tokio::test]`; write one of them"),
+            _ => wrong("the grader supports only `#[test]` and `#[tokio::test]`; write one of them"),
         }
     }
 
@@ -52,16 +52,18 @@ impl Flavor {
             } else if meta.path.is_ident("start_paused") {
                 paused = meta.value()?.parse::<LitBool>()?.value;
             } else {
-                return Err(meta.error("the grader knows `flavor`, `worker_threads` and `start_paused`; use these"));
+                return Err(
+                    meta.error("the grader supports only `flavor`, `worker_threads` and `start_paused`; use these")
+                );
             }
             Ok(())
         })?;
         let wrong = |message: &str| Err(Error::new_spanned(attribute.path(), message));
         match (multi_thread, workers, paused) {
-            (true, _, true) => wrong("`start_paused` needs one thread; take `flavor` away"),
+            (true, _, true) => wrong("`start_paused` needs one thread; remove `flavor`"),
             (true, workers, false) => match workers.unwrap_or(WORKERS) {
-                workers @ 1..=MOST_WORKERS => Ok(Self::MultiThread { workers }),
-                _ => wrong("`worker_threads` is from 1 to 16"),
+                workers @ 1..=MAX_WORKERS => Ok(Self::MultiThread { workers }),
+                _ => wrong("`worker_threads` must be from 1 to 16"),
             },
             (false, Some(_), _) => wrong("`worker_threads` needs `flavor = \"multi_thread\"`"),
             (false, None, true) => Ok(Self::Paused),
@@ -69,12 +71,12 @@ impl Flavor {
         }
     }
 
-    /// Whether the check is an `async fn`.
+    /// Returns whether the check is an `async fn`.
     pub fn is_async(self) -> bool {
         self != Self::Sync
     }
 
-    /// An expression of type `fn()` that runs the function at `path`.
+    /// Returns a `fn()` expression that runs the function at `path`.
     pub(super) fn entry(self, path: &str) -> String {
         match self {
             Self::Sync => path.to_owned(),
@@ -92,7 +94,7 @@ fn is_multi_thread(meta: &ParseNestedMeta<'_>) -> Result<bool, Error> {
         "current_thread" => Ok(false),
         _ => Err(Error::new(
             flavor.span(),
-            "`flavor` is \"current_thread\" or \"multi_thread\"",
+            "`flavor` must be \"current_thread\" or \"multi_thread\"",
         )),
     }
 }

@@ -1,8 +1,8 @@
-//! The first words of a check's documentation: the requirements it checks, then what it says.
+//! Parses the requirement IDs and summary that start a check's doc comment.
 
 use syn::{Attribute, Expr, ExprLit, Lit, Meta};
 
-/// `/// R1, R3: every tick counts.`: which requirements, and the sentence after them.
+/// A parsed doc comment such as `/// R1, R3: every tick counts.`
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Header {
     /// The requirements, `R1`, `R3`, in the order given.
@@ -12,7 +12,7 @@ pub struct Header {
 }
 
 impl Header {
-    /// The header in a function's attributes. The error says what is wrong with "it".
+    /// Parses a function's doc comment. The error message is meant to follow the function's name.
     pub(super) fn of(attributes: &[Attribute]) -> Result<Self, String> {
         let paragraph = first_paragraph(attributes);
         let (ids, summary) = paragraph
@@ -35,21 +35,21 @@ impl Header {
     }
 }
 
-/// `R` and a number without leading zeros.
+/// Returns whether `id` is `R` followed by a number without leading zeros.
 fn is_requirement(id: &str) -> bool {
     id.strip_prefix('R').is_some_and(|number| {
         !number.is_empty() && !number.starts_with('0') && number.bytes().all(|c| c.is_ascii_digit())
     })
 }
 
-/// The documentation up to its first empty line, on one line.
+/// Returns the first paragraph of the doc comment, on one line.
 fn first_paragraph(attributes: &[Attribute]) -> String {
     let lines = attributes.iter().filter_map(doc_line);
     let lines = lines.flat_map(|line| line.split('\n').map(|line| line.trim().to_owned()).collect::<Vec<_>>());
     lines.take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
-/// The text of a `///` comment.
+/// Returns the text of a `///` comment.
 fn doc_line(attribute: &Attribute) -> Option<String> {
     match &attribute.meta {
         Meta::NameValue(pair) if pair.path.is_ident("doc") => match &pair.value {

@@ -1,4 +1,4 @@
-//! The hidden checks of an exercise: what `judge::checks!` lists, and what each says of itself.
+//! Finds the hidden checks listed in `judge::checks!` and reads their doc comments.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,13 +17,13 @@ pub struct Check {
     pub name: String,
     /// The file that defines it.
     pub file: String,
-    /// The line of its name, from 1.
+    /// The 1-based line of its name.
     pub line: u32,
-    /// The requirements it checks and what it says of them.
+    /// Its requirements and summary.
     pub header: Header,
 }
 
-/// What is between the braces: `driver::Driver; check_a, module::check_b`.
+/// The macro's arguments: `driver::Driver; check_a, module::check_b`.
 struct Listed {
     checks: Punctuated<Path, Token![,]>,
 }
@@ -38,7 +38,12 @@ impl Parse for Listed {
     }
 }
 
-/// Reads a judge.rs, in the order of `judge::checks!`. `module` gives the text of another file, named as `file` names this one.
+/// Returns the checks of a judge.rs in the listed order. `module` returns the text of a file, given
+/// a path with the same base as `file`.
+///
+/// # Errors
+///
+/// Fails if the list is empty or a listed check is missing, duplicated or undocumented.
 pub fn hidden_checks(
     file: &str,
     text: &str,
@@ -79,23 +84,23 @@ fn listed(file: &str, text: &str) -> Result<(Listed, Vec<Item>), Problem> {
     let items = parse(file, text)?.items;
     let body = invocation(file, &items, &["judge", "checks"])?;
     let listed = syn::parse2(body).map_err(|error| {
-        let message = format!("`judge::checks!` is written `driver::Driver; check_a, module::check_b`: {error}");
+        let message = format!("`judge::checks!` expects `driver::Driver; check_a, module::check_b`: {error}");
         Problem::new(file, error.span(), message)
     })?;
     Ok((listed, items))
 }
 
-/// A judge.rs and those of its modules that were asked for: a module has many checks and is parsed once.
+/// A judge.rs and a cache of its parsed modules.
 struct Files<'a> {
     file: &'a str,
     root: &'a [Item],
     module: &'a dyn Fn(&str) -> Option<String>,
-    /// By name, with the file that holds each.
+    /// The path and items of each module, by name.
     modules: BTreeMap<String, (String, Vec<Item>)>,
 }
 
 impl Files<'_> {
-    /// The check that a path of the list names.
+    /// Resolves a listed path to its check.
     fn find(&mut self, path: &Path) -> Result<Check, Problem> {
         let mut segments: Vec<_> = path.segments.iter().map(|segment| &segment.ident).collect();
         let at = segments[0].span();
@@ -104,7 +109,7 @@ impl Files<'_> {
             [] => (self.file, self.root),
             [only] => self.module(only)?,
             _ => {
-                let message = "`judge::checks!` names a check in a module of a module: keep checks one level deep";
+                let message = "`judge::checks!` names a check in a nested module: keep checks one level deep";
                 return Err(Problem::new(self.file, at, message));
             }
         };
@@ -129,7 +134,7 @@ impl Files<'_> {
         })
     }
 
-    /// The items of a module, and the file they are in.
+    /// Returns the path and items of a module.
     fn module(&mut self, name: &Ident) -> Result<(&str, &[Item]), Problem> {
         let found = self.root.iter().find_map(|item| match item {
             Item::Mod(module) if module.ident == *name => Some(module),
@@ -139,7 +144,7 @@ impl Files<'_> {
             Problem::new(
                 self.file,
                 name.span(),
-                format!("`judge::checks!` names `{name}`, which is no module of this file: add `mod {name};`"),
+                format!("`judge::checks!` names `{name}`, which is not a module of this file: add `mod {name};`"),
             )
         };
         let found = found.ok_or_else(missing)?;
@@ -154,7 +159,7 @@ impl Files<'_> {
     }
 }
 
-/// The items of a module in a file of its own, and that file.
+/// Parses the file of an out-of-line module, and returns its path and items.
 fn read(file: &str, found: &ItemMod, module: &dyn Fn(&str) -> Option<String>) -> Result<(String, Vec<Item>), Problem> {
     let beside = format!("{}/{}.rs", file.trim_end_matches(".rs"), found.ident);
     let missing = || {

@@ -1,4 +1,4 @@
-//! Names listed in the macros of an exercise: the steps of its language, its workloads.
+//! Reads the names of protocol steps and workloads from an exercise's macros.
 
 use proc_macro2::{TokenStream, TokenTree};
 use syn::parse::Parser;
@@ -7,7 +7,7 @@ use syn::{Ident, Item, Macro, Token};
 
 use super::{Problem, parse};
 
-/// The names of the steps in protocol.rs, in order: the methods of the trait in `runner::protocol!`.
+/// Returns the step names that `runner::protocol!` declares in a protocol.rs, in order.
 pub fn language_steps(file: &str, text: &str) -> Result<Vec<String>, Problem> {
     let body = invocation(file, &parse(file, text)?.items, &["runner", "protocol"])?;
     let steps = names_of_methods(body);
@@ -20,7 +20,7 @@ pub fn language_steps(file: &str, text: &str) -> Result<Vec<String>, Problem> {
     Ok(steps)
 }
 
-/// The names of the workloads in workload.rs, in order: those in `runner::workloads!`.
+/// Returns the names that `runner::workloads!` lists in a workload.rs, in order.
 pub fn workload_names(file: &str, text: &str) -> Result<Vec<String>, Problem> {
     let body = invocation(file, &parse(file, text)?.items, &["runner", "workloads"])?;
     let names = Punctuated::<Ident, Token![,]>::parse_terminated
@@ -35,7 +35,7 @@ pub fn workload_names(file: &str, text: &str) -> Result<Vec<String>, Problem> {
     Ok(names.iter().map(Ident::to_string).collect())
 }
 
-/// What stands between the braces of the one invocation of a macro among the items of a file.
+/// Returns the arguments of the macro `path`, which must be invoked exactly once in `items`.
 pub(super) fn invocation(file: &str, items: &[Item], path: &[&str]) -> Result<TokenStream, Problem> {
     let mut found = items.iter().filter_map(|item| match item {
         Item::Macro(item) if is(&item.mac, path) => Some(item.mac.tokens.clone()),
@@ -52,13 +52,13 @@ pub(super) fn invocation(file: &str, items: &[Item], path: &[&str]) -> Result<To
     match found.next() {
         Some(_) => Err(Problem::of_file(
             file,
-            format!("`{name}!` is there more than once: join the two"),
+            format!("`{name}!` appears more than once: merge the invocations"),
         )),
         None => Ok(body),
     }
 }
 
-/// Whether a macro is called by this path, with or without its crate's name.
+/// Returns whether `mac` invokes `path`, with or without the crate name.
 fn is(mac: &Macro, path: &[&str]) -> bool {
     let written: Vec<_> = mac
         .path
@@ -69,7 +69,7 @@ fn is(mac: &Macro, path: &[&str]) -> bool {
     !written.is_empty() && path.ends_with(&written.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
-/// The names after `fn` in the body of a trait. The grammar after a name is the macro's business.
+/// Returns the method names of the trait in `body`, without parsing the macro's custom syntax.
 fn names_of_methods(body: TokenStream) -> Vec<String> {
     let mut names = Vec::new();
     let mut after_trait = false;
@@ -86,7 +86,7 @@ fn names_of_methods(body: TokenStream) -> Vec<String> {
     names
 }
 
-/// The names after `fn` at this level: a method starts at the beginning or after a semicolon, or after an attribute.
+/// Returns the name after each `fn` that starts a declaration.
 fn names_after_fn(body: TokenStream) -> Vec<String> {
     let mut names = Vec::new();
     let mut starts = true;

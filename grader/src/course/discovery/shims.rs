@@ -58,7 +58,9 @@ pub fn shims(file: &str, text: &str) -> Result<Vec<Shim>, Problem> {
 }
 
 fn methods(text: &str, block: &ItemImpl) -> Option<Vec<Shim>> {
-    let Type::Path(owner) = &*block.self_ty else { return None };
+    let Type::Path(owner) = &*block.self_ty else {
+        return None;
+    };
     let method = |item: &ImplItem| {
         let ImplItem::Fn(method) = item else { return None };
         Some(Shim::Method {

@@ -1,4 +1,4 @@
-//! Tests of `specs`.
+//! Tests of check discovery.
 
 use super::*;
 
@@ -88,7 +88,7 @@ fn attributes_disappear_and_lines_stay() {
         );
     }
     assert!(found.text.contains("\nfn helper()"));
-    // What was made callable is no test any more.
+    // The rewritten file contains no tests.
     assert_eq!(
         discover("spec.rs", &found.text).unwrap_err()[0].to_string(),
         "spec.rs: has no check: write `#[test]` functions"
@@ -96,7 +96,7 @@ fn attributes_disappear_and_lines_stay() {
 }
 
 #[test]
-fn what_cannot_be_run_is_refused_with_its_line() {
+fn unsupported_tests_are_reported_with_their_line() {
     for (text, expected) in [
         (
             "/// R1: a.\n#[test]\n#[should_panic]\nfn a() {}",
@@ -118,7 +118,7 @@ fn what_cannot_be_run_is_refused_with_its_line() {
         ),
         (
             "/// R1: a.\n#[test]\nfn a() -> Result<(), ()> { Ok(()) }",
-            "spec.rs:3: `a` is a test: it takes nothing",
+            "spec.rs:3: `a` must have no parameters",
         ),
         ("/// R1: a.\n#[test]\nasync fn a() {}", "spec.rs:3: `a` is `async`"),
         (
@@ -127,15 +127,15 @@ fn what_cannot_be_run_is_refused_with_its_line() {
         ),
         (
             "/// R1: a.\n#[rstest::test]\nfn a() {}",
-            "spec.rs:2: `a`: the grader knows",
+            "spec.rs:2: `a`: the grader supports only",
         ),
         (
             "/// R1: a.\n#[tokio::test(crate = \"x\")]\nasync fn a() {}",
-            "spec.rs:2: `a`: the grader knows `flavor`",
+            "spec.rs:2: `a`: the grader supports only `flavor`",
         ),
         (
             "/// R1: a.\n#[tokio::test(flavor = \"local\")]\nasync fn a() {}",
-            "spec.rs:2: `a`: `flavor` is",
+            "spec.rs:2: `a`: `flavor` must be",
         ),
         (
             "/// R1: a.\n#[tokio::test(worker_threads = 2)]\nasync fn a() {}",
@@ -143,7 +143,7 @@ fn what_cannot_be_run_is_refused_with_its_line() {
         ),
         (
             "/// R1: a.\n#[tokio::test(flavor = \"multi_thread\", worker_threads = 99)]\nasync fn a() {}",
-            "spec.rs:2: `a`: `worker_threads` is",
+            "spec.rs:2: `a`: `worker_threads` must be",
         ),
         (
             "/// R1: a.\n#[tokio::test(flavor = \"multi_thread\", start_paused = true)]\nasync fn a() {}",
@@ -166,10 +166,10 @@ fn what_cannot_be_run_is_refused_with_its_line() {
 }
 
 const JUDGE: &str = r#"//! Judge.
-mod driver;
-#[path = "judge/order.rs"]
+use crate::driver;
+mod absent;
 mod order;
-mod plain; type Law = fn(u8) -> bool;
+mod plain; type Property = fn(u8) -> bool;
 judge::checks! {
     driver::Driver;
     ticks, order::compare, plain::deep,
@@ -183,7 +183,7 @@ fn modules(file: &str) -> Option<String> {
         "ex00/judge/order.rs" => {
             Some("//! Order.\n/// R2, R3: compares.\npub fn compare(t: T) -> Verdict { x }\n".to_owned())
         }
-        "ex00/plain.rs" => Some("/// R4: deep.\npub fn deep(t: T) {}\n".to_owned()),
+        "ex00/judge/plain.rs" => Some("/// R4: deep.\npub fn deep(t: T) {}\n".to_owned()),
         _ => None,
     }
 }
@@ -205,7 +205,7 @@ fn hidden_checks_are_found_in_their_modules() {
     let expected = [
         ("ticks", "ex00/judge.rs", 11, "R1"),
         ("compare", "ex00/judge/order.rs", 3, "R2 R3"),
-        ("deep", "ex00/plain.rs", 2, "R4"),
+        ("deep", "ex00/judge/plain.rs", 2, "R4"),
     ];
     assert_eq!(
         shown,
@@ -229,24 +229,24 @@ fn mistakes_in_a_judge_name_file_and_line() {
         (
             "order::compare",
             "a::b::c",
-            "ex00/judge.rs:8: `judge::checks!` names a check in a module of a module",
+            "ex00/judge.rs:8: `judge::checks!` names a check in a nested module",
         ),
         (
             "order::compare",
             "gone::c",
-            "ex00/judge.rs:8: `judge::checks!` names `gone`, which is no module",
+            "ex00/judge.rs:8: `judge::checks!` names `gone`, which is not a module",
         ),
         (
-            "judge/order.rs",
-            "judge/gone.rs",
-            "ex00/judge.rs:4: `mod order` is the file `ex00/judge/gone.rs`, which does not exist",
+            "order::compare",
+            "absent::compare",
+            "ex00/judge.rs:3: `mod absent` is the file `ex00/judge/absent.rs`, which does not exist",
         ),
         (
             "order::compare",
             "ticks",
             "ex00/judge.rs:11: `ticks` is the name of two checks",
         ),
-        ("driver::Driver;", "", "ex00/judge.rs:8: `judge::checks!` is written"),
+        ("driver::Driver;", "", "ex00/judge.rs:8: `judge::checks!` expects"),
         (
             "judge::checks!",
             "judge::other!",

@@ -1,4 +1,4 @@
-//! Walks the items of a source and notes its parts.
+//! Walks the syntax tree of a source file and records its parts.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -9,18 +9,18 @@ use syn::{
     TypeParamBound, Visibility,
 };
 
-use super::{Kind, Part, StandIn, Start};
+use super::{Initializer, Kind, Part, Stub};
 use crate::build::partial::imports::Import;
 use crate::course::source_edit::bytes;
 
-/// What was found so far.
+/// The parts recorded so far.
 #[derive(Default)]
 pub(super) struct Reader {
     pub parts: Vec<Part>,
     pub imports: Vec<Import>,
     /// The first segment of the path of every imported name.
     roots: BTreeMap<String, String>,
-    pub starts: Vec<Start>,
+    pub initializers: Vec<Initializer>,
 }
 
 impl Reader {
@@ -51,12 +51,12 @@ impl Reader {
     fn item(&mut self, item: &Item) {
         match item {
             Item::Fn(item) => {
-                // Those that the runner calls by name. One that only other modules of a driver see is a helper like any other.
+                // The runner calls `pub` functions by name. `pub(super)` helpers can be removed.
                 let keep = matches!(item.vis, Visibility::Public(_));
                 self.function(&item.sig, Some(&item.block), bytes(item), None, keep);
             }
             Item::Struct(item) => {
-                let data = self.add(Kind::Data, &item.ident, bytes(item), is_world(&item.ident, &item.vis));
+                let data = self.add(Kind::Data, &item.ident, bytes(item), is_driver(&item.ident, &item.vis));
                 self.fields(&item.fields, data, &item.ident.to_string());
             }
             Item::Union(item) => {
@@ -64,7 +64,7 @@ impl Reader {
                 self.fields(&Fields::Named(item.fields.clone()), data, &item.ident.to_string());
             }
             Item::Enum(item) => {
-                let data = self.add(Kind::Data, &item.ident, bytes(item), is_world(&item.ident, &item.vis));
+                let data = self.add(Kind::Data, &item.ident, bytes(item), is_driver(&item.ident, &item.vis));
                 for variant in &item.variants {
                     self.fields(&variant.fields, data, &format!("{}::{}", item.ident, variant.ident));
                 }
@@ -124,9 +124,9 @@ impl Reader {
                     .unwrap_or_default();
                 let root = self.roots.get(&first).unwrap_or(&first);
                 if own == "Driver" && name == "Default" {
-                    StartValues(&mut self.starts).visit_item_impl(item);
+                    Initializers(&mut self.initializers).visit_item_impl(item);
                 }
-                // The world's own language, and the way it is made: without them nothing can be run.
+                // No script can run without the driver's protocol implementation and constructor.
                 let keep = own == "Driver" && (root.ends_with("_protocol") || name == "Default");
                 (Kind::TraitImpl, format!("impl {name} for {own}"), keep, name)
             }
@@ -167,7 +167,7 @@ impl Reader {
         let body = body.map(|block| block.brace_token.span.join().byte_range());
         let kind = Kind::Function {
             body,
-            stand_in: StandIn::of(signature),
+            stub_kind: Stub::of(signature),
         };
         self.parts.push(Part {
             kind,
@@ -223,7 +223,7 @@ impl Reader {
     }
 }
 
-impl StandIn {
+impl Stub {
     fn of(signature: &Signature) -> Self {
         let ReturnType::Type(_, output) = &signature.output else {
             return Self::Call;
@@ -244,14 +244,14 @@ fn is_future(bound: &TypeParamBound) -> bool {
 }
 
 /// Collects the fields of `Self { .. }` and `Driver { .. }`.
-struct StartValues<'a>(&'a mut Vec<Start>);
+struct Initializers<'a>(&'a mut Vec<Initializer>);
 
-impl Visit<'_> for StartValues<'_> {
+impl Visit<'_> for Initializers<'_> {
     fn visit_expr_struct(&mut self, literal: &ExprStruct) {
         if literal.path.is_ident("Self") || literal.path.is_ident("Driver") {
             self.0
                 .extend(literal.fields.iter().filter_map(|field| match &field.member {
-                    Member::Named(name) => Some(Start {
+                    Member::Named(name) => Some(Initializer {
                         field: name.to_string(),
                         whole: bytes(field),
                     }),
@@ -270,8 +270,8 @@ impl Visit<'_> for OpaqueType {
     }
 }
 
-/// The type that the runner makes and serves.
-fn is_world(name: &proc_macro2::Ident, visibility: &Visibility) -> bool {
+/// Returns whether this is the `Driver` type that the runner instantiates.
+fn is_driver(name: &proc_macro2::Ident, visibility: &Visibility) -> bool {
     name == "Driver" && !matches!(visibility, Visibility::Inherited)
 }
 

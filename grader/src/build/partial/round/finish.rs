@@ -1,12 +1,12 @@
-//! Turns what a round decided into a new text.
+//! Applies the edits of a round to the text.
 
 use std::collections::BTreeMap;
 
 use super::{Action, Loss, Round};
-use crate::build::partial::outline::{Kind, StandIn, Start};
+use crate::build::partial::outline::{Initializer, Kind, Stub};
 use crate::course::source_edit::{blank, instead, patch};
 
-/// What a round comes to.
+/// The edited text, with the parts and names that the round disabled.
 pub(in crate::build::partial) struct Edited {
     pub text: String,
     pub lost: BTreeMap<String, Loss>,
@@ -14,7 +14,7 @@ pub(in crate::build::partial) struct Edited {
 }
 
 impl Round<'_> {
-    /// Makes the changes.
+    /// Applies the recorded edits.
     pub fn finish(self) -> Edited {
         let mut patches: Vec<_> = self
             .outline
@@ -23,7 +23,7 @@ impl Round<'_> {
             .flat_map(|import| import.patches(self.text))
             .collect();
         patches.extend(
-            self.idle
+            self.omitted
                 .iter()
                 .map(|value| (value.clone(), blank(&self.text[value.clone()]))),
         );
@@ -36,23 +36,27 @@ impl Round<'_> {
                     Action::Replace,
                     Kind::Function {
                         body: Some(body),
-                        stand_in,
+                        stub_kind,
                     },
-                ) => (body.clone(), stub(&self.text[body.clone()], *stand_in, loss)),
+                ) => (body.clone(), stub(&self.text[body.clone()], *stub_kind, loss)),
                 (Action::Replace, Kind::Field(bytes)) => (bytes.clone(), instead(&self.text[bytes.clone()], "(", ")")),
                 _ => (part.whole.clone(), blank(&self.text[part.whole.clone()])),
             });
             if let (Kind::Field(_), Some(parent)) = (&part.kind, part.parent)
                 && self.outline.parts[parent].keep
             {
-                let starts = self.outline.starts.iter().filter(|start| start.field == part.name);
-                let unit = |start: &Start| {
+                let initializers = self
+                    .outline
+                    .initializers
+                    .iter()
+                    .filter(|start| start.field == part.name);
+                let unit = |start: &Initializer| {
                     (
                         start.whole.clone(),
                         instead(&self.text[start.whole.clone()], &format!("{}: ()", start.field), ""),
                     )
                 };
-                patches.extend(starts.map(unit));
+                patches.extend(initializers.map(unit));
             }
         }
         Edited {
@@ -63,11 +67,11 @@ impl Round<'_> {
     }
 }
 
-/// What a body becomes.
-fn stub(body: &str, stand_in: StandIn, loss: &Loss) -> String {
+/// Returns the stub that replaces `body`, with the same number of lines.
+fn stub(body: &str, stub_kind: Stub, loss: &Loss) -> String {
     let call = format!("runner::unavailable({:?})", loss.to_string());
-    match stand_in {
-        StandIn::Future => instead(body, &format!("{{ async move {{ {call} "), "} }"),
+    match stub_kind {
+        Stub::Future => instead(body, &format!("{{ async move {{ {call} "), "} }"),
         _ => instead(body, &format!("{{ {call} "), "}"),
     }
 }

@@ -1,4 +1,5 @@
-//! The editor against the real compiler: pieces of a submission are deleted one by one, and only their users may be lost.
+//! Tests the editor with the real compiler. Deleting an item from a submission must disable only
+//! its users.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,7 +14,7 @@ use crate::course::discovery;
 /// Rounds of editing that one missing item may take.
 const ROUNDS: usize = 4;
 
-/// Compiles a crate to metadata and gives back what the compiler says.
+/// Compiles a crate to metadata and returns the diagnostics.
 fn rustc(dir: &Path, root: &str, name: &str, kind: &str, libraries: &[&str]) -> Vec<Message> {
     let mut command = Command::new("rustc");
     command.current_dir(dir).args([
@@ -56,7 +57,7 @@ fn without(pieces: &[&str]) -> String {
     text
 }
 
-/// An exercise compiled against a submission until it compiles.
+/// The checks after editing them until they compile against a submission.
 struct Built {
     driver: Editor,
     spec: Editor,

@@ -268,7 +268,7 @@ fn test_twice() {
 }
 "#;
 
-/// What is deleted, and what is lost by it: parts of the driver, functions of the public checks.
+/// Each deleted piece, with the driver parts and public checks that it must disable.
 pub const DELETIONS: &[(&str, &[&str], &[&str])] = &[
     ("Sink::close", &["Sink::close"], &[]),
     ("Sink,export", &["impl Sink for Recorder", "Steps::export"], &[]),
