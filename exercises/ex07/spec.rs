@@ -287,7 +287,7 @@ fn test_tracestate() {
     assert_eq!(extracted.trace_state, "");
 }
 
-/// R5: a composite writes in all ways, and reads in the first that answers.
+/// R5, R15: a composite writes in all ways, and reads in the first that answers.
 #[test]
 fn test_composite_propagator() {
     let both = CompositePropagator::new(vec![Arc::new(OwnHeader), Arc::new(W3CTraceContextPropagator)]);
@@ -324,7 +324,7 @@ fn test_span_events() {
     assert!(spans[0].events[1].attributes.contains_key("key"));
 }
 
-/// R6: every type of value converts by itself.
+/// R6, R15: every type of value converts by itself.
 #[test]
 fn test_attribute_conversions() {
     let mut span = SpanBuilder::new("any")

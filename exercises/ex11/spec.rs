@@ -50,7 +50,7 @@ fn test_presets() {
     assert!(properties.contains(&CapProperty::Consistency) && properties.contains(&CapProperty::PartitionTolerance));
 }
 
-/// R4, R5: a majority goes on, and a minority refuses strong reads but not weak ones.
+/// R4, R5, R10: a majority goes on, and a minority refuses strong reads but not weak ones.
 #[tokio::test]
 async fn test_cp_majority_goes_on() {
     let mut sim = CapSimulator::new(3, CapClassification::CP).with_quorum(QuorumConfig { n: 3, w: 2, r: 2 });

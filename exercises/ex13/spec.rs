@@ -272,7 +272,7 @@ async fn test_router_isolates() {
     assert!(answer.is_ok_and(|answer| answer.vote_granted));
 }
 
-/// R1, R2, R3, R12: three nodes choose a leader, and all apply what it writes.
+/// R1, R2, R3, R12, R14: three nodes choose a leader, and all apply what it writes.
 #[tokio::test(start_paused = true)]
 async fn test_three_nodes_replicate() {
     let (nodes, _) = three(&Router::new()).await;

@@ -128,6 +128,13 @@ impl Drop for Driver {
 }
 
 impl Driver {
+    /// Ends the check as not compiled if an existing node has no transport.
+    fn require_transport(&self) {
+        if lock(&self.network).offline {
+            runner::unavailable("a network of several nodes needs `KademliaNode::with_transport`");
+        }
+    }
+
     fn found(&mut self, n: u16) {
         // Whoever lacks it hears of it here, and not in a task of the submission's, which may swallow it.
         let _ = no_answer();
@@ -136,10 +143,8 @@ impl Driver {
         if network.nodes.contains_key(&id) || network.dead.contains(&id) {
             return;
         }
-        if network.offline {
-            runner::unavailable("a network of several nodes needs `KademliaNode::with_transport`");
-        }
         drop(network);
+        self.require_transport();
         let wire = Arc::new(Wire(Arc::clone(&self.network)));
         let node = KademliaNode::with_transport(contact(id, 1), wire);
         lock(&self.network).nodes.insert(id, node);
@@ -321,6 +326,7 @@ impl Kademlia for Driver {
     fn join(&mut self, n: u16, through: u16) -> Result<(), Refusal> {
         self.found(through);
         let mut node = self.take(n);
+        self.require_transport();
         let done = self.runtime.block_on(node.bootstrap(contact(node_id(through), 1)));
         self.give_back(n, node);
         done.map_err(refusal)

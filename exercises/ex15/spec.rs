@@ -48,7 +48,7 @@ fn test_phi_accrual_detector() {
     assert!(detector.phi(after(now, 1000), now) > 20.0);
 }
 
-/// R1: suspicion grows with silence, and reaches the threshold.
+/// R1, R15: suspicion grows with silence, and reaches the threshold.
 #[test]
 fn test_phi_grows_with_silence() {
     let mut detector = PhiAccrualDetector::new(8.0, 10);
@@ -104,7 +104,7 @@ fn test_bully_election() {
     assert!(!election.is_leader());
 }
 
-/// R3: only the higher peers are asked; if time is over and none has answered, the node leads and tells all.
+/// R3, R15: only the higher peers are asked; if time is over and none has answered, the node leads and tells all.
 #[test]
 fn test_bully_asks_the_higher() {
     let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);

@@ -57,7 +57,7 @@ async fn test_single_leader_async() {
     assert_eq!(copy(&cluster, "far", "k").await, some("v"));
 }
 
-/// R6: a semi-synchronous write is on some followers when it returns.
+/// R6, R22: a semi-synchronous write is on some followers when it returns.
 #[tokio::test(start_paused = true)]
 async fn test_single_leader_semi_sync() {
     let cluster = cluster(ReplicationMode::SemiSynchronous { min_acks: 1 }).await;

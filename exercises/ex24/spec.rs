@@ -32,7 +32,7 @@ fn test_pbft_primary() {
     }
 }
 
-/// R4, R5, R6: a backup goes through the three phases. It also hears what it said itself.
+/// R4, R5, R6, R18: a backup goes through the three phases. It also hears what it said itself.
 #[test]
 fn test_pbft_phases() {
     let (view, seq, request) = (0, 1, b"transfer 10".to_vec());
@@ -131,7 +131,7 @@ fn test_hotstuff_complexity() {
     assert!(HotStuffReplica::new(0).message_complexity().contains("O(n)"));
 }
 
-/// R14: the votes of a replica, with a leader that shows its certificates.
+/// R14, R18: the votes of a replica, with a leader that shows its certificates.
 #[test]
 fn test_hotstuff_phases() {
     let (view, node) = (1, [7; 32]);

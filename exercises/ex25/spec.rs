@@ -113,7 +113,7 @@ fn test_3pc_phases() {
     assert_eq!(format!("{:?}", phases.clone()), "[CanCommit, PreCommit, DoCommit]");
 }
 
-/// R9: each participant goes through three phases.
+/// R9, R18: each participant goes through three phases.
 #[tokio::test(start_paused = true)]
 async fn test_3pc_commits_in_three_phases() {
     let heard = Heard::default();

@@ -105,7 +105,7 @@ async fn test_unified_discovery() {
     assert!(found.contains(&"127.0.0.1:8080".to_owned()), "{found:?}");
 }
 
-/// R9: where nothing is configured, nothing is found, and nothing failed.
+/// R9, R14: where nothing is configured, nothing is found, and nothing failed.
 #[tokio::test]
 async fn test_nothing_configured() {
     let discovery = UnifiedDiscovery::new();

@@ -11,4 +11,5 @@ pub mod rubric;
 pub mod rules;
 pub mod run_results;
 pub mod scorecard;
+pub mod shim;
 pub mod verdict;

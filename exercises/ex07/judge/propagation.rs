@@ -133,7 +133,7 @@ fn header_of(way: Way) -> String {
     }
 }
 
-/// R5: `CompositePropagator` writes the headers of each of its propagators.
+/// R5, R15: `CompositePropagator` writes the headers of each of its propagators.
 pub fn a_composite_writes_every_way(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (span(), vec(way(), 0..4)).prop_map(|(span, ways)| {
         let mut script = vec![context(0, 1, 2, span, true), inject_all(0, 0, ways)];
@@ -144,7 +144,7 @@ pub fn a_composite_writes_every_way(property: &mut PropertyRunner<Script>) -> Ve
     property.cases(96).forall(script, matches_reference)
 }
 
-/// R5: `CompositePropagator` reads by the first of its propagators that finds a context.
+/// R5, R15: `CompositePropagator` reads by the first of its propagators that finds a context.
 pub fn a_composite_reads_the_first_way_that_answers(property: &mut PropertyRunner<Script>) -> Verdict {
     let arriving = (way(), span(), any::<bool>()).prop_map(|(way, span, is_good)| {
         let value = if is_good {

@@ -153,7 +153,7 @@ fn counts(chosen: &[u8], servers: usize) -> Vec<usize> {
         .collect()
 }
 
-/// R11: with `RoundRobin`, of as many choices in a row as there are servers each gets one, whoever begins.
+/// R11, R20: with `RoundRobin`, of as many choices in a row as there are servers each gets one, whoever begins.
 pub fn round_robin_takes_turns(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..6_u8, vec(any::<bool>(), 1..30)).prop_map(|(n, keep)| vec![balance(Balance::RoundRobin, n, keep)]);
     property.cases(12).forall(script, |case| {
@@ -242,7 +242,7 @@ pub fn random_choices_reach_everybody(property: &mut PropertyRunner<Script>) -> 
     })
 }
 
-/// R11: connections lead to the server that they name.
+/// R11, R20: connections lead to the server that they name.
 pub fn calls_reach_all_servers(property: &mut PropertyRunner<Script>) -> Verdict {
     property.once(vec![spread(6)], |case| match case.steps().next() {
         Some((at, _, Response::spread(counts))) if counts != &[3, 3] => Err(Violation::at(

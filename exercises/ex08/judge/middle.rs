@@ -12,7 +12,7 @@ fn names(count: impl Into<proptest::collection::SizeRange>) -> impl Strategy<Val
     vec(select(vec!["a", "b", "c", "d"]).prop_map(str::to_owned), count)
 }
 
-/// R6: requests pass interceptors in the order in which they were added, responses backwards.
+/// R6, R20: requests pass interceptors in the order in which they were added, responses backwards.
 pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(6)
@@ -24,7 +24,7 @@ pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdi
         })
 }
 
-/// R6: the first refusal is the answer, and neither later interceptors nor the service see the request.
+/// R6, R20: the first refusal is the answer, and neither later interceptors nor the service see the request.
 pub fn a_refusal_stops_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (names(2..5), 0..4_u8).prop_map(|(names, refusing)| {
         let refusing = refusing % names.len() as u8;
@@ -59,7 +59,7 @@ pub fn interceptors_have_names(property: &mut PropertyRunner<Script>) -> Verdict
     })
 }
 
-/// R6: what an interceptor sets in the metadata later ones and the client see.
+/// R6, R20: what an interceptor sets in the metadata later ones and the client see.
 pub fn metadata_pass_through_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
     let value = select(vec!["1", "request-42", "a b"]).prop_map(str::to_owned);
     property
@@ -100,7 +100,7 @@ pub fn tokens_are_extracted_and_judged(property: &mut PropertyRunner<Script>) ->
     })
 }
 
-/// R7: a server with the interceptor serves only calls with a good token.
+/// R7, R20: a server with the interceptor serves only calls with a good token.
 pub fn a_server_asks_for_tokens(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (header(), opinion()).prop_map(|(header, opinion)| guarded(header, opinion));
     property

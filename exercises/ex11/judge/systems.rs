@@ -34,13 +34,13 @@ pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> 
     property.forall(script, matches_reference)
 }
 
-/// R5: without a quorum of reads, a CP system answers weak reads with what is in reach, and refuses strong ones.
+/// R5, R10: without a quorum of reads, a CP system answers weak reads with what is in reach, and refuses strong ones.
 pub fn cp_minorities_serve_weak_reads_only(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![network(), writes(), reads(&WEAK), reads(&LEVELS)].boxed();
     property.forall(history(Kind::CP, step), matches_reference)
 }
 
-/// R4: nobody ever reads a write that was refused.
+/// R4, R10: nobody ever reads a write that was refused.
 pub fn a_refused_write_leaves_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let x = || "x".to_owned();
     let middle = vec(prop_oneof![writes(), network()], 1..6);
@@ -52,7 +52,7 @@ pub fn a_refused_write_leaves_nothing(property: &mut PropertyRunner<Script>) -> 
     property.cases(128).forall(script, matches_reference)
 }
 
-/// R6: an AP system answers everything, from the nodes in reach, whatever its quorums and the level.
+/// R6, R10: an AP system answers everything, from the nodes in reach, whatever its quorums and the level.
 pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![network(), writes(), reads(&LEVELS)].boxed();
     property.forall(history(Kind::AP, step), matches_reference)
@@ -69,7 +69,7 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
     property.forall(script, matches_reference)
 }
 
-/// R8: a CA system refuses reads and writes while there is a partition, and works otherwise.
+/// R8, R10: a CA system refuses reads and writes while there is a partition, and works otherwise.
 pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![1 => network(), 1 => Just(heal()), 2 => writes(), 2 => reads(&LEVELS)].boxed();
     property.forall(history(Kind::CA, step), matches_reference)
@@ -104,7 +104,7 @@ fn writes_are_refused_alike(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R5: the version of a write is above all earlier ones, of whichever key and side, and is read with its value.
+/// R5, R10: the version of a write is above all earlier ones, of whichever key and side, and is read with its value.
 pub fn versions_rise_with_every_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let writing = (key(), 0..1000_u64).prop_map(|(key, value)| write_version(key, value));
     let step = prop_oneof![2 => network(), 3 => writing, 2 => key().prop_map(read_version)].boxed();

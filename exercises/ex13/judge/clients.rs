@@ -30,7 +30,7 @@ pub fn a_lone_node_serves_its_client(property: &mut PropertyRunner<Script>) -> V
     property.cases(6).forall(scripts, matches_reference)
 }
 
-/// R1: a node that belongs to no cluster neither leads nor serves.
+/// R1, R14: a node that belongs to no cluster neither leads nor serves.
 pub fn a_node_without_a_cluster_waits(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..9_u64).prop_map(|id| vec![unborn(id)]);
     let waits = |seen: &Response| match seen {
@@ -70,7 +70,7 @@ pub fn a_stopped_node_refuses(property: &mut PropertyRunner<Script>) -> Verdict 
     )
 }
 
-/// R2, R3: a read shows the last acknowledged write, and a deletion answers what it removed.
+/// R2, R3, R14: a read shows the last acknowledged write, and a deletion answers what it removed.
 pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(12)
@@ -90,7 +90,7 @@ pub fn followers_name_the_leader(property: &mut PropertyRunner<Script>) -> Verdi
         .forall(script(vec![], steps, 12, read_all()), matches_reference)
 }
 
-/// R1: a cluster that exists cannot be initialized again, and goes on.
+/// R1, R14: a cluster that exists cannot be initialized again, and goes on.
 pub fn a_cluster_is_founded_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => Just(initialize_again()), 2 => operation()];
     property

@@ -52,7 +52,7 @@ fn nothing_from_the_isolated(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R3: a leader that was cut off answers no read, though it does not know that there is another.
+/// R3, R14: a leader that was cut off answers no read, though it does not know that there is another.
 pub fn an_isolated_node_shows_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         3 => operation(),
@@ -89,7 +89,7 @@ pub fn a_restarted_cluster_remembers(property: &mut PropertyRunner<Script>) -> V
         .forall(script(vec![], steps, 14, ending), matches_reference)
 }
 
-/// R5: each node's storage holds the vote of the term it is in.
+/// R5, R14: each node's storage holds the vote of the term it is in.
 pub fn votes_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => leaving(Just(0)), 1 => Just(reboot()), 1 => Just(votes_kept())];
     let kept = |seen: &Response| match seen {

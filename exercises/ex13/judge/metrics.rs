@@ -41,7 +41,7 @@ fn contradiction(looks: &[Look], voters: &[u64]) -> Option<&'static str> {
     }
 }
 
-/// R12: in a quiet cluster all nodes agree on leader, term, members and log, and each tells its own part.
+/// R12, R14: in a quiet cluster all nodes agree on leader, term, members and log, and each tells its own part.
 pub fn all_nodes_tell_the_same_story(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => operation(),
@@ -71,7 +71,7 @@ pub fn all_nodes_tell_the_same_story(property: &mut PropertyRunner<Script>) -> V
         })
 }
 
-/// R12: another leader is one of a later term, and the nodes say so.
+/// R12, R14: another leader is one of a later term, and the nodes say so.
 pub fn terms_rise_with_each_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..4_usize).prop_map(|times| {
         let rounds = (0..times).flat_map(|_| [look(), stop(0)]);
@@ -93,7 +93,7 @@ pub fn terms_rise_with_each_election(property: &mut PropertyRunner<Script>) -> V
     })
 }
 
-/// R12: each write makes the log longer, and is applied.
+/// R12, R14: each write makes the log longer, and is applied.
 pub fn writes_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(1..20_u8, 1..4).prop_map(|counts| {
         let rounds = counts.into_iter().flat_map(|count| [fill(count), look()]);
@@ -121,7 +121,7 @@ pub fn writes_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// R12: a node that was cut off asks for votes before long, and says so; only one that led may think that it still does.
+/// R12, R14: a node that was cut off asks for votes before long, and says so; only one that led may think that it still does.
 pub fn a_node_that_hears_nobody_is_a_candidate(property: &mut PropertyRunner<Script>) -> Verdict {
     // Whichever of them leads.
     let scripts = (1..4).map(|n| vec![isolate(n), look_isolated()]).collect();

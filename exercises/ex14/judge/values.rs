@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::judge::{K, is_near, ranked, size, some_id};
 
-/// R11: `put` stores the value on the 20 nodes closest to the key.
+/// R11, R14: `put` stores the value on the 20 nodes closest to the key.
 pub fn the_closest_nodes_keep_a_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..64_u16, some_id()).prop_map(|(n, key)| vec![network(64), put(n, key, vec![1, 2, 3])]);
     property.cases(12).forall(script, |case: &Case<'_, Script>| {
@@ -41,7 +41,7 @@ pub fn the_closest_nodes_keep_a_value(property: &mut PropertyRunner<Script>) -> 
     })
 }
 
-/// R11: a node that is itself among the closest to the key keeps the value: it has it when all others are gone.
+/// R11, R14: a node that is itself among the closest to the key keeps the value: it has it when all others are gone.
 pub fn a_node_among_the_closest_keeps_the_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..32_u16).prop_map(|n| {
         let others = (0..32_u16).filter(move |other| *other != n).map(kill);
@@ -101,7 +101,7 @@ fn found_by_the_living(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R11: a value is found from any node of the network, not only from those that keep it.
+/// R11, R14: a value is found from any node of the network, not only from those that keep it.
 pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..64_u16, some_id(), prop::collection::vec(0..64_u16, 2..8)).prop_map(|(n, key, readers)| {
         let reads = readers.into_iter().map(|reader| get(reader, key));
@@ -170,7 +170,7 @@ pub fn newcomers_share_values(property: &mut PropertyRunner<Script>) -> Verdict 
     })
 }
 
-/// R11: a key that nobody put is `None`.
+/// R11, R14: a key that nobody put is `None`.
 pub fn nobody_has_what_was_not_put(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..64_u16, some_id(), some_id())
         .prop_map(|(n, key, other)| vec![network(64), put(n, key, vec![9]), get(63 - n, other), get(n, other)]);

@@ -23,14 +23,14 @@ fn about(property: &mut PropertyRunner<Script>, script: impl Fn(u64, Vec<u64>, V
     property.cases(48).forall(scripts, settled)
 }
 
-/// R3: `start_election` sends `Election` to each higher peer, and nothing to a lower one.
+/// R3, R15: `start_election` sends `Election` to each higher peer, and nothing to a lower one.
 pub fn the_higher_are_asked_and_no_others(property: &mut PropertyRunner<Script>) -> Verdict {
     about(property, |id, lower, higher| {
         vec![bully(id, &lower, &higher), start(0), is_leader(0)]
     })
 }
 
-/// R3: a node without a higher peer is the leader at once, and tells everybody.
+/// R3, R15: a node without a higher peer is the leader at once, and tells everybody.
 pub fn the_highest_announces_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     about(property, |id, lower, _| {
         vec![
@@ -45,7 +45,7 @@ pub fn the_highest_announces_itself(property: &mut PropertyRunner<Script>) -> Ve
     })
 }
 
-/// R3: an `Election` of a lower node is answered by `Ok`, and by an election of its own if none is under way.
+/// R3, R15: an `Election` of a lower node is answered by `Ok`, and by an election of its own if none is under way.
 pub fn the_lower_are_answered(property: &mut PropertyRunner<Script>) -> Verdict {
     about(property, |id, lower, higher| {
         let mut script = vec![bully(id, &lower, &higher)];
@@ -59,7 +59,7 @@ pub fn the_lower_are_answered(property: &mut PropertyRunner<Script>) -> Verdict 
     })
 }
 
-/// R3: who is answered by a higher node does not lead, but follows who is announced, or stands again when time is over.
+/// R3, R15: who is answered by a higher node does not lead, but follows who is announced, or stands again when time is over.
 pub fn who_is_answered_waits(property: &mut PropertyRunner<Script>) -> Verdict {
     about(property, |id, lower, higher| {
         let answered = [
@@ -80,7 +80,7 @@ pub fn who_is_answered_waits(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// R3: who stood leads when time is over and no higher node has answered, and tells everybody; who did not stand does nothing.
+/// R3, R15: who stood leads when time is over and no higher node has answered, and tells everybody; who did not stand does nothing.
 pub fn who_is_not_answered_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     about(property, |id, lower, higher| {
         let idle = [bully(id, &lower, &higher), timeout(0), leader(0)];
@@ -88,7 +88,7 @@ pub fn who_is_not_answered_wins(property: &mut PropertyRunner<Script>) -> Verdic
     })
 }
 
-/// R3: a `Coordinator` that is lower is not followed: a new election begins.
+/// R3, R15: a `Coordinator` that is lower is not followed: a new election begins.
 pub fn a_lower_coordinator_is_contested(property: &mut PropertyRunner<Script>) -> Verdict {
     about(property, |id, lower, higher| {
         vec![
@@ -99,7 +99,7 @@ pub fn a_lower_coordinator_is_contested(property: &mut PropertyRunner<Script>) -
     })
 }
 
-/// R3: a leader that `set_peers` names no longer is forgotten; one that it still names is not.
+/// R3, R15: a leader that `set_peers` names no longer is forgotten; one that it still names is not.
 pub fn a_leader_that_is_gone_is_forgotten(property: &mut PropertyRunner<Script>) -> Verdict {
     about(property, |id, lower, higher| {
         let follows = [

@@ -105,7 +105,7 @@ fn rhythm(times: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>> {
     vec(500..2000_u32, times)
 }
 
-/// R1: phi is at least 0 and never NaN, with no interval, with intervals of zero, and before the last heartbeat.
+/// R1, R15: phi is at least 0 and never NaN, with no interval, with intervals of zero, and before the last heartbeat.
 pub fn phi_is_a_number(property: &mut PropertyRunner<Script>) -> Verdict {
     let interval = prop_oneof![Just(0), 0..3_u32, 500..2000_u32];
     let silence = prop_oneof![Just(0), 0..3000_u32, Just(1_000_000)];
@@ -136,7 +136,7 @@ pub fn phi_is_a_number(property: &mut PropertyRunner<Script>) -> Verdict {
     unless_still(property, About::Phi, verdict)
 }
 
-/// R1: phi never falls while a node is silent.
+/// R1, R15: phi never falls while a node is silent.
 pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u8, rhythm(1..14), vec(0..20_000_u32, 2..8)).prop_map(|(samples, all, silences)| {
         let mut script = vec![detector(0, 80, samples), beats(0, all)];
@@ -163,7 +163,7 @@ pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict 
 /// A silence of hundreds of intervals, in milliseconds.
 const LONG: u32 = 1_000_000;
 
-/// R1: a silence of hundreds of intervals is beyond every threshold.
+/// R1, R15: a silence of hundreds of intervals is beyond every threshold.
 pub fn a_long_silence_is_suspicious(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (10..120_u16, 3..8_u8, rhythm(3..14)).prop_map(|(tenths, samples, all)| {
         vec![
@@ -195,7 +195,7 @@ pub fn a_long_silence_is_suspicious(property: &mut PropertyRunner<Script>) -> Ve
     })
 }
 
-/// R1: a silence no longer than each of the last intervals leaves phi below 1.
+/// R1, R15: a silence no longer than each of the last intervals leaves phi below 1.
 pub fn the_usual_rhythm_is_not_suspicious(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u8, rhythm(11..16), 0..2000_u32).prop_map(|(samples, all, silence)| {
         vec![
@@ -222,7 +222,7 @@ pub fn the_usual_rhythm_is_not_suspicious(property: &mut PropertyRunner<Script>)
     unless_still(property, About::Phi, verdict)
 }
 
-/// R1: `is_suspected` says whether phi reaches the threshold.
+/// R1, R15: `is_suspected` says whether phi reaches the threshold.
 pub fn the_threshold_decides(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (5..120_u16, 3..8_u8, rhythm(1..12), 0..6000_u32).prop_map(|(tenths, samples, all, silence)| {
         vec![

@@ -77,7 +77,7 @@ fn states(model: &mut Model, _: &Step, seen: &Response, silent: Option<Vec<u64>>
     }
 }
 
-/// R9: a node that is heard is a healthy member from then on, last heard at that time.
+/// R9, R15: a node that is heard is a healthy member from then on, last heard at that time.
 pub fn who_is_heard_is_a_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => (6..10_u64).prop_map(beat),
@@ -105,7 +105,7 @@ pub fn who_is_heard_is_a_member(property: &mut PropertyRunner<Script>) -> Verdic
     )
 }
 
-/// R9: a node that joined is a healthy member, one that left is not, and may come back.
+/// R9, R15: a node that joined is a healthy member, one that left is not, and may come back.
 pub fn join_and_leave(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (others(0), 1..3_usize).prop_map(|(ids, times)| {
         let mut script = vec![bullies()];
@@ -284,13 +284,13 @@ fn looking(model: &mut Model, step: &Step, seen: &Response, wants_silence: bool)
     }
 }
 
-/// R11: each subscriber, however late, sees the members that are there, and learns of each change.
+/// R11, R15: each subscriber, however late, sees the members that are there, and learns of each change.
 pub fn subscribers_see_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = certain(|model, step, seen, _| looking(model, step, seen, false));
     property.cases(64).forall(watching(), law)
 }
 
-/// R11: a heartbeat or a check that changes nothing announces nothing.
+/// R11, R15: a heartbeat or a check that changes nothing announces nothing.
 pub fn nothing_is_announced_without_a_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = certain(|model, step, seen, _| looking(model, step, seen, true));
     let verdict = property.cases(64).forall(watching(), law);
@@ -378,7 +378,7 @@ pub fn a_node_knows_its_own_shards(property: &mut PropertyRunner<Script>) -> Ver
     property.cases(48).forall(spreading(my_shards()), law)
 }
 
-/// R13: the manager's node wins if it is alone, or the highest bully that is there; not if there is a higher one.
+/// R13, R15: the manager's node wins if it is alone, or the highest bully that is there; not if there is a higher one.
 pub fn the_node_stands_for_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let way = select(vec![Algorithm::Bully, Algorithm::Ring, Algorithm::RaftBased]);
     let alone = way.prop_map(|way| vec![manager(LOCAL, 16, way), join(), trigger(), head()]);

@@ -35,7 +35,7 @@ pub fn requests_carry_metadata(property: &mut PropertyRunner<Script>) -> Verdict
     property.cases(16).forall(vec(step, 1..4), matches_reference)
 }
 
-/// R1: a response begins without metadata, and has what is written into it.
+/// R1, R16: a response begins without metadata, and has what is written into it.
 pub fn responses_carry_metadata(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (key(), text()).prop_map(|(key, value)| response_metadata(key, value));
     property.cases(16).forall(vec(step, 1..4), matches_reference)
@@ -53,7 +53,7 @@ pub fn keys_ignore_case(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(64).forall(vec(step, 1..10), matches_reference)
 }
 
-/// R2: `append` adds a value, `get` finds the first, `get_all` all in order, and `insert` replaces them.
+/// R2, R16: `append` adds a value, `get` finds the first, `get_all` all in order, and `insert` replaces them.
 pub fn keys_have_several_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let adding = (key(), text()).prop_map(|(key, value)| append(key, value));
     let step = prop_oneof![
@@ -70,12 +70,12 @@ pub fn codes_have_their_numbers(property: &mut PropertyRunner<Script>) -> Verdic
     property.once(vec![codes()], matches_reference)
 }
 
-/// R3: the five codes that the statement adds to the course text have the numbers of gRPC, too.
+/// R3, R16: the five codes that the statement adds to the course text have the numbers of gRPC, too.
 pub fn all_seventeen_codes_are_there(property: &mut PropertyRunner<Script>) -> Verdict {
     property.once(vec![more_codes()], matches_reference)
 }
 
-/// R3: `from_i32` returns the code of a number, and `Unknown` for a number that has none.
+/// R3, R16: `from_i32` returns the code of a number, and `Unknown` for a number that has none.
 pub fn numbers_have_their_codes(property: &mut PropertyRunner<Script>) -> Verdict {
     let numbers = (-2..20).chain([i32::MIN, i32::MAX]);
     property.every(numbers.map(|number| vec![code_of(number)]).collect(), matches_reference)
@@ -97,7 +97,7 @@ pub fn statuses_keep_what_they_say(property: &mut PropertyRunner<Script>) -> Ver
     property.cases(48).forall(vec(step, 1..6), matches_reference)
 }
 
-/// R4: a status is an error like any other, and says its message.
+/// R4, R16: a status is an error like any other, and says its message.
 pub fn a_status_is_an_error(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(8)

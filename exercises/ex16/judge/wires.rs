@@ -23,7 +23,7 @@ pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdi
     property.cases(48).forall(script, matches_reference)
 }
 
-/// R11: a client creates users that it finds then.
+/// R11, R16: a client creates users that it finds then.
 pub fn clients_create_users(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = Just((1..6_u8).collect::<Vec<_>>()).prop_shuffle().prop_map(|emails| {
         let steps = emails.into_iter().flat_map(|e| [tell(0, 1, e), ask(0, e)]);
@@ -34,7 +34,7 @@ pub fn clients_create_users(property: &mut PropertyRunner<Script>) -> Verdict {
         .forall(on(serve(0, Vec::new()), script), matches_reference)
 }
 
-/// R11: a client gets the code with which the service refuses.
+/// R11, R16: a client gets the code with which the service refuses.
 pub fn clients_see_why_a_call_is_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     // Person 1 exists, person 2 does not; 0 is empty.
     let refused = vec![tell(0, 1, 1), tell(0, 0, 2), tell(0, 1, 0), ask(0, 2)];
@@ -50,7 +50,7 @@ pub fn metadata_travel_both_ways(property: &mut PropertyRunner<Script>) -> Verdi
         .forall(on(serve(0, vec![1]), question), matches_reference)
 }
 
-/// R11: all clients of an address see the same users, and clients of another one do not.
+/// R11, R16: all clients of an address see the same users, and clients of another one do not.
 pub fn clients_of_an_address_see_the_same(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => (0..2_u8, 1..4_u8, 1..4_u8).prop_map(|(a, n, e)| tell(a, n, e)),
@@ -146,7 +146,7 @@ pub fn another_service_is_unimplemented(property: &mut PropertyRunner<Script>) -
     property.once(vec![serve_others(0), ask(0, 1)], matches_reference)
 }
 
-/// R13: many tasks use one client at the same time.
+/// R13, R16: many tasks use one client at the same time.
 pub fn a_client_serves_many_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
     property.once(vec![serve(0, Vec::new()), tell_from_tasks(0, 100)], matches_reference)
 }

@@ -270,12 +270,12 @@ fn growth(lists: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
     some(LIST.among(lists.clone(), writing(lists))).prop_map(numbered)
 }
 
-/// R18: the merge of two `CrdtList` is commutative, associative and idempotent.
+/// R18, R20: the merge of two `CrdtList` is commutative, associative and idempotent.
 pub fn list_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
     replicas::laws(property.cases(40), &LIST, growth(REPLICAS))
 }
 
-/// R18: `CrdtList` replicas that have heard of each other's changes show the same values in the same order.
+/// R18, R20: `CrdtList` replicas that have heard of each other's changes show the same values in the same order.
 pub fn lists_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     replicas::converges(property.cases(40), &LIST, |count| growth(0..count))
 }

@@ -15,7 +15,7 @@ fn added(sets: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
     (sets, select(vec!["x", "y", "z"])).prop_map(|(c, value)| gset_apply(c, value.to_owned()))
 }
 
-/// R14: `(actor, n)` says that the actor has counted `n` in all: the order does not matter, nor what comes twice.
+/// R14, R20: `(actor, n)` says that the actor has counted `n` in all: the order does not matter, nor what comes twice.
 pub fn counter_operations_come_in_any_order_and_twice(property: &mut PropertyRunner<Script>) -> Verdict {
     let own = (0..2_u8).prop_map(|c| gcounter_inc(c, 0));
     let question = (0..2_u8).prop_map(gcounter_read);
@@ -23,7 +23,7 @@ pub fn counter_operations_come_in_any_order_and_twice(property: &mut PropertyRun
     property.cases(128).forall(script, matches_reference)
 }
 
-/// R14: the operation of a set is an addition: the order does not matter, nor what comes twice.
+/// R14, R20: the operation of a set is an addition: the order does not matter, nor what comes twice.
 pub fn set_operations_come_in_any_order_and_twice(property: &mut PropertyRunner<Script>) -> Verdict {
     let own = (0..2_u8).prop_map(|c| gset_add(c, "y".to_owned()));
     let question = prop_oneof![(0..2_u8).prop_map(gset_len), (0..2_u8).prop_map(gset_values)];
@@ -31,7 +31,7 @@ pub fn set_operations_come_in_any_order_and_twice(property: &mut PropertyRunner<
     property.cases(96).forall(script, matches_reference)
 }
 
-/// R14: what was heard of by an operation is part of the state, and hearing of it by a merge as well changes nothing.
+/// R14, R20: what was heard of by an operation is part of the state, and hearing of it by a merge as well changes nothing.
 pub fn operations_travel_with_states(property: &mut PropertyRunner<Script>) -> Verdict {
     let merging = pairs(REPLICAS).prop_map(|(c, other)| gcounter_merge(c, other));
     let counters = some(prop_oneof![3 => counted(REPLICAS), 2 => merging, 2 => REPLICAS.prop_map(gcounter_read)]);

@@ -88,7 +88,7 @@ pub fn acknowledgements_are_counted(property: &mut PropertyRunner<Script>) -> Ve
         .forall(after(beginning(), steps, 14), matches_reference)
 }
 
-/// R17, R18: what a consumer got is pending for it until it is acknowledged, in this group and no other.
+/// R17, R18, R22: what a consumer got is pending for it until it is acknowledged, in this group and no other.
 pub fn what_is_delivered_is_pending(property: &mut PropertyRunner<Script>) -> Verdict {
     let g = || 0..2_u8;
     let steps = prop_oneof![
@@ -105,7 +105,7 @@ pub fn what_is_delivered_is_pending(property: &mut PropertyRunner<Script>) -> Ve
     )
 }
 
-/// R17: `xinfo_group` names the group and its stream, and the last entry that it got.
+/// R17, R22: `xinfo_group` names the group and its stream, and the last entry that it got.
 pub fn a_group_tells_its_place(property: &mut PropertyRunner<Script>) -> Verdict {
     let g = || 0..3_u8;
     let steps = prop_oneof![

@@ -76,7 +76,7 @@ pub fn named_parents_come_first(property: &mut PropertyRunner<Script>) -> Verdic
         .forall(turns.prop_map(|turns| vec![places(turns)]), matches_reference)
 }
 
-/// R4: `info_span!` works where nothing else of the crate is imported.
+/// R4, R15: `info_span!` works where nothing else of the crate is imported.
 pub fn the_macro_needs_no_import(property: &mut PropertyRunner<Script>) -> Verdict {
     property.once(vec![unimported()], matches_reference)
 }

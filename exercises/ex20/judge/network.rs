@@ -272,7 +272,7 @@ pub fn messages_travel_at_the_same_time(property: &mut PropertyRunner<Script>) -
     require_progress(property, verdict)
 }
 
-/// R6: the future of `send_message` can be given to `tokio::spawn`.
+/// R6, R13: the future of `send_message` can be given to `tokio::spawn`.
 pub fn messages_can_be_sent_from_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..300_u32, 1..40_u8).prop_map(|(most, count)| vec![network(0, 0, 1, most), tasks(count)]);
     let verdict = property.cases(12).forall(script, |case: &Case<'_, Script>| {

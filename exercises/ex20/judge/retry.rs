@@ -325,7 +325,7 @@ pub fn a_retry_can_run_in_a_task(property: &mut PropertyRunner<Script>) -> Verdi
     require_progress(property, verdict)
 }
 
-/// R6, R9: messages that are retried arrive more often: only those fail of which every copy was lost.
+/// R6, R9, R13: messages that are retried arrive more often: only those fail of which every copy was lost.
 pub fn retries_hide_losses(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (58..70_u8).prop_map(|loss| vec![network(loss, 0, 0, 0), retry_messages(1500, 2)]);
     property.cases(3).forall(script, |case: &Case<'_, Script>| {

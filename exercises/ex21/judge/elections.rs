@@ -71,7 +71,7 @@ fn one_leads(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R2: without a leader, before the first election or since it was removed, writes are refused and nothing is read.
+/// R2, R22: without a leader, before the first election or since it was removed, writes are refused and nothing is read.
 pub fn nobody_writes_without_a_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => (0..2_u8).prop_map(|node| join(node, 25)),
@@ -88,7 +88,7 @@ pub fn nobody_writes_without_a_leader(property: &mut PropertyRunner<Script>) -> 
         .forall_then(after(beginning, steps, 10), &ending, one_leads)
 }
 
-/// R2: an election makes one node the leader, and whoever led before does not any more.
+/// R2, R22: an election makes one node the leader, and whoever led before does not any more.
 pub fn exactly_one_node_leads(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         4 => (0..8_u8).prop_map(|node| join(node, 25)),

@@ -46,7 +46,7 @@ pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) ->
     property.cases(16).forall(script, waits_for_no_more)
 }
 
-/// R6: a semi-synchronous write returns when `min_acks` followers have it, not when all have.
+/// R6, R22: a semi-synchronous write returns when `min_acks` followers have it, not when all have.
 pub fn semi_synchronous_writes_wait_for_no_more(property: &mut PropertyRunner<Script>) -> Verdict {
     // Far apart: when exactly a write arrives after a lag is open, so a follower may be some hundred milliseconds late.
     let lags = Just(vec![25, 525, 1525, 4525]).prop_shuffle();
@@ -135,7 +135,7 @@ fn waits_for_no_more(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: when a semi-synchronous write returns, at least `min_acks` followers have it.
+/// R6, R22: when a semi-synchronous write returns, at least `min_acks` followers have it.
 pub fn semi_synchronous_writes_reach_enough(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..4_u8, some_lags(3..5), 1..4_usize).prop_map(|(acks, lags, writes)| {
         let writes = vec![[put(0), copies(0)]; writes].concat();
@@ -174,7 +174,7 @@ pub fn semi_synchronous_writes_reach_enough(property: &mut PropertyRunner<Script
     })
 }
 
-/// R6: a semi-synchronous write is refused if there are fewer than `min_acks` followers.
+/// R6, R22: a semi-synchronous write is refused if there are fewer than `min_acks` followers.
 pub fn too_few_followers_refuse_a_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let follower = || 1..4_u8;
     let steps = prop_oneof![

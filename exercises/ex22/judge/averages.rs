@@ -160,7 +160,7 @@ pub fn weights_count(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(48).forall(script, as_computed)
 }
 
-/// R13: a node that changes its value changes the average of all by its part, also when it has exchanged before.
+/// R13, R17: a node that changes its value changes the average of all by its part, also when it has exchanged before.
 pub fn a_new_value_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let changing = (0..3_u8, number()).prop_map(|(n, value)| change(n, value));
     let step = prop_oneof![3 => exchange_of(3), 2 => changing, 2 => (0..3_u8).prop_map(average)];

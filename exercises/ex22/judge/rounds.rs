@@ -132,7 +132,7 @@ pub fn a_round_speaks_to_as_many_as_it_should(property: &mut PropertyRunner<Scri
     property.cases(64).forall(rounds(0..6_u8, round), matches_reference)
 }
 
-/// R7: `gossip_to_peers` says for whom each message is; if the fan-out is large enough, everybody who lives gets one.
+/// R7, R17: `gossip_to_peers` says for whom each message is; if the fan-out is large enough, everybody who lives gets one.
 pub fn messages_have_addressees(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(48)

@@ -72,7 +72,7 @@ fn passing() -> impl Strategy<Value = Step> {
     (1..20_u32).prop_map(|tenths| advance(tenths * 100))
 }
 
-/// R9: who is silent for the timeout is suspect, for twice that time dead; nobody becomes better by that, and nobody is forgotten.
+/// R9, R17: who is silent for the timeout is suspect, for twice that time dead; nobody becomes better by that, and nobody is forgotten.
 pub fn the_silent_are_suspected_then_dead(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (
         some_news().prop_map(hear),
@@ -86,7 +86,7 @@ pub fn the_silent_are_suspected_then_dead(property: &mut PropertyRunner<Script>)
     property.cases(96).forall_then(script, &[members()], matches_reference)
 }
 
-/// R9: a node is alive for itself, however long it has made no round.
+/// R9, R17: a node is alive for itself, however long it has made no round.
 pub fn nobody_suspects_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![announce(7000), advance(9000), detect(1000), own()];
     let verdict = property.once(script, |case: &Case<'_, Script>| {
@@ -102,7 +102,7 @@ pub fn nobody_suspects_itself(property: &mut PropertyRunner<Script>) -> Verdict 
     unless_silent(property, About::Oneself, verdict)
 }
 
-/// R3, R9: a later heartbeat brings back who was given up, and its silence begins anew.
+/// R3, R9, R17: a later heartbeat brings back who was given up, and its silence begins anew.
 pub fn a_heartbeat_brings_back_to_life(property: &mut PropertyRunner<Script>) -> Verdict {
     let beat = (1..3_u8, 3..9_u64).prop_map(|(node, heartbeat)| hear(vec![alive(node, heartbeat)]));
     let step = prop_oneof![3 => beat, 4 => passing(), 3 => looking(), 2 => Just(members())];
@@ -111,7 +111,7 @@ pub fn a_heartbeat_brings_back_to_life(property: &mut PropertyRunner<Script>) ->
         .forall_then(vec(step, 3..16), &[members()], matches_reference)
 }
 
-/// R9: a suspicion that brings no later heartbeat is no sign of life: the member's silence goes on.
+/// R9, R17: a suspicion that brings no later heartbeat is no sign of life: the member's silence goes on.
 pub fn a_suspicion_is_no_sign_of_life(property: &mut PropertyRunner<Script>) -> Verdict {
     let script =
         (other(), 1..9_u64, passing(), passing(), looking()).prop_map(|(node, heartbeat, then, later, look)| {

@@ -17,13 +17,13 @@ fn boundaries() -> impl Strategy<Value = Vec<i64>> {
     vec(number(), 0..5)
 }
 
-/// R1: each row is in the partition of its key, whole, and in no other.
+/// R1, R13: each row is in the partition of its key, whole, and in no other.
 pub fn rows_go_with_their_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (boundaries(), vec(number(), 0..12)).prop_map(|(boundaries, keys)| vec![rows(boundaries, keys)]);
     property.cases(64).forall(script, matches_reference)
 }
 
-/// R1: each group of columns is a partition with all rows of these columns; a column may be in several groups.
+/// R1, R13: each group of columns is a partition with all rows of these columns; a column may be in several groups.
 pub fn columns_stay_whole(property: &mut PropertyRunner<Script>) -> Verdict {
     let group = vec(0..4_u8, 1..4);
     let script = (1..5_u8, 0..4_u8, vec(group, 1..4));

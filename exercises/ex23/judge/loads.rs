@@ -79,7 +79,7 @@ pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> 
     property.cases(96).forall(script, exceed_the_mean)
 }
 
-/// R5: a detector that knows all partitions counts those that nobody uses.
+/// R5, R13: a detector that knows all partitions counts those that nobody uses.
 pub fn idle_partitions_lower_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..7_u8, 5..12_u8, accesses()).prop_map(|(halves, partitions, accesses)| {
         [vec![watch_all(halves, partitions)], accesses, vec![hot()]].concat()

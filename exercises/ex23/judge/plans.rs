@@ -163,7 +163,7 @@ pub fn nodes_that_left_are_emptied(property: &mut PropertyRunner<Script>) -> Ver
         .forall(script, |case| plans(case, |task, _, counts| have_left(task, counts)))
 }
 
-/// R9: each node gets its part by capacity, rounded up or down; without capacities all are equal.
+/// R9, R13: each node gets its part by capacity, rounded up or down; without capacities all are equal.
 pub fn capacities_decide_who_gets_how_many(property: &mut PropertyRunner<Script>) -> Verdict {
     let current = || vec(0..4_u8, 0..24);
     let some = (vec(1..6_u8, 1..5), current()).prop_map(|(capacities, current)| plan_by_capacity(capacities, current));

@@ -273,7 +273,7 @@ fn are_one(change: &Change<'_>, at: usize) -> bool {
         })
 }
 
-/// R7: `partition_for` finds every key in the range where it is, the ends of ranges too.
+/// R7, R13: `partition_for` finds every key in the range where it is, the ends of ranges too.
 pub fn every_key_is_found_in_its_range(property: &mut PropertyRunner<Script>) -> Verdict {
     let half = 1_i64 << 62;
     let keys = vec![

@@ -54,7 +54,7 @@ pub fn local_indexes_answer_for_all_partitions(property: &mut PropertyRunner<Scr
         .forall(local((0..3_u8).prop_map(local_query)), matches_reference)
 }
 
-/// R11: one partition tells its own entries, and no others.
+/// R11, R13: one partition tells its own entries, and no others.
 pub fn each_partition_answers_for_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = entry().prop_map(|(partition, key, _)| local_part(partition, key));
     property.cases(48).forall(local(question), matches_reference)
@@ -67,7 +67,7 @@ pub fn global_indexes_know_the_partition(property: &mut PropertyRunner<Script>) 
     property.cases(48).forall(vec(step, 1..16), matches_reference)
 }
 
-/// R11: an entry that is taken out is found no more, and all others are; both indexes agree.
+/// R11, R13: an entry that is taken out is found no more, and all others are; both indexes agree.
 pub fn entries_can_be_taken_out(property: &mut PropertyRunner<Script>) -> Verdict {
     // Few entries, so that what is taken out is often there.
     let few = || (0..2_u8, 0..2_u8, 0..2_u8);

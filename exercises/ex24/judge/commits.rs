@@ -75,7 +75,7 @@ pub fn fewer_commits_do_not(property: &mut PropertyRunner<Script>) -> Verdict {
     unless_silent(property, About::Executions, verdict)
 }
 
-/// R6: without a pre-prepare, or without a quorum that prepared it, no number of commits executes a request.
+/// R6, R18: without a pre-prepare, or without a quorum that prepared it, no number of commits executes a request.
 pub fn what_was_not_prepared_is_not_executed(property: &mut PropertyRunner<Script>) -> Verdict {
     let commits = vec(prop_oneof![0..4_u64, Just(0), Just(2), Just(3)], 3..8);
     let script = (any::<bool>(), commits).prop_map(|(has_request, from)| {
@@ -102,7 +102,7 @@ pub fn what_was_not_prepared_is_not_executed(property: &mut PropertyRunner<Scrip
     unless_silent(property, About::Logs, verdict)
 }
 
-/// R6: requests are executed in the order of their numbers, without gaps, once each.
+/// R6, R18: requests are executed in the order of their numbers, without gaps, once each.
 pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let numbers = Just(vec![1_u64, 2, 3, 4]).prop_shuffle();
     let script = numbers.prop_map(|numbers| {

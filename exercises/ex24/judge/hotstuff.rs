@@ -6,7 +6,7 @@ use ex24_protocol::{Certificate, Phase, Place, Response, Script, Step, Word, ste
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-/// R14: a leader that has its certificates gets a vote in each phase.
+/// R14, R18: a leader that has its certificates gets a vote in each phase.
 pub fn a_justified_message_gets_a_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
         let group: Vec<Place> = (0..=3 * faults).collect();
@@ -18,7 +18,7 @@ pub fn a_justified_message_gets_a_vote(property: &mut PropertyRunner<Script>) ->
     property.cases(48).forall(script, as_settled)
 }
 
-/// R14: from the second phase on, a message without the votes of a quorum in the phase before gets none, and decides nothing.
+/// R14, R18: from the second phase on, a message without the votes of a quorum in the phase before gets none, and decides nothing.
 pub fn a_phase_needs_its_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let flaws = vec(vec(0..7_u8, 1..4), 1..4);
     let script = flaws.prop_map(|flaws| {

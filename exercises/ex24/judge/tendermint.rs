@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::hotstuff::same_about;
 
-/// R16: a round that fails is followed by the next, a decision by round 0 of the next height.
+/// R16, R18: a round that fails is followed by the next, a decision by round 0 of the next height.
 pub fn rounds_and_heights_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => Just(next_round()), 2 => (1..5_u8).prop_map(decide)];
     let script = vec(step, 1..12).prop_map(|steps| {
@@ -18,7 +18,7 @@ pub fn rounds_and_heights_are_counted(property: &mut PropertyRunner<Script>) -> 
     property.cases(48).forall(script, |case| as_settled(case, |_, _| true))
 }
 
-/// R16: propose, prevote, precommit; then the next round or height begins anew.
+/// R16, R18: propose, prevote, precommit; then the next round or height begins anew.
 pub fn a_round_goes_through_its_phases(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = rounds().prop_map(|steps| steps.into_iter().flat_map(|step| [step, stage()]).collect());
     property.cases(48).forall(script, |case| {

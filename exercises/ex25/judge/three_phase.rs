@@ -8,7 +8,7 @@ use crate::judge::{groups, heard, not_silent, of_the_transaction, one_decision, 
 
 const HABITS: [Habit; 5] = [Habit::Yes, Habit::No, Habit::Silent, Habit::HangsUp, Habit::Deaf];
 
-/// R9: each participant hears `CanCommit`, `PreCommit` and `Commit`, in this order, and nobody hears of a phase before all have
+/// R9, R18: each participant hears `CanCommit`, `PreCommit` and `Commit`, in this order, and nobody hears of a phase before all have
 /// been asked in the one before.
 pub fn three_phases_come_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let habits = [Habit::Yes, Habit::Slow, Habit::Waits];
@@ -122,7 +122,7 @@ pub fn after_the_second_phase_all_commit(property: &mut PropertyRunner<Script>) 
     })
 }
 
-/// R9: no participant hears another decision than the others.
+/// R9, R18: no participant hears another decision than the others.
 pub fn nobody_hears_two_decisions_in_three_phases(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(scripts(groups(&HABITS, 4), three_phases), |case| {
         each(case, |_, run, at| one_decision(run, at))

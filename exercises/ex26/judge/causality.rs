@@ -114,12 +114,12 @@ fn in_order(stamps: impl Strategy<Value = Vec<Stamp>>, property: &mut PropertyRu
         })
 }
 
-/// R8: timestamps are ordered by time first.
+/// R8, R12: timestamps are ordered by time first.
 pub fn times_are_ordered_totally(property: &mut PropertyRunner<Script>) -> Verdict {
     in_order(vec((any::<u64>(), any::<u32>()), 0..12), property)
 }
 
-/// R8: of two timestamps of one time, the one of the smaller node comes first.
+/// R8, R12: of two timestamps of one time, the one of the smaller node comes first.
 pub fn nodes_break_ties(property: &mut PropertyRunner<Script>) -> Verdict {
     in_order(vec((0..3_u64, 0..5_u32), 2..12), property)
 }

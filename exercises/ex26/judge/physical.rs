@@ -106,7 +106,7 @@ pub fn drift_follows_its_rate(property: &mut PropertyRunner<Script>) -> Verdict 
     })
 }
 
-/// R3: a clock that runs slow falls behind: its drift is negative.
+/// R3, R12: a clock that runs slow falls behind: its drift is negative.
 pub fn drift_has_a_sign(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = drifts().prop_map(|(rate, millis)| vec![signed_drift(rate, millis)]);
     property.cases(96).forall(script, |case| {
@@ -271,7 +271,7 @@ pub fn the_last_sample_counts(property: &mut PropertyRunner<Script>) -> Verdict 
     property.cases(64).forall(script, applied)
 }
 
-/// R6: a client without servers cannot ask, and one with servers can.
+/// R6, R12: a client without servers cannot ask, and one with servers can.
 pub fn nobody_to_ask_is_an_error(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..4_u8).prop_map(|servers| vec![sync(servers)]);
     property.cases(12).forall(script, |case| {
@@ -290,7 +290,7 @@ pub fn nobody_to_ask_is_an_error(property: &mut PropertyRunner<Script>) -> Verdi
     })
 }
 
-/// R6: who asks a server takes its time over, whatever the clock was set by before.
+/// R6, R12: who asks a server takes its time over, whatever the clock was set by before.
 pub fn asking_sets_the_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     property.once(vec![resync()], |case| {
         for (at, _, seen) in case.steps() {

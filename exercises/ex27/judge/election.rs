@@ -88,7 +88,7 @@ pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Ve
         .forall(script, judged(standing, "a candidate asks for votes in the next term"))
 }
 
-/// R2: a candidate shows index and term of the last entry of its log.
+/// R2, R19: a candidate shows index and term of the last entry of its log.
 pub fn a_candidate_shows_the_end_of_its_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec((1..9_u64, 1..5_u64), 1..4).prop_map(|steps| {
         let (mut index, mut term, mut script) = (0, 0, vec![node(N, 3)]);
@@ -120,7 +120,7 @@ pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Ver
     )
 }
 
-/// R3: a vote goes only to a candidate whose log ends in a higher term than the voter's, or in the same term and is not shorter.
+/// R3, R19: a vote goes only to a candidate whose log ends in a higher term than the voter's, or in the same term and is not shorter.
 pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let end = || prop_oneof![1 => Just((0, 0)), 9 => (1..6_u64, 1..5_u64)];
     let asks = (2..6_u64, 5..14_u64, end());
@@ -227,7 +227,7 @@ pub fn a_new_term_brings_a_new_vote(property: &mut PropertyRunner<Script>) -> Ve
     property.cases(64).forall(script, law)
 }
 
-/// R5: who hears from the leader of its own term or a later one follows it, also as a candidate; an older leader changes nothing.
+/// R5, R19: who hears from the leader of its own term or a later one follows it, also as a candidate; an older leader changes nothing.
 pub fn a_leader_is_followed(property: &mut PropertyRunner<Script>) -> Verdict {
     // Node 1 leads no other term than the first, and only if it was elected.
     let news = prop_oneof![

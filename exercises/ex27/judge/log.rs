@@ -113,7 +113,7 @@ pub fn a_follower_commits_what_was_compared(property: &mut PropertyRunner<Script
     property.forall(asked(9, commit), law)
 }
 
-/// R10: each committed entry is handed out once, in order.
+/// R10, R19: each committed entry is handed out once, in order.
 pub fn entries_are_applied_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = agree(applied, "what is newly committed is handed out, in order and once");
     property.forall(asked(9, apply), law)

@@ -87,7 +87,7 @@ fn with_snapshots(question: fn(Slot) -> Vec<Step>) -> impl Strategy<Value = Vec<
     })
 }
 
-/// R13: a snapshot of the leader takes the place of the entries that it covers, and of a log that contradicts it; an older one changes
+/// R13, R19: a snapshot of the leader takes the place of the entries that it covers, and of a log that contradicts it; an older one changes
 /// nothing.
 pub fn a_snapshot_restores_a_log(property: &mut PropertyRunner<Script>) -> Verdict {
     let pick = |seen: &Response| match seen {
@@ -101,7 +101,7 @@ pub fn a_snapshot_restores_a_log(property: &mut PropertyRunner<Script>) -> Verdi
     property.forall(with_snapshots(|n| vec![entries(n), commit(n)]), law)
 }
 
-/// R12, R13: what a snapshot covers is not handed out again.
+/// R12, R13, R19: what a snapshot covers is not handed out again.
 pub fn what_is_covered_is_not_applied_again(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = agree(
         applied,

@@ -17,7 +17,7 @@ fn container() -> impl Strategy<Value = Container> {
     (image, ports, variables).prop_map(|(image, ports, variables)| (image, ports.into_iter().collect(), variables))
 }
 
-/// R9: `run_args` gives `run --rm`, `--network NET`, each variable as `-e NAME=VALUE`, each port as `-p PORT`, last the image.
+/// R9, R11: `run_args` gives `run --rm`, `--network NET`, each variable as `-e NAME=VALUE`, each port as `-p PORT`, last the image.
 pub fn containers_are_started_as_described(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (container(), "[a-z]{1,6}").prop_map(|(container, network)| vec![args(container, network)]);
     property.cases(64).forall(script, |case| {
@@ -181,7 +181,7 @@ fn working() -> impl Strategy<Value = Cluster> {
     })
 }
 
-/// R10: `validate` accepts a cluster in which nothing is wrong.
+/// R10, R11: `validate` accepts a cluster in which nothing is wrong.
 pub fn clusters_that_can_work_are_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     let twins = |first: &str, second: &str| {
         let node = |name: &str| ("image:1".to_owned(), vec![80], vec![(name.to_owned(), "1".to_owned())]);
@@ -216,7 +216,7 @@ fn judged(case: &judge::Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10: `validate` refuses a cluster in which something is wrong, and names something that is.
+/// R10, R11: `validate` refuses a cluster in which something is wrong, and names something that is.
 pub fn what_cannot_work_is_named(property: &mut PropertyRunner<Script>) -> Verdict {
     let broken = (working(), 0..6_u8, any::<u8>()).prop_map(|(mut cluster, how, which)| {
         let at = usize::from(which) % cluster.nodes.len();

@@ -92,7 +92,7 @@ pub fn reads_fail_at_their_point(property: &mut PropertyRunner<Script>) -> Verdi
         .forall(vec(step, 2..14), |case| right(case, |_| true))
 }
 
-/// R8: a database leaves its points as they were, on, off or to fire a few times, and knows both of them from the start.
+/// R8, R11: a database leaves its points as they were, on, off or to fire a few times, and knows both of them from the start.
 pub fn points_that_were_on_stay_on(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for point in [WRITE, READ, "other"] {

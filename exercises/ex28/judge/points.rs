@@ -12,7 +12,7 @@ fn set() -> impl Strategy<Value = Step> {
     (name(), any::<bool>()).prop_map(|(name, on)| cfg(name, on))
 }
 
-/// R5: a point is as it was configured last.
+/// R5, R11: a point is as it was configured last.
 pub fn points_are_on_or_off(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![set(), name().prop_map(enabled), name().prop_map(fires)];
     property.cases(64).forall(vec(step, 1..12), |case| {
@@ -43,7 +43,7 @@ pub fn points_are_on_or_off(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// R5: `get` gives `None` for a point that was never configured.
+/// R5, R11: `get` gives `None` for a point that was never configured.
 pub fn unknown_points_are_none(property: &mut PropertyRunner<Script>) -> Verdict {
     let ask = || prop_oneof![name().prop_map(enabled), name().prop_map(fires)];
     let script = (vec(ask(), 1..4), set(), vec(ask(), 1..6)).prop_map(|(before, set, after)| {
@@ -126,7 +126,7 @@ pub fn chances_are_chances(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// R7: a function with a fail point returns the error with the point's name if it fires, and goes on if it is off or unknown.
+/// R7, R11: a function with a fail point returns the error with the point's name if it fires, and goes on if it is off or unknown.
 pub fn a_point_returns_its_error(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => set(),
@@ -136,7 +136,7 @@ pub fn a_point_returns_its_error(property: &mut PropertyRunner<Script>) -> Verdi
     property.cases(48).forall(vec(step, 1..12), matches_reference)
 }
 
-/// R7: a fail point with an action does it once if it fires, and goes on in any case.
+/// R7, R11: a fail point with an action does it once if it fires, and goes on in any case.
 pub fn a_point_does_its_action(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => set(),

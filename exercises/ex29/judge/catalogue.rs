@@ -46,7 +46,7 @@ fn settled(steps: Vec<Step>) -> Vec<Step> {
     steps.into_iter().filter(is_settled).collect()
 }
 
-/// R6: an instance with a check is healthy from when the check passes, and as long as it does.
+/// R6, R14: an instance with a check is healthy from when the check passes, and as long as it does.
 pub fn only_passing_instances_are_healthy(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         (instance(), prop::bool::weighted(0.8)).prop_map(|(instance, checked)| enrol(instance, checked)),
@@ -64,7 +64,7 @@ pub fn only_passing_instances_are_healthy(property: &mut PropertyRunner<Script>)
     })
 }
 
-/// R6: an instance that was taken back is no longer found, and unknown ones cannot be.
+/// R6, R14: an instance that was taken back is no longer found, and unknown ones cannot be.
 pub fn instances_are_taken_back(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         instance().prop_map(|instance| enrol(instance, false)),

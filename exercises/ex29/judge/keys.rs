@@ -34,7 +34,7 @@ pub fn keys_keep_what_was_written(property: &mut PropertyRunner<Script>) -> Verd
     property.cases(64).forall(vec(step, 1..14), matches_reference)
 }
 
-/// R1: deleting removes a key and tells whether it was there.
+/// R1, R14: deleting removes a key and tells whether it was there.
 pub fn deleting_tells_what_was_there(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = || select(vec!["a", "a/b", "b"]).prop_map(str::to_owned);
     let step = prop_oneof![
@@ -147,7 +147,7 @@ fn address() -> impl Strategy<Value = String> {
     select(vec!["10.0.0.1:80", "10.0.0.2:80", "web:8080"]).prop_map(str::to_owned)
 }
 
-/// R5: a service is found under its own name, at each of its addresses once.
+/// R5, R14: a service is found under its own name, at each of its addresses once.
 pub fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Verdict {
     let add = vec(
         (service(), address()).prop_map(|(name, place)| register(name, place)),
@@ -158,7 +158,7 @@ pub fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -
     property.cases(48).forall(script, matches_reference)
 }
 
-/// R5: a service without a sign of life is forgotten after 30 seconds, or after as many as were asked for.
+/// R5, R14: a service without a sign of life is forgotten after 30 seconds, or after as many as were asked for.
 pub fn services_that_fall_silent_are_forgotten(property: &mut PropertyRunner<Script>) -> Verdict {
     let name = || "web".to_owned();
     let place = || select(vec!["10.0.0.1:80", "10.0.0.2:80"]).prop_map(str::to_owned);
@@ -176,7 +176,7 @@ pub fn services_that_fall_silent_are_forgotten(property: &mut PropertyRunner<Scr
     property.cases(96).forall(script, matches_reference)
 }
 
-/// R5: what was taken back is no longer found; what is not registered cannot be.
+/// R5, R14: what was taken back is no longer found; what is not registered cannot be.
 pub fn services_are_taken_back(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         (service(), address()).prop_map(|(name, place)| register(name, place)),

@@ -49,7 +49,7 @@ fn prefixes() -> impl Strategy<Value = String> {
     select(vec!["/services", "/prod/services"]).prop_map(str::to_owned)
 }
 
-/// R9: the addresses of all systems that are configured, whatever prefix etcd's have.
+/// R9, R14: the addresses of all systems that are configured, whatever prefix etcd's have.
 pub fn systems_are_merged(property: &mut PropertyRunner<Script>) -> Verdict {
     let etcd = option::of((prefixes(), services()));
     // No address is in two systems here.
@@ -84,7 +84,7 @@ pub fn systems_are_merged(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// R9: an address that several systems know comes once.
+/// R9, R14: an address that several systems know comes once.
 pub fn addresses_come_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts = (services(), instances(&["10.0.0.1"]), records(FOUR)).prop_map(|(etcd, consul, dns)| Parts {
         etcd: Some(("/services".to_owned(), etcd)),
@@ -96,7 +96,7 @@ pub fn addresses_come_once(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(64).forall(script, matches_reference)
 }
 
-/// R9: an address of version 6 stands in brackets before its port.
+/// R9, R14: an address of version 6 stands in brackets before its port.
 pub fn addresses_have_ports(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts = (instances(&["::1", "10.0.0.1", "node"]), records(SIX)).prop_map(|(consul, dns)| Parts {
         etcd: None,
@@ -108,7 +108,7 @@ pub fn addresses_have_ports(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(48).forall(script, matches_reference)
 }
 
-/// R9: if one system cannot be asked, the others answer, and it is told which one failed; a name that DNS does not know is no failure.
+/// R9, R14: if one system cannot be asked, the others answer, and it is told which one failed; a name that DNS does not know is no failure.
 pub fn the_others_answer_for_one_that_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts = (services(), records(FOUR), any::<bool>()).prop_map(|(etcd, dns, broken)| Parts {
         etcd: Some(("/services".to_owned(), etcd)),

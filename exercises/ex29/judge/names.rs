@@ -31,7 +31,7 @@ pub fn records(addresses: impl Strategy<Value = IpAddr> + 'static) -> impl Strat
     })
 }
 
-/// R8: endpoints come by priority, then by weight, the largest first.
+/// R8, R14: endpoints come by priority, then by weight, the largest first.
 pub fn endpoints_have_their_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let srv = (0..3_u16, 0..4_u16, 1..9999_u16).prop_map(|(priority, weight, port)| {
         let record = Record::Srv((priority, weight * 10, port, "n1.test".to_owned()));
@@ -71,7 +71,7 @@ pub fn endpoints_have_their_order(property: &mut PropertyRunner<Script>) -> Verd
     property.require_progress(verdict, &ending, text, finds)
 }
 
-/// R8: each record's target is looked up; a target without an address is left out.
+/// R8, R14: each record's target is looked up; a target without an address is left out.
 pub fn targets_are_looked_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = records(address()).prop_map(|records| vec![srv(records, "web".to_owned())]);
     property.cases(96).forall(script, |case| {
@@ -111,7 +111,7 @@ pub fn endpoints(records: &Records, service: &str) -> Vec<ex29_protocol::Place> 
     endpoints
 }
 
-/// R8: a name has all its addresses, whatever the case it is written in, with a dot at its end or without.
+/// R8, R14: a name has all its addresses, whatever the case it is written in, with a dot at its end or without.
 pub fn addresses_are_those_of_the_name(property: &mut PropertyRunner<Script>) -> Verdict {
     let service = select(vec!["web", "WEB", "n1", "n2"]).prop_map(str::to_owned);
     let script = (records(address()), service, any::<bool>()).prop_map(|(mut records, service, dotted)| {
@@ -123,7 +123,7 @@ pub fn addresses_are_those_of_the_name(property: &mut PropertyRunner<Script>) ->
     property.cases(64).forall(script, matches_reference)
 }
 
-/// R8: a name without records is `NotFound`.
+/// R8, R14: a name without records is `NotFound`.
 pub fn unknown_names_are_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = records(address()).prop_map(|records| {
         let nowhere = || "nowhere".to_owned();

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 use std::thread;
 
-use crate::course::discovery::Shim;
 use crate::course::source_edit::{Patch, instead, patch};
+use crate::model::shim::Shim;
 
 mod index;
 

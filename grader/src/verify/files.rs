@@ -22,7 +22,7 @@ const REQUIRED: &[&str] = &[
 ];
 
 /// The other files and folders that an exercise may have.
-const OPTIONAL: &[&str] = &["driver", "judge", "notes.md"];
+const OPTIONAL: &[&str] = &["driver", "judge", "notes.md", "shims.rs"];
 
 /// The samples that every exercise has.
 const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compile"];

@@ -8,27 +8,7 @@ use syn::{ImplItem, Item, ItemImpl, Type};
 
 use super::Problem;
 use crate::course::source_edit::bytes;
-
-/// One addition to a submission's API.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Shim {
-    /// Makes a field public.
-    Field {
-        /// The name of the struct.
-        owner: String,
-        /// The name of the field, or its index in a tuple struct.
-        name: String,
-    },
-    /// Adds a method.
-    Method {
-        /// The name of the struct.
-        owner: String,
-        /// The name of the method.
-        name: String,
-        /// The method's source, on one line.
-        code: String,
-    },
-}
+use crate::model::shim::Shim;
 
 /// Parses the `text` of a `shims.rs`. `file` names it in error messages.
 ///
