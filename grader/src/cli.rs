@@ -20,6 +20,7 @@ mod keep;
 mod kit;
 mod output;
 mod progress;
+mod report;
 mod sample;
 mod session;
 mod verify;
@@ -115,6 +116,10 @@ pub enum Color {
 enum Command {
     /// Grade a submission: a directory with ex00/, ex01/ ..., or one exercise
     Grade(grade::GradeArgs),
+    /// Show the details of the last grading, with hints, for an exercise or a check
+    Explain(report::ExplainArgs),
+    /// Render a stored scorecard in any format, without grading again
+    Report(report::ReportArgs),
     /// Prove the course sound: references, templates, mutants and samples get what they must
     Verify(verify::VerifyArgs),
     /// List the exercises and their concepts
@@ -227,6 +232,8 @@ pub fn main() -> ExitCode {
     }
     let done = match command {
         Command::Grade(args) => grade::run(&args, &common),
+        Command::Explain(args) => report::explain(&args, &common),
+        Command::Report(args) => report::run(&args, &common),
         Command::Verify(args) => verify::run(&args, &common),
         Command::List => catalogue::list(&common),
         Command::Show { exercise } => catalogue::show(&exercise, &common),

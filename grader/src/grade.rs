@@ -112,6 +112,7 @@ impl Grader<'_> {
             seed: self.examiner.seed,
             sandbox: isolation::report(self.examiner.sandbox, self.sandbox_mode),
             submitted_at: self.submitted_at,
+            notes: submission.notes.clone(),
             ignored: submission.ignored.clone(),
             started_at,
             wall_ms: started.elapsed().as_secs_f64() * 1e3,

@@ -1,73 +1,90 @@
-//! How a scorecard is shown.
+//! Renders a scorecard in each output format.
 //!
-//! Reports add no fact that is not in the card and decide nothing. A card for students is
-//! made by [`Scorecard::for_audience`], so what a student may not know is gone before a format is chosen.
+//! Reports show only facts that are in the scorecard. [`Scorecard::for_audience`] removes
+//! instructor-only data beforehand, so no format can leak it.
 
+use crate::model::points::Points;
 use crate::model::scorecard::Scorecard;
 
 mod escape;
+mod explain;
+mod failures;
 mod github;
 mod gradescope;
 mod html;
-mod ink;
 mod json;
 mod junit;
 mod markdown;
-mod sketch;
+mod page;
+mod reproducer;
 mod terminal;
 mod view;
 
 #[cfg(test)]
 mod tests;
 
-/// How a report looks.
+pub use explain::{ExplainError, explain};
+
+/// The output format of a report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {
-    /// For a person at a terminal.
+    /// A summary with the first thing to fix in each exercise.
     Terminal,
-    /// The card itself.
+    /// The complete scorecard.
     Json,
-    /// For a pull request or a job summary.
+    /// Markdown for a pull request or a job summary.
     Markdown,
-    /// A page for a browser.
+    /// A self-contained web page.
     Html,
-    /// For programs that show test results.
+    /// JUnit XML for GitLab and other CI systems.
     Junit,
-    /// Annotations of GitHub Actions.
+    /// GitHub Actions annotations.
     Github,
-    /// `results.json` of a Gradescope autograder.
+    /// The `results.json` of a Gradescope autograder.
     Gradescope,
 }
 
-/// Whether a terminal report uses colours.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Colors {
-    /// Plain text.
-    Off,
-    /// ANSI colours.
-    On,
+/// Settings that depend on where a report is shown.
+#[derive(Debug, Clone)]
+pub struct Options {
+    /// Whether terminal reports use ANSI colours.
+    pub colors: bool,
+    /// The column at which terminal reports wrap.
+    pub width: usize,
+    /// The path of the submission relative to the repository root, for file links in CI.
+    pub directory: String,
+    /// The Gradescope score that corresponds to a mark of 100.
+    pub max_score: Points,
+    /// The scorecard file to name in suggested `explain` commands; `None` for the last grading.
+    pub card_file: Option<String>,
 }
 
-impl From<bool> for Colors {
-    fn from(on: bool) -> Self {
-        if on { Self::On } else { Self::Off }
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            colors: false,
+            width: 100,
+            directory: String::new(),
+            max_score: Points::FULL,
+            card_file: None,
+        }
     }
 }
 
-/// The report of a card, for the reader that the card is for.
-pub fn render(card: &Scorecard, format: Format, colors: impl Into<Colors>) -> String {
+/// Renders `card`. The result is safe to print to a terminal or a CI log.
+pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
     match format {
-        Format::Terminal => escape::disarmed(&terminal::render(card, colors.into())),
+        Format::Terminal => terminal::render(card, options),
         Format::Json => json::render(card),
-        Format::Markdown => escape::disarmed(&markdown::render(card)),
-        Format::Html => escape::disarmed(&html::render(card)),
-        Format::Junit => escape::disarmed(&junit::render(card)),
-        Format::Github => github::render(card, ""),
-        Format::Gradescope => gradescope::render(card),
+        Format::Markdown => escape::disarm(&markdown::render(card)),
+        Format::Html => escape::disarm(&html::render(card)),
+        Format::Junit => escape::disarm(&junit::render(card, &options.directory)),
+        Format::Github => github::render(card, &options.directory),
+        Format::Gradescope => gradescope::render(card, options.max_score),
     }
 }
 
-/// Annotations for a submission that lies in a folder of the repository where they are shown.
-pub fn annotations(card: &Scorecard, directory: &str) -> String {
-    github::render(card, directory)
+/// Makes a message that may quote a submission safe to print to a terminal or a CI log.
+pub fn sanitize(message: &str) -> String {
+    escape::disarm(&escape::lines(message).collect::<Vec<_>>().join("\n"))
 }

@@ -56,6 +56,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
             .filter(|exercise| exercise.late.is_some())
             .map(|exercise| exercise.id.clone())
             .collect(),
+        notes: session.notes.clone(),
         ignored: session
             .ignored
             .iter()

@@ -216,6 +216,7 @@ pub(crate) fn mark(package: &Package, rules: &CourseRules, evidence: &RunResults
         seed: 0,
         sandbox: SandboxReport::default(),
         submitted_at: None,
+        notes: Vec::new(),
         ignored: Vec::new(),
         started_at: Timestamp::UNIX_EPOCH,
         wall_ms: 0.0,

@@ -16,4 +16,5 @@ mod schema; // a reader of JSON Schemas, for the tests of cards
 mod signals; // graders that are interrupted or killed
 mod support; // the program, its cache, the repository
 mod tidy; // the rules of the repository that no lint knows
+mod uploads; // wrapper folders, archives, empty uploads and stored scorecards
 mod verify; // proving a course again after a change

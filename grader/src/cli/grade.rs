@@ -1,40 +1,32 @@
 //! `moulinette grade`: one submission to a scorecard.
 
-use std::env;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use clap::{Args, ValueEnum};
+use clap::Args;
 use jiff::Timestamp;
 
+use super::report::{self, OutputArgs};
 use super::{CliError, Common, Exit, SandboxArg, output, progress, session};
 use crate::examine::Examiner;
 use crate::grade::Grader;
 use crate::model::ids::ExerciseId;
-use crate::model::scorecard::{Audience, State};
-use crate::report::{self, Format};
+use crate::model::scorecard::State;
 use crate::run::result_cache::ResultCache;
-use crate::submission::load::{self, IntakeLimits};
+use crate::submission::load::{self, IntakeLimits, LoadError};
 
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]
 pub struct GradeArgs {
-    /// The submission: a directory with ex00/, ex01/ ..., or the folder of one exercise
+    /// The submission: a folder, .zip or .tar.gz with ex00/, ex01/ ..., or with one exercise
     dir: PathBuf,
     /// Grade these exercises only [default: all of the course]
     #[arg(long = "exercise", short, value_name = "exNN")]
     exercises: Vec<ExerciseId>,
-    /// How to show the scorecard on standard output
-    #[arg(long, short, value_name = "FORMAT", default_value = "terminal")]
-    format: Format,
-    /// Write the scorecard as JSON to a file, besides what is shown
-    #[arg(long, short, value_name = "FILE")]
-    output: Option<PathBuf>,
+    #[command(flatten)]
+    output: OutputArgs,
     /// Exit with status 1 if the mark is below this percentage
     #[arg(long, value_name = "PCT", value_parser = percentage)]
     fail_under: Option<f64>,
-    /// For whom: a student does not see what hidden checks are worth
-    #[arg(long, value_name = "WHO", default_value = "student")]
-    audience: AudienceArg,
     /// The seed of generated scripts: the same seed gives the same scorecard
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
@@ -53,13 +45,6 @@ pub struct GradeArgs {
     /// When the submission was handed in, RFC 3339, for the late policy
     #[arg(long, value_name = "TIME", value_parser = moment)]
     submitted_at: Option<Timestamp>,
-}
-
-/// For whom a report is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum AudienceArg {
-    Student,
-    Instructor,
 }
 
 fn percentage(text: &str) -> Result<f64, String> {
@@ -89,26 +74,22 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         &args.exercises,
         &IntakeLimits::default(),
     );
-    let mut submission = submission.map_err(|error| CliError::Usage(error.to_string()))?;
-    // A folder of an exercise that was not asked for is not a stray one.
-    let strange = submission.ignored.len();
-    submission.ignored.retain(|name| {
-        ExerciseId::from_folder(name).is_none_or(|id| !course.entries("exercises").contains(&id.to_string()))
-    });
-    // Where others are, one that is missing was not handed in; where none is, the directory is a wrong one.
-    if submission.exercises.is_empty() && submission.ignored.len() == strange {
-        let known: Vec<_> = catalog.packages.keys().map(ToString::to_string).collect();
-        let place = args.dir.display();
+    let submission = submission.map_err(|error| match error {
+        LoadError::Unreadable { .. } => CliError::Usage(error.to_string()),
+        LoadError::Extract(_) => CliError::Failed(error.to_string()),
+    })?;
+    // At a terminal this is probably a wrong path. A platform needs a report with 0 and the reason.
+    if submission.is_empty && args.output.is_terminal_only() {
         return Err(CliError::Usage(format!(
-            "`{place}` holds no exercise: expected folders like {}, or the folder of one with `--exercise`",
-            known.join(", ")
+            "cannot grade `{}`: {}\nTo grade a single crate, name its exercise with `--exercise`.",
+            args.dir.display(),
+            submission.notes.join("\n")
         )));
     }
-    // The folder of one exercise is no submission of a whole course.
-    if submission.folders.values().any(String::is_empty) {
+    if submission.is_single_exercise {
         catalog.packages.retain(|id, _| submission.exercises.contains_key(id));
     }
-    let destination = args.output.as_deref().map(output::Destination::open).transpose()?;
+    let reports = args.output.open(Some(&args.dir))?;
     let machine = session::Machine::new(common, args.sandbox.into())?;
     let kit = machine.kit(&course);
     let observer = progress::observer(common);
@@ -150,21 +131,9 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         .iter()
         .filter(|exercise| exercise.state == State::Unfinished);
     let unfinished: Vec<ExerciseId> = left.map(|exercise| exercise.id.clone()).collect();
-    let audience = match args.audience {
-        AudienceArg::Student => Audience::Student,
-        AudienceArg::Instructor => Audience::Instructor,
-    };
-    let card = card.for_audience(audience);
-    let report = match args.format {
-        Format::Github => report::annotations(&card, &in_repository(&args.dir)),
-        format => report::render(&card, format, output::colours(common)),
-    };
-    // Each is written even if the other cannot be: a grading takes minutes.
-    let printed = output::print(&report);
-    if let Some(destination) = destination {
-        destination.save(&report::render(&card, Format::Json, false))?;
-    }
-    printed?;
+    let card = args.output.redact(card);
+    report::save_last(&card, common);
+    reports.write(&card, common)?;
     let Some(mark) = mark else {
         let left: Vec<String> = unfinished.iter().map(ToString::to_string).collect();
         return Err(CliError::Failed(format!(
@@ -177,22 +146,6 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     } else {
         Exit::Done
     })
-}
-
-/// Where a directory lies in the repository, whose root a workflow names, and is the working directory otherwise: empty for the root
-/// itself, and for what lies elsewhere.
-fn in_repository(directory: &Path) -> String {
-    let inside = || {
-        let named = env::var_os("GITHUB_WORKSPACE").filter(|root| !root.is_empty());
-        let root = named
-            .map_or_else(env::current_dir, |root| Ok(root.into()))
-            .ok()?
-            .canonicalize()
-            .ok()?;
-        let directory = directory.canonicalize().ok()?;
-        Some(directory.strip_prefix(root).ok()?.to_str()?.to_owned())
-    };
-    inside().unwrap_or_default()
 }
 
 fn mode(arg: SandboxArg) -> &'static str {

@@ -1,4 +1,4 @@
-//! Standard output and error: the only place of the program that prints.
+//! Writes to standard output, standard error and report files.
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal, Write};
@@ -8,8 +8,9 @@ use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
 use super::{CliError, Color, Common};
+use crate::report::sanitize;
 
-/// Writes a report to standard output. A reader that went away (`| head`) is no fault.
+/// Prints `text` to standard output. A closed pipe, as with `| head`, is not an error.
 pub(super) fn print(text: &str) -> Result<(), CliError> {
     let mut out = io::stdout().lock();
     let newline = if text.ends_with('\n') { "" } else { "\n" };
@@ -21,23 +22,23 @@ pub(super) fn print(text: &str) -> Result<(), CliError> {
     }
 }
 
-/// Says why the program ends. There is nobody to tell when standard error is closed.
+/// Prints an error message to standard error, ignoring write failures.
 pub(super) fn complain(message: &str) {
     let mut err = io::stderr().lock();
-    // Diagnostics of the course's files come with the word.
-    let word = if message.starts_with("error") { "" } else { "error: " };
-    let _ = writeln!(err, "{word}{}", message.trim_end());
+    // Course diagnostics already start with "error".
+    let prefix = if message.starts_with("error") { "" } else { "error: " };
+    let _ = writeln!(err, "{prefix}{}", sanitize(message.trim_end()));
 }
 
-/// Says something that does not end the program.
+/// Prints a warning to standard error, unless `--quiet` is set.
 pub(super) fn warn(message: &str, common: &Common) {
     if !common.quiet {
         let mut err = io::stderr().lock();
-        let _ = writeln!(err, "warning: {}", message.trim_end());
+        let _ = writeln!(err, "warning: {}", sanitize(message.trim_end()));
     }
 }
 
-/// Whether a report on standard output may use colours.
+/// Returns whether to use colours on standard output.
 pub(super) fn colours(common: &Common) -> bool {
     match common.color {
         Color::Always => true,
@@ -46,66 +47,79 @@ pub(super) fn colours(common: &Common) -> bool {
     }
 }
 
-/// A file that the caller named, known to be writable before any work is done for it.
+/// Returns the width of the terminal on standard output, or else the value of `COLUMNS`.
+pub(super) fn width() -> Option<usize> {
+    match terminal_size::terminal_size_of(io::stdout()) {
+        Some((width, _)) => Some(width.0.into()),
+        None => std::env::var("COLUMNS").ok()?.parse().ok(),
+    }
+}
+
+/// An output file that was checked to be writable.
 #[derive(Debug)]
 pub(super) struct Destination {
     path: PathBuf,
-    place: Place,
+    sink: Sink,
 }
 
 #[derive(Debug)]
-enum Place {
-    /// A file: written beside its place and moved there when it is whole.
+enum Sink {
+    /// A regular file, replaced atomically. The path is canonical.
     File(PathBuf),
-    /// Something other than a file: a pipe, a terminal.
+    /// A pipe, terminal or other special file.
     Stream(File),
 }
 
 impl Destination {
-    /// Says at once when nothing can be written there, and changes nothing yet.
-    pub(super) fn open(path: &Path) -> Result<Self, CliError> {
+    /// Checks that `path` is writable without changing it. `option` is named in the error.
+    pub(super) fn open(path: &Path, option: &str) -> Result<Self, CliError> {
         let refused = |error: io::Error| {
             let (path, reason) = (path.display(), error.kind().to_string());
             let reason = match error.kind() {
                 io::ErrorKind::NotFound => "its folder does not exist",
                 _ => &reason,
             };
-            CliError::Usage(format!("cannot write `{path}`: {reason}; give another `--output`"))
+            CliError::Usage(format!("cannot write `{path}`: {reason}; give another `{option}`"))
         };
-        let place = match fs::metadata(path) {
+        let sink = match fs::metadata(path) {
             Ok(known) if known.is_dir() => return Err(refused(io::ErrorKind::IsADirectory.into())),
-            Ok(known) if !known.is_file() => Place::Stream(File::options().write(true).open(path).map_err(refused)?),
+            Ok(known) if !known.is_file() => Sink::Stream(File::options().write(true).open(path).map_err(refused)?),
             Ok(_) => {
                 File::options().append(true).open(path).map_err(refused)?;
-                Place::File(path.canonicalize().map_err(refused)?)
+                Sink::File(path.canonicalize().map_err(refused)?)
             }
-            Err(_) => Place::File(path.to_owned()),
+            Err(_) => Sink::File(resolve(path).map_err(refused)?),
         };
-        if let Place::File(target) = &place {
-            drop(beside(target).map_err(refused)?);
+        if let Sink::File(target) = &sink {
+            drop(temporary_beside(target).map_err(refused)?);
         }
         Ok(Self {
             path: path.to_owned(),
-            place,
+            sink,
         })
     }
 
-    /// Writes all of it, or leaves what was there.
+    /// Returns whether saving would replace the file at `path`.
+    pub(super) fn replaces(&self, path: &Path) -> bool {
+        matches!(&self.sink, Sink::File(target) if resolve(path).is_ok_and(|path| path == *target))
+    }
+
+    /// Writes `text`. A regular file keeps its old contents if writing fails.
     pub(super) fn save(self, text: &str) -> Result<(), CliError> {
         let path = self.path;
         let failed = |error: io::Error| {
             let path = path.display();
             CliError::Failed(format!(
-                "cannot write `{path}`: {error}; the report above is complete, the file is not"
+                "cannot write `{path}`: {error}; `moulinette report` can write it again without grading"
             ))
         };
-        match self.place {
-            Place::Stream(mut file) => file.write_all(text.as_bytes()).map_err(failed),
-            Place::File(target) => {
-                let mut file = beside(&target).map_err(failed)?;
+        match self.sink {
+            Sink::Stream(mut file) => file.write_all(text.as_bytes()).map_err(failed),
+            Sink::File(target) => {
+                let mut file = temporary_beside(&target).map_err(failed)?;
                 file.write_all(text.as_bytes()).map_err(failed)?;
                 match file.persist(&target) {
-                    // Something is mounted there, as in a container: it can be written, not replaced.
+                    // A file that is bind-mounted into a container can be written but not replaced.
                     Err(error) if error.error.kind() == io::ErrorKind::ResourceBusy => {
                         fs::write(&target, text).map_err(failed)
                     }
@@ -116,8 +130,17 @@ impl Destination {
     }
 }
 
-/// A new file in the folder of a path, with the permissions that a new file has.
-fn beside(path: &Path) -> io::Result<NamedTempFile> {
+/// Returns the canonical path of a file that need not exist yet.
+fn resolve(path: &Path) -> io::Result<PathBuf> {
+    path.canonicalize().or_else(|error| {
+        let path = std::path::absolute(path)?;
+        let (folder, name) = path.parent().zip(path.file_name()).ok_or(error)?;
+        Ok(folder.canonicalize()?.join(name))
+    })
+}
+
+/// Creates a temporary file next to `path`, with the default permissions of a new file.
+fn temporary_beside(path: &Path) -> io::Result<NamedTempFile> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     let readable = fs::Permissions::from_mode(0o666);
     tempfile::Builder::new()

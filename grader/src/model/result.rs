@@ -46,6 +46,8 @@ pub struct Session {
     pub submitted_at: Option<Timestamp>,
     /// Folders of the submission that belong to no exercise.
     pub ignored: Vec<String>,
+    /// Messages about the upload: folders that were chosen, archives that could not be extracted.
+    pub notes: Vec<String>,
     /// When grading started.
     pub started_at: Timestamp,
     /// How long grading took, milliseconds.

@@ -94,6 +94,7 @@ pub struct Counterexample {
     /// The steps, in order; the last one is where it shows.
     pub lines: Vec<StoryLine>,
     /// What the check says of it.
+    #[serde(rename = "objection")]
     pub violation: String,
     /// How many scripts the check had run when it found the first failing one.
     pub found_after: u32,

@@ -49,6 +49,9 @@ pub struct Scorecard {
     pub late: Vec<ExerciseId>,
     /// Folders of the submission that belong to no exercise and were ignored.
     pub ignored: Vec<String>,
+    /// Messages about the upload: folders that were chosen, archives that could not be extracted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// The exercises, by id.
     pub exercises: Vec<ExerciseScore>,
     /// The concepts of the course that the exercises check, by code, `5.4.4.k`.

@@ -1,14 +1,14 @@
-//! Text of a submission made harmless for the place where it is shown.
+//! Escapes untrusted text for each output format.
 
 use std::fmt::Write;
 
-/// One line of text for a terminal or a page: control characters, line ends, escape sequences and characters that change the direction of
-/// what follows are spelled out.
+/// Returns `text` as one line, with control, invisible and bidirectional characters written as Rust
+/// escapes.
 pub fn line(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for c in text.chars() {
         if is_harmful(c) {
-            spell(&mut shown, c)
+            push_escaped(&mut shown, c)
         } else {
             shown.push(c)
         }
@@ -16,21 +16,21 @@ pub fn line(text: &str) -> String {
     shown
 }
 
-/// The lines of a text, each harmless, tabs as four blanks.
+/// Returns the escaped lines of `text`, with tabs expanded to four spaces.
 pub fn lines(text: &str) -> impl Iterator<Item = String> {
     text.lines().map(|text| line(&text.replace('\t', "    ")))
 }
 
-fn spell(shown: &mut String, c: char) {
+fn push_escaped(shown: &mut String, c: char) {
     match c {
         '\n' => shown.push_str("\\n"),
         '\r' => shown.push_str("\\r"),
         '\t' => shown.push_str("\\t"),
-        _ => write!(shown, "\\u{{{:x}}}", u32::from(c)).expect("a string takes all"),
+        _ => write!(shown, "\\u{{{:x}}}", u32::from(c)).expect("writing to a string cannot fail"),
     }
 }
 
-/// Whether a character could change how what is around it is shown.
+/// Returns whether `c` can change how the surrounding text is displayed.
 pub fn is_harmful(c: char) -> bool {
     let invisible = matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}');
     c.is_control()
@@ -38,30 +38,31 @@ pub fn is_harmful(c: char) -> bool {
         || matches!(c, '\u{61c}' | '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
 }
 
-/// A report without lines that the log of a workflow would take for commands: `::name ...` and `##[name]`, wherever such a line starts.
-pub fn disarmed(report: &str) -> String {
+/// Breaks up text that GitHub Actions would run as a workflow command: `::name` at the start of a
+/// line, and `##[name]` anywhere.
+pub fn disarm(report: &str) -> String {
     let mut shown = String::with_capacity(report.len());
     for line in report.split_inclusive('\n') {
         let text = line.trim_start();
-        if text.starts_with("::") || text.starts_with("##[") {
+        if text.starts_with("::") {
             let indent = &line[..line.len() - text.len()];
             shown.extend([indent, &text[..1], " ", &text[1..]]);
         } else {
             shown.push_str(line);
         }
     }
-    shown
+    shown.replace("##[", "# #[")
 }
 
-/// At most so many characters of a line.
-pub fn short(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
+/// Truncates `text` to `limit` characters, followed by an ellipsis if any were dropped.
+pub fn truncate(text: &str, limit: usize) -> String {
+    match text.char_indices().nth(limit) {
         Some((end, _)) => format!("{}...", &text[..end]),
         None => text.to_owned(),
     }
 }
 
-/// Markdown that shows the text as it is, but for pairs of backticks, which make code of what is between them.
+/// Escapes Markdown syntax, except for code spans in paired backticks.
 pub fn markdown_prose(text: &str) -> String {
     let text = line(text);
     let parts: Vec<&str> = text.split('`').collect();
@@ -79,7 +80,7 @@ pub fn markdown_prose(text: &str) -> String {
     parts.iter().enumerate().map(part).collect()
 }
 
-/// Markdown that shows the text as it is.
+/// Escapes all Markdown syntax.
 pub fn markdown(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for c in line(text).chars() {
@@ -95,7 +96,7 @@ pub fn markdown(text: &str) -> String {
     shown
 }
 
-/// A block of Markdown code that its content cannot end.
+/// Returns a Markdown code block whose fence is longer than any run of backticks in `content`.
 pub fn fenced(language: &str, content: &[String]) -> String {
     let longest = content.iter().map(|line| longest_run(line)).max().unwrap_or_default();
     let fence = "`".repeat(3.max(longest + 1));
@@ -113,12 +114,12 @@ fn longest_run(line: &str) -> usize {
     line.split(|c| c != '`').map(str::len).max().unwrap_or_default()
 }
 
-/// The message of a workflow command.
+/// Escapes the message of a workflow command.
 pub fn command(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// A property of a workflow command.
+/// Escapes a property value of a workflow command.
 pub fn property(text: &str) -> String {
     command(text).replace(':', "%3A").replace(',', "%2C")
 }
@@ -128,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_that_moves_a_cursor_or_turns_text_around_is_shown() {
+    fn control_and_bidirectional_characters_are_escaped() {
         let shown = line("a\u{1b}[31mred\u{7}\r\nb\u{202e}c\u{2066}\u{200b}\u{feff}\u{9b}1m");
         assert_eq!(
             shown,
@@ -137,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn words_of_every_language_stay_as_they_are() {
+    fn printable_unicode_is_unchanged() {
         let text = "Événements « estampillés » : 日本 ∀x 🦀";
         assert_eq!(line(text), text);
     }
@@ -148,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn markdown_takes_no_orders() {
+    fn markdown_syntax_is_escaped() {
         assert_eq!(
             markdown("<b>*x* [a](b) @me `c`|"),
             "&lt;b&gt;\\*x\\* \\[a\\]\\(b\\) &#64;me \\`c\\`\\|"
@@ -165,7 +166,7 @@ mod tests {
     #[test]
     fn no_line_of_a_report_is_a_workflow_command() {
         let report = "a ::b\n  ::error title=x::y\n\t##[group]z\n";
-        assert_eq!(disarmed(report), "a ::b\n  : :error title=x::y\n\t# #[group]z\n");
+        assert_eq!(disarm(report), "a ::b\n  : :error title=x::y\n\t# #[group]z\n");
     }
 
     #[test]

@@ -1,123 +1,167 @@
-//! Workflow commands of GitHub Actions: one annotation for each compile error, each finding and each reason why checks do not hold.
+//! GitHub Actions annotations.
+//!
+//! The runner keeps ten annotations per level and step. Exercises therefore take turns, and the
+//! last annotation of a full level summarises those that did not fit.
+
+use std::collections::BTreeMap;
 
 use crate::model::scorecard::{ExerciseScore, Scorecard, State};
-use crate::model::verdict::{FindingKind, Verdict};
+use crate::model::verdict::FindingKind;
 
-use super::{escape, view};
+use super::{escape, failures, view};
 
-/// The commands, a line each; the last one is the mark. `directory` is where the submission lies in the repository, empty for its root:
-/// annotations name files from there.
-pub fn render(card: &Scorecard, directory: &str) -> String {
-    let mut commands = Vec::new();
-    if let Some(warning) = &card.sandbox.warning {
-        commands.push(command("warning", "", (0, 0), "sandbox", warning));
-    }
-    for exercise in &card.exercises {
-        annotate(&mut commands, exercise, directory);
-    }
-    if let Some(missing) = view::missing(card) {
-        commands.push(command("error", "", (0, 0), "missing exercises", &missing));
-    }
-    if let Some(ignored) = view::ignored(card) {
-        commands.push(command("warning", "", (0, 0), "unknown folders", &ignored));
-    }
-    let outcome = if card.passed { "passed" } else { "not passed" };
-    let provisional = if card.provisional { ", provisional" } else { "" };
-    match (&card.mark, &card.letter) {
-        (Some(mark), Some(letter)) => {
-            let text = format!("mark {mark} of 100, letter {letter}, {outcome}{provisional}");
-            commands.push(command("notice", "", (0, 0), "moulinette", &text));
-        }
-        _ => commands.push(command("error", "", (0, 0), "moulinette", view::INCOMPLETE)),
-    }
-    commands.join("\n") + "\n"
+/// Annotations that the runner keeps per level.
+const MAX_PER_LEVEL: usize = 10;
+/// The runner cuts messages off at 4,096 characters.
+const MAX_MESSAGE_CHARS: usize = 4_000;
+
+#[derive(Default)]
+struct Annotation {
+    level: &'static str,
+    /// The exercise ID, or `moulinette` for the whole submission.
+    subject: String,
+    title: String,
+    /// Relative to the repository root; may be empty.
+    file: String,
+    /// Line and column, starting at 1; 0 if unknown.
+    position: (u32, u32),
+    message: Vec<String>,
 }
 
-fn annotate(commands: &mut Vec<String>, exercise: &ExerciseScore, directory: &str) {
-    let title = |about: &str| format!("{} {about}", exercise.id);
-    let inside = |file: &str| {
-        if file.is_empty() {
-            return String::new();
-        }
-        let parts = [directory, exercise.folder.as_str(), file];
-        parts
-            .into_iter()
-            .filter(|part| !part.is_empty())
-            .collect::<Vec<_>>()
-            .join("/")
-    };
-    if matches!(exercise.state, State::Unfinished | State::Missing) {
-        return;
+/// Renders one workflow command per line. `directory` is the submission's path in the repository.
+pub fn render(card: &Scorecard, directory: &str) -> String {
+    let mut result = vec![view::headline(card)];
+    result.extend(view::ungraded(card));
+    result.extend(
+        view::submitted(card)
+            .filter(|exercise| exercise.state != State::Unfinished)
+            .map(view::exercise_headline),
+    );
+    let mut groups = vec![
+        vec![general(
+            if card.incomplete { "error" } else { "notice" },
+            "result",
+            result,
+        )],
+        vec![general(
+            "error",
+            "missing exercises",
+            view::missing(card).into_iter().collect(),
+        )],
+        vec![general("warning", "notes", view::notices(card))],
+    ];
+    groups.extend(view::submitted(card).map(|exercise| annotate(card, exercise, directory)));
+
+    let mut output = String::new();
+    for level in ["error", "warning", "notice"] {
+        let is_shown = |annotation: &&Annotation| annotation.level == level && !annotation.message.is_empty();
+        let mut queue: Vec<_> = groups
+            .iter()
+            .flat_map(|group| group.iter().filter(is_shown).enumerate())
+            .collect();
+        queue.sort_by_key(|(turn, _)| *turn);
+        let omitted = (queue.len() > MAX_PER_LEVEL).then(|| queue.split_off(MAX_PER_LEVEL - 1));
+        output.extend(queue.iter().map(|(_, annotation)| annotation.command()));
+        output.extend(omitted.map(|omitted| summarize(level, &omitted).command()));
     }
+    output
+}
+
+fn general(level: &'static str, title: &str, message: Vec<String>) -> Annotation {
+    Annotation {
+        level,
+        subject: "moulinette".to_owned(),
+        title: title.to_owned(),
+        message,
+        ..Annotation::default()
+    }
+}
+
+fn summarize(level: &'static str, omitted: &[(usize, &Annotation)]) -> Annotation {
+    let mut by_subject: BTreeMap<&str, (usize, &str)> = BTreeMap::new();
+    for (_, annotation) in omitted {
+        by_subject
+            .entry(&annotation.subject)
+            .or_insert((0, &annotation.message[0]))
+            .0 += 1;
+    }
+    let mut message = vec![format!(
+        "{} more {level}s; `moulinette explain` shows them all.",
+        omitted.len()
+    )];
+    for (subject, (count, first)) in by_subject {
+        message.push(format!("{subject} ({count}): {}", escape::truncate(first, 90)));
+    }
+    general(level, "summary", message)
+}
+
+/// Returns the annotations of an exercise, most important first.
+fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<Annotation> {
+    let mut annotations = Vec::new();
+    let mut add = |level, title: &str, file: &str, position, message| {
+        annotations.push(Annotation {
+            level,
+            subject: exercise.id.to_string(),
+            title: title.to_owned(),
+            file: view::repository_path(directory, exercise, file),
+            position,
+            message,
+        });
+    };
     if let Some(late) = &exercise.late {
-        commands.push(command("warning", "", (0, 0), &title("late"), &view::lateness(late)));
+        add("warning", "late", "", (0, 0), vec![view::lateness(late)]);
     }
     for error in &exercise.errors {
-        commands.push(command(
+        add(
             "error",
-            &inside(&error.file),
+            &error.code,
+            &error.file,
             (error.line, 0),
-            &title(&error.code),
-            &error.message,
-        ));
+            view::compile_error(error),
+        );
     }
-    for finding in &exercise.findings {
-        let level = match finding.kind {
-            FindingKind::Intake | FindingKind::Policy => "error",
-            FindingKind::Warning | FindingKind::MissingDocs => "warning",
+    for failure in failures::by_priority(exercise) {
+        let level = if failure.is_inconclusive() { "warning" } else { "error" };
+        let title = failure.requirement(exercise).map_or("", |requirement| &requirement.id);
+        let (file, line) = failure.location().unwrap_or_default();
+        add(level, title, file, (line, 0), view::failure(card, exercise, &failure));
+    }
+    for finding in view::findings(exercise) {
+        let level = match (finding.kind, view::costs_points(exercise, finding)) {
+            (_, false) => "notice",
+            (FindingKind::Warning | FindingKind::MissingDocs, true) => "warning",
+            (_, true) => "error",
         };
-        commands.push(command(
+        add(
             level,
-            &inside(&finding.file),
+            &finding.rule,
+            &finding.file,
             (finding.line, finding.column),
-            &title(&finding.rule),
-            &finding.message,
-        ));
+            vec![finding.message.clone()],
+        );
     }
-    if exercise.state != State::Examined {
-        return;
-    }
-    for section in view::sections(exercise) {
-        for trouble in &section.troubles {
-            let first = trouble.first();
-            let level = if first.verdict == Verdict::Inconclusive {
-                "warning"
-            } else {
-                "error"
-            };
-            let id = section.requirement.map_or("", |requirement| &requirement.id);
-            let mut text = vec![format!("{} {}", first.id, trouble.outcome())];
-            text.extend(section.requirement.map(|requirement| escape::line(&requirement.text)));
-            text.push(escape::line(trouble.reason()));
-            text.extend(first.story.iter().flat_map(view::steps));
-            text.retain(|line| !line.is_empty());
-            commands.push(annotation(level, &title(id), &text));
-        }
-    }
+    annotations
 }
 
-/// An annotation of one line of text.
-fn command(level: &str, file: &str, (line, column): (u32, u32), title: &str, text: &str) -> String {
-    let mut properties = Vec::new();
-    if !file.is_empty() {
-        properties.push(format!("file={}", escape::property(&escape::line(file))));
-        if line > 0 {
-            properties.push(format!("line={line}"));
-            if column > 0 {
-                properties.push(format!("col={column}"));
-            }
+impl Annotation {
+    /// Formats the workflow command, with its newline.
+    fn command(&self) -> String {
+        let property = |text: &str| escape::property(&escape::disarm(&escape::line(text)));
+        let (line, column) = self.position;
+        let mut properties = String::new();
+        if !self.file.is_empty() {
+            properties += &format!("file={},line={},", property(&self.file), line.max(1));
         }
+        if column > 0 {
+            properties += &format!("col={column},");
+        }
+        let title = property(format!("{} {}", self.subject, self.title).trim());
+        let lines: Vec<String> = self.message.iter().map(|line| escape::line(line)).collect();
+        let message = escape::truncate(&escape::disarm(&lines.join("\n")), MAX_MESSAGE_CHARS);
+        format!(
+            "::{} {properties}title={title}::{}\n",
+            self.level,
+            escape::command(&message)
+        )
     }
-    properties.push(format!("title={}", escape::property(&escape::line(title.trim()))));
-    format!(
-        "::{level} {}::{}",
-        properties.join(","),
-        escape::command(&escape::line(text))
-    )
-}
-
-/// An annotation of several lines, harmless already.
-fn annotation(level: &str, title: &str, lines: &[String]) -> String {
-    let title = escape::property(&escape::line(title.trim()));
-    format!("::{level} title={title}::{}", escape::command(&lines.join("\n")))
 }

@@ -1,4 +1,4 @@
-//! For a browser: one page that loads nothing and runs nothing. Exercises are open where something does not hold.
+//! A self-contained HTML page without scripts. Exercises with failures are expanded.
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
@@ -6,12 +6,12 @@ use crate::model::points::Points;
 use crate::model::scorecard::{ExerciseScore, Scorecard};
 use crate::model::verdict::Verdict;
 
-use super::view::{self, Section, Trouble};
-use super::{escape, sketch};
+use super::failures::{self, Failure, Section};
+use super::{escape, reproducer, view};
 
 const STYLE: &str = include_str!("page.css");
 
-/// The report as a page.
+/// Renders the scorecard as an HTML document.
 pub fn render(card: &Scorecard) -> String {
     let headline = escape::line(&view::headline(card));
     let page = html! {
@@ -26,17 +26,14 @@ pub fn render(card: &Scorecard) -> String {
             }
             body {
                 h1 { (headline) }
-                @if let Some(warning) = &card.sandbox.warning {
-                    p.doubt { strong { "Warning: " } (prose(warning)) }
+                @for notice in view::notices(card) {
+                    p.warning { (prose(&notice)) }
                 }
                 (overview(card))
                 @for exercise in &card.exercises {
                     (details(card, exercise))
                 }
                 (concepts(card))
-                @if let Some(ignored) = view::ignored(card) {
-                    p.faint { (ignored) }
-                }
             }
         }
     };
@@ -46,12 +43,12 @@ pub fn render(card: &Scorecard) -> String {
 fn overview(card: &Scorecard) -> Markup {
     html! {
         table {
-            tr { th { "Exercise" } th { "Mark" } th { "Checks that hold" } }
+            tr { th { "Exercise" } th { "Mark" } th { "Checks passed" } }
             @for exercise in &card.exercises {
                 tr {
                     td { a href={ "#" (exercise.id) } { (exercise.id) " " (escape::line(&exercise.title)) } }
                     td.number {
-                        span class=(ink(card, exercise.percentage)) { (view::mark(exercise)) }
+                        span class=(mark_class(card, exercise.percentage)) { (view::mark(exercise)) }
                         @if exercise.provisional { " provisional" }
                     }
                     td { (prose(&view::state(exercise))) }
@@ -59,33 +56,24 @@ fn overview(card: &Scorecard) -> Markup {
             }
         }
         @if let Some(trust) = view::trust(card) {
-            p.faint { "Points " (trust) "." }
+            p.faint { (trust) }
         }
     }
 }
 
-fn ink(card: &Scorecard, mark: Points) -> &'static str {
+fn mark_class(card: &Scorecard, mark: Points) -> &'static str {
     if mark >= card.pass_mark { "good" } else { "bad" }
 }
 
 fn details(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
-    let sections = view::sections(exercise);
-    let is_quiet = view::is_quiet(exercise, &sections);
+    let sections = failures::sections(exercise);
     html! {
-        details id=(exercise.id) open[!is_quiet] {
+        details id=(exercise.id) open[view::has_details(exercise)] {
             summary { (exercise.id) " " (escape::line(&exercise.title)) }
-            @if is_quiet {
-                p { (prose(&view::summary(exercise))) }
-            }
+            p { (prose(&view::summary(exercise))) }
             ul {
-                @for criterion in exercise.criteria.iter().filter(|criterion| criterion.worth.earned < criterion.worth.possible) {
-                    li { (prose(&criterion.title)) ": " (criterion.worth.earned) " of " (view::points(criterion.worth.possible)) }
-                }
-                @for penalty in &exercise.penalties {
-                    li { (penalty.count) " " (view::kind(penalty.kind, penalty.count)) ": " (view::points(penalty.lost)) " lost" }
-                }
-                @if let Some(late) = &exercise.late {
-                    li { (view::lateness(late)) }
+                @for line in view::lost_points(exercise) {
+                    li { (prose(&line)) }
                 }
             }
             @for error in &exercise.errors {
@@ -108,39 +96,39 @@ fn requirement(card: &Scorecard, exercise: &ExerciseScore, section: &Section<'_>
         @if let Some(requirement) = section.requirement {
             h3 { (escape::line(&requirement.id)) " " (prose(&requirement.text)) }
         }
-        @for trouble in &section.troubles {
-            (broken(card, exercise, trouble))
+        @for failure in &section.failures {
+            (failure_details(card, exercise, failure))
         }
     }
 }
 
-fn broken(card: &Scorecard, exercise: &ExerciseScore, trouble: &Trouble<'_>) -> Markup {
-    let first = trouble.first();
-    let ink = if first.verdict == Verdict::Inconclusive {
-        "doubt"
+fn failure_details(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> Markup {
+    let first = failure.first();
+    let class = if first.verdict == Verdict::Inconclusive {
+        "warning"
     } else {
         "bad"
     };
     html! {
         div.check {
             p {
-                @for check in &trouble.checks { code { (check.id) } " " }
-                span class=(ink) { (trouble.outcome()) }
+                @for check in &failure.checks { code { (check.id) } " " }
+                span class=(class) { (failure.outcome()) }
             }
             @if !first.summary.is_empty() { p { (prose(&first.summary)) } }
-            @if !trouble.reason().is_empty() {
+            @if !failure.reason().is_empty() {
                 p {
-                    "Why: "
-                    // A panic's message may have lines of its own.
-                    @for (at, line) in trouble.reason().lines().enumerate() { @if at > 0 { br; } (prose(line)) }
+                    "Reason: "
+                    // A panic message may span several lines.
+                    @for (at, line) in failure.reason().lines().enumerate() { @if at > 0 { br; } (prose(line)) }
                 }
             }
-            @if let Some(figures) = view::figures(card, exercise, first) { p { (figures) } }
-            @if let Some(story) = &first.story {
-                pre { (view::steps(story).collect::<Vec<_>>().join("\n")) }
+            @if let Some(measurement) = view::measurement(card, exercise, first) { p { (measurement) } }
+            @if let Some(example) = &first.story {
+                pre { (view::steps(example).collect::<Vec<_>>().join("\n")) }
             }
-            @if let Some(test) = sketch::test(first) {
-                details { summary { "Try it as a test" } pre { (test.join("\n")) } }
+            @if let Some(test) = reproducer::test(first) {
+                details { summary { "Outline of a test" } pre { (test.join("\n")) } }
             }
         }
     }
@@ -150,18 +138,18 @@ fn concepts(card: &Scorecard) -> Markup {
     let weak = view::weak_concepts(card);
     html! {
         @if !weak.is_empty() {
-            h2 { "Concepts to work on" }
+            h2 { "Concepts to review" }
             table {
-                tr { th { "Concept" } th { "Checks that hold" } }
-                @for concept in &weak {
-                    tr { td { (escape::line(&concept.name)) } td.number { (concept.passed) " of " (concept.total) } }
+                tr { th { "Concept" } th { "Checks passed" } }
+                @for (name, concept) in &weak {
+                    tr { td { (escape::line(name)) } td.number { (concept.passed) " of " (concept.total) } }
                 }
             }
         }
     }
 }
 
-/// Text with code between pairs of backticks.
+/// Renders text in which paired backticks mark code.
 fn prose(text: &str) -> Markup {
     let text = escape::line(text);
     let parts: Vec<&str> = text.split('`').collect();

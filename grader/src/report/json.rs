@@ -1,26 +1,22 @@
-//! The card itself.
+//! JSON output that is safe to print to a terminal or a CI log.
 
-use std::fmt::Write;
-
-use crate::model::scorecard::Scorecard;
+use serde::Serialize;
 
 use super::escape;
 
-/// The card as JSON that ends with a line break. The same card gives the same bytes, and a terminal shows them as they are.
-pub fn render(card: &Scorecard) -> String {
-    let text = serde_json::to_string_pretty(card).expect("a card is plain data with text keys and finite numbers");
-    let mut shown = String::with_capacity(text.len() + 1);
+/// Serialises `value` with a final newline. The extra escapes do not change the parsed value.
+pub fn render(value: &impl Serialize) -> String {
+    let text = serde_json::to_string_pretty(value).expect("reports have only string keys");
+    let mut output = String::with_capacity(text.len() + 1);
     for c in text.chars() {
-        // Line ends are the printer's own; inside of strings they are escaped already, as is all that ASCII has of control characters.
+        // Newlines in strings are already escaped, so the remaining ones are formatting.
         if c == '\n' || !escape::is_harmful(c) {
-            shown.push(c);
+            output.push(c);
         } else {
-            let mut units = [0; 2];
-            for unit in c.encode_utf16(&mut units) {
-                write!(shown, "\\u{unit:04x}").expect("a string takes all");
+            for unit in c.encode_utf16(&mut [0; 2]) {
+                output += &format!("\\u{unit:04x}");
             }
         }
     }
-    shown.push('\n');
-    shown
+    output.replace("##[", "#\\u0023[") + "\n"
 }

@@ -1,4 +1,7 @@
-//! JUnit XML: a suite for each exercise, a case for each check.
+//! JUnit XML with one suite per exercise and one test case per check.
+//!
+//! GitLab shows only the names of cases and the text of `failure`, `error` and `skipped` elements.
+//! Reasons therefore go into that text, and marks and notes get cases of their own.
 
 use std::time::Duration;
 
@@ -7,66 +10,97 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use crate::model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 use crate::model::verdict::Verdict;
 
+use super::failures::Failure;
 use super::{escape, view};
 
-/// The report as XML.
-pub fn render(card: &Scorecard) -> String {
+/// Renders the XML document. `directory` is the submission's path in the repository.
+pub fn render(card: &Scorecard, directory: &str) -> String {
     let mut report = Report::new("moulinette");
     report.set_time(duration(card.timing.wall_ms));
-    report.add_test_suites(card.exercises.iter().map(|exercise| suite(card, exercise)));
-    if card.incomplete {
-        let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
-        status.set_message(view::INCOMPLETE);
-        let mut suite = TestSuite::new("moulinette");
-        suite.add_test_case(TestCase::new("incomplete", status));
-        report.add_test_suite(suite);
+    report.add_test_suites(card.exercises.iter().map(|exercise| suite(card, exercise, directory)));
+    let headline = view::headline(card);
+    let result = if card.incomplete {
+        case(
+            "incomplete",
+            TestCaseStatus::non_success(NonSuccessKind::Error),
+            &[headline],
+        )
+    } else {
+        case(&headline, TestCaseStatus::success(), &[])
+    };
+    let mut summary = TestSuite::new("moulinette");
+    for mut case in [result].into_iter().chain(notes(&view::notices(card))) {
+        case.set_classname("moulinette");
+        summary.add_test_case(case);
     }
-    report.to_string().expect("the text of a report is UTF-8")
+    report.add_test_suite(summary);
+    report.to_string().expect("the report is valid UTF-8")
 }
 
-fn suite(card: &Scorecard, exercise: &ExerciseScore) -> TestSuite {
-    let mut suite = TestSuite::new(format!("{} {}", exercise.id, escape::line(&exercise.title)));
-    suite.add_property(("percentage", exercise.percentage.to_string().as_str()));
-    if let Some(warning) = &card.sandbox.warning {
-        suite.set_system_err(format!("warning: {}", escape::line(warning)));
+fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSuite {
+    let mut suite = TestSuite::new(view::name(exercise));
+    if exercise.state != State::Unfinished {
+        suite.add_property(("percentage", exercise.percentage.to_string().as_str()));
     }
-    let timing = card.timing.exercises.get(&exercise.id);
-    suite.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
     if let Some(late) = &exercise.late {
         suite.add_property(("late", view::lateness(late).as_str()));
     }
-    suite.add_test_cases(submission(exercise));
-    suite.add_test_cases(exercise.checks.iter().map(|check| {
-        let mut case = case(exercise, check);
-        let spent = timing
-            .and_then(|timing| timing.checks.get(&check.id))
-            .map_or(0.0, |timing| timing.wall_ms);
-        case.set_time(duration(spent));
-        case
-    }));
+    suite.set_time(duration(
+        card.timing
+            .exercises
+            .get(&exercise.id)
+            .map_or(0.0, |timing| timing.wall_ms),
+    ));
+    for mut case in cases(card, exercise) {
+        case.set_classname(exercise.id.as_str());
+        if exercise.state != State::Missing {
+            case.extra.insert(
+                "file".into(),
+                escape::line(&view::repository_path(directory, exercise, "")).into(),
+            );
+        }
+        suite.add_test_case(case);
+    }
     suite
 }
 
-/// Why nothing of a submission could be run, as a case of its own: the checks only say that they were not.
-fn submission(exercise: &ExerciseScore) -> Option<TestCase> {
-    let message = match exercise.state {
-        State::Refused => "refused, nothing of it was run",
-        State::Unbuildable => "it does not compile",
-        State::Missing | State::Unfinished | State::Examined => return None,
+/// Returns one case per check, or a single case with the reason if no check could run.
+fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
+    let findings = view::findings(exercise).into_iter().map(view::finding);
+    if exercise.state == State::Examined {
+        let mut cases: Vec<_> = exercise
+            .checks
+            .iter()
+            .map(|check| check_case(card, exercise, check))
+            .collect();
+        cases.push(case(
+            &format!("Mark {} / 100", view::mark(exercise)),
+            TestCaseStatus::success(),
+            &[],
+        ));
+        cases.extend(notes(
+            &view::deductions(exercise)
+                .into_iter()
+                .chain(findings)
+                .collect::<Vec<_>>(),
+        ));
+        return cases;
+    }
+    let mut lines = vec![view::summary(exercise)];
+    lines.extend(exercise.errors.iter().flat_map(view::compile_error).chain(findings));
+    if view::submitted(card).next().is_none() {
+        lines.extend(card.notes.iter().cloned());
+    }
+    let kind = if exercise.state == State::Unfinished {
+        NonSuccessKind::Error
+    } else {
+        NonSuccessKind::Failure
     };
-    let errors = exercise.errors.iter().flat_map(view::compile_error);
-    let findings = exercise.findings.iter().map(view::finding);
-    let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
-    status.set_message(message);
-    status.set_description(errors.chain(findings).collect::<Vec<_>>().join("\n"));
-    let mut case = TestCase::new("submission", status);
-    case.set_classname(exercise.id.as_str());
-    Some(case)
+    vec![case("submission", TestCaseStatus::non_success(kind), &lines)]
 }
 
-/// A check that was not run is a failure: silence is never a pass. An undecided one is skipped.
-fn case(exercise: &ExerciseScore, check: &CheckScore) -> TestCase {
-    let mut status = match check.verdict {
+fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> TestCase {
+    let status = match check.verdict {
         Verdict::Passed => TestCaseStatus::success(),
         Verdict::Inconclusive => TestCaseStatus::skipped(),
         Verdict::Crashed => TestCaseStatus::non_success(NonSuccessKind::Error),
@@ -74,28 +108,32 @@ fn case(exercise: &ExerciseScore, check: &CheckScore) -> TestCase {
             TestCaseStatus::non_success(NonSuccessKind::Failure)
         }
     };
-    if check.verdict != Verdict::Passed {
-        let reason = check.story.as_ref().map_or(&check.detail, |story| &story.violation);
-        status.set_message(escape::line(reason));
-        status.set_type(check.verdict.as_str());
-        status.set_description(description(exercise, check));
-    }
-    let mut case = TestCase::new(check.id.to_string(), status);
-    case.set_classname(exercise.id.as_str());
+    let failure = Failure { checks: vec![check] };
+    let mut case = case(&check.id.to_string(), status, &view::failure(card, exercise, &failure));
+    case.status
+        .set_message(escape::line(failure.reason()))
+        .set_type(check.verdict.as_str());
+    let timing = card
+        .timing
+        .exercises
+        .get(&exercise.id)
+        .and_then(|timing| timing.checks.get(&check.id));
+    case.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
     case
 }
 
-/// The requirements and the story.
-fn description(exercise: &ExerciseScore, check: &CheckScore) -> String {
-    let asked = exercise
-        .requirements
-        .iter()
-        .filter(|requirement| check.requirements.contains(&requirement.id));
-    let mut lines: Vec<String> = asked
-        .map(|requirement| escape::line(&format!("{}: {}", requirement.id, requirement.text)))
-        .collect();
-    lines.extend(check.story.iter().flat_map(view::steps));
-    lines.join("\n")
+/// Returns a skipped case, whose text is shown without counting as a failure.
+fn notes(lines: &[String]) -> Option<TestCase> {
+    (!lines.is_empty()).then(|| case("notes", TestCaseStatus::skipped(), lines))
+}
+
+/// Creates a case. A successful status has no text and ignores `lines`.
+fn case(name: &str, mut status: TestCaseStatus, lines: &[String]) -> TestCase {
+    let lines: Vec<String> = lines.iter().map(|line| escape::line(line)).collect();
+    if let Some(first) = lines.first() {
+        status.set_message(first.as_str()).set_description(lines.join("\n"));
+    }
+    TestCase::new(escape::line(name), status)
 }
 
 fn duration(ms: f64) -> Duration {

@@ -1,10 +1,12 @@
-//! Every format, of one rich card.
+//! Tests of all formats on one sample scorecard.
 
+mod platforms;
 mod sample;
+mod summary;
 
 use insta::assert_snapshot;
 
-use super::{Colors, Format, render};
+use super::{Format, Options};
 use crate::model::points::Points;
 use crate::model::scorecard::{Audience, Scorecard, State, Timing};
 use sample::{HOSTILE, card};
@@ -19,73 +21,85 @@ const FORMATS: [Format; 7] = [
     Format::Gradescope,
 ];
 
+fn render(card: &Scorecard, format: Format) -> String {
+    super::render(card, format, &Options::default())
+}
+
 fn student() -> Scorecard {
     card().for_audience(Audience::Student)
 }
 
 #[test]
 fn terminal_for_a_student() {
-    assert_snapshot!(render(&student(), Format::Terminal, Colors::Off));
+    assert_snapshot!(render(&student(), Format::Terminal));
 }
 
 #[test]
 fn terminal_for_an_instructor() {
-    assert_snapshot!(render(&card(), Format::Terminal, Colors::Off));
+    assert_snapshot!(render(&card(), Format::Terminal));
 }
 
 #[test]
 fn json_for_an_instructor() {
-    assert_snapshot!(render(&card(), Format::Json, Colors::Off));
+    assert_snapshot!(render(&card(), Format::Json));
 }
 
 #[test]
-fn an_incomplete_grading_shows_no_mark_in_any_format() {
+fn an_incomplete_grading_shows_results_and_remedies_but_no_mark() {
     let mut card = student();
     (card.mark, card.letter, card.passed, card.incomplete) = (None, None, false, true);
     card.exercises[0].state = State::Unfinished;
+    card.exercises[0].checks[0].detail = "no time left; raise the deadline".to_owned();
     for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
-        let shown = render(&card, format, Colors::Off);
-        assert!(shown.contains("not everything was examined"), "{shown}");
+        let shown = render(&card, format);
+        for text in [
+            "grading is incomplete",
+            "Not graded: ex00: no time left; raise the deadline",
+            "ex01",
+            "105.00",
+        ] {
+            assert!(shown.contains(text), "{text}: {shown}");
+        }
         assert!(!shown.to_lowercase().contains("letter"), "{shown}");
     }
-    assert!(render(&card, Format::Json, Colors::Off).contains("\"mark\": null"));
+    assert!(render(&card, Format::Json).contains("\"mark\": null"));
 }
 
 #[test]
 fn markdown_for_a_student() {
-    assert_snapshot!(render(&student(), Format::Markdown, Colors::Off));
+    assert_snapshot!(render(&student(), Format::Markdown));
 }
 
 #[test]
 fn junit() {
-    assert_snapshot!(render(&student(), Format::Junit, Colors::Off));
+    assert_snapshot!(render(&student(), Format::Junit));
 }
 
 #[test]
 fn github() {
-    assert_snapshot!(render(&student(), Format::Github, Colors::Off));
+    assert_snapshot!(render(&student(), Format::Github));
 }
 
 #[test]
 fn html() {
-    assert_snapshot!(render(&student(), Format::Html, Colors::Off).replace('>', ">\n"));
+    assert_snapshot!(render(&student(), Format::Html).replace('>', ">\n"));
 }
 
 #[test]
 fn gradescope() {
-    assert_snapshot!(render(&student(), Format::Gradescope, Colors::Off));
+    assert_snapshot!(render(&student(), Format::Gradescope));
 }
 
 #[test]
 fn every_format_warns_of_a_missing_sandbox() {
     let mut card = student();
     for format in FORMATS {
-        assert!(!render(&card, format, false).contains("graded without a sandbox"));
+        assert!(!render(&card, format).contains("graded without a sandbox"));
     }
     card.sandbox.mode = "off".to_owned();
     card.sandbox.warning = Some(format!("graded without a sandbox {HOSTILE}"));
     for format in FORMATS {
-        let text = render(&card, format, false);
+        let text = render(&card, format);
         assert!(text.contains("graded without a sandbox"), "{format:?}");
         assert!(!text.contains('\u{1b}'), "{format:?}");
     }
@@ -93,8 +107,15 @@ fn every_format_warns_of_a_missing_sandbox() {
 
 #[test]
 fn colours_only_add_escape_sequences() {
-    let plain = render(&student(), Format::Terminal, false);
-    let colored = render(&student(), Format::Terminal, true);
+    let plain = render(&student(), Format::Terminal);
+    let colored = super::render(
+        &student(),
+        Format::Terminal,
+        &Options {
+            colors: true,
+            ..Options::default()
+        },
+    );
     assert!(!plain.contains('\u{1b}'));
     assert!(colored.contains("\u{1b}[31m"));
     let codes = [
@@ -111,38 +132,38 @@ fn colours_only_add_escape_sequences() {
 }
 
 #[test]
-fn nothing_harmful_of_a_submission_reaches_a_report() {
+fn submitted_text_is_escaped_in_every_format() {
     for format in FORMATS {
-        let shown = render(&student(), format, Colors::Off);
-        assert!(!shown.contains(HOSTILE), "{format:?}");
+        let shown = render(&student(), format);
+        assert!(!shown.contains(HOSTILE) && !shown.contains("##["), "{format:?}");
         for c in ['\u{1b}', '\r', '\u{202e}'] {
             assert!(!shown.contains(c), "{format:?}: {c:?}");
         }
     }
-    let github = render(&student(), Format::Github, Colors::Off);
+    let github = render(&student(), Format::Github);
     assert!(github.lines().all(|line| line.starts_with("::")));
-    let markdown = render(&student(), Format::Markdown, Colors::Off);
+    let markdown = render(&student(), Format::Markdown);
     let prose = markdown.split("```").step_by(2).collect::<String>();
     assert!(!prose.contains("<script>"));
 }
 
 #[test]
-fn a_card_survives_its_json() {
+fn a_scorecard_round_trips_through_json() {
     let card = card();
-    let text = render(&card, Format::Json, Colors::Off);
+    let text = render(&card, Format::Json);
     let read: Scorecard = serde_json::from_str(&text).expect("a card");
     assert_eq!(read, card);
-    assert_eq!(render(&read, Format::Json, Colors::Off), text);
+    assert_eq!(render(&read, Format::Json), text);
 }
 
 #[test]
 fn a_card_of_another_version_is_refused() {
-    let text = render(&card(), Format::Json, Colors::Off).replacen("scorecard/1", "scorecard/2", 1);
+    let text = render(&card(), Format::Json).replacen("scorecard/1", "scorecard/2", 1);
     assert!(serde_json::from_str::<Scorecard>(&text).is_err());
 }
 
 #[test]
-fn two_gradings_of_the_same_differ_in_the_timing_block_only() {
+fn measurements_appear_only_in_the_timing_block() {
     let mut later = card();
     later.timing = Timing::default();
     let without = |card: &Scorecard| {
@@ -161,7 +182,7 @@ fn two_gradings_of_the_same_differ_in_the_timing_block_only() {
 }
 
 #[test]
-fn a_students_reports_do_not_tell_what_is_hidden() {
+fn student_reports_omit_hidden_points() {
     let mut card = card();
     // A number that occurs nowhere else.
     let secret = Points::from_hundredths(7_777);
@@ -177,10 +198,10 @@ fn a_students_reports_do_not_tell_what_is_hidden() {
             });
         }
     }
-    assert!(render(&card, Format::Json, Colors::Off).contains("77.77"));
+    assert!(render(&card, Format::Json).contains("77.77"));
     let student = card.for_audience(Audience::Student);
     for format in FORMATS {
-        let shown = render(&student, format, Colors::Off);
+        let shown = render(&student, format);
         assert!(!shown.contains("77.77") && !shown.contains("Coût"), "{format:?}");
     }
 }

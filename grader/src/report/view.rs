@@ -1,21 +1,314 @@
-//! What reports for people have in common: what does not hold, told once, in the statement's order.
+//! Wording shared by all formats. Callers escape the text unless it is documented as escaped.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::ids::CheckKind;
 use crate::model::points::Points;
 use crate::model::run_results::{CompileError, Counterexample, Measurement, StoryLine};
 use crate::model::scorecard::{
-    CheckScore, ExerciseScore, Lateness, RequirementScore, Scorecard, State, TrustScore, Worth,
+    CheckScore, ConceptScore, ExerciseScore, Lateness, RequirementScore, Scorecard, State, TrustScore, Worth,
 };
-use crate::model::verdict::{Finding, FindingKind, Resource, Verdict};
+use crate::model::verdict::{Finding, FindingKind};
 
-use super::escape;
+use super::failures::Failure;
+use super::{Options, escape};
 
-/// What every report says instead of a mark when something was not examined.
-pub const INCOMPLETE: &str = "not everything was examined; the exercises that were not say why";
+/// Maximum number of ignored folders that are named.
+const MAX_IGNORED: usize = 10;
+/// Longer values are shown as a diff, and longer names are truncated.
+pub const MAX_INLINE_CHARS: usize = 60;
 
-/// The mark of an exercise; one that was not examined has none.
+/// Returns the exercises that were submitted, whether graded or not.
+pub fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore> {
+    card.exercises
+        .iter()
+        .filter(|exercise| exercise.state != State::Missing)
+}
+
+/// States the overall mark, or that there is none.
+pub fn headline(card: &Scorecard) -> String {
+    let (Some(mark), Some(letter)) = (card.mark, &card.letter) else {
+        return "No mark: grading is incomplete".to_owned();
+    };
+    let outcome = if card.passed { "passed" } else { "not passed" };
+    let provisional = if card.provisional { ", provisional" } else { "" };
+    format!(
+        "Mark {:.2} / 100, letter {letter}, {outcome} (pass mark {}){provisional}",
+        mark.number(),
+        card.pass_mark
+    )
+}
+
+/// Lists the exercises that were not submitted, with long runs written as ranges.
+pub fn missing(card: &Scorecard) -> Option<String> {
+    let number = |exercise: &ExerciseScore| exercise.id.as_str().trim_start_matches("ex").parse::<u32>().ok();
+    let runs = card
+        .exercises
+        .chunk_by(|a, b| a.state == b.state && number(a).map(|n| n + 1) == number(b));
+    let mut names = Vec::new();
+    for run in runs.filter(|run| run[0].state == State::Missing) {
+        match run {
+            [first, _, _, .., last] => names.push(format!("{} to {}", first.id, last.id)),
+            _ => names.extend(run.iter().map(|exercise| exercise.id.to_string())),
+        }
+    }
+    (!names.is_empty()).then(|| format!("Not submitted: {}", names.join(", ")))
+}
+
+/// Names the exercises that could not be graded, with one line per reason.
+pub fn ungraded(card: &Scorecard) -> Vec<String> {
+    let mut by_reason: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for exercise in card
+        .exercises
+        .iter()
+        .filter(|exercise| exercise.state == State::Unfinished)
+    {
+        by_reason
+            .entry(ungraded_reason(exercise))
+            .or_default()
+            .push(exercise.id.as_str());
+    }
+    by_reason
+        .iter()
+        .map(|(reason, ids)| format!("Not graded: {}: {reason}", ids.join(", ")))
+        .collect()
+}
+
+/// Every check of an ungraded exercise carries the same reason and remedy.
+fn ungraded_reason(exercise: &ExerciseScore) -> &str {
+    exercise.checks.first().map_or("", |check| &check.detail)
+}
+
+/// Returns the messages about the grading as a whole, which every format must show.
+pub fn notices(card: &Scorecard) -> Vec<String> {
+    let mut lines = ungraded(card);
+    lines.extend(card.sandbox.warning.iter().map(|warning| format!("Warning: {warning}")));
+    lines.extend(
+        card.notes
+            .iter()
+            .map(|note| format!("Note: {}", escape::truncate(note, 400))),
+    );
+    if !card.ignored.is_empty() {
+        let names = card.ignored.iter().take(MAX_IGNORED);
+        let names: Vec<String> = names.map(|name| escape::truncate(name, MAX_INLINE_CHARS)).collect();
+        let more = if card.ignored.len() > MAX_IGNORED { ", ..." } else { "" };
+        lines.push(format!("Ignored (no exercise inside): {}{more}", names.join(", ")));
+    }
+    if card.provisional {
+        lines.push("Provisional: inconclusive checks count as passed; grade again to settle them".to_owned());
+    }
+    lines
+}
+
+/// Returns the escaped ID and title of an exercise.
+pub fn name(exercise: &ExerciseScore) -> String {
+    format!("{} {}", exercise.id, escape::line(&exercise.title))
+}
+
+/// Returns the "Checks passed" cell of an exercise.
+pub fn state(exercise: &ExerciseScore) -> String {
+    match exercise.state {
+        State::Missing => "not submitted".to_owned(),
+        State::Unfinished => "not graded".to_owned(),
+        State::Refused => "refused".to_owned(),
+        State::Unbuildable => "does not compile".to_owned(),
+        State::Examined => format!("{} of {}", exercise.passed(), exercise.checks.len()),
+    }
+}
+
+/// Describes the outcome of an exercise in one phrase.
+pub fn summary(exercise: &ExerciseScore) -> String {
+    match exercise.state {
+        State::Examined => format!("{} checks passed", state(exercise)),
+        State::Unfinished => format!("not graded: {}", ungraded_reason(exercise)),
+        State::Refused => "refused, so no check was run".to_owned(),
+        State::Missing | State::Unbuildable => state(exercise),
+    }
+}
+
+/// States the name, mark and outcome of an exercise.
+pub fn exercise_headline(exercise: &ExerciseScore) -> String {
+    match exercise.state {
+        State::Unfinished => format!("{}: {}", name(exercise), summary(exercise)),
+        _ => format!("{}: {} / 100, {}", name(exercise), mark(exercise), summary(exercise)),
+    }
+}
+
+/// Returns whether there is more to report about an exercise than its [`summary`].
+pub fn has_details(exercise: &ExerciseScore) -> bool {
+    !matches!(exercise.state, State::Missing | State::Unfinished)
+        && (exercise.passed() < exercise.checks.len() || !exercise.findings.is_empty() || exercise.late.is_some())
+}
+
+/// Returns the command that shows the details of an exercise.
+pub fn explain_command(exercise: &ExerciseScore, options: &Options) -> String {
+    match &options.card_file {
+        Some(file) => format!("moulinette explain --card {file} {}", exercise.id),
+        None => format!("moulinette explain {}", exercise.id),
+    }
+}
+
+/// Returns the path of an exercise's `file` in the repository. Empty means the entry file.
+pub fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) -> String {
+    let file = if file.is_empty() { &exercise.entry } else { file };
+    let parts = [directory, &exercise.folder, file];
+    parts
+        .into_iter()
+        .filter(|part| !part.is_empty())
+        .collect::<Vec<_>>()
+        .join("/")
+}
+
+/// Lists the criteria that did not earn full points, followed by the [`deductions`].
+pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
+    if exercise.state != State::Examined {
+        return Vec::new();
+    }
+    let criteria = exercise
+        .criteria
+        .iter()
+        .filter(|criterion| criterion.worth.earned < criterion.worth.possible);
+    let lines = criteria.map(|criterion| {
+        let bonus = if criterion.bonus { " (bonus)" } else { "" };
+        format!(
+            "{}{bonus}: {} of {}",
+            criterion.title,
+            criterion.worth.earned,
+            points(criterion.worth.possible)
+        )
+    });
+    lines.chain(deductions(exercise)).collect()
+}
+
+/// Lists the penalties for findings and for lateness.
+pub fn deductions(exercise: &ExerciseScore) -> Vec<String> {
+    let penalties = exercise.penalties.iter().map(|penalty| {
+        let noun = match penalty.kind {
+            FindingKind::Intake => "file problem",
+            FindingKind::Policy => "policy violation",
+            FindingKind::Warning => "compiler warning",
+            FindingKind::MissingDocs => "undocumented public item",
+        };
+        let capped = if penalty.capped { " (the maximum)" } else { "" };
+        format!(
+            "{}: {} lost{capped}",
+            count(penalty.count as usize, noun),
+            points(penalty.lost)
+        )
+    });
+    penalties.chain(exercise.late.iter().map(lateness)).collect()
+}
+
+/// Describes a late penalty.
+pub fn lateness(late: &Lateness) -> String {
+    format!(
+        "submitted {} late (rounded up; due {}): {} lost, {} % of the mark kept",
+        count(late.days as usize, "day"),
+        late.due,
+        points(late.lost),
+        late.kept_percent
+    )
+}
+
+/// Returns whether a finding was penalised or got the exercise refused.
+pub fn costs_points(exercise: &ExerciseScore, finding: &Finding) -> bool {
+    if exercise.state != State::Refused {
+        return exercise.penalties.iter().any(|penalty| penalty.kind == finding.kind);
+    }
+    // The policy is checked only after loading succeeds, so findings from loading are then notes.
+    let by_policy = exercise
+        .findings
+        .iter()
+        .any(|finding| finding.kind == FindingKind::Policy);
+    finding.kind
+        == if by_policy {
+            FindingKind::Policy
+        } else {
+            FindingKind::Intake
+        }
+}
+
+/// Returns the findings of an exercise, with those that cost points first.
+pub fn findings(exercise: &ExerciseScore) -> Vec<&Finding> {
+    let mut findings: Vec<&Finding> = exercise.findings.iter().collect();
+    findings.sort_by_cached_key(|finding| (!costs_points(exercise, finding), finding.kind));
+    findings
+}
+
+/// Formats a finding as `file:line:column: message [policy rule]`.
+pub fn finding(finding: &Finding) -> String {
+    let location = match (finding.file.as_str(), finding.line, finding.column) {
+        ("", ..) => String::new(),
+        (file, 0, _) => format!("{file}: "),
+        (file, line, 0) => format!("{file}:{line}: "),
+        (file, line, column) => format!("{file}:{line}:{column}: "),
+    };
+    match finding.kind {
+        FindingKind::Policy => format!("{location}{} [{}]", finding.message, finding.rule),
+        _ => format!("{location}{}", finding.message),
+    }
+}
+
+/// Describes a failure in plain text: verdict, reason, requirements and counterexample.
+pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
+    let check = failure.first();
+    let mut lines = vec![failure.title()];
+    lines.extend(escape::lines(failure.reason()));
+    lines.extend(measurement(card, exercise, check));
+    lines.extend(requirements_of(exercise, check).map(requirement));
+    lines.extend(check.story.iter().flat_map(steps));
+    lines
+}
+
+/// Returns the requirements that `check` tests.
+pub fn requirements_of<'c>(
+    exercise: &'c ExerciseScore,
+    check: &CheckScore,
+) -> impl Iterator<Item = &'c RequirementScore> {
+    exercise
+        .requirements
+        .iter()
+        .filter(|requirement| check.requirements.contains(&requirement.id))
+}
+
+/// Formats a requirement with its ID.
+pub fn requirement(requirement: &RequirementScore) -> String {
+    format!(
+        "{}: {}",
+        requirement.id,
+        requirement.text.split_whitespace().collect::<Vec<_>>().join(" ")
+    )
+}
+
+/// Formats a concept as `title (code)`, or as its code if it has no title.
+pub fn concept(card: &Scorecard, code: &str) -> String {
+    match card.concepts.get(code).filter(|concept| !concept.title.is_empty()) {
+        Some(concept) => format!("{} ({code})", concept.title),
+        None => code.to_owned(),
+    }
+}
+
+/// Returns the concepts of failed requirements in submitted exercises, lowest pass rate first.
+pub fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
+    let graded = submitted(card).filter(|exercise| exercise.state != State::Unfinished);
+    let failed = graded
+        .flat_map(|exercise| &exercise.requirements)
+        .filter(|score| score.passed < score.total);
+    let codes: BTreeSet<&String> = failed.flat_map(|requirement| &requirement.concepts).collect();
+    let mut weak: Vec<_> = codes
+        .into_iter()
+        .filter_map(|code| Some((concept(card, code), card.concepts.get(code)?)))
+        .collect();
+    weak.sort_by_key(|(_, score)| u64::from(score.passed) * 1_000_000 / u64::from(score.total.max(1)));
+    weak
+}
+
+/// Formats a number with a noun that has a regular plural.
+pub fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+/// Formats the mark of an exercise, or a dash if it was not graded.
 pub fn mark(exercise: &ExerciseScore) -> String {
     match exercise.state {
         State::Unfinished => "-".to_owned(),
@@ -23,166 +316,8 @@ pub fn mark(exercise: &ExerciseScore) -> String {
     }
 }
 
-/// The exercises that were not handed in, in one line; nothing if all were.
-pub fn missing(card: &Scorecard) -> Option<String> {
-    let missing = card
-        .exercises
-        .iter()
-        .filter(|exercise| exercise.state == State::Missing);
-    let names: Vec<&str> = missing.map(|exercise| exercise.id.as_str()).collect();
-    (!names.is_empty()).then(|| format!("not handed in: {}", names.join(", ")))
-}
-
-/// Folders of the submission that belong to no exercise, in one line; nothing if there are none.
-pub fn ignored(card: &Scorecard) -> Option<String> {
-    let names = card.ignored.iter().take(IGNORED);
-    let names: Vec<String> = names.map(|name| escape::line(&escape::short(name, LONG))).collect();
-    (!names.is_empty()).then(|| format!("ignored: {} (no exercise of the course)", names.join(", ")))
-}
-
-/// Folders that are named at most.
-const IGNORED: usize = 10;
-
-/// Answers longer than this are compared part by part.
-pub const LONG: usize = 60;
-
-/// A requirement and what does not hold of it.
-pub struct Section<'c> {
-    /// The requirement; checks without one come last.
-    pub requirement: Option<&'c RequirementScore>,
-    /// What does not hold.
-    pub troubles: Vec<Trouble<'c>>,
-}
-
-/// Checks that do not hold for one and the same reason.
-pub struct Trouble<'c> {
-    /// The checks, never empty.
-    pub checks: Vec<&'c CheckScore>,
-}
-
-/// The mark in one line, or that there is none.
-pub fn headline(card: &Scorecard) -> String {
-    let (Some(mark), Some(letter)) = (card.mark, &card.letter) else {
-        return format!("No mark: {INCOMPLETE}");
-    };
-    let outcome = if card.passed { "passed" } else { "not passed" };
-    let provisional = if card.provisional { ", provisional" } else { "" };
-    format!("Mark {:.2} / 100, {letter}, {outcome}{provisional}", mark.number())
-}
-
-/// How far an exercise came, in a few words.
-pub fn state(exercise: &ExerciseScore) -> String {
-    match exercise.state {
-        State::Missing => "not handed in".to_owned(),
-        State::Unfinished => {
-            let reason = exercise.checks.first().map_or("", |check| check.detail.as_str());
-            format!("not examined: {}", escape::line(reason))
-        }
-        State::Refused => "refused".to_owned(),
-        State::Unbuildable => "does not compile".to_owned(),
-        State::Examined => format!("{} of {}", exercise.passed(), exercise.checks.len()),
-    }
-}
-
-/// What is said of an exercise of which nothing is wrong but its state.
-pub fn summary(exercise: &ExerciseScore) -> String {
-    match exercise.state {
-        State::Examined => format!("all {} checks hold", exercise.checks.len()),
-        _ => state(exercise),
-    }
-}
-
-/// Whether there is nothing to say of an exercise but its mark.
-pub fn is_quiet(exercise: &ExerciseScore, sections: &[Section<'_>]) -> bool {
-    sections.is_empty() && exercise.findings.is_empty() && exercise.errors.is_empty() && exercise.late.is_none()
-}
-
-/// What does not hold in an exercise that was examined.
-pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
-    if exercise.state != State::Examined {
-        return Vec::new();
-    }
-    let mut troubles: Vec<Trouble<'_>> = Vec::new();
-    for check in exercise.open() {
-        match troubles.iter_mut().find(|trouble| same_reason(trouble.first(), check)) {
-            Some(trouble) => trouble.checks.push(check),
-            None => troubles.push(Trouble { checks: vec![check] }),
-        }
-    }
-    let places = exercise.requirements.iter().map(Some).chain([None]);
-    let mut sections: Vec<Section<'_>> = places
-        .map(|requirement| Section {
-            requirement,
-            troubles: Vec::new(),
-        })
-        .collect();
-    for trouble in troubles {
-        let first = trouble.first().requirements.first();
-        let place = exercise
-            .requirements
-            .iter()
-            .position(|requirement| Some(&requirement.id) == first);
-        sections[place.unwrap_or(exercise.requirements.len())]
-            .troubles
-            .push(trouble);
-    }
-    sections.retain(|section| !section.troubles.is_empty());
-    sections
-}
-
-/// Whether two checks tell the same: one story, or one missing item, or one requirement with one message.
-fn same_reason(left: &CheckScore, right: &CheckScore) -> bool {
-    if left.verdict != right.verdict || left.resource != right.resource {
-        return false;
-    }
-    match (&left.story, &right.story) {
-        (Some(left), Some(right)) => left.lines == right.lines && left.violation == right.violation,
-        (None, None) => {
-            let alike = !left.detail.is_empty() && left.detail == right.detail;
-            let anywhere = matches!(left.verdict, Verdict::NotCompiled | Verdict::NotRun);
-            alike && (anywhere || left.requirements.first() == right.requirements.first())
-        }
-        _ => false,
-    }
-}
-
-impl<'c> Trouble<'c> {
-    /// The check that tells it.
-    pub fn first(&self) -> &'c CheckScore {
-        self.checks[0]
-    }
-
-    /// What happened, in words.
-    pub fn outcome(&self) -> &'static str {
-        let check = self.first();
-        match (check.verdict, check.resource) {
-            (Verdict::Passed, _) => "holds",
-            (Verdict::Failed, _) => "does not hold",
-            (Verdict::TimedOut, _) => "took too long",
-            (Verdict::Crashed, _) => "crashed",
-            (Verdict::Exhausted, Some(Resource::Memory)) => "used up its memory",
-            (Verdict::Exhausted, Some(Resource::Output)) => "printed too much",
-            (Verdict::Exhausted, Some(Resource::Processes)) => "started too many threads",
-            (Verdict::Exhausted, Some(Resource::Disk)) => "wrote too much",
-            (Verdict::Exhausted, None) => "used up what it may use",
-            (Verdict::NotCompiled, _) => "is missing or does not compile",
-            (Verdict::NotRun, _) => "was not run",
-            (Verdict::Inconclusive, _) => "could not be decided, and costs nothing",
-        }
-    }
-
-    /// Why, one line; empty if the story says it.
-    pub fn reason(&self) -> &'c str {
-        let check = self.first();
-        match &check.story {
-            Some(story) => &story.violation,
-            None => &check.detail,
-        }
-    }
-}
-
-/// The figures of a budget, in words.
-pub fn figures(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Option<String> {
+/// Describes the measured value and the limit of a performance budget.
+pub fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Option<String> {
     if check.id.kind() != CheckKind::Budget {
         return None;
     }
@@ -201,9 +336,9 @@ pub fn figures(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -
         .get(&check.id)?
         .measurement
         .as_ref()?;
-    let what = match unit.as_str() {
+    let unit = match unit.as_str() {
         "ratio" => "times the reference's time",
-        "exponent" => "as the exponent of its growth",
+        "exponent" => "as the growth exponent",
         other => other,
     };
     let spread = if low == high {
@@ -211,10 +346,10 @@ pub fn figures(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -
     } else {
         format!(" (between {low:.2} and {high:.2})")
     };
-    Some(format!("measured {value:.2} {what}{spread}, at most {limit}"))
+    Some(format!("measured {value:.2} {unit}{spread}; the limit is {limit}"))
 }
 
-/// What the compiler said, as it said it.
+/// Returns the escaped lines of the compiler's message.
 pub fn compile_error(error: &CompileError) -> Vec<String> {
     if !error.rendered.trim().is_empty() {
         return escape::lines(error.rendered.trim_end()).collect();
@@ -229,33 +364,7 @@ pub fn compile_error(error: &CompileError) -> Vec<String> {
     ]
 }
 
-/// A finding in one line: where, what, and the rule to look up.
-pub fn finding(finding: &Finding) -> String {
-    let place = match finding.file.as_str() {
-        "" => String::new(),
-        file => format!("{}{}: ", escape::line(file), position(finding)),
-    };
-    format!("{place}{}{}", escape::line(&finding.message), rule(finding))
-}
-
-/// The rule of the policy that a finding is about, to be looked up; nothing for other findings.
-pub fn rule(finding: &Finding) -> String {
-    match finding.kind {
-        FindingKind::Policy => format!(" [{}]", escape::line(&finding.rule)),
-        FindingKind::Intake | FindingKind::Warning | FindingKind::MissingDocs => String::new(),
-    }
-}
-
-/// Where in its file a finding is: `:3:5`, `:3`, or nothing.
-pub fn position(finding: &Finding) -> String {
-    match (finding.line, finding.column) {
-        (0, _) => String::new(),
-        (line, 0) => format!(":{line}"),
-        (line, column) => format!(":{line}:{column}"),
-    }
-}
-
-/// On whose word the points rest, for who may know.
+/// Splits the points by who measured them. Only scorecards for instructors have this data.
 pub fn trust(card: &Scorecard) -> Option<String> {
     let graded = card
         .exercises
@@ -273,19 +382,19 @@ pub fn trust(card: &Scorecard) -> Option<String> {
     };
     (!known.is_empty()).then(|| {
         format!(
-            "on the submission's own word (public checks, counts of allocations): {}; judged outside of it: {}",
+            "Points reported by the submission's process (public tests, allocations): {}. Verified by the judge: {}.",
             sums(|trust| trust.inside),
             sums(|trust| trust.outside)
         )
     })
 }
 
-/// The steps of a story as lines to show.
-pub fn steps(story: &Counterexample) -> impl Iterator<Item = String> {
-    story.lines.iter().flat_map(step)
+/// Returns the escaped lines of a counterexample.
+pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
+    example.lines.iter().flat_map(step)
 }
 
-/// A step of a story as lines to show: the call, and what it answered.
+/// Returns the escaped lines of one step: the call, then the expected and actual values.
 pub fn step(line: &StoryLine) -> Vec<String> {
     let call = escape::line(&line.call);
     let actual = escape::line(&line.actual);
@@ -293,12 +402,12 @@ pub fn step(line: &StoryLine) -> Vec<String> {
         Some(expected) => {
             let expected = escape::line(expected);
             let mut lines = vec![call];
-            if expected.chars().count().max(actual.chars().count()) <= LONG {
-                lines.push(format!("// expected: {}", named(&expected)));
-                lines.push(format!("// actual:   {}", named(&actual)));
+            if expected.chars().count().max(actual.chars().count()) <= MAX_INLINE_CHARS {
+                lines.push(format!("// expected: {}", value_or_unit(&expected)));
+                lines.push(format!("// actual:   {}", value_or_unit(&actual)));
             } else {
                 lines.push("// expected -, actual +".to_owned());
-                lines.extend(compared(&expected, &actual));
+                lines.extend(diff(&expected, &actual));
             }
             lines
         }
@@ -307,13 +416,13 @@ pub fn step(line: &StoryLine) -> Vec<String> {
     }
 }
 
-/// An answer, or a word for one that has no text.
-pub fn named(answer: &str) -> &str {
-    if answer.is_empty() { "returns" } else { answer }
+/// Returns `answer`, or a placeholder for a call that returns no value.
+pub fn value_or_unit(answer: &str) -> &str {
+    if answer.is_empty() { "returns normally" } else { answer }
 }
 
-/// A unified diff of two answers, one part a line.
-fn compared(expected: &str, actual: &str) -> Vec<String> {
+/// Returns a unified diff of two values, with one comma-separated element per line.
+fn diff(expected: &str, actual: &str) -> Vec<String> {
     let parts = |text: &str| text.replace(", ", ",\n") + "\n";
     let (expected, actual) = (parts(expected), parts(actual));
     let diff = similar::TextDiff::from_lines(expected.as_str(), actual.as_str());
@@ -321,7 +430,7 @@ fn compared(expected: &str, actual: &str) -> Vec<String> {
     text.lines().map(|line| format!("// {line}")).collect()
 }
 
-/// Points with their word.
+/// Formats points with their unit.
 pub fn points(points: Points) -> String {
     let word = if points == Points::from_hundredths(100) {
         "point"
@@ -329,67 +438,4 @@ pub fn points(points: Points) -> String {
         "points"
     };
     format!("{points} {word}")
-}
-
-/// A concept that a student has to work on.
-pub struct WeakConcept {
-    /// Its title and code, or its code alone if the course has no title for it.
-    pub name: String,
-    /// How many checks about it hold.
-    pub passed: u32,
-    /// How many there are.
-    pub total: u32,
-}
-
-/// Concepts of which some check does not hold, those that hold least first. What only exercises are about that were not handed in is not
-/// known to be weak.
-pub fn weak_concepts(card: &Scorecard) -> Vec<WeakConcept> {
-    let handed_in = card
-        .exercises
-        .iter()
-        .filter(|exercise| exercise.state != State::Missing);
-    let requirements = handed_in.flat_map(|exercise| &exercise.requirements);
-    let tried: BTreeSet<&String> = requirements.flat_map(|requirement| &requirement.concepts).collect();
-    let weak = card
-        .concepts
-        .iter()
-        .filter(|(code, score)| !score.holds() && tried.contains(code));
-    let mut weak: Vec<WeakConcept> = weak
-        .map(|(code, score)| WeakConcept {
-            name: match score.title.as_str() {
-                "" => code.clone(),
-                title => format!("{title} ({code})"),
-            },
-            passed: score.passed,
-            total: score.total,
-        })
-        .collect();
-    weak.sort_by_key(|concept| u64::from(concept.passed) * 1_000_000 / u64::from(concept.total.max(1)));
-    weak
-}
-
-/// What findings of a kind are called.
-pub fn kind(kind: FindingKind, count: u32) -> &'static str {
-    match (kind, count) {
-        (FindingKind::Intake, 1) => "problem of its files",
-        (FindingKind::Intake, _) => "problems of its files",
-        (FindingKind::Policy, 1) => "violation of the rules",
-        (FindingKind::Policy, _) => "violations of the rules",
-        (FindingKind::Warning, 1) => "warning of the compiler",
-        (FindingKind::Warning, _) => "warnings of the compiler",
-        (FindingKind::MissingDocs, 1) => "public item without documentation",
-        (FindingKind::MissingDocs, _) => "public items without documentation",
-    }
-}
-
-/// What lateness cost, in words.
-pub fn lateness(late: &Lateness) -> String {
-    let days = if late.days == 1 { "day" } else { "days" };
-    format!(
-        "late: due {}, handed in {} {days} after that, begun ones counted; {} % of the mark is kept, {} lost",
-        late.due,
-        late.days,
-        late.kept_percent,
-        points(late.lost)
-    )
 }

@@ -160,6 +160,7 @@ pub fn session() -> Session {
         seed: 7,
         sandbox: SandboxReport::default(),
         submitted_at: None,
+        notes: Vec::new(),
         ignored: Vec::new(),
         started_at: "2026-11-23T08:00:00Z".parse().expect("a time"),
         wall_ms: 1234.5678,

@@ -1,11 +1,11 @@
-//! Directory to submission: finds the exercises, reads their sources once, within limits, following no link.
+//! Loads a submission into memory, within limits.
 //!
-//! Whatever a directory holds ends as data: sources, findings, ignored names. Only a directory that cannot be listed at all is an error.
+//! Problems with its contents become findings and notes, never errors.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use super::locate::{self, Folder};
 use crate::course::hash_file;
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
@@ -13,22 +13,23 @@ use crate::model::verdict::{Finding, FindingKind};
 
 mod read;
 
+pub use super::locate::LoadError;
 pub use read::IntakeLimits;
 
-/// How many names that are no exercise are kept.
-const IGNORED: usize = 100;
-
-/// How many folders of one exercise are named.
-const NAMED: usize = 5;
-
-/// What a student handed in.
-#[derive(Debug, Clone)]
+/// The exercises that one student submitted.
+#[derive(Debug, Clone, Default)]
 pub struct Submission {
-    /// What was found for each exercise that has a folder.
+    /// The files of each exercise that was found.
     pub exercises: BTreeMap<ExerciseId, Intake>,
-    /// The name of each one's folder; empty where the directory itself holds the exercise.
+    /// The folder of each exercise within the upload; empty if the upload is the exercise itself.
     pub folders: BTreeMap<ExerciseId, String>,
-    /// Folders in the directory that are no exercise of the course.
+    /// Whether the upload contains no exercise at all, selected or not. `notes` gives the reason.
+    pub is_empty: bool,
+    /// Whether the upload is named after its only exercise, so that the others are not expected.
+    pub is_single_exercise: bool,
+    /// Messages about folders that were chosen and archives that could not be extracted.
+    pub notes: Vec<String>,
+    /// Folders that contain no exercise.
     pub ignored: Vec<String>,
 }
 
@@ -73,109 +74,41 @@ impl Sources {
     }
 }
 
-/// Why a submission could not be read at all.
-#[derive(Debug, thiserror::Error)]
-pub enum IntakeError {
-    /// The directory cannot be listed.
-    #[error("cannot read the submission `{path}`: {source}; give the directory that holds `ex00/`, `ex01/` ...")]
-    Directory {
-        /// Which.
-        path: PathBuf,
-        /// Why.
-        source: std::io::Error,
-    },
-    /// The directory holds one exercise and the call names several.
-    #[error("`{0}` holds one exercise, but several are asked for; give one `--exercise`")]
-    OneFolder(PathBuf),
-}
-
-/// Reads the submission in `dir`: a directory of exercise folders, or the folder of one exercise.
+/// Reads the submission at `path`: a folder or an archive with one or more exercises.
 ///
-/// `wanted` is what the call names with `--exercise`; empty means all of the course.
+/// `wanted` selects exercises of `course`; an empty slice selects all of them.
+///
+/// # Errors
+///
+/// Fails if `path` cannot be read, or if the host cannot store extracted files.
 pub fn read(
-    dir: &Path,
+    path: &Path,
     course: &BTreeMap<ExerciseId, Exercise>,
     wanted: &[ExerciseId],
     limits: &IntakeLimits,
-) -> Result<Submission, IntakeError> {
-    let unreadable = |source| IntakeError::Directory {
-        path: dir.to_owned(),
-        source,
-    };
-    let mut folders: BTreeMap<ExerciseId, Vec<String>> = BTreeMap::new();
-    let mut ignored = Vec::new();
-    for entry in fs::read_dir(dir).map_err(unreadable)? {
-        let entry = entry.map_err(unreadable)?;
-        let name = entry.file_name();
-        let shown = name.to_string_lossy().into_owned();
-        let is_file = entry.file_type().is_ok_and(|kind| kind.is_file());
-        match name.to_str().and_then(ExerciseId::from_folder) {
-            Some(id) if course.contains_key(&id) && !is_file => folders.entry(id).or_default().push(shown),
-            // Files beside the exercises, and what tools leave there, are nobody's mistake.
-            _ if is_file || shown.starts_with('.') || shown == "target" => {}
-            _ => ignored.push(shown),
-        }
-    }
-    ignored.sort();
-    if ignored.len() > IGNORED {
-        let more = format!("... and {} more", ignored.len() - IGNORED);
-        ignored.truncate(IGNORED);
-        ignored.push(more);
-    }
-    if folders.is_empty()
-        && let Some(id) = single_exercise(dir, course, wanted)?
-    {
-        let intake = read::exercise(dir, &course[&id], limits);
-        return Ok(Submission {
-            folders: BTreeMap::from([(id.clone(), String::new())]),
-            exercises: BTreeMap::from([(id, intake)]),
-            ignored: Vec::new(),
-        });
-    }
-    let mut submission = Submission {
-        exercises: BTreeMap::new(),
-        folders: BTreeMap::new(),
-        ignored,
-    };
-    for (id, mut names) in folders {
-        if !wanted.is_empty() && !wanted.contains(&id) {
-            continue;
-        }
-        names.sort();
-        let intake = match names.as_slice() {
-            [name] => read::exercise(&dir.join(name), &course[&id], limits),
-            several => Intake::Malformed(vec![ambiguous(&id, several)]),
+) -> Result<Submission, LoadError> {
+    let ids: Vec<ExerciseId> = course.keys().cloned().collect();
+    let layout = locate::locate(path, &ids, wanted)?;
+    let (mut exercises, mut folders) = (BTreeMap::new(), BTreeMap::new());
+    for (id, candidates) in &layout.exercises {
+        let loaded = match candidates.as_slice() {
+            [folder] => read::exercise(&folder.path, &course[id], limits),
+            several => Intake::Malformed(vec![ambiguous(id, several)]),
         };
-        submission.folders.insert(id.clone(), names.swap_remove(0));
-        submission.exercises.insert(id, intake);
+        exercises.insert(id.clone(), loaded);
+        folders.insert(id.clone(), candidates[0].name.clone());
     }
-    Ok(submission)
+    Ok(Submission {
+        exercises,
+        folders,
+        ignored: layout.ignored,
+        notes: layout.notes,
+        is_empty: layout.is_empty,
+        is_single_exercise: layout.is_single_exercise,
+    })
 }
 
-/// The exercise that `dir` itself holds, by `--exercise` or by the folder's name; it must have sources of its own.
-fn single_exercise(
-    dir: &Path,
-    course: &BTreeMap<ExerciseId, Exercise>,
-    wanted: &[ExerciseId],
-) -> Result<Option<ExerciseId>, IntakeError> {
-    if !dir.join("src").is_dir() {
-        return Ok(None);
-    }
-    match wanted {
-        [] => {
-            let named = dir
-                .canonicalize()
-                .ok()
-                .and_then(|path| ExerciseId::from_folder(path.file_name()?.to_str()?));
-            Ok(named.filter(|id| course.contains_key(id)))
-        }
-        [one] => Ok(course.contains_key(one).then(|| one.clone())),
-        _ => Err(IntakeError::OneFolder(dir.to_owned())),
-    }
-}
-
-fn ambiguous(id: &ExerciseId, names: &[String]) -> Finding {
-    let more = if names.len() > NAMED { " ..." } else { "" };
+fn ambiguous(id: &ExerciseId, folders: &[Folder]) -> Finding {
     Finding {
         kind: FindingKind::Intake,
         rule: "ambiguous-folder".to_owned(),
@@ -183,8 +116,8 @@ fn ambiguous(id: &ExerciseId, names: &[String]) -> Finding {
         line: 0,
         column: 0,
         message: format!(
-            "several folders are `{id}`: {}{more}; keep one of them and rename the others",
-            names[..names.len().min(NAMED)].join(", ")
+            "several folders could be {id}: {}; submit only one, or put the right one at the top level as `{id}`",
+            locate::names(folders)
         ),
     }
 }

@@ -43,10 +43,6 @@ fn a_call_that_cannot_be_understood_is_2() {
         ("a-file", &["grade", file]),
         ("no-exercises", &["grade", empty_dir]),
         (
-            "several-exercises-in-one-folder",
-            &["grade", dir, "--exercise", "ex00", "--exercise", "ex01"],
-        ),
-        (
             "no-output-folder",
             &["grade", dir, "--exercise", "ex00", "--output", &unwritable],
         ),

@@ -1,4 +1,4 @@
-//! One card with a bit of everything, some of it hostile.
+//! A sample scorecard with every kind of result, including text that needs escaping.
 
 use std::collections::BTreeMap;
 
@@ -15,8 +15,8 @@ use crate::model::scorecard::{Digests, ExerciseDigests, SandboxReport, Scorecard
 use crate::model::verdict::{Finding, FindingKind, Resource, Verdict};
 use crate::score::score;
 
-/// Text that would do harm where it is shown unescaped.
-pub const HOSTILE: &str = "\u{1b}[2J\u{202e}<script>\r\n::error::`*|";
+/// Text that needs escaping in every format.
+pub const HOSTILE: &str = "\u{1b}[2J\u{202e}<script>\r\n::error::`*| ##[group]";
 
 const CHECKS: [(&str, &str, &str); 9] = [
     ("spec/test_tick", "R1", "Ticks count."),
@@ -100,7 +100,7 @@ fn rubric(exercise: &str) -> Rubric {
         missing_docs: price(0.5, 5.0),
         policy: price(5.0, 20.0),
     };
-    Rubric::new(exercise.parse().expect("an id"), criteria, penalties).expect("a sound rubric")
+    Rubric::new(exercise.parse().expect("an id"), criteria, penalties).expect("a valid rubric")
 }
 
 fn exercise(exercise: &str, title: &str) -> Exercise {
@@ -153,7 +153,7 @@ fn line(call: &str, actual: &str, expected: Option<&str>) -> StoryLine {
     }
 }
 
-fn merge_story() -> Counterexample {
+fn merge_counterexample() -> Counterexample {
     Counterexample {
         lines: vec![
             line("c1.tick(&\"b\".into());", "", None),
@@ -165,7 +165,7 @@ fn merge_story() -> Counterexample {
     }
 }
 
-fn long_story() -> Counterexample {
+fn long_counterexample() -> Counterexample {
     let nodes = |skip: usize| {
         let names: Vec<String> = (0..12)
             .filter(|n| *n != skip)
@@ -228,15 +228,15 @@ fn examined() -> RunResults {
             Verdict::Failed,
             "assertion failed: left == right (spec.rs:40)",
         ),
-        story("hidden/merge_takes_the_maximum", merge_story()),
+        story("hidden/merge_takes_the_maximum", merge_counterexample()),
         story(
             "hidden/merge_learns",
             Counterexample {
                 found_after: 9,
-                ..merge_story()
+                ..merge_counterexample()
             },
         ),
-        story("hidden/nodes_are_listed", long_story()),
+        story("hidden/nodes_are_listed", long_counterexample()),
         record(
             "hidden/bytes_survive",
             Verdict::NotCompiled,
@@ -300,7 +300,7 @@ fn refused() -> RunResults {
     }
 }
 
-/// Passed, failed, unbuildable, refused and missing exercises on one card.
+/// Returns a scorecard with passed, failed, unbuildable, refused and missing exercises.
 pub fn card() -> Scorecard {
     let checks = CHECKS.map(|(check, requirement, summary)| CheckInfo {
         id: id(check),
@@ -398,6 +398,7 @@ fn session() -> Session {
             warning: None,
         },
         submitted_at: Some("2026-11-23T08:00:00Z".parse().expect("a time")),
+        notes: vec!["ex00: graded `ex00-mine` and ignored `ex00_old`".to_owned()],
         ignored: vec!["notes".to_owned(), HOSTILE.to_owned()],
         started_at: "2026-11-23T09:00:00Z".parse().expect("a time"),
         wall_ms: 1234.5678,

@@ -1,5 +1,6 @@
 //! Tests of `intake`.
 
+use std::fs;
 use std::os::unix::fs::symlink;
 
 use tempfile::TempDir;
@@ -57,14 +58,14 @@ fn folders_are_found_in_any_spelling_and_others_are_listed() {
 #[test]
 fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
     let root = TempDir::new().expect("a directory");
-    write(&root, "ex00/src/lib.rs", b"");
-    write(&root, "ex00_old/src/lib.rs", b"");
+    write(&root, "ex00_a/src/lib.rs", b"");
+    write(&root, "ex00_b/src/lib.rs", b"");
     let submission = read_all(&root);
     let Intake::Malformed(findings) = &submission.exercises[&id("ex00")] else {
         panic!("ambiguous")
     };
     assert!(
-        findings[0].message.contains("ex00, ex00_old"),
+        findings[0].message.contains("`ex00_a`, `ex00_b`"),
         "{}",
         findings[0].message
     );

@@ -1,26 +1,29 @@
-//! A story as a test that a student can begin with: the calls, assertions where an answer is plain, and what has to be made first.
+//! Turns a counterexample into the outline of a Rust test.
 
 use crate::model::run_results::StoryLine;
 use crate::model::scorecard::CheckScore;
 
 use super::{escape, view};
 
-/// Longer stories are not repeated as a test.
-const LONGEST: usize = 16;
+/// Maximum number of steps in a reproducer.
+const MAX_STEPS: usize = 16;
 
-/// A story as a test to begin with, if it is short and consists of calls.
+/// Returns the lines of a test outline, if the counterexample is short and consists of calls.
 pub fn test(check: &CheckScore) -> Option<Vec<String>> {
-    let story = check.story.as_ref().filter(|story| story.lines.len() <= LONGEST)?;
-    // A step with a remark is a scene that no plain call makes.
-    if story.lines.iter().any(|line| line.call.contains("// ")) {
+    let example = check
+        .story
+        .as_ref()
+        .filter(|example| example.lines.len() <= MAX_STEPS)?;
+    // A step with a comment describes a setup that a plain call cannot reproduce.
+    if example.lines.iter().any(|line| line.call.contains("// ")) {
         return None;
     }
-    let mut lines: Vec<String> = story.lines.iter().map(statement).collect();
-    if story.lines.iter().all(|line| line.expected.is_none()) {
-        // A law was broken: there is no single answer to compare with.
-        lines.push(format!("// wrong here: {}", escape::line(&story.violation)));
+    let mut lines: Vec<String> = example.lines.iter().map(statement).collect();
+    if example.lines.iter().all(|line| line.expected.is_none()) {
+        // A violated property has no single expected value to assert.
+        lines.push(format!("// violated here: {}", escape::line(&example.violation)));
     }
-    // The function that a test is returns nothing.
+    // The test function returns `()`, so it cannot use `?`.
     let lines: Vec<String> = lines
         .iter()
         .map(|line| line.replace(")?", ").unwrap()").replace(".await?", ".await.unwrap()"))
@@ -38,45 +41,45 @@ pub fn test(check: &CheckScore) -> Option<Vec<String>> {
         .replace(|c: char| !c.is_ascii_alphanumeric(), "_")
         .to_ascii_lowercase();
     let mut test = vec![attribute.to_owned(), format!("{function} {name}() {{")];
-    let made = unmade(&story.lines);
-    if !made.is_empty() {
-        test.push(format!("    // first make {}", made.join(", ")));
+    let missing = undeclared(&example.lines);
+    if !missing.is_empty() {
+        test.push(format!("    // create {} first", missing.join(", ")));
     }
     if lines.iter().any(|line| line.contains("/* ")) {
-        test.push("    // fill in what /* .. */ describes".to_owned());
+        test.push("    // replace each /* .. */ with a value".to_owned());
     }
     test.extend(lines);
     test.push("}".to_owned());
     Some(test)
 }
 
-/// The values that steps use and none of them makes.
-fn unmade(lines: &[StoryLine]) -> Vec<&str> {
-    let (mut unmade, mut made) = (Vec::new(), Vec::new());
+/// Returns the variables that the steps use without declaring them.
+fn undeclared(lines: &[StoryLine]) -> Vec<&str> {
+    let (mut undeclared, mut declared) = (Vec::new(), Vec::new());
     for line in lines {
         let call = line.call.trim_start();
         let (new, rest) = match call.strip_prefix("let ") {
             Some(rest) => rest.split_once('=').unwrap_or((rest, "")),
             None => ("", call),
         };
-        // Who is asked, and who is lent.
+        // Method receivers and borrowed arguments.
         let users = rest.split('&').enumerate();
         let users = users.filter_map(|(at, part)| name(part.trim_start(), at == 0));
         for user in users.chain(cloned(rest)) {
-            if !made.contains(&user) && !unmade.contains(&user) {
-                unmade.push(user);
+            if !declared.contains(&user) && !undeclared.contains(&user) {
+                undeclared.push(user);
             }
         }
-        made.extend(new.split(|c: char| !is_part(c)));
+        declared.extend(new.split(|c: char| !is_identifier_char(c)));
     }
-    unmade
+    undeclared
 }
 
-/// The name of a value at the start of a text; one that is `asked` has a method called.
-fn name(text: &str, asked: bool) -> Option<&str> {
-    let end = text.find(|c| !is_part(c)).unwrap_or(text.len());
+/// Returns the variable at the start of `text`. A receiver must be followed by a method call.
+fn name(text: &str, is_receiver: bool) -> Option<&str> {
+    let end = text.find(|c| !is_identifier_char(c)).unwrap_or(text.len());
     let (name, rest) = text.split_at(end);
-    let ends = if asked {
+    let ends = if is_receiver {
         rest.starts_with('.')
     } else {
         rest.starts_with(['.', ',', ')'])
@@ -84,22 +87,23 @@ fn name(text: &str, asked: bool) -> Option<&str> {
     (name.starts_with(|c: char| c.is_ascii_lowercase()) && ends).then_some(name)
 }
 
-/// The names of values that are cloned in a text, wherever.
+/// Returns the variables that are cloned in `text`.
 fn cloned(text: &str) -> impl Iterator<Item = &str> {
     let before = text.match_indices(".clone()").map(|(at, _)| &text[..at]);
-    let names = before.filter_map(|before| before.rsplit(|c| !is_part(c)).next());
+    let names = before.filter_map(|before| before.rsplit(|c| !is_identifier_char(c)).next());
     names.filter(|name| name.starts_with(|c: char| c.is_ascii_lowercase()))
 }
 
-fn is_part(c: char) -> bool {
+fn is_identifier_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
-/// A step as a statement: with an assertion where it needs no type of the exercise, else with a remark.
+/// Formats a step as an assertion if the expected value is a primitive, or else as a statement with
+/// a comment.
 fn statement(line: &StoryLine) -> String {
     let call = escape::line(&line.call);
     let Some(expected) = &line.expected else {
-        return ended(call);
+        return terminate(call);
     };
     let expected = escape::line(expected);
     let value = expected == "true"
@@ -110,13 +114,13 @@ fn statement(line: &StoryLine) -> String {
         (true, true) => format!("assert_eq!({call}, {expected});"),
         (true, false) => format!(
             "dbg!({call}); // expected {}",
-            view::named(&escape::short(&expected, view::LONG))
+            view::value_or_unit(&escape::truncate(&expected, view::MAX_INLINE_CHARS))
         ),
-        (false, _) => format!("{} // expected {}", ended(call), view::named(&expected)),
+        (false, _) => format!("{} // expected {}", terminate(call), view::value_or_unit(&expected)),
     }
 }
 
-fn ended(call: String) -> String {
+fn terminate(call: String) -> String {
     if call.ends_with([';', '}']) || call.contains("//") {
         call
     } else {
@@ -137,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_step_makes_is_made_first() {
+    fn finds_undeclared_variables() {
         let lines = [
             "c4.merge(&c100, &\"P4\".into());",
             "let mut c101 = c4.clone();",
@@ -145,6 +149,6 @@ mod tests {
             "c101.compare(&seen)",
             "let shared = Group::new([c4.clone(), c9.clone()]);",
         ];
-        assert_eq!(unmade(&lines.map(line)), ["c4", "c100", "c7", "c9"]);
+        assert_eq!(undeclared(&lines.map(line)), ["c4", "c100", "c7", "c9"]);
     }
 }

@@ -1,0 +1,255 @@
+//! Report options shared with `grade`, and the `report` and `explain` commands.
+
+use std::path::{Path, PathBuf};
+use std::{env, io};
+
+use clap::{Args, ValueEnum};
+
+use super::output::{self, Destination};
+use super::{CliError, Common, Exit};
+use crate::host::cache;
+use crate::model::ids::ExerciseId;
+use crate::model::points::Points;
+use crate::model::scorecard::{Audience, Scorecard};
+use crate::report::{self, Format, Options};
+
+/// Options that select the reports to write.
+#[derive(Debug, Args)]
+pub struct OutputArgs {
+    /// Format of the report on standard output
+    #[arg(long, short, value_name = "FORMAT", default_value = "terminal")]
+    format: Format,
+    /// Also write the scorecard to a file, as JSON
+    #[arg(long, short, value_name = "FILE")]
+    output: Option<PathBuf>,
+    /// Also write a report to a file, as in `junit=report.xml`; can be repeated
+    #[arg(long = "report", value_name = "FORMAT=FILE", value_parser = parse_report)]
+    reports: Vec<(Format, PathBuf)>,
+    /// Reader of the reports; students do not see the points of hidden checks
+    #[arg(long, value_name = "WHO", default_value = "student")]
+    audience: AudienceArg,
+    /// Points that a mark of 100 is worth in the `gradescope` format
+    #[arg(long, value_name = "POINTS", default_value = "100", value_parser = parse_max_score)]
+    max_score: Points,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum AudienceArg {
+    Student,
+    Instructor,
+}
+
+/// The arguments of `moulinette report`.
+#[derive(Debug, Args)]
+pub struct ReportArgs {
+    /// A scorecard written by `grade --output` [default: the last grading]
+    card: Option<PathBuf>,
+    #[command(flatten)]
+    output: OutputArgs,
+    /// The folder that was graded, for file paths in the `github` and `junit` formats
+    #[arg(long, value_name = "DIR")]
+    submission: Option<PathBuf>,
+}
+
+/// The arguments of `moulinette explain`.
+#[derive(Debug, Args)]
+pub struct ExplainArgs {
+    /// An exercise, a check or both, as in `ex00 spec/test_merge` [default: everything]
+    #[arg(value_name = "EXERCISE|CHECK")]
+    subjects: Vec<String>,
+    /// A scorecard written by `grade --output` [default: the last grading]
+    #[arg(long, value_name = "FILE")]
+    card: Option<PathBuf>,
+}
+
+fn parse_report(text: &str) -> Result<(Format, PathBuf), String> {
+    let parts = text.split_once('=').filter(|(_, file)| !file.is_empty());
+    let (format, file) = parts.ok_or("expected a format and a file, as in `junit=report.xml`")?;
+    let format = Format::from_str(format, false).map_err(|_| {
+        let values = Format::value_variants().iter().filter_map(Format::to_possible_value);
+        let names: Vec<String> = values.map(|value| value.get_name().to_owned()).collect();
+        format!("unknown format `{format}`; expected one of {}", names.join(", "))
+    })?;
+    Ok((format, file.into()))
+}
+
+fn parse_max_score(text: &str) -> Result<Points, &'static str> {
+    let points = text.parse().ok().and_then(|number| Points::new(number).ok());
+    points
+        .filter(|points| *points > Points::ZERO)
+        .ok_or("expected a positive number with at most two decimals")
+}
+
+impl OutputArgs {
+    /// Returns whether `--format` and `--report` ask for nothing but the terminal summary.
+    pub(super) fn is_terminal_only(&self) -> bool {
+        self.format == Format::Terminal && self.reports.is_empty()
+    }
+
+    /// Removes the data that the selected audience may not see.
+    pub(super) fn redact(&self, card: Scorecard) -> Scorecard {
+        card.for_audience(match self.audience {
+            AudienceArg::Student => Audience::Student,
+            AudienceArg::Instructor => Audience::Instructor,
+        })
+    }
+
+    /// Checks that all files can be written, so that a mistake is found before grading starts.
+    pub(super) fn open(&self, submission: Option<&Path>) -> Result<Reports, CliError> {
+        let scorecard = self.output.iter().map(|path| (Format::Json, path, "--output"));
+        let reports = self.reports.iter().map(|(format, path)| (*format, path, "--report"));
+        let mut files: Vec<(Format, Destination)> = Vec::new();
+        for (format, path, option) in scorecard.chain(reports) {
+            let destination = Destination::open(path, option)?;
+            if files.iter().any(|(_, other)| other.replaces(path)) {
+                return Err(CliError::Usage(format!(
+                    "`{}` is given twice; each report needs its own file",
+                    path.display()
+                )));
+            }
+            files.push((format, destination));
+        }
+        let options = Options {
+            directory: submission.and_then(path_in_repository).unwrap_or_default(),
+            max_score: self.max_score,
+            ..Options::default()
+        };
+        Ok(Reports {
+            format: self.format,
+            files,
+            options,
+        })
+    }
+}
+
+/// The checked destinations of all requested reports.
+pub(super) struct Reports {
+    format: Format,
+    files: Vec<(Format, Destination)>,
+    options: Options,
+}
+
+impl Reports {
+    /// Writes every report, even if an earlier one fails, and returns the first error.
+    pub(super) fn write(self, card: &Scorecard, common: &Common) -> Result<(), CliError> {
+        let mut result = output::print(&report::render(
+            card,
+            self.format,
+            &for_stdout(self.options.clone(), common),
+        ));
+        for (format, destination) in self.files {
+            result = result.and(destination.save(&report::render(card, format, &self.options)));
+        }
+        result
+    }
+}
+
+/// Runs `moulinette report`.
+pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> {
+    let card = read_scorecard(args.card.as_deref(), common)?;
+    if args.output.audience == AudienceArg::Instructor && card.audience == Audience::Student {
+        output::warn(
+            "this scorecard has no instructor data; grade again with `--audience instructor`",
+            common,
+        );
+    }
+    let mut reports = args.output.open(args.submission.as_deref())?;
+    if let Some(path) = &args.card {
+        if reports.files.iter().any(|(_, file)| file.replaces(path)) {
+            return Err(CliError::Usage(format!(
+                "a report would overwrite the scorecard `{}`; give another file",
+                path.display()
+            )));
+        }
+        reports.options.card_file = Some(path.display().to_string());
+    }
+    reports.write(&args.output.redact(card), common)?;
+    Ok(Exit::Done)
+}
+
+/// Runs `moulinette explain`.
+pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError> {
+    let (mut file, mut exercise, mut check) = (args.card.as_deref(), None, None);
+    for subject in &args.subjects {
+        let is_repeated = match subject.trim_end_matches('/').parse::<ExerciseId>() {
+            Ok(id) => exercise.replace(id).is_some(),
+            Err(_) if subject.ends_with(".json") => file.replace(Path::new(subject)).is_some(),
+            Err(_) => check.replace(subject.as_str()).is_some(),
+        };
+        if is_repeated {
+            return Err(CliError::Usage(format!(
+                "unexpected argument `{subject}`; give at most one exercise, one check and one scorecard"
+            )));
+        }
+    }
+    let card = read_scorecard(file, common)?;
+    let options = Options {
+        card_file: file.map(|path| path.display().to_string()),
+        ..Options::default()
+    };
+    let text = report::explain(&card, exercise.as_ref(), check, &for_stdout(options, common));
+    output::print(&text.map_err(|error| CliError::Usage(error.to_string()))?)?;
+    Ok(Exit::Done)
+}
+
+/// Stores `card` as the default for `explain` and `report`. A failure does not affect grading.
+pub(super) fn save_last(card: &Scorecard, common: &Common) {
+    let Ok(path) = last_scorecard(common) else { return };
+    let json = report::render(card, Format::Json, &Options::default());
+    if let Err(error) = cache::write_atomically(&path, json.as_bytes()) {
+        let reason = error.kind();
+        output::warn(
+            &format!(
+                "cannot store the scorecard in the cache ({reason}); use `--output FILE` and `explain --card FILE`"
+            ),
+            common,
+        );
+    }
+}
+
+/// Returns the path of the last scorecard. Users who share a cache each have their own.
+fn last_scorecard(common: &Common) -> Result<PathBuf, CliError> {
+    let root = cache::root(common.cache_dir.as_deref()).map_err(|error| CliError::Failed(error.to_string()))?;
+    Ok(root.join(format!("last-scorecard-{}.json", nix::unistd::geteuid())))
+}
+
+fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
+    let path = given.map_or_else(|| last_scorecard(common), |path| Ok(path.to_owned()))?;
+    let bytes = fs_err::read(&path).map_err(|error| {
+        CliError::Usage(if given.is_none() && error.kind() == io::ErrorKind::NotFound {
+            "nothing has been graded yet; run `moulinette grade DIR` first".to_owned()
+        } else {
+            error.to_string()
+        })
+    })?;
+    serde_json::from_slice(&bytes).map_err(|error| {
+        CliError::Usage(format!(
+            "`{}` is not a valid scorecard: {error}; write one with `moulinette grade --output FILE`",
+            path.display()
+        ))
+    })
+}
+
+fn for_stdout(options: Options, common: &Common) -> Options {
+    Options {
+        colors: output::colours(common),
+        width: output::width().unwrap_or(options.width),
+        ..options
+    }
+}
+
+/// Returns `directory` relative to the CI checkout or, outside CI, to the working directory.
+fn path_in_repository(directory: &Path) -> Option<String> {
+    let mut roots = ["GITHUB_WORKSPACE", "CI_PROJECT_DIR"]
+        .into_iter()
+        .filter_map(env::var_os);
+    let root = PathBuf::from(roots.find(|root| !root.is_empty()).unwrap_or_else(|| ".".into()));
+    let directory = directory.canonicalize().ok()?;
+    Some(
+        directory
+            .strip_prefix(root.canonicalize().ok()?)
+            .ok()?
+            .to_str()?
+            .to_owned(),
+    )
+}

@@ -1,0 +1,217 @@
+//! The detailed terminal report of `moulinette explain`.
+
+use crate::model::ids::{CheckKind, ExerciseId};
+use crate::model::points::Points;
+use crate::model::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard, State};
+use crate::model::verdict::Verdict;
+
+use super::failures::{self, Failure};
+use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
+use super::{Options, escape, reproducer, view};
+
+/// Lines shown of each counterexample when a whole exercise is explained.
+const MAX_STEP_LINES: usize = 20;
+
+/// The scorecard does not contain the requested item.
+#[derive(Debug, thiserror::Error)]
+pub enum ExplainError {
+    /// The exercise was not part of the grading.
+    #[error("the scorecard does not include {0}; grade it first, or give another scorecard with `--card`")]
+    Exercise(ExerciseId),
+    /// No check has the given name.
+    #[error("the scorecard has no check `{name}`; {advice}")]
+    Check {
+        /// The requested name.
+        name: String,
+        /// A similar name, or how to list the checks.
+        advice: String,
+    },
+}
+
+/// Renders the details of one exercise, or of all submitted ones, optionally for one check only.
+///
+/// `check` is a check ID, with or without its `spec/`, `hidden/` or `budget/` prefix.
+///
+/// # Errors
+///
+/// Fails if the exercise or the check is not in `card`.
+pub fn explain(
+    card: &Scorecard,
+    exercise: Option<&ExerciseId>,
+    check: Option<&str>,
+    options: &Options,
+) -> Result<String, ExplainError> {
+    let exercises = match exercise {
+        Some(id) => vec![card.exercise(id).ok_or_else(|| ExplainError::Exercise(id.clone()))?],
+        None => view::submitted(card).collect(),
+    };
+    let mut page = Page::new(options);
+    if let Some(name) = check {
+        for (exercise, check) in find_checks(&exercises, name)? {
+            write_check(&mut page, card, exercise, check);
+        }
+        return Ok(page.finish());
+    }
+    for exercise in exercises {
+        write_exercise(&mut page, card, exercise, options);
+    }
+    if exercise.is_none() {
+        for line in view::missing(card).into_iter().chain(view::notices(card)) {
+            page.text(0, WARNING, &line);
+        }
+        page.text(0, BOLD, &view::headline(card));
+    }
+    Ok(page.finish())
+}
+
+fn find_checks<'c>(
+    exercises: &[&'c ExerciseScore],
+    name: &str,
+) -> Result<Vec<(&'c ExerciseScore, &'c CheckScore)>, ExplainError> {
+    let all = exercises
+        .iter()
+        .flat_map(|&exercise| exercise.checks.iter().map(move |check| (exercise, check)));
+    let found: Vec<_> = all
+        .clone()
+        .filter(|(_, check)| check.id.name() == name || check.id.to_string() == name)
+        .collect();
+    if !found.is_empty() {
+        return Ok(found);
+    }
+    let ids: Vec<String> = all.map(|(_, check)| check.id.to_string()).collect();
+    let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
+    let advice = match similar::get_close_matches(name, &ids, 1, 0.6).first() {
+        Some(id) => format!("did you mean `{id}`?"),
+        None => "`moulinette explain` lists the failed checks".to_owned(),
+    };
+    Err(ExplainError::Check {
+        name: name.to_owned(),
+        advice,
+    })
+}
+
+fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
+    page.text(0, BOLD, &view::exercise_headline(exercise));
+    for line in view::lost_points(exercise) {
+        page.text(2, PLAIN, &format!("- {line}"));
+    }
+    write_errors(page, exercise);
+    let sections = failures::sections(exercise);
+    for section in &sections {
+        page.blank();
+        if let Some(requirement) = section.requirement {
+            page.text(0, BOLD, &view::requirement(requirement));
+        }
+        for failure in &section.failures {
+            write_failure(page, card, exercise, failure);
+            let steps: Vec<String> = failure.first().story.iter().flat_map(view::steps).collect();
+            let omitted = steps.len().saturating_sub(MAX_STEP_LINES);
+            if omitted > 0 {
+                page.clipped(6, DIM, &format!("// {} omitted", view::count(omitted, "earlier line")));
+            }
+            steps[omitted..].iter().for_each(|line| page.excerpt(6, PLAIN, line, 3));
+        }
+        if let Some(requirement) = section.requirement {
+            page.text(2, WARNING, &hint(card, exercise, requirement));
+        }
+    }
+    write_findings(page, exercise);
+    if !sections.is_empty() {
+        page.text(
+            0,
+            DIM,
+            &format!("One check in full: {} CHECK", view::explain_command(exercise, options)),
+        );
+        page.blank();
+    }
+}
+
+fn write_check(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) {
+    page.text(0, BOLD, &view::name(exercise));
+    write_failure(page, card, exercise, &Failure { checks: vec![check] });
+    check
+        .story
+        .iter()
+        .flat_map(view::steps)
+        .for_each(|line| page.code(6, PLAIN, &line));
+    if exercise.state != State::Examined {
+        write_errors(page, exercise);
+        return write_findings(page, exercise);
+    }
+    if let Some(test) = reproducer::test(check) {
+        page.text(4, DIM, "Outline of a test:");
+        test.iter().for_each(|line| page.code(6, DIM, line));
+    } else if check.id.kind() == CheckKind::Spec {
+        page.text(4, DIM, &format!("Run it in your crate: cargo test {}", check.id.name()));
+    }
+    for requirement in view::requirements_of(exercise, check) {
+        page.blank();
+        page.text(0, BOLD, &view::requirement(requirement));
+        if check.verdict != Verdict::Passed {
+            page.text(2, WARNING, &hint(card, exercise, requirement));
+        }
+    }
+    page.blank();
+}
+
+fn write_errors(page: &mut Page, exercise: &ExerciseScore) {
+    for error in &exercise.errors {
+        page.blank();
+        view::compile_error(error)
+            .iter()
+            .for_each(|line| page.code(2, PLAIN, line));
+    }
+}
+
+fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
+    page.blank();
+    for finding in view::findings(exercise) {
+        let label = if view::costs_points(exercise, finding) {
+            ""
+        } else {
+            "note: "
+        };
+        page.text(2, PLAIN, &format!("- {label}{}", view::finding(finding)));
+    }
+    page.blank();
+}
+
+fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) {
+    let check = failure.first();
+    let (symbol, style) = match check.verdict {
+        Verdict::Passed => ('✓', PASSED),
+        Verdict::Inconclusive => ('?', WARNING),
+        _ => ('✗', FAILED),
+    };
+    // A student's scorecard omits the points of hidden checks, and then no sum is shown.
+    let points: Option<Points> = failure.checks.iter().map(|check| Some(check.worth?.possible)).sum();
+    let points = points
+        .map(|points| format!(" ({})", view::points(points)))
+        .unwrap_or_default();
+    page.text(2, style, &format!("{symbol} {}{points}", failure.title()));
+    let others: Vec<String> = failure.checks[1..].iter().map(|check| check.id.to_string()).collect();
+    if !others.is_empty() {
+        page.text(4, DIM, &format!("Same cause: {}", others.join(", ")));
+    }
+    page.text(4, PLAIN, &check.summary);
+    escape::lines(failure.reason()).for_each(|line| page.text(4, style, &line));
+    page.text(4, PLAIN, &view::measurement(card, exercise, check).unwrap_or_default());
+}
+
+/// Points to the requirement and the course concepts to study, never to a solution.
+fn hint(card: &Scorecard, exercise: &ExerciseScore, requirement: &RequirementScore) -> String {
+    let reading = format!(
+        "Hint: reread requirement {} in `moulinette show {}`",
+        requirement.id, exercise.id
+    );
+    let concepts: Vec<String> = requirement
+        .concepts
+        .iter()
+        .map(|code| view::concept(card, code))
+        .collect();
+    if concepts.is_empty() {
+        format!("{reading}.")
+    } else {
+        format!("{reading}. Course concepts to review: {}.", concepts.join(", "))
+    }
+}

@@ -1,0 +1,96 @@
+//! Lays out terminal text: indentation, wrapping and optional colours.
+
+use anstyle::{AnsiColor, Style};
+
+use super::{Options, escape};
+
+pub const PLAIN: Style = Style::new();
+pub const BOLD: Style = Style::new().bold();
+pub const DIM: Style = Style::new().dimmed();
+pub const PASSED: Style = AnsiColor::Green.on_default();
+pub const FAILED: Style = AnsiColor::Red.on_default();
+pub const WARNING: Style = AnsiColor::Yellow.on_default();
+
+/// Narrower terminals are treated as having this many columns.
+const MIN_WIDTH: usize = 40;
+
+/// A terminal report under construction. All text is escaped as it is added.
+pub struct Page {
+    text: String,
+    colors: bool,
+    /// The number of columns.
+    pub width: usize,
+}
+
+impl Page {
+    /// Creates an empty page.
+    pub fn new(options: &Options) -> Self {
+        Self {
+            text: String::new(),
+            colors: options.colors,
+            width: options.width.max(MIN_WIDTH),
+        }
+    }
+
+    /// Ends the current paragraph with one empty line.
+    pub fn blank(&mut self) {
+        if !self.text.ends_with("\n\n") {
+            self.text.push('\n');
+        }
+    }
+
+    /// Adds a line of differently styled parts, without wrapping.
+    pub fn row(&mut self, parts: &[(Style, &str)]) {
+        for (style, text) in parts.iter().filter(|(_, text)| !text.is_empty()) {
+            let style = if self.colors { *style } else { PLAIN };
+            self.text += &format!("{style}{}{style:#}", escape::disarm(&escape::line(text)));
+        }
+        self.text.push('\n');
+    }
+
+    /// Adds a line without wrapping, so that it can be copied.
+    pub fn code(&mut self, indent: usize, style: Style, text: &str) {
+        self.row(&[(PLAIN, &" ".repeat(indent)), (style, text.trim_end())]);
+    }
+
+    /// Adds a line that is cut off at the right margin.
+    pub fn clipped(&mut self, indent: usize, style: Style, text: &str) {
+        self.code(indent, style, &clip(&escape::line(text), self.width - indent));
+    }
+
+    /// Adds wrapped text with a hanging indent. Empty text adds nothing.
+    pub fn text(&mut self, indent: usize, style: Style, text: &str) {
+        self.excerpt(indent, style, text, usize::MAX);
+    }
+
+    /// Like [`Page::text`], but cuts the text off after `max_lines`.
+    pub fn excerpt(&mut self, indent: usize, style: Style, text: &str, max_lines: usize) {
+        let text = escape::line(text);
+        let options = textwrap::Options::new(self.width - indent)
+            .subsequent_indent("  ")
+            .word_splitter(textwrap::WordSplitter::NoHyphenation);
+        let lines = textwrap::wrap(&text, options);
+        for (index, line) in lines.iter().enumerate().take(max_lines) {
+            if index + 1 == max_lines && lines.len() > max_lines {
+                self.clipped(indent, style, &format!("{line} ..."));
+            } else if !line.is_empty() {
+                self.code(indent, style, line);
+            }
+        }
+    }
+
+    /// Returns the text, without trailing spaces and with one final newline.
+    pub fn finish(self) -> String {
+        let lines: Vec<&str> = self.text.lines().map(str::trim_end).collect();
+        lines.join("\n").trim_matches('\n').to_owned() + "\n"
+    }
+}
+
+/// Shortens `text` to `width` characters, including the ellipsis.
+pub fn clip(text: &str, width: usize) -> String {
+    if text.chars().count() <= width {
+        text.to_owned()
+    } else {
+        escape::truncate(text, width.saturating_sub(3))
+    }
+}

@@ -1,0 +1,66 @@
+//! Tests of the terminal summary and of `explain`.
+
+use insta::assert_snapshot;
+
+use super::{Format, Options, render, student};
+use crate::model::verdict::Verdict;
+use crate::report::{self, explain};
+
+#[test]
+fn the_summary_fits_the_terminal() {
+    for width in [40, 60, 80] {
+        let text = report::render(
+            &student(),
+            Format::Terminal,
+            &Options {
+                width,
+                ..Options::default()
+            },
+        );
+        // Breaking up a workflow command adds a space.
+        assert!(
+            text.replace("# #[", "##[")
+                .lines()
+                .all(|line| line.chars().count() <= width),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn one_panic_is_one_failure_across_public_and_hidden_checks() {
+    let mut card = student();
+    for check in &mut card.exercises[1].checks {
+        (check.verdict, check.detail) = (Verdict::Failed, "panicked: empty ring".to_owned());
+    }
+    card.exercises[1].checks[0].detail = "empty ring (src/ring.rs:7)".to_owned();
+    let text = render(&card, Format::Terminal);
+    assert!(
+        text.contains("ex01: spec/test_tick and 8 more failed (src/ring.rs:7)"),
+        "{text}"
+    );
+}
+
+#[test]
+fn explain_everything() {
+    assert_snapshot!(explain(&student(), None, None, &Options::default()).unwrap());
+}
+
+#[test]
+fn explain_one_check() {
+    let check = |name| {
+        explain(
+            &student(),
+            Some(&"ex00".parse().unwrap()),
+            Some(name),
+            &Options::default(),
+        )
+    };
+    assert_snapshot!(check("merge_learns").unwrap());
+    assert!(
+        check("hidden/merge_lerns")
+            .unwrap_err()
+            .to_string()
+            .contains("did you mean `hidden/merge_learns`")
+    );
+}

@@ -1,0 +1,254 @@
+//! Finds the folder of each exercise in an upload, looking through wrapper folders and archives.
+//!
+//! When several folders match one exercise, these rules apply in order: a folder with Rust code
+//! wins, then one that is not named like a backup, one outside an archive, the shallowest, and the
+//! one with the most exact name. A remaining tie is reported, never guessed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::archive;
+use crate::host::workdir::Workdir;
+use crate::model::ids::ExerciseId;
+
+mod identify;
+mod search;
+#[cfg(test)]
+mod tests;
+
+use identify::{Contents, Match};
+pub use search::Folder;
+use search::{Label, Search};
+
+/// Maximum number of ignored folders, and of notes, that are recorded.
+const MAX_LISTED: usize = 100;
+/// Maximum number of folders named in one message.
+const MAX_NAMED: usize = 5;
+
+/// A failure to load a submission that is not caused by its contents.
+#[derive(Debug, thiserror::Error)]
+pub enum LoadError {
+    /// The given path does not exist or cannot be listed.
+    #[error(
+        "cannot read the submission `{path}`: {source}; give a folder or archive that contains `ex00/`, `ex01/` ..."
+    )]
+    Unreadable {
+        /// The path of the submission.
+        path: PathBuf,
+        /// The underlying error.
+        source: io::Error,
+    },
+    /// The host failed to extract an archive, for example because the disk is full.
+    #[error("cannot extract the submission: {0}; check permissions and the free space in TMPDIR")]
+    Extract(#[source] io::Error),
+}
+
+/// The exercise folders of an upload.
+#[derive(Debug, Default)]
+pub struct Layout {
+    /// The best folder for each exercise that was found, or several in case of a tie.
+    pub exercises: BTreeMap<ExerciseId, Vec<Folder>>,
+    /// Folders that contain no exercise.
+    pub ignored: Vec<String>,
+    /// Messages about choices that were made and parts that could not be read.
+    pub notes: Vec<String>,
+    /// Whether the upload contains no exercise at all, requested or not.
+    pub is_empty: bool,
+    /// Whether the upload is named after the only exercise in it.
+    pub is_single_exercise: bool,
+    /// Keeps extracted files on disk until the layout is dropped.
+    _scratch: Option<Workdir>,
+}
+
+/// Finds the exercises of `course` in `upload`, or only the `wanted` ones if any are given.
+pub fn locate(upload: &Path, course: &[ExerciseId], wanted: &[ExerciseId]) -> Result<Layout, LoadError> {
+    let path = upload.canonicalize().map_err(|source| LoadError::Unreadable {
+        path: upload.to_owned(),
+        source,
+    })?;
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let named = ExerciseId::from_folder(archive::stem(&name).unwrap_or(&name));
+    let mut graded = course.to_vec();
+    graded.retain(|id| wanted.is_empty() || wanted.contains(id));
+
+    let mut search = search(path, named.clone(), &graded)?;
+    if let [id] = wanted {
+        assume_exercise(&mut search.folders, id);
+    }
+    let mut candidates: Vec<&Folder> = search.folders.iter().filter(|folder| is_candidate(folder)).collect();
+    // With `--exercise`, the folders of other exercises are expected and not worth reporting.
+    candidates.retain(|folder| !wanted.is_empty() || graded.iter().any(|id| holds(folder, id)));
+    let wrappers = ancestors(&candidates);
+    candidates.retain(|folder| folder.contents != Contents::Empty || !wrappers.contains(Path::new(&folder.name)));
+
+    let mut layout = Layout {
+        ignored: ignored(&search.folders, &candidates),
+        notes: search.notes,
+        is_empty: candidates.is_empty(),
+        _scratch: search.scratch,
+        ..Layout::default()
+    };
+    for id in &graded {
+        layout.choose(id, &candidates);
+    }
+    layout.is_single_exercise = wanted.is_empty() && named.is_some() && layout.exercises.keys().eq(&named);
+    if layout.is_empty {
+        let example = graded.first().map_or("ex00", ExerciseId::as_str);
+        layout.notes.push(format!(
+            "no exercise was found in the submission: put each exercise in a folder named after it, as in `{example}/src/`"
+        ));
+    }
+    truncate(&mut layout.notes, MAX_LISTED);
+    Ok(layout)
+}
+
+/// Walks the upload. Archives in it are opened only if its folders lack some exercise.
+fn search(path: PathBuf, named: Option<ExerciseId>, graded: &[ExerciseId]) -> Result<Search, LoadError> {
+    let root = Folder {
+        path,
+        name: String::new(),
+        depth: 0,
+        archived: false,
+        contents: Contents::Empty,
+        label: named.map(|id| Label {
+            id,
+            quality: Match::Prefix,
+            depth: 0,
+        }),
+    };
+    let mut search = Search::default();
+    if root.path.is_file() {
+        search.open(root)?;
+    } else {
+        search.walk(root)?;
+    }
+    let is_final = |folder: &Folder| folder.contents == Contents::Crate && !identify::is_spare_copy(&folder.name);
+    if !graded.iter().all(|id| {
+        search
+            .folders
+            .iter()
+            .any(|folder| holds(folder, id) && is_final(folder))
+    }) {
+        while let Some(archive) = search.archives.pop_front() {
+            search.open(archive)?;
+        }
+    }
+    Ok(search)
+}
+
+/// Assigns code to the only requested exercise, unless a subfolder with code names an exercise.
+fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
+    let has_code = |folder: &Folder| folder.contents != Contents::Empty;
+    let is_named = |folder: &Folder| folder.label.as_ref().is_some_and(|label| label.depth > 0);
+    if folders.iter().any(|folder| has_code(folder) && is_named(folder)) {
+        return;
+    }
+    for folder in folders.iter_mut().filter(|folder| has_code(folder)) {
+        folder.label = Some(Label {
+            id: id.clone(),
+            quality: Match::Inferred,
+            depth: folder.depth,
+        });
+    }
+}
+
+fn holds(folder: &Folder, id: &ExerciseId) -> bool {
+    folder.label.as_ref().is_some_and(|label| label.id == *id)
+}
+
+/// The less code a folder has, the more clearly it must be named to count as an exercise.
+fn is_candidate(folder: &Folder) -> bool {
+    folder.label.as_ref().is_some_and(|label| match folder.contents {
+        Contents::Crate => true,
+        Contents::Partial => label.depth == folder.depth,
+        Contents::Empty => label.depth == folder.depth && folder.depth > 0 && label.quality <= Match::Prefix,
+    })
+}
+
+/// Orders the candidates for one exercise, best first.
+fn rank(folder: &Folder) -> impl Ord + use<> {
+    let label = folder.label.as_ref();
+    // `ex00/ex00` is an artefact of unzipping, and ranks like `ex00`.
+    let mut parts: Vec<&str> = folder
+        .name
+        .split('/')
+        .take(label.map_or(0, |label| label.depth))
+        .collect();
+    parts.dedup();
+    let quality = label.map(|label| label.quality);
+    let is_unnamed = folder.depth > 0 && (parts.is_empty() || quality == Some(Match::Inferred));
+    let is_spare = identify::is_spare_copy(&folder.name);
+    (
+        folder.contents,
+        is_spare,
+        folder.archived,
+        is_unnamed,
+        parts.len().max(1),
+        quality,
+        folder.depth,
+    )
+}
+
+impl Layout {
+    /// Records the best candidates for `id`, with a note if the choice is not obvious.
+    fn choose(&mut self, id: &ExerciseId, candidates: &[&Folder]) {
+        let matching = candidates.iter().copied().filter(|folder| holds(folder, id));
+        let Some(top) = matching.clone().map(rank).min() else {
+            return;
+        };
+        let (best, mut others): (Vec<_>, Vec<_>) = matching.cloned().partition(|folder| rank(folder) == top);
+        if let [chosen] = best.as_slice()
+            && chosen.depth > 0
+        {
+            let name = &chosen.name;
+            others.retain(|other| other.depth > 0 && !Path::new(&other.name).starts_with(name));
+            if !others.is_empty() {
+                self.notes
+                    .push(format!("{id}: graded `{name}` and ignored {}", names(&others)));
+            } else if chosen.label.as_ref().is_some_and(|label| label.quality > Match::Prefix) {
+                self.notes.push(format!("{id}: graded the folder `{name}`"));
+            }
+        }
+        self.exercises.insert(id.clone(), best);
+    }
+}
+
+/// Returns the names of all folders above the given ones.
+fn ancestors<'a>(folders: &[&'a Folder]) -> BTreeSet<&'a Path> {
+    folders
+        .iter()
+        .flat_map(|folder| Path::new(&folder.name).ancestors().skip(1))
+        .collect()
+}
+
+/// Returns the topmost folders that neither are, contain nor lie inside a candidate.
+fn ignored(folders: &[Folder], candidates: &[&Folder]) -> Vec<String> {
+    let mut wrappers = ancestors(candidates);
+    wrappers.insert(Path::new(""));
+    let used: BTreeSet<&Path> = candidates.iter().map(|folder| Path::new(&folder.name)).collect();
+    let is_ignored = |name: &Path| {
+        name.parent().is_some_and(|parent| wrappers.contains(parent))
+            && !wrappers.contains(name)
+            && !name.ancestors().any(|folder| used.contains(folder))
+    };
+    let names = folders.iter().map(|folder| folder.name.clone());
+    let mut names: Vec<String> = names.filter(|name| is_ignored(Path::new(name))).collect();
+    names.sort();
+    truncate(&mut names, MAX_LISTED);
+    names
+}
+
+/// Formats the first few folder names for a message.
+pub fn names(folders: &[Folder]) -> String {
+    let mut names = folders.iter().map(|folder| format!("`{}`", folder.name)).collect();
+    truncate(&mut names, MAX_NAMED);
+    names.join(", ")
+}
+
+fn truncate(items: &mut Vec<String>, limit: usize) {
+    if items.len() > limit {
+        let omitted = items.split_off(limit).len();
+        items.push(format!("... and {omitted} more"));
+    }
+}

@@ -1,0 +1,106 @@
+//! Recognises an exercise folder by its name and its contents.
+
+use std::fs;
+use std::path::Path;
+
+use walkdir::WalkDir;
+
+use crate::model::ids::ExerciseId;
+
+/// Larger manifests are not read for their package name.
+const MAX_MANIFEST_BYTES: u64 = 64 << 10;
+
+/// How a folder was matched to an exercise, most reliable first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Match {
+    /// `ex03`.
+    Exact,
+    /// `EX03`.
+    OtherCase,
+    /// `ex03-paxos`.
+    Prefix,
+    /// `ex3`, `Exercise 3` or `alice_ex03`.
+    Loose,
+    /// By the package name, or because only one exercise was requested.
+    Inferred,
+}
+
+/// The Rust code in a folder, most complete first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Contents {
+    /// Rust files below `src/`.
+    Crate,
+    /// Rust files in the folder itself, or a `src` without any.
+    Partial,
+    /// Neither.
+    Empty,
+}
+
+/// Classifies `folder` without following symbolic links.
+pub fn contents(folder: &Path) -> Contents {
+    let has_rust = |folder: &Path, depth| {
+        let entries = WalkDir::new(folder)
+            .follow_root_links(false)
+            .min_depth(1)
+            .max_depth(depth);
+        entries.into_iter().flatten().any(|entry| {
+            let name = entry.file_name().to_string_lossy();
+            name.ends_with(".rs") && !name.starts_with('.')
+        })
+    };
+    let src = folder.join("src");
+    if folder.is_symlink() {
+        Contents::Empty
+    } else if has_rust(&src, 2) {
+        Contents::Crate
+    } else if src.symlink_metadata().is_ok() || has_rust(folder, 1) {
+        Contents::Partial
+    } else {
+        Contents::Empty
+    }
+}
+
+/// Returns the exercise that a folder name refers to.
+pub fn by_name(name: &str) -> Option<(ExerciseId, Match)> {
+    if let Some(id) = ExerciseId::from_folder(name) {
+        let quality = match id.as_str() {
+            exact if exact == name => Match::Exact,
+            exact if exact.eq_ignore_ascii_case(name) => Match::OtherCase,
+            _ => Match::Prefix,
+        };
+        return Some((id, quality));
+    }
+    let words = words(name);
+    words.iter().enumerate().find_map(|(index, word)| {
+        let rest = ["exercise", "exercice", "exo", "ex"]
+            .iter()
+            .find_map(|prefix| word.strip_prefix(prefix))?;
+        let digits = if rest.is_empty() { words.get(index + 1)? } else { rest };
+        let number: u8 = digits.parse().ok()?;
+        Some((format!("ex{number:02}").parse().ok()?, Match::Loose))
+    })
+}
+
+/// Returns the exercise that the package name in the folder's Cargo.toml refers to.
+pub fn by_package(folder: &Path) -> Option<ExerciseId> {
+    let path = folder.join("Cargo.toml");
+    path.symlink_metadata()
+        .ok()
+        .filter(|file| file.is_file() && file.len() <= MAX_MANIFEST_BYTES)?;
+    let manifest: toml::Table = fs::read_to_string(path).ok()?.parse().ok()?;
+    Some(by_name(manifest.get("package")?.get("name")?.as_str()?)?.0)
+}
+
+/// Returns whether `path` is named like a backup or a copy of the starter code.
+pub fn is_spare_copy(path: &str) -> bool {
+    const WORDS: &str = "old backup bak copy orig draft template starter handout ancien copie sauvegarde brouillon";
+    words(path).iter().any(|word| {
+        let word = word.trim_end_matches(|c: char| c == 's' || c.is_ascii_digit());
+        WORDS.split(' ').any(|known| known == word)
+    })
+}
+
+fn words(name: &str) -> Vec<String> {
+    let words = name.split(|c: char| !c.is_alphanumeric());
+    words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+}
