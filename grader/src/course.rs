@@ -4,11 +4,11 @@ pub mod catalog;
 pub mod config;
 pub mod diagnostic;
 pub mod discovery;
-pub(crate) mod source_edit;
 pub mod embedded;
 mod files;
 mod parts;
 pub mod samples;
+pub(crate) mod source_edit;
 pub mod statement;
 
 pub use files::{Course, CourseError, Origin, hash_file};

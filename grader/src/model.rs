@@ -12,4 +12,5 @@ pub mod rules;
 pub mod run_results;
 pub mod scorecard;
 pub mod shim;
+pub(crate) mod text;
 pub mod verdict;

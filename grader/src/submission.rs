@@ -1,6 +1,13 @@
 //! Loads a submission and checks it against the source policy.
 
 pub mod archive;
+pub mod cfg;
+#[cfg(test)]
+mod fixtures;
 pub mod load;
 mod locate;
+pub mod manifest;
 pub mod policy;
+pub mod rewrite;
+pub mod sources;
+mod tokens;

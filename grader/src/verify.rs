@@ -28,6 +28,7 @@ mod metamutant;
 pub mod mutants;
 mod outline;
 pub mod samples;
+mod starter;
 mod trial;
 
 use trial::{Outcome, VerifyCase};

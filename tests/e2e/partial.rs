@@ -81,8 +81,7 @@ impl Bench {
         };
         let sources = Sources {
             files,
-            manifest: None,
-            findings: Vec::new(),
+            ..Sources::default()
         };
         let scope = if is_chosen() { Scope::All } else { Scope::Unmeasured };
         examiner

@@ -1,29 +1,31 @@
-//! Reads what the compiler says, from its `--error-format=json` lines, and trims it for a person.
+//! Parses the output of `rustc --error-format=json`.
 //!
-//! The text comes from a process that compiled a submission, so it is hostile: everything is bounded, a line that makes no
-//! sense is skipped, and nothing that is shown carries a control character.
+//! The output is untrusted, because a submission controls much of it. All sizes are bounded,
+//! invalid lines are skipped, and control characters are escaped before anything is shown.
 
 use std::ops::Range;
+
+pub(crate) use crate::model::text::plain;
 
 mod excerpt;
 mod present;
 mod wire;
 
-pub use present::{errors, findings};
+pub use present::{errors, findings, own_location};
 
-/// How many messages are kept.
-const MESSAGES: usize = 2000;
+/// Maximum number of messages.
+const MAX_MESSAGES: usize = 2000;
 
-/// How many spans of one message are kept, and how long the chain of expansions behind one of them may be.
-const SPANS: usize = 64;
+/// Maximum number of spans per message, and of macro expansions per span.
+const MAX_SPANS: usize = 64;
 
-/// The longest text of a message or a label, in characters.
-const TEXT: usize = 1000;
+/// Maximum length of a message or label, in characters.
+const MAX_TEXT: usize = 1000;
 
 /// One message of the compiler.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Message {
-    /// How bad it is.
+    /// The severity.
     pub level: Level,
     /// `E0599` for an error, the name of the lint for a warning, or empty.
     pub code: String,
@@ -31,7 +33,7 @@ pub struct Message {
     pub text: String,
     /// The whole message with its excerpts, as the compiler prints it on a terminal without colours. Not escaped.
     pub rendered: String,
-    /// Where: primary spans and labelled ones, in the compiler's order.
+    /// Primary and labelled spans, in the compiler's order.
     pub spans: Vec<Span>,
     /// Spans of the notes below the message.
     pub related: Vec<Span>,
@@ -39,7 +41,7 @@ pub struct Message {
     pub help: Vec<String>,
 }
 
-/// How bad a message is.
+/// The severity of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
     /// An error; also a crash of the compiler.
@@ -50,31 +52,31 @@ pub enum Level {
     Note,
 }
 
-/// A place in a source.
+/// A range of source code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Span {
     /// The file, as the compiler names it.
     pub file: String,
-    /// From and to which byte of the file.
+    /// The byte range in the file.
     pub bytes: Range<usize>,
     /// The first line, from 1.
     pub line: u32,
     /// The first column, in characters, from 1.
     pub column: u32,
-    /// Whether the message is about this place, or only mentions it.
+    /// Whether this is the main location of the message.
     pub primary: bool,
-    /// What the compiler writes beside it, or empty.
+    /// The label shown beside the span, or an empty string.
     pub label: String,
-    /// If the place is inside a macro: where the macro is called, from the innermost call outwards.
-    pub expanded_at: Vec<Place>,
+    /// The macro calls that produced this code, innermost first.
+    pub expanded_at: Vec<CallSite>,
 }
 
-/// Where a macro is called.
+/// The location of a macro call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Place {
+pub struct CallSite {
     /// The file, as the compiler names it.
     pub file: String,
-    /// From and to which byte of the file.
+    /// The byte range in the file.
     pub bytes: Range<usize>,
     /// The first line, from 1.
     pub line: u32,
@@ -86,7 +88,7 @@ impl Message {
         self.level == Level::Error
     }
 
-    /// The spans that say where it is, best first: primary ones, then those it mentions, then those of its notes.
+    /// Returns the spans by relevance: primary spans, secondary spans, then the spans of notes.
     pub fn spans_by_weight(&self) -> [Vec<&Span>; 3] {
         let (primary, mentioned) = self.spans.iter().partition(|span| span.primary);
         [primary, mentioned, self.related.iter().collect()]
@@ -94,7 +96,7 @@ impl Message {
 }
 
 impl Span {
-    /// The places where this is written, from the inside out: the span itself, then the calls of macros around it.
+    /// Returns the file, byte range and line of this span, then those of each enclosing macro call.
     pub fn places(&self) -> impl Iterator<Item = (&str, Range<usize>, u32)> {
         let own = std::iter::once((self.file.as_str(), self.bytes.clone(), self.line));
         own.chain(
@@ -105,43 +107,20 @@ impl Span {
     }
 }
 
-/// The messages in what a compiler printed. Lines that are none are skipped, and so are the closing ones that only count.
+/// Parses the compiler's standard error, skipping invalid lines and the final summary.
 pub fn read(printed: &[u8]) -> Vec<Message> {
     printed
         .split(|byte| *byte == b'\n')
         .filter(|line| line.first() == Some(&b'{'))
         .filter_map(wire::message)
-        .filter(|message| !(message.spans.is_empty() && counts_only(&message.text)))
-        .take(MESSAGES)
+        .filter(|message| !(message.spans.is_empty() && is_summary(&message.text)))
+        .take(MAX_MESSAGES)
         .collect()
 }
 
-/// Whether a message only says how many others there were.
-fn counts_only(text: &str) -> bool {
+/// Returns whether a message is the final count of errors or warnings.
+fn is_summary(text: &str) -> bool {
     text.starts_with("aborting due to") || text.ends_with("warning emitted") || text.ends_with("warnings emitted")
-}
-
-/// A text on one line, bounded, with everything escaped that could move a cursor or turn the direction of a text.
-pub(crate) fn plain(text: &str, limit: usize) -> String {
-    let mut out = String::new();
-    for (count, c) in text.chars().enumerate() {
-        if count == limit {
-            out.push('…');
-            break;
-        }
-        match c {
-            '\n' | '\t' => out.push(' '),
-            c if is_unsafe_to_show(c) => out.extend(c.escape_unicode()),
-            c => out.push(c),
-        }
-    }
-    out
-}
-
-/// Control characters, and those that reorder or hide the text around them.
-fn is_unsafe_to_show(c: char) -> bool {
-    c.is_control()
-        || matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
 #[cfg(test)]

@@ -79,6 +79,10 @@ pub struct Library {
     pub name: String,
     /// The compiled file.
     pub path: PathBuf,
+    /// The version of its package.
+    pub version: semver::Version,
+    /// The features that the package defines and that this build lacks.
+    pub disabled_features: Vec<String>,
 }
 
 /// A failure to provide a kit. It is never the submission's fault.

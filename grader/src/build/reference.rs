@@ -28,8 +28,7 @@ pub(crate) fn sources(examiner: &Examiner<'_>, package: &Package) -> Sources {
     });
     Sources {
         files: files.collect(),
-        manifest: None,
-        findings: Vec::new(),
+        ..Sources::default()
     }
 }
 
@@ -97,6 +96,7 @@ fn library(
     };
     match builder.submission(&admitted, &exercise.entry, profile)? {
         Compiled::Library { path, .. } => Ok(path),
+        Compiled::Refused(findings) => Err(broken(package, format!("the reference is refused: {findings:?}")).into()),
         Compiled::Rejected(errors) => {
             let text: Vec<_> = errors.into_iter().map(|error| error.rendered).collect();
             let text = format!("the reference does not compile: {}", text.join("\n"));

@@ -127,6 +127,7 @@ impl Exam<'_> {
         let mut findings = admitted.findings().to_vec();
         let entry = &self.package.exercise.entry;
         Ok(match self.builder().submission(admitted, entry, profile)? {
+            Compiled::Refused(findings) => Err(RunResults::Refused { findings }),
             Compiled::Rejected(errors) => Err(RunResults::Unbuildable { errors, findings }),
             Compiled::Library { path, findings: more } => {
                 findings.extend(more);
@@ -225,6 +226,7 @@ impl Exam<'_> {
         self.scratch(profile.directory())?;
         let builder = self.builder();
         let library = match builder.submission(admitted, &self.package.exercise.entry, profile)? {
+            Compiled::Refused(_) => return Ok(Bench::unbuildable(Vec::new())),
             Compiled::Rejected(errors) => return Ok(Bench::unbuildable(errors)),
             Compiled::Library { path, .. } => path,
         };

@@ -38,6 +38,9 @@ pub struct Exercise {
     /// `std::net` and `tokio::net` by itself.
     #[serde(default)]
     pub allows: Vec<Module>,
+    /// Compiler lints without a penalty, because the required API triggers them.
+    #[serde(default)]
+    pub allowed_lints: Vec<String>,
     /// What each process may use, where it differs from the usual.
     #[serde(default)]
     pub limits: ProcessLimits,

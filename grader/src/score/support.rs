@@ -86,6 +86,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         generated: false,
         optimised: Optimised::default(),
         allows: Vec::new(),
+        allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),
         requirements: vec![requirement],
         budgets: Vec::new(),

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::locate::{self, Folder};
-use crate::course::hash_file;
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
 use crate::model::verdict::{Finding, FindingKind};
@@ -14,7 +13,8 @@ use crate::model::verdict::{Finding, FindingKind};
 mod read;
 
 pub use super::locate::LoadError;
-pub use read::IntakeLimits;
+pub use super::sources::Sources;
+pub use read::{Intake, IntakeLimits};
 
 /// The exercises that one student submitted.
 #[derive(Debug, Clone, Default)]
@@ -31,47 +31,6 @@ pub struct Submission {
     pub notes: Vec<String>,
     /// Folders that contain no exercise.
     pub ignored: Vec<String>,
-}
-
-/// The files of one exercise.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Intake {
-    /// Read.
-    Received(Sources),
-    /// There, but not gradable.
-    Malformed(Vec<Finding>),
-}
-
-/// The sources of one exercise.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Sources {
-    /// Rust files below `src/`, by path relative to the exercise's folder.
-    pub files: BTreeMap<String, String>,
-    /// The text of its Cargo.toml, read for its dependencies and never used to build.
-    pub manifest: Option<String>,
-    /// Findings that do not stop it.
-    pub findings: Vec<Finding>,
-}
-
-impl Sources {
-    /// A digest of all that matters to a verdict.
-    pub fn digest(&self) -> blake3::Hash {
-        let mut hasher = blake3::Hasher::new();
-        for (path, text) in &self.files {
-            hash_file(&mut hasher, path, text.as_bytes());
-        }
-        hash_file(
-            &mut hasher,
-            "Cargo.toml",
-            self.manifest.as_deref().unwrap_or_default().as_bytes(),
-        );
-        for finding in &self.findings {
-            let place = format!("{}:{}:{}", finding.file, finding.line, finding.column);
-            hash_file(&mut hasher, &finding.rule, place.as_bytes());
-            hash_file(&mut hasher, "", finding.message.as_bytes());
-        }
-        hasher.finalize()
-    }
 }
 
 /// Reads the submission at `path`: a folder or an archive with one or more exercises.

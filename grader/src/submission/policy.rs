@@ -1,197 +1,100 @@
-//! Decides whether sources may be built, and reports what they ask for that the exercise does not give.
+//! The source policy: reports code that a submission should not use.
 //!
-//! The scan is for clear messages. What untrusted code can *do* is the sandbox's business; that unsafe code is refused is the compiler's.
-//! Sources are read as tokens, so that comments and strings do not count, and names are followed through imports, renames and the
-//! arguments of macros. What a student would have to write on purpose to hide is found too, but nothing rests on it.
+//! The policy exists to teach. The sandbox limits what code can do, and the compiler rejects unsafe
+//! code, so the scan does not try to find deliberately hidden uses.
+//!
+//! [`scan`] checks the manifest before the build. [`Admitted::scan_code`] runs after the compiler
+//! has listed the files that are part of the library.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::thread;
-
-use proc_macro2::LexError;
-
+use super::cfg::Cfg;
+use super::manifest::{self, Manifest};
+use super::sources::{Sources, note};
+use super::tokens::{Tokens, with_lexer};
 use crate::model::exercise::Exercise;
 use crate::model::verdict::Finding;
-use crate::submission::load::Sources;
 
-mod attributes;
-mod composed;
-mod found;
-mod manifest;
-mod names;
 mod paths;
-mod rules;
-mod sweep;
-mod tokens;
-mod unbuilt;
-mod words;
+pub mod rules;
+mod scanner;
 
-use composed::Composed;
-use found::Found;
-use names::Names;
-pub use rules::{RULES, Rule, Severity, guide};
-use sweep::Sweep;
-use tokens::{Kind, Tokens};
+pub use rules::guide;
 
-/// RunResults depends on the rules. Raise this number with every change of what they find.
-pub const EDITION: u32 = 1;
+/// Part of the result cache key. Increase it whenever the policy or the build changes its results.
+pub const EDITION: u32 = 2;
 
 /// Whether sources may be built.
 #[derive(Debug, Clone)]
 pub enum Admission {
-    /// They may.
+    /// The sources may be built.
     Admitted(Admitted),
-    /// They may not; what was found, refusals and the rest.
+    /// The sources are refused, for these reasons.
     Refused(Vec<Finding>),
 }
 
-/// Sources that were scanned. There is no other way to make one: unscanned code cannot be scaffolded, because it does not type-check.
+/// Sources that are ready to be compiled. Only [`scan`] creates this type.
 #[derive(Debug, Clone)]
 pub struct Admitted {
-    sources: Sources,
+    sources: Box<Sources>,
+    manifest: Box<Manifest>,
+    exercise: Box<Exercise>,
 }
 
 impl Admitted {
-    /// The sources.
+    /// Returns the sources.
     pub fn sources(&self) -> &Sources {
         &self.sources
     }
 
-    /// All findings so far, intake's first.
+    /// Returns the parsed manifest.
+    pub fn manifest(&self) -> &Manifest {
+        &self.manifest
+    }
+
+    /// Returns the exercise that the sources were submitted for.
+    pub fn exercise(&self) -> &Exercise {
+        &self.exercise
+    }
+
+    /// Returns the notes collected before the build.
     pub fn findings(&self) -> &[Finding] {
         &self.sources.findings
     }
+
+    /// Returns the policy violations in the `compiled` files, ignoring code that `cfg` disables.
+    pub fn scan_code(&self, compiled: &[String], cfg: &Cfg) -> Vec<Finding> {
+        with_lexer(|| {
+            let files = self.sources.files.iter().filter(|(path, _)| compiled.contains(path));
+            let files: Vec<_> = files
+                .map(|(path, text)| (path.as_str(), cfg.strip(Tokens::read(text))))
+                .collect();
+            scanner::scan(&files, &self.exercise)
+        })
+    }
 }
 
-/// Scans the sources of one exercise.
+/// Reads the manifest of `sources` and checks that they form an ordinary library.
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
-    // Places of tokens are kept by thread, and go with it.
-    let found = thread::scope(|scope| {
-        let scanner = thread::Builder::new().name("policy".to_owned());
-        match scanner.spawn_scoped(scope, || everything(&sources, exercise)) {
-            Ok(scanner) => scanner.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
-            Err(_) => everything(&sources, exercise),
-        }
-    });
-    let refused = found.refuses();
-    sources.findings.extend(found.into_findings());
-    if refused {
-        Admission::Refused(sources.findings)
-    } else {
-        Admission::Admitted(Admitted { sources })
+    let manifest = Manifest::read(&sources);
+    sources.findings.extend(manifest.error.clone());
+    if manifest.is_proc_macro() {
+        let line = manifest.line(&["lib", "proc-macro"]);
+        sources
+            .findings
+            .push(rules::PROC_MACRO.finding(manifest::FILE, (line, 0), "`proc-macro = true`"));
+        return Admission::Refused(sources.findings);
     }
-}
-
-fn everything(sources: &Sources, exercise: &Exercise) -> Found {
-    let mut found = Found::default();
-    if let Some(text) = &sources.manifest {
-        manifest::check(text, exercise, &mut found);
+    if let Some(entry) = manifest
+        .entry(&sources, &exercise.entry)
+        .filter(|entry| *entry != exercise.entry)
+    {
+        let message = format!("this file was used as the crate root in place of `{}`", exercise.entry);
+        sources.findings.push(note("entry-renamed", &entry, &message));
     }
-    code(&sources.files, exercise, &mut found);
-    found
-}
-
-/// Scans the Rust files.
-fn code(files: &BTreeMap<String, String>, exercise: &Exercise, found: &mut Found) {
-    let mut read: Vec<(&str, Tokens)> = Vec::new();
-    let mut broken: Vec<(&str, LexError)> = Vec::new();
-    for (path, text) in files {
-        for text in readings(text) {
-            match Tokens::read(&text) {
-                Ok(tokens) => read.push((path, tokens)),
-                Err(error) => broken.push((path, error)),
-            }
-        }
-    }
-    let tests = !read.iter().any(|(_, tokens)| unbuilt::renames_attributes(tokens));
-    let read: Vec<(&str, Tokens)> = read
-        .into_iter()
-        .map(|(path, tokens)| (path, unbuilt::strip(tokens, tests)))
-        .collect();
-    let built = built(&read, &exercise.entry, &broken);
-    for (path, error) in broken.iter().filter(|(path, _)| built.contains(path)) {
-        found.add(rules::UNREADABLE, path, error.span(), path);
-    }
-    let built: Vec<(&str, &Tokens)> = read
-        .iter()
-        .filter(|(path, _)| built.contains(path))
-        .map(|(path, tokens)| (*path, tokens))
-        .collect();
-    let names = Names::of(built.iter().map(|(_, tokens)| *tokens));
-    let mut composed = Composed::default();
-    for (at, (file, tokens)) in built.iter().enumerate() {
-        composed.read(at, tokens, &names);
-        Sweep {
-            file,
-            tokens,
-            names: &names,
-            exercise,
-            found,
-        }
-        .run();
-    }
-    composed.report(&built, found);
-}
-
-/// How the compiler may read a text. It takes a first line that begins with `#!` for the name of an interpreter, unless an attribute
-/// follows, wherever the comments between end: such a text is read both ways.
-fn readings(text: &str) -> Vec<String> {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    match text.strip_prefix("#!") {
-        Some(rest) if !rest.trim_start().starts_with('[') => {
-            let end = text.find('\n').unwrap_or(text.len());
-            vec![text[end..].to_owned(), text.to_owned()]
-        }
-        _ => vec![text.to_owned()],
-    }
-}
-
-/// The files that are built: the entry file, and those that a built file names as a module. Where that is not certain, all of them.
-fn built<'f>(read: &[(&'f str, Tokens)], entry: &'f str, broken: &[(&'f str, LexError)]) -> BTreeSet<&'f str> {
-    let all = || {
-        let read = read.iter().map(|(path, _)| *path);
-        read.chain(broken.iter().map(|(path, _)| *path)).collect()
-    };
-    let mut built = BTreeSet::from([entry]);
-    let mut next = vec![entry];
-    while let Some(path) = next.pop() {
-        if broken.iter().any(|(broken, _)| *broken == path) {
-            return all();
-        }
-        for (_, tokens) in read.iter().filter(|(read, _)| *read == path) {
-            let mut modules = BTreeSet::new();
-            for at in 0..tokens.len() {
-                // A macro may have made it the argument of `#[path = ..]`.
-                if let Some(Kind::Literal(text)) = tokens.kind(at)
-                    && text.contains(".rs")
-                {
-                    return all();
-                }
-                if tokens.plain(at) == Some("mod") {
-                    match tokens.kind(at + 1) {
-                        Some(Kind::Word { name, .. }) => modules.insert(&**name),
-                        _ => return all(),
-                    };
-                }
-            }
-            let paths = read.iter().map(|(path, _)| *path);
-            for path in paths.chain(broken.iter().map(|(path, _)| *path)) {
-                if modules.contains(module(path)) && built.insert(path) {
-                    next.push(path);
-                }
-            }
-        }
-    }
-    built
-}
-
-/// The name of the module that a file holds.
-fn module(path: &str) -> &str {
-    let path = path.strip_suffix(".rs").unwrap_or(path);
-    path.strip_suffix("/mod")
-        .unwrap_or(path)
-        .rsplit('/')
-        .next()
-        .unwrap_or(path)
+    Admission::Admitted(Admitted {
+        sources: Box::new(sources),
+        manifest: Box::new(manifest),
+        exercise: Box::new(exercise.clone()),
+    })
 }
 
 #[cfg(test)]

@@ -65,6 +65,12 @@ pub(super) fn complaints(course: &Course, package: &Package) -> Vec<Complaint> {
     for (path, message) in check_layout(course, package) {
         complain(path, message.to_owned());
     }
+    let manifest = format!("templates/{}/Cargo.toml", package.exercise.id);
+    if let Some(text) = course.text(&manifest) {
+        for message in super::starter::check(course, &package.exercise, &text) {
+            complain(manifest.clone(), message);
+        }
+    }
     requirements(package, &mut complain);
     steps(course, package, &mut complain);
     items(course, package, &mut complain);

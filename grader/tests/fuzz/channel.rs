@@ -32,6 +32,8 @@ fn with<T>(
         })
     });
     let library = || Library {
+        version: semver::Version::new(0, 0, 0),
+        disabled_features: Vec::new(),
         name: "x".to_owned(),
         path: PathBuf::from("/nowhere"),
     };

@@ -43,7 +43,7 @@ const PIECES: &[&str] = &[
     "é",
 ];
 
-/// What is shown is bounded, and holds nothing that could fool a terminal.
+/// Checks that the output is bounded and has no control characters.
 fn sensible(printed: &[u8]) -> Result<(), TestCaseError> {
     let messages = read(printed);
     prop_assert!(messages.len() <= 2000);

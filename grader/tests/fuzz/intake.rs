@@ -116,7 +116,7 @@ fn sensible(submission: &Submission, limits: &IntakeLimits) -> Result<(), TestCa
                 let bytes: usize = sources.files.values().map(String::len).sum();
                 prop_assert!(bytes as u64 <= limits.total_bytes);
                 for path in sources.files.keys() {
-                    prop_assert!(path.starts_with("src/") && path.ends_with(".rs"), "{path}");
+                    prop_assert!(path.ends_with(".rs"), "{path}");
                     prop_assert!(path.split('/').all(|part| part != ".." && !part.is_empty()), "{path}");
                     // Two names that are shown alike would be one file.
                     prop_assert!(!path.contains('\u{fffd}'), "{path}");
@@ -162,21 +162,6 @@ fn a_crowd_of_files_is_bounded() {
         &IntakeLimits::default(),
     )
     .unwrap();
-}
-
-#[test]
-fn names_that_are_shown_alike_are_refused() {
-    let root = TempDir::new().unwrap();
-    let src = root.path().join("ex00/src");
-    fs::create_dir_all(&src).unwrap();
-    fs::write(src.join("lib.rs"), "").unwrap();
-    for name in [b"\xff.rs", b"\xfe.rs"] {
-        fs::write(src.join(OsStr::from_bytes(name)), "").unwrap();
-    }
-    let submission = read_all(root.path(), &IntakeLimits::default());
-    assert!(
-        matches!(&submission.exercises[&"ex00".parse().unwrap()], Intake::Malformed(findings) if findings.len() == 2)
-    );
 }
 
 #[test]

@@ -50,8 +50,8 @@ pub struct QuorumCertificate {
 /// The voting state of a HotStuff replica.
 #[derive(Debug)]
 pub struct HotStuffReplica {
-    #[expect(dead_code, reason = "it names the replica in its debug text")]
-    id: u64,
+    /// Identifies the replica in `Debug` output.
+    _id: u64,
     group: Group,
     pub(crate) view: u64,
     /// The view and proposal of the latest prepare vote. Prevents conflicting votes in one view.
@@ -72,7 +72,7 @@ impl HotStuffReplica {
     #[must_use]
     pub fn with_nodes(id: u64, total_nodes: u32) -> Self {
         Self {
-            id,
+            _id: id,
             group: Group { total: total_nodes },
             view: 0,
             voted: None,

@@ -19,8 +19,8 @@ pub enum TendermintPhase {
 /// The voting state of a Tendermint replica.
 #[derive(Debug)]
 pub struct TendermintReplica {
-    #[expect(dead_code, reason = "it names the replica in its debug text")]
-    id: u64,
+    /// Identifies the replica in `Debug` output.
+    _id: u64,
     pub(crate) height: u64,
     pub(crate) round: u32,
     phase: TendermintPhase,
@@ -34,7 +34,7 @@ impl TendermintReplica {
     #[must_use]
     pub fn new(id: u64) -> Self {
         Self {
-            id,
+            _id: id,
             height: 0,
             round: 0,
             phase: TendermintPhase::Propose,

@@ -1,16 +1,17 @@
-//! The rendered text of a message, cut down to what concerns the student's own files.
+//! Trims a rendered compiler message to the student's own files.
 
 use std::path::Path;
 
-use super::is_unsafe_to_show;
+use crate::model::text::is_unsafe_to_show;
+use crate::submission::sources::normalize;
 
-/// How many lines an excerpt has at most.
-const LINES: usize = 40;
+/// Maximum number of lines in an excerpt.
+const MAX_LINES: usize = 40;
 
-/// How many bytes an excerpt has at most.
-const BYTES: usize = 4096;
+/// Maximum size of an excerpt, in bytes.
+const MAX_BYTES: usize = 4096;
 
-/// The rendered text without excerpts of files that are not below `directory`, bounded, and escaped line by line.
+/// Removes excerpts of files outside `directory`, then escapes and truncates the rest.
 pub(super) fn trim(rendered: &str, directory: &Path) -> String {
     let mut out = String::new();
     let mut foreign = false;
@@ -24,7 +25,7 @@ pub(super) fn trim(rendered: &str, directory: &Path) -> String {
     });
     for (count, line) in own.enumerate() {
         let line = escape(&without_directory(line, directory));
-        if count == LINES || out.len() + line.len() > BYTES {
+        if count == MAX_LINES || out.len() + line.len() > MAX_BYTES {
             out.push_str("...\n");
             break;
         }
@@ -35,18 +36,19 @@ pub(super) fn trim(rendered: &str, directory: &Path) -> String {
     out
 }
 
-/// The file of a place, relative to `directory`, if it is below it. A relative name already is.
-pub(super) fn own_file<'a>(file: &'a str, directory: &Path) -> Option<&'a str> {
+/// Returns `file` relative to `directory`, or `None` if it is outside.
+pub(super) fn own_file(file: &str, directory: &Path) -> Option<String> {
     let path = Path::new(file);
     if path.is_absolute() {
         path.strip_prefix(directory).ok()?.to_str()
     } else {
         Some(file)
     }
-    .filter(|name| !name.is_empty() && !name.starts_with('<') && !name.split('/').any(|part| part == ".."))
+    .and_then(normalize)
+    .filter(|name| !name.is_empty() && !name.starts_with('<'))
 }
 
-/// The file named by a line that starts an excerpt, `--> src/lib.rs:3:5`.
+/// Returns the file named by an excerpt header such as `--> src/lib.rs:3:5`.
 fn place(line: &str) -> Option<&str> {
     let line = line.trim_start();
     let place = line.strip_prefix("--> ").or_else(|| line.strip_prefix("::: "))?;
@@ -55,7 +57,7 @@ fn place(line: &str) -> Option<&str> {
     Some(file.unwrap_or(place))
 }
 
-/// Whether a line belongs to an excerpt: a number or nothing, then a bar, or the dots between two pieces.
+/// Returns whether a line is quoted source (`12 | ...`) or the ellipsis between such lines.
 fn in_excerpt(line: &str) -> bool {
     let rest = line
         .trim_start()
@@ -64,18 +66,18 @@ fn in_excerpt(line: &str) -> bool {
     rest.starts_with('|') || line.starts_with("...")
 }
 
-/// The line with the paths below `directory` made relative.
-fn without_directory(line: &str, directory: &Path) -> String {
+/// Makes paths below `directory` relative.
+pub(super) fn without_directory(line: &str, directory: &Path) -> String {
     match directory.to_str() {
         Some(directory) if directory.len() > 1 => line.replace(&format!("{}/", directory.trim_end_matches('/')), ""),
         _ => line.to_owned(),
     }
 }
 
-/// The line with everything escaped that could move a cursor.
+/// Expands tabs and escapes control characters.
 fn escape(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
-    for c in line.chars().take(BYTES) {
+    for c in line.chars().take(MAX_BYTES) {
         match c {
             '\t' => out.push_str("    "),
             c if is_unsafe_to_show(c) => out.extend(c.escape_unicode()),

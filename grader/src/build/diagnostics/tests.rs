@@ -27,7 +27,7 @@ fn read_one(line: &str) -> Message {
 }
 
 #[test]
-fn a_message_is_read_with_its_place() {
+fn a_message_is_read_with_its_location() {
     let message = read_one(&line("error", "E0599", "no method `x`", "src/lib.rs", "error\n"));
     assert!(message.is_error());
     assert_eq!(
@@ -44,7 +44,7 @@ fn a_message_is_read_with_its_place() {
 }
 
 #[test]
-fn what_is_no_message_is_skipped() {
+fn invalid_lines_are_skipped() {
     let error = line("error", "E1", "bad", "src/lib.rs", "");
     let count = r#"{"message":"aborting due to 1 previous error","code":null,"level":"error","spans":[],"children":[],"rendered":""}"#;
     let learn = r#"{"message":"For more information","code":null,"level":"failure-note","spans":[],"children":[],"rendered":""}"#;
@@ -94,7 +94,7 @@ fn calls_of_macros_are_listed_from_the_inside_out() {
 }
 
 #[test]
-fn a_macro_without_end_costs_the_chain_only() {
+fn a_long_expansion_chain_is_dropped() {
     let one = r#"{"file_name":"src/lib.rs","byte_start":1,"byte_end":2,"line_start":7,"column_start":1,"is_primary":true,"label":null,"expansion":"#;
     let depth = 5000;
     let span = format!(

@@ -1,27 +1,27 @@
-//! The compiler's JSON, field by field, turned into bounded messages.
+//! Deserializes the compiler's JSON into messages of bounded size.
 
 use serde::Deserialize;
 use serde::de::{Deserializer, IgnoredAny};
 
-use super::{Level, Message, Place, SPANS, Span, TEXT, plain};
+use super::{CallSite, Level, MAX_SPANS, MAX_TEXT, Message, Span, plain};
 
-/// The longest line that is looked at, in bytes.
-const LINE: usize = 1 << 20;
+/// Maximum length of a line, in bytes. Longer lines are skipped.
+const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// How much of the rendered text is kept, in bytes.
-const RENDERED: usize = 64 << 10;
+/// Maximum length of the rendered text, in bytes.
+const MAX_RENDERED_BYTES: usize = 64 << 10;
 
-/// How many texts of help are kept.
-const HELPS: usize = 8;
+/// Maximum number of `help:` lines per message.
+const MAX_HELPS: usize = 8;
 
-/// The message on one line, if there is one.
+/// Parses one line of output.
 pub(super) fn message(line: &[u8]) -> Option<Message> {
-    if line.len() > LINE {
+    if line.len() > MAX_LINE_BYTES {
         return None;
     }
     let line = String::from_utf8_lossy(line);
     let raw = serde_json::from_str::<RawMessage<RawExpansion>>(&line).map(RawMessage::build);
-    // A macro that calls itself makes a chain of expansions that the parser refuses to follow: do without it.
+    // A recursive macro can exceed serde_json's depth limit. Retry without the expansions.
     raw.or_else(|_| serde_json::from_str::<RawMessage<Skipped>>(&line).map(RawMessage::build))
         .ok()
         .flatten()
@@ -72,7 +72,7 @@ struct RawExpansion {
     span: Box<RawSpan<RawExpansion>>,
 }
 
-/// Stands for a chain of expansions that is not read. Skipping takes no stack, whatever the depth.
+/// An expansion chain that is skipped without recursion.
 struct Skipped;
 
 impl<'de> Deserialize<'de> for Skipped {
@@ -81,28 +81,28 @@ impl<'de> Deserialize<'de> for Skipped {
     }
 }
 
-/// What is known of the calls of macros around a span.
+/// The macro calls that produced a span.
 trait Expansion: Sized {
-    /// The calls, from the inside out.
-    fn places(self) -> Vec<Place>;
+    /// Returns the call sites, innermost first.
+    fn places(self) -> Vec<CallSite>;
 }
 
 impl Expansion for Skipped {
-    fn places(self) -> Vec<Place> {
+    fn places(self) -> Vec<CallSite> {
         Vec::new()
     }
 }
 
 impl Expansion for RawExpansion {
-    fn places(self) -> Vec<Place> {
+    fn places(self) -> Vec<CallSite> {
         let mut places = Vec::new();
         let mut next = Some(self);
         while let Some(RawExpansion { span }) = next {
-            if places.len() == SPANS {
+            if places.len() == MAX_SPANS {
                 break;
             }
-            places.push(Place {
-                file: plain(&span.file_name, TEXT),
+            places.push(CallSite {
+                file: plain(&span.file_name, MAX_TEXT),
                 bytes: span.byte_start..span.byte_end.max(span.byte_start),
                 line: span.line_start,
             });
@@ -114,16 +114,22 @@ impl Expansion for RawExpansion {
 
 impl<E: Expansion> RawMessage<E> {
     fn build(self) -> Option<Message> {
-        // Says how to learn more about the codes above.
+        // This level only points to `rustc --explain`.
         if self.level == "failure-note" {
             return None;
         }
         let (mut related, mut help) = (Vec::new(), Vec::new());
         for child in self.children {
-            if child.level == "help" && help.len() < HELPS {
-                help.push(plain(&child.message, TEXT));
+            if child.level == "help" && help.len() < MAX_HELPS {
+                help.push(plain(&child.message, MAX_TEXT));
             }
-            related.extend(child.spans.into_iter().take(SPANS - related.len()).map(RawSpan::build));
+            related.extend(
+                child
+                    .spans
+                    .into_iter()
+                    .take(MAX_SPANS - related.len())
+                    .map(RawSpan::build),
+            );
         }
         Some(Message {
             level: match self.level.as_str() {
@@ -131,10 +137,10 @@ impl<E: Expansion> RawMessage<E> {
                 level if level.starts_with("error") => Level::Error,
                 _ => Level::Note,
             },
-            code: self.code.map(|code| plain(&code.code, TEXT)).unwrap_or_default(),
-            text: plain(&self.message, TEXT),
-            rendered: cut(self.rendered.unwrap_or_default(), RENDERED),
-            spans: self.spans.into_iter().take(SPANS).map(RawSpan::build).collect(),
+            code: self.code.map(|code| plain(&code.code, MAX_TEXT)).unwrap_or_default(),
+            text: plain(&self.message, MAX_TEXT),
+            rendered: cut(self.rendered.unwrap_or_default(), MAX_RENDERED_BYTES),
+            spans: self.spans.into_iter().take(MAX_SPANS).map(RawSpan::build).collect(),
             related,
             help,
         })
@@ -144,18 +150,18 @@ impl<E: Expansion> RawMessage<E> {
 impl<E: Expansion> RawSpan<E> {
     fn build(self) -> Span {
         Span {
-            file: plain(&self.file_name, TEXT),
+            file: plain(&self.file_name, MAX_TEXT),
             bytes: self.byte_start..self.byte_end.max(self.byte_start),
             line: self.line_start,
             column: self.column_start,
             primary: self.is_primary,
-            label: self.label.map(|label| plain(&label, TEXT)).unwrap_or_default(),
+            label: self.label.map(|label| plain(&label, MAX_TEXT)).unwrap_or_default(),
             expanded_at: self.expansion.map(Expansion::places).unwrap_or_default(),
         }
     }
 }
 
-/// At most `limit` bytes of a text, cut between two characters.
+/// Truncates `text` to at most `limit` bytes, at a character boundary.
 fn cut(mut text: String, limit: usize) -> String {
     if text.len() > limit {
         text.truncate(text.floor_char_boundary(limit));

@@ -41,6 +41,8 @@ pub(super) struct Build<'a> {
 struct Artifacts {
     /// The rlib or procedural macro of each package.
     libraries: BTreeMap<PackageId, PathBuf>,
+    /// The features that each of those libraries was built with.
+    features: BTreeMap<PackageId, Vec<String>>,
     judge: Option<PathBuf>,
     /// The `OUT_DIR` of each package that has a build script.
     out_dirs: BTreeMap<PackageId, PathBuf>,
@@ -74,9 +76,17 @@ impl Build<'_> {
         let linked = self.link_libraries(&needed, &artifacts)?;
         let library = |name: &str, id: &PackageId| {
             let path = linked.get(id).cloned().ok_or_else(|| missing(name))?;
+            let enabled = &artifacts.features[id];
             Ok::<_, KitError>(Library {
                 name: name.to_owned(),
                 path,
+                version: metadata[id].version.clone(),
+                disabled_features: metadata[id]
+                    .features
+                    .keys()
+                    .filter(|feature| !enabled.contains(feature))
+                    .cloned()
+                    .collect(),
             })
         };
         let judge = self.copy_judge(artifacts.judge.as_deref().ok_or_else(|| missing("judge"))?)?;
@@ -316,6 +326,7 @@ impl Artifacts {
             .into_iter()
             .find(|file| file.extension() == Some(extension))
         {
+            self.features.insert(artifact.package_id.clone(), artifact.features);
             self.libraries.insert(artifact.package_id, file.into());
         }
     }

@@ -39,6 +39,10 @@ fn read(table: &Table<'_>, folder: &ExerciseId, known: &BTreeSet<String>) -> Opt
     let allows = table
         .optional("allows")
         .map_or_else(|| Some(Vec::new()), |value| allows(&value));
+    let allowed_lints = table.optional("allowed_lints").map_or_else(
+        || Some(Vec::new()),
+        |value| value.list()?.iter().map(Value::line).collect(),
+    );
     let limits = table
         .optional("limits")
         .map_or_else(|| Some(ProcessLimits::default()), |value| limits(&value.table()?));
@@ -54,6 +58,7 @@ fn read(table: &Table<'_>, folder: &ExerciseId, known: &BTreeSet<String>) -> Opt
         generated: generated?,
         optimised: optimised?,
         allows: allows?,
+        allowed_lints: allowed_lints?,
         limits: limits?,
         requirements: requirements?,
         budgets,

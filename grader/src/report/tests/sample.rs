@@ -121,6 +121,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         generated: false,
         optimised: Optimised::default(),
         allows: Vec::new(),
+        allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),
         requirements: vec![
             requirement("R1", "`tick` ajoute 1.", &["5.4.4.h"]),

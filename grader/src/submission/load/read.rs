@@ -1,27 +1,41 @@
-//! Reads the folder of one exercise within limits.
+//! Reads the folder of one exercise, within limits.
+//!
+//! Only the compiler knows which files a crate consists of, because macros can declare modules.
+//! This module loads a superset: every file whose name occurs in a file that is already loaded.
+//! Apart from the entry file, a file that cannot be loaded matters only if the build needs it.
 
-use std::fs::{File, OpenOptions};
-use std::io::Read;
+use std::collections::HashSet;
+use std::fs::{self, OpenOptions};
+use std::io::{self, Read};
 use std::os::unix::fs::OpenOptionsExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use nix::fcntl::OFlag;
-use walkdir::WalkDir;
 
-use super::{Intake, Sources};
 use crate::model::exercise::Exercise;
-use crate::model::verdict::{Finding, FindingKind};
+use crate::model::verdict::Finding;
+use crate::submission::manifest::{self, Manifest};
+use crate::submission::sources::{Sources, note, words};
 
-/// How much one exercise may hold.
+/// The result of reading one exercise.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Intake {
+    /// The files were read.
+    Received(Sources),
+    /// The exercise cannot be graded, for these reasons.
+    Malformed(Vec<Finding>),
+}
+
+/// Limits on the files loaded for one exercise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct IntakeLimits {
-    /// Files below `src/`.
+    /// Number of files.
     pub files: usize,
-    /// Bytes of one file.
+    /// Size of one file, in bytes.
     pub file_bytes: u64,
-    /// Bytes of all files.
+    /// Size of all files, in bytes.
     pub total_bytes: u64,
-    /// Folders below `src/` inside each other.
+    /// Nesting depth of folders below `src/`.
     pub depth: usize,
 }
 
@@ -30,292 +44,223 @@ impl Default for IntakeLimits {
         Self {
             files: 200,
             file_bytes: 1 << 20,
-            total_bytes: 4 << 20,
+            total_bytes: 8 << 20,
             depth: 8,
         }
     }
 }
 
-/// How many findings of a kind are kept: who sees so many knows what to do.
-const FINDINGS: usize = 50;
+/// Maximum number of directory entries listed for one exercise.
+const MAX_ENTRIES: usize = 50_000;
 
-/// How many files and folders are looked at for each Rust file that may be there.
-const OTHERS: usize = 20;
+/// Number of parent folders searched for a workspace manifest.
+const WORKSPACE_LEVELS: usize = 3;
 
-/// Reads `src/` and Cargo.toml of one exercise.
+/// Reads the manifest of one exercise and the files that its library may need.
 pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &IntakeLimits) -> Intake {
+    if folder.is_symlink() {
+        let message = "the exercise folder is a symbolic link; submit the folder itself";
+        return Intake::Malformed(vec![note("symlink", "", message)]);
+    }
     let mut reader = Reader {
-        folder,
+        folder: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()),
         limits,
         sources: Sources::default(),
-        fatal: Vec::new(),
+        words: HashSet::from(["src".to_owned(), "mod".to_owned()]),
+        quoted_words: HashSet::new(),
         bytes: 0,
+        entries: 0,
     };
-    if folder
-        .symlink_metadata()
-        .is_ok_and(|meta| meta.file_type().is_symlink())
-    {
-        reader.refuse(
-            "symlink",
-            "",
-            "the exercise's folder is a symbolic link; hand in the folder itself",
-        );
-        return Intake::Malformed(reader.fatal);
+    reader.load_manifests();
+    if !exercise.generated && folder.join("build.rs").exists() {
+        let message = "build scripts are not run; this exercise does not need one";
+        reader.sources.findings.push(note("build-script", "build.rs", message));
     }
-    reader.manifest();
-    if !exercise.generated {
-        reader.build_script();
+    let manifest = Manifest::read(&reader.sources);
+    let candidates = manifest.entry_candidates(&exercise.entry);
+    for path in &candidates {
+        if folder.join(path).symlink_metadata().is_ok() {
+            reader.load(path);
+        }
     }
-    reader.sources();
-    reader.entry(&exercise.entry);
-    if reader.fatal.is_empty() && !reader.sources.files.contains_key(&exercise.entry) {
-        let there: Vec<_> = reader.sources.files.keys().take(10).cloned().collect();
-        let there = if there.is_empty() {
-            "there is no Rust file below `src/`".to_owned()
-        } else {
-            format!("found {}", there.join(", "))
-        };
-        let text = format!(
-            "the entry file `{}` is missing ({there}); put the exercise's public items there",
-            exercise.entry
-        );
-        reader.refuse("no-entry-file", &exercise.entry, &text);
-    }
-    if reader.fatal.is_empty() {
-        Intake::Received(reader.sources)
-    } else {
-        Intake::Malformed(reader.fatal)
-    }
+    let Some(entry) = manifest.entry(&reader.sources, &exercise.entry) else {
+        return Intake::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]);
+    };
+    reader.load_named_files(&entry);
+    Intake::Received(reader.sources)
 }
 
 struct Reader<'a> {
-    folder: &'a Path,
+    /// Canonical path of the exercise folder.
+    folder: PathBuf,
     limits: &'a IntakeLimits,
     sources: Sources,
-    fatal: Vec<Finding>,
+    /// Words of the loaded files. Any of them may be a module name.
+    words: HashSet<String>,
+    /// Words of lines with a string literal. Any of them may be part of an included path.
+    quoted_words: HashSet<String>,
     bytes: u64,
+    entries: usize,
 }
 
 impl Reader<'_> {
-    fn refuse(&mut self, rule: &str, file: &str, message: &str) {
-        if self.fatal.len() < FINDINGS {
-            self.fatal.push(finding(rule, file, message));
-        }
-    }
-
-    fn note(&mut self, rule: &str, file: &str, message: &str) {
-        if self.sources.findings.len() < FINDINGS {
-            self.sources.findings.push(finding(rule, file, message));
-        }
-    }
-
-    fn manifest(&mut self) {
-        let path = self.folder.join("Cargo.toml");
-        match path.symlink_metadata() {
-            Ok(meta) if meta.is_file() => match read_bounded(&path, self.limits.file_bytes) {
-                Ok(Some(bytes)) => match String::from_utf8(bytes) {
-                    Ok(text) => self.sources.manifest = Some(text),
-                    Err(_) => self.note(
-                        "manifest-not-text",
-                        "Cargo.toml",
-                        "it is not UTF-8 text and was ignored",
-                    ),
-                },
-                Ok(None) => self.note(
-                    "manifest-too-large",
-                    "Cargo.toml",
-                    "it is larger than any manifest needs to be and was ignored",
-                ),
-                Err(error) => self.note(
-                    "unreadable",
-                    "Cargo.toml",
-                    &format!("it cannot be read ({error}) and was ignored"),
-                ),
-            },
-            Ok(_) => self.note(
-                "manifest-not-a-file",
-                "Cargo.toml",
-                "it is not a regular file and was ignored",
-            ),
-            Err(_) => {}
-        }
-    }
-
-    /// Takes the file that the manifest names as the library for the entry file, if that is missing: in the same folder, modules are found
-    /// from either.
-    fn entry(&mut self, entry: &str) {
-        let manifest: toml::Table = self
-            .sources
-            .manifest
-            .as_deref()
-            .unwrap_or_default()
-            .parse()
-            .unwrap_or_default();
-        let path = manifest.get("lib").and_then(|library| library.get("path")?.as_str());
-        let Some(path) = path.map(|path| path.trim_start_matches("./")) else {
-            return;
-        };
-        if self.sources.files.contains_key(entry) || Path::new(path).parent() != Path::new(entry).parent() {
-            return;
-        }
-        if let Some(text) = self.sources.files.remove(path) {
-            self.sources.files.insert(entry.to_owned(), text);
-            self.note(
-                "entry-renamed",
-                path,
-                &format!("the manifest names it as the library; it was read as `{entry}`"),
-            );
-        }
-    }
-
-    /// The script is never run. Where the exercise has generated code, submissions have one, for the student's own cargo.
-    fn build_script(&mut self) {
-        if self.folder.join("build.rs").symlink_metadata().is_ok() {
-            self.note(
-                "build-script",
-                "build.rs",
-                "build scripts are not run; the exercise needs none",
-            );
-        }
-    }
-
-    fn sources(&mut self) {
-        let src = self.folder.join("src");
-        match src.symlink_metadata() {
-            Ok(meta) if meta.is_dir() => {}
-            Ok(_) => {
-                return self.refuse(
-                    "src-not-a-folder",
-                    "src",
-                    "`src` is not a folder (symbolic links are not followed); hand in a folder of Rust files",
-                );
+    fn load_manifests(&mut self) {
+        let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
+        let read = |folder: &Path| read_inside(folder, manifest::FILE, self.limits.file_bytes).map(text);
+        match read(&self.folder) {
+            Ok(own) => {
+                if manifest::inherits(&own) {
+                    let parents = self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS);
+                    let mut manifests = parents.filter_map(|parent| read(parent).ok());
+                    self.sources.workspace = manifests.find(|text| manifest::is_workspace(text));
+                }
+                self.sources.manifest = Some(own);
             }
-            Err(_) => return,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            Err(error) => {
+                let message = format!("the manifest was ignored: {error}");
+                self.sources.findings.push(note("unreadable", manifest::FILE, &message));
+            }
         }
-        let entries = WalkDir::new(&src)
-            .follow_links(false)
-            .sort_by_file_name()
-            .max_depth(self.limits.depth + 1);
-        for (count, entry) in entries.into_iter().enumerate() {
-            let entry = match entry {
-                Ok(entry) => entry,
-                Err(error) => {
-                    let path = error.path().map(|path| self.relative(path)).unwrap_or_default();
-                    self.refuse("unreadable", &path, "it cannot be read; check its permissions");
-                    continue;
-                }
-            };
-            let name = self.relative(entry.path());
-            if count > self.limits.files * OTHERS {
-                let text = "there are far too many files and folders below `src/`; hand in source code only";
-                return self.refuse("too-many-files", &name, text);
-            } else if entry.file_name().to_str().is_none() {
-                self.refuse("name-not-utf8", &name, "its name is not UTF-8; rename it");
-            } else if entry.file_type().is_dir() {
-                if entry.depth() > self.limits.depth {
-                    let text = format!("folders are more than {} deep; move the modules up", self.limits.depth);
-                    self.refuse("too-deep", &name, &text);
-                }
-            } else if entry.path().extension().is_none_or(|extension| extension != "rs") {
-                self.note("not-rust", &name, "only Rust files are read; this one was ignored");
-            } else if !entry.file_type().is_file() {
-                self.refuse(
-                    "not-a-file",
-                    &name,
-                    "it is a symbolic link or a special file; hand in a regular file",
-                );
-            } else if self.sources.files.len() >= self.limits.files {
-                let text = format!(
-                    "there are more than {} Rust files; merge modules or remove what is not needed",
-                    self.limits.files
-                );
-                return self.refuse("too-many-files", &name, &text);
-            } else if !self.file(entry.path(), name) {
+    }
+
+    /// Loads files and lists folders until no loaded file names another one.
+    fn load_named_files(&mut self, entry: &str) {
+        self.words.extend(words(entry).map(str::to_owned));
+        let mut pending = self.list("");
+        loop {
+            let named: Vec<_> = pending
+                .extract_if(.., |(path, is_dir)| self.is_named(path, *is_dir))
+                .collect();
+            if named.is_empty() {
                 return;
             }
+            for (path, is_dir) in named {
+                if !is_dir {
+                    self.load(&path);
+                } else if path.matches('/').count() <= self.limits.depth {
+                    pending.extend(self.list(&path));
+                }
+            }
         }
     }
 
-    /// Takes one file; false when reading should stop.
-    fn file(&mut self, path: &Path, name: String) -> bool {
-        let allowed = self.limits.file_bytes;
-        let bytes = match read_bounded(path, allowed) {
-            Ok(Some(bytes)) => bytes,
-            Ok(None) => {
-                let text = format!(
-                    "it is larger than {} KiB; source files of this course are far smaller",
-                    allowed >> 10
-                );
-                self.refuse("file-too-large", &name, &text);
-                return true;
+    fn is_named(&self, path: &str, is_dir: bool) -> bool {
+        let name = path.rsplit('/').next().unwrap_or(path);
+        let may_be_module = (is_dir || name.ends_with(".rs")) && !name.starts_with('.');
+        let known = if may_be_module { &self.words } else { &self.quoted_words };
+        path != "target" && words(name.trim_end_matches(".rs")).all(|word| known.contains(word))
+    }
+
+    /// Returns the sorted paths in a folder, and whether each is a folder.
+    fn list(&mut self, folder: &str) -> Vec<(String, bool)> {
+        let entries = fs::read_dir(self.folder.join(folder)).into_iter().flatten().flatten();
+        let mut paths = Vec::new();
+        for entry in entries.take(MAX_ENTRIES - self.entries) {
+            self.entries += 1;
+            let path = Path::new(folder).join(entry.file_name());
+            if let Some(path) = path.to_str().filter(|path| !path.contains(char::is_control)) {
+                paths.push((path.to_owned(), entry.file_type().is_ok_and(|kind| kind.is_dir())));
             }
-            Err(error) => {
-                self.refuse("unreadable", &name, &format!("it cannot be read: {error}"));
-                return true;
-            }
-        };
+        }
+        paths.sort();
+        paths
+    }
+
+    fn load(&mut self, path: &str) {
+        if self.sources.files.contains_key(path) || self.sources.assets.contains_key(path) {
+            return;
+        }
+        if let Err(error) = self.try_load(path)
+            && self.sources.skipped.len() < self.limits.files
+        {
+            self.sources.skipped.insert(path.to_owned(), error.to_string());
+        }
+    }
+
+    fn try_load(&mut self, path: &str) -> io::Result<()> {
+        let IntakeLimits {
+            files,
+            file_bytes,
+            total_bytes,
+            ..
+        } = *self.limits;
+        let bytes = read_inside(&self.folder, path, file_bytes)?;
+        let count = self.sources.files.len() + self.sources.assets.len();
+        if count >= files || self.bytes + bytes.len() as u64 > total_bytes {
+            return Err(io::Error::other(format!(
+                "the exercise exceeds {files} files or {} KiB; remove the files that it does not need",
+                total_bytes >> 10
+            )));
+        }
         self.bytes += bytes.len() as u64;
-        if self.bytes > self.limits.total_bytes {
-            let text = format!(
-                "the sources are larger than {} KiB together; hand in source code only",
-                self.limits.total_bytes >> 10
-            );
-            self.refuse("too-large", &name, &text);
-            return false;
+        if !path.ends_with(".rs") {
+            self.sources.assets.insert(path.to_owned(), bytes);
+            return Ok(());
         }
-        match String::from_utf8(bytes) {
-            Ok(text) => {
-                self.sources.files.insert(
-                    name,
-                    text.strip_prefix('\u{feff}').unwrap_or(&text).replace("\r\n", "\n"),
-                );
-            }
-            Err(error) => {
-                let at = error.utf8_error().valid_up_to();
-                let line = error.as_bytes()[..at].iter().filter(|byte| **byte == b'\n').count() + 1;
-                let mut found = finding(
-                    "not-utf8",
-                    &name,
-                    "it is not UTF-8 text from this line on; save it as UTF-8",
-                );
-                found.line = u32::try_from(line).unwrap_or(u32::MAX);
-                self.fatal.push(found);
-            }
-        }
-        true
+        let text = str::from_utf8(&bytes).map_err(|error| {
+            let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
+            io::Error::other(format!("line {line} is not valid UTF-8; save the file as UTF-8"))
+        })?;
+        let quoted = text.lines().filter(|line| line.contains('"'));
+        self.quoted_words.extend(quoted.flat_map(words).map(str::to_owned));
+        self.words.extend(words(text).map(str::to_owned));
+        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        self.sources.files.insert(path.to_owned(), text);
+        Ok(())
     }
 
-    fn relative(&self, path: &Path) -> String {
-        let inside = path.strip_prefix(self.folder).unwrap_or(path);
-        let parts: Vec<_> = inside
-            .components()
-            .map(|part| part.as_os_str().to_string_lossy())
+    fn explain_missing_entry(&mut self, candidates: &[String], entry: &str) -> Finding {
+        if let Some((path, reason)) = candidates
+            .iter()
+            .find_map(|path| self.sources.skipped.get_key_value(path))
+        {
+            return note("unreadable", path, &format!("cannot read the entry file: {reason}"));
+        }
+        let listed = if self.folder.join("src").is_symlink() {
+            Vec::new()
+        } else {
+            self.list("src")
+        };
+        let found: Vec<_> = listed
+            .into_iter()
+            .map(|(path, _)| path)
+            .filter(|path| path.ends_with(".rs"))
+            .take(10)
             .collect();
-        parts.join("/")
+        let found = if found.is_empty() {
+            "no Rust file in `src/`".to_owned()
+        } else {
+            found.join(", ")
+        };
+        let message =
+            format!("the entry file `{entry}` is missing (found {found}); put the exercise's public items there");
+        note("no-entry-file", entry, &message)
     }
 }
 
-fn finding(rule: &str, file: &str, message: &str) -> Finding {
-    Finding {
-        kind: FindingKind::Intake,
-        rule: rule.to_owned(),
-        file: file.to_owned(),
-        line: 0,
-        column: 0,
-        message: message.to_owned(),
+/// Reads a regular file of at most `limit` bytes. Links must stay inside the canonical `folder`.
+fn read_inside(folder: &Path, path: &str, limit: u64) -> io::Result<Vec<u8>> {
+    let path = folder.join(path).canonicalize()?;
+    if !path.starts_with(folder) {
+        return Err(io::Error::other(
+            "it links to a file outside the exercise; submit the file itself",
+        ));
     }
-}
-
-/// The content of a regular file, or nothing when it has more than `limit` bytes. Opened without following a link and without waiting for a pipe.
-fn read_bounded(path: &Path, limit: u64) -> std::io::Result<Option<Vec<u8>>> {
-    let file: File = OpenOptions::new()
-        .read(true)
-        .custom_flags((OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK).bits())
-        .open(path)?;
-    if !file.metadata()?.is_file() {
-        return Err(std::io::Error::other("not a regular file"));
+    // Without O_NONBLOCK, opening a named pipe waits for a writer.
+    let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
+    let file = OpenOptions::new().read(true).custom_flags(flags.bits()).open(path)?;
+    let metadata = file.metadata()?;
+    if !metadata.is_file() {
+        return Err(io::Error::other("it is not a regular file"));
+    }
+    if metadata.len() > limit {
+        return Err(io::Error::other(format!("it is larger than {} KiB", limit >> 10)));
     }
     let mut bytes = Vec::new();
-    file.take(limit + 1).read_to_end(&mut bytes)?;
-    Ok((bytes.len() as u64 <= limit).then_some(bytes))
+    file.take(limit).read_to_end(&mut bytes)?;
+    Ok(bytes)
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,7 +1,6 @@
-//! Tests of `intake`.
+//! Tests of loading a submission.
 
 use std::fs;
-use std::os::unix::fs::symlink;
 
 use tempfile::TempDir;
 
@@ -28,13 +27,6 @@ fn write(root: &TempDir, path: &str, bytes: &[u8]) {
 
 fn read_all(root: &TempDir) -> Submission {
     read(root.path(), &course(), &[], &IntakeLimits::default()).expect("a directory")
-}
-
-fn rules(intake: &Intake) -> Vec<&str> {
-    match intake {
-        Intake::Received(sources) => sources.findings.iter().map(|finding| finding.rule.as_str()).collect(),
-        Intake::Malformed(findings) => findings.iter().map(|finding| finding.rule.as_str()).collect(),
-    }
 }
 
 fn id(text: &str) -> ExerciseId {
@@ -81,98 +73,4 @@ fn a_folder_of_one_exercise_is_a_submission_of_it() {
     write(&named, "ex00/src/lib.rs", b"");
     let inside = read(&named.path().join("ex00"), &course(), &[], &IntakeLimits::default()).expect("read");
     assert_eq!(inside.exercises.keys().collect::<Vec<_>>(), [&id("ex00")]);
-}
-
-#[test]
-fn text_is_normalised_and_what_is_no_text_is_refused_with_its_line() {
-    let root = TempDir::new().expect("a directory");
-    write(&root, "ex00/src/lib.rs", b"\xef\xbb\xbfmod a;\r\nmod b;\r\n");
-    write(&root, "ex01/src/lib.rs", b"fn a() {}\n// \xff\n");
-    let submission = read_all(&root);
-    let Intake::Received(sources) = &submission.exercises[&id("ex00")] else {
-        panic!("received")
-    };
-    assert_eq!(sources.files["src/lib.rs"], "mod a;\nmod b;\n");
-    let Intake::Malformed(findings) = &submission.exercises[&id("ex01")] else {
-        panic!("refused")
-    };
-    assert_eq!((findings[0].rule.as_str(), findings[0].line), ("not-utf8", 2));
-}
-
-#[test]
-fn links_large_files_deep_trees_and_other_files_end_as_findings() {
-    let root = TempDir::new().expect("a directory");
-    write(&root, "ex00/src/lib.rs", b"");
-    write(&root, "ex00/src/data.bin", &[0; 10]);
-    write(&root, "ex00/build.rs", b"fn main() {}");
-    assert_eq!(
-        rules(&read_all(&root).exercises[&id("ex00")]),
-        ["build-script", "not-rust"]
-    );
-
-    symlink("/etc/passwd", root.path().join("ex00/src/secret.rs")).expect("linked");
-    assert_eq!(rules(&read_all(&root).exercises[&id("ex00")]), ["not-a-file"]);
-    fs::remove_file(root.path().join("ex00/src/secret.rs")).expect("removed");
-
-    write(&root, "ex00/src/large.rs", &vec![b' '; 10 << 20]);
-    assert_eq!(rules(&read_all(&root).exercises[&id("ex00")]), ["file-too-large"]);
-    fs::remove_file(root.path().join("ex00/src/large.rs")).expect("removed");
-
-    write(&root, "ex00/src/a/b/c/d/e/f/g/h/i/j/k.rs", b"");
-    assert_eq!(rules(&read_all(&root).exercises[&id("ex00")]), ["too-deep"]);
-}
-
-#[test]
-fn an_exercise_without_its_entry_file_says_what_is_there() {
-    let root = TempDir::new().expect("a directory");
-    write(&root, "ex00/src/main.rs", b"");
-    fs::create_dir_all(root.path().join("ex01")).expect("created");
-    let submission = read_all(&root);
-    let Intake::Malformed(findings) = &submission.exercises[&id("ex00")] else {
-        panic!("refused")
-    };
-    assert!(
-        findings[0].message.contains("found src/main.rs"),
-        "{}",
-        findings[0].message
-    );
-    assert_eq!(rules(&submission.exercises[&id("ex01")]), ["no-entry-file"]);
-}
-
-#[test]
-fn the_library_that_a_manifest_names_is_the_entry_file() {
-    let root = TempDir::new().expect("a directory");
-    write(&root, "ex00/Cargo.toml", b"[lib]\npath = \"./src/clock.rs\"\n");
-    write(&root, "ex00/src/clock.rs", b"mod order;\n");
-    write(&root, "ex01/Cargo.toml", b"[lib]\npath = \"clock.rs\"\n");
-    write(&root, "ex01/src/clock.rs", b"");
-    let submission = read_all(&root);
-    let Intake::Received(sources) = &submission.exercises[&id("ex00")] else {
-        panic!("it has an entry file")
-    };
-    assert_eq!(sources.files["src/lib.rs"], "mod order;\n");
-    assert_eq!(rules(&submission.exercises[&id("ex00")]), ["entry-renamed"]);
-    assert_eq!(rules(&submission.exercises[&id("ex01")]), ["no-entry-file"]);
-}
-
-#[test]
-fn findings_in_other_files_are_other_sources() {
-    let sources = |file: &str| {
-        let root = TempDir::new().expect("a directory");
-        write(&root, "ex00/src/lib.rs", b"");
-        write(&root, &format!("ex00/src/{file}"), b"");
-        match &read_all(&root).exercises[&id("ex00")] {
-            Intake::Received(sources) => sources.digest(),
-            Intake::Malformed(findings) => panic!("{findings:?}"),
-        }
-    };
-    assert_ne!(sources("a.log"), sources("b.log"));
-    assert_eq!(sources("a.log"), sources("a.log"));
-}
-
-#[test]
-fn an_empty_entry_file_is_received() {
-    let root = TempDir::new().expect("a directory");
-    write(&root, "ex00/src/lib.rs", b"");
-    assert_eq!(rules(&read_all(&root).exercises[&id("ex00")]), [""; 0]);
 }

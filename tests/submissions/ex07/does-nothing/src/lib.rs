@@ -48,8 +48,7 @@ impl SpanId {
 
 /// Les drapeaux d'une trace.
 #[derive(Debug, Clone, Copy)]
-#[allow(dead_code, reason = "le squelette ne s'en sert pas encore")]
-pub struct TraceFlags(u8);
+pub struct TraceFlags(pub u8);
 
 impl TraceFlags {
     /// Le bit d'une trace échantillonnée.

@@ -2,7 +2,7 @@
 //!
 //! Tout compile et rien ne se passe.
 
-#![allow(non_camel_case_types, unused_variables, reason = "le squelette")]
+#![allow(non_camel_case_types, reason = "le squelette")]
 
 use std::collections::HashMap;
 
@@ -139,12 +139,12 @@ pub struct CapSimulator {}
 
 impl CapSimulator {
     /// Crée un état neuf.
-    pub fn new(num_nodes: u32, classification: CapClassification) -> Self {
+    pub fn new(_num_nodes: u32, _classification: CapClassification) -> Self {
         Self {}
     }
 
     /// Remplace les quorums.
-    pub fn with_quorum(self, config: QuorumConfig) -> Self {
+    pub fn with_quorum(self, _config: QuorumConfig) -> Self {
         self
     }
 
@@ -154,21 +154,21 @@ impl CapSimulator {
     }
 
     /// Sépare ces nœuds des autres.
-    pub async fn create_partition(&mut self, nodes: Vec<String>) {}
+    pub async fn create_partition(&mut self, _nodes: Vec<String>) {}
 
     /// Déplace le client (ajout).
-    pub fn connect(&mut self, node: &str) {}
+    pub fn connect(&mut self, _node: &str) {}
 
     /// Termine la partition.
     pub async fn heal_partition(&mut self) {}
 
     /// Écrit.
-    pub async fn write(&mut self, key: &str, value: Vec<u8>) -> Result<WriteResult, CapError> {
+    pub async fn write(&mut self, _key: &str, _value: Vec<u8>) -> Result<WriteResult, CapError> {
         Ok(WriteResult { version: 0, acks: 0 })
     }
 
     /// Lit.
-    pub async fn read(&mut self, key: &str, level: ConsistencyLevel) -> Result<ReadResult, CapError> {
+    pub async fn read(&mut self, _key: &str, _level: ConsistencyLevel) -> Result<ReadResult, CapError> {
         Ok(ReadResult {
             value: None,
             version: 0,
@@ -176,7 +176,7 @@ impl CapSimulator {
     }
 
     /// Compare tous les nœuds.
-    pub async fn check_consistency(&self, key: &str) -> ConsistencyCheck {
+    pub async fn check_consistency(&self, _key: &str) -> ConsistencyCheck {
         ConsistencyCheck {
             consistent: false,
             versions: HashMap::new(),
@@ -200,21 +200,26 @@ pub struct ClientSession {}
 
 impl ClientSession {
     /// Crée un état neuf.
-    pub fn new(guarantees: SessionGuarantees) -> Self {
+    pub fn new(_guarantees: SessionGuarantees) -> Self {
         Self {}
     }
 
     /// Écrit.
-    pub async fn write(&mut self, sim: &mut CapSimulator, key: &str, value: Vec<u8>) -> Result<WriteResult, CapError> {
+    pub async fn write(
+        &mut self,
+        _sim: &mut CapSimulator,
+        _key: &str,
+        _value: Vec<u8>,
+    ) -> Result<WriteResult, CapError> {
         Ok(WriteResult { version: 0, acks: 0 })
     }
 
     /// Lit.
     pub async fn read(
         &mut self,
-        sim: &mut CapSimulator,
-        key: &str,
-        level: ConsistencyLevel,
+        _sim: &mut CapSimulator,
+        _key: &str,
+        _level: ConsistencyLevel,
     ) -> Result<ReadResult, CapError> {
         Ok(ReadResult {
             value: None,

@@ -2,8 +2,6 @@
 //!
 //! Tout compile et rien ne se passe.
 
-#![allow(unused_variables, reason = "rien ne sert")]
-
 /// Numéro de proposition : se compare par tour, puis par proposeur.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProposalNumber {
@@ -68,7 +66,7 @@ pub struct Acceptor {}
 
 impl Acceptor {
     /// Un accepteur que rien ne tient.
-    pub fn new(id: u64) -> Self {
+    pub fn new(_id: u64) -> Self {
         Self {}
     }
 
@@ -81,7 +79,7 @@ impl Acceptor {
     }
 
     /// Phase 2b : accepte, ou rejette.
-    pub fn receive_accept(&mut self, proposal: ProposalNumber, value: Value) -> Phase2Message {
+    pub fn receive_accept(&mut self, proposal: ProposalNumber, _value: Value) -> Phase2Message {
         Phase2Message::Rejected { proposal }
     }
 }
@@ -91,7 +89,7 @@ pub struct Proposer {}
 
 impl Proposer {
     /// Un proposeur qui n'a rien proposé.
-    pub fn new(id: u64) -> Self {
+    pub fn new(_id: u64) -> Self {
         Self {}
     }
 
@@ -106,15 +104,15 @@ impl Proposer {
     }
 
     /// Un accepteur répond.
-    pub fn receive_promise(&mut self, from: u64, msg: Phase1Message) {}
+    pub fn receive_promise(&mut self, _from: u64, _msg: Phase1Message) {}
 
     /// Si plus de la moitié des accepteurs ont promis la proposition courante.
-    pub fn has_promise_quorum(&self, total: usize) -> bool {
+    pub fn has_promise_quorum(&self, _total: usize) -> bool {
         false
     }
 
     /// Phase 2a : ce qu'il faut proposer aux accepteurs, dès que la majorité a promis.
-    pub fn accept(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
+    pub fn accept(&mut self, _own: Value, _total: usize) -> Option<Phase2Message> {
         None
     }
 }
@@ -124,15 +122,15 @@ pub struct Learner {}
 
 impl Learner {
     /// Un learner qui n'a rien appris.
-    pub fn new(id: u64) -> Self {
+    pub fn new(_id: u64) -> Self {
         Self {}
     }
 
     /// Apprend qu'un accepteur a accepté une valeur.
-    pub fn learn(&mut self, proposal: ProposalNumber, value: Value, from: u64) {}
+    pub fn learn(&mut self, _proposal: ProposalNumber, _value: Value, _from: u64) {}
 
     /// La valeur choisie, s'il en sait assez.
-    pub fn learned_value(&self, total: usize) -> Option<Value> {
+    pub fn learned_value(&self, _total: usize) -> Option<Value> {
         None
     }
 }
@@ -153,17 +151,17 @@ pub struct PaxosInstance {}
 
 impl PaxosInstance {
     /// Une instance neuve.
-    pub fn new(proposer_id: u64, num_acceptors: usize, num_learners: usize) -> Self {
+    pub fn new(_proposer_id: u64, _num_acceptors: usize, _num_learners: usize) -> Self {
         Self {}
     }
 
     /// Exécute les deux phases avec les accepteurs qui marchent.
-    pub async fn propose(&mut self, value: Value) -> ConsensusResult {
+    pub async fn propose(&mut self, _value: Value) -> ConsensusResult {
         ConsensusResult::NoQuorum
     }
 
     /// Arrête un accepteur.
-    pub fn fail_acceptor(&mut self, id: u64) {}
+    pub fn fail_acceptor(&mut self, _id: u64) {}
 }
 
 /// Multi-Paxos : un journal répliqué.
@@ -171,12 +169,12 @@ pub struct MultiPaxos {}
 
 impl MultiPaxos {
     /// Un journal vide.
-    pub fn new(num_acceptors: usize) -> Self {
+    pub fn new(_num_acceptors: usize) -> Self {
         Self {}
     }
 
     /// Fait choisir une valeur à la fin du journal, par le proposeur `leader`.
-    pub async fn append(&mut self, leader: u64, value: Value) -> ConsensusResult {
+    pub async fn append(&mut self, _leader: u64, _value: Value) -> ConsensusResult {
         ConsensusResult::NoQuorum
     }
 
@@ -191,8 +189,8 @@ impl MultiPaxos {
     }
 
     /// Arrête un accepteur.
-    pub fn fail_acceptor(&mut self, id: u64) {}
+    pub fn fail_acceptor(&mut self, _id: u64) {}
 
     /// Un accepteur arrêté reprend, avec ce qu'il avait promis et accepté.
-    pub fn recover_acceptor(&mut self, id: u64) {}
+    pub fn recover_acceptor(&mut self, _id: u64) {}
 }

@@ -2,8 +2,6 @@
 //!
 //! Tout compile et rien ne se passe.
 
-#![allow(unused_variables, reason = "rien ne sert")]
-
 use std::fmt::Debug;
 use std::io::Cursor;
 use std::ops::RangeBounds;
@@ -120,12 +118,12 @@ impl MemStorage {
     }
 
     /// Ajoute des entrées qui prolongent le journal.
-    pub async fn append_to_log(&mut self, entries: Vec<Entry<TypeConfig>>) -> Result<(), StorageError> {
+    pub async fn append_to_log(&mut self, _entries: Vec<Entry<TypeConfig>>) -> Result<(), StorageError> {
         Ok(())
     }
 
     /// Supprime l'entrée de cet indice et les suivantes.
-    pub async fn delete_conflict_logs(&mut self, since: LogId) -> Result<(), StorageError> {
+    pub async fn delete_conflict_logs(&mut self, _since: LogId) -> Result<(), StorageError> {
         Ok(())
     }
 
@@ -140,7 +138,7 @@ impl MemStorage {
     /// Les entrées d'une plage d'indices.
     pub async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Send + Sync>(
         &mut self,
-        range: RB,
+        _range: RB,
     ) -> Result<Vec<Entry<TypeConfig>>, StorageError> {
         Ok(Vec::new())
     }
@@ -149,7 +147,7 @@ impl MemStorage {
 impl RaftLogReader<TypeConfig> for MemStorage {
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
-        range: RB,
+        _range: RB,
     ) -> Result<Vec<openraft::Entry<TypeConfig>>, StorageError> {
         Ok(Vec::new())
     }
@@ -169,7 +167,7 @@ impl RaftLogStorage<TypeConfig> for MemStorage {
         Self {}
     }
 
-    async fn save_vote(&mut self, vote: &Vote<u64>) -> Result<(), StorageError> {
+    async fn save_vote(&mut self, _vote: &Vote<u64>) -> Result<(), StorageError> {
         Ok(())
     }
 
@@ -177,7 +175,7 @@ impl RaftLogStorage<TypeConfig> for MemStorage {
         Ok(None)
     }
 
-    async fn append<I>(&mut self, entries: I, callback: LogFlushed<TypeConfig>) -> Result<(), StorageError>
+    async fn append<I>(&mut self, _entries: I, callback: LogFlushed<TypeConfig>) -> Result<(), StorageError>
     where
         I: IntoIterator<Item = openraft::Entry<TypeConfig>> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -186,11 +184,11 @@ impl RaftLogStorage<TypeConfig> for MemStorage {
         Ok(())
     }
 
-    async fn truncate(&mut self, log_id: openraft::LogId<u64>) -> Result<(), StorageError> {
+    async fn truncate(&mut self, _log_id: openraft::LogId<u64>) -> Result<(), StorageError> {
         Ok(())
     }
 
-    async fn purge(&mut self, log_id: openraft::LogId<u64>) -> Result<(), StorageError> {
+    async fn purge(&mut self, _log_id: openraft::LogId<u64>) -> Result<(), StorageError> {
         Ok(())
     }
 }
@@ -201,12 +199,12 @@ pub struct KvStateMachine {}
 
 impl KvStateMachine {
     /// La machine, à partir du dernier instantané du stockage (R8).
-    pub async fn open(storage: &MemStorage) -> Result<Self, StorageError> {
+    pub async fn open(_storage: &MemStorage) -> Result<Self, StorageError> {
         Ok(Self {})
     }
 
     /// La valeur d'une clé, d'après ce qui est appliqué ici.
-    pub async fn get(&self, key: &str) -> Option<Vec<u8>> {
+    pub async fn get(&self, _key: &str) -> Option<Vec<u8>> {
         None
     }
 }
@@ -229,7 +227,7 @@ impl RaftStateMachine<TypeConfig> for KvStateMachine {
         Ok((None, StoredMembership::default()))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<Response>, StorageError>
+    async fn apply<I>(&mut self, _entries: I) -> Result<Vec<Response>, StorageError>
     where
         I: IntoIterator<Item = openraft::Entry<TypeConfig>> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -247,8 +245,8 @@ impl RaftStateMachine<TypeConfig> for KvStateMachine {
 
     async fn install_snapshot(
         &mut self,
-        meta: &SnapshotMeta<u64, NodeInfo>,
-        snapshot: Box<Cursor<Vec<u8>>>,
+        _meta: &SnapshotMeta<u64, NodeInfo>,
+        _snapshot: Box<Cursor<Vec<u8>>>,
     ) -> Result<(), StorageError> {
         Ok(())
     }
@@ -269,13 +267,13 @@ impl Router {
     }
 
     /// Coupe un nœud des autres.
-    pub fn isolate(&self, id: u64) {}
+    pub fn isolate(&self, _id: u64) {}
 
     /// Met fin à l'isolement.
-    pub fn reconnect(&self, id: u64) {}
+    pub fn reconnect(&self, _id: u64) {}
 
     /// Le réseau vu d'un nœud.
-    pub fn connect(&self, id: u64) -> NetworkImpl {
+    pub fn connect(&self, _id: u64) -> NetworkImpl {
         NetworkImpl {}
     }
 }
@@ -292,7 +290,7 @@ type CallError<E = openraft::error::Infallible> = RPCError<u64, NodeInfo, openra
 impl RaftNetworkFactory<TypeConfig> for NetworkImpl {
     type Network = Connection;
 
-    async fn new_client(&mut self, target: u64, node: &NodeInfo) -> Connection {
+    async fn new_client(&mut self, _target: u64, _node: &NodeInfo) -> Connection {
         Connection {}
     }
 }
@@ -300,21 +298,21 @@ impl RaftNetworkFactory<TypeConfig> for NetworkImpl {
 impl RaftNetwork<TypeConfig> for Connection {
     async fn append_entries(
         &mut self,
-        rpc: AppendEntriesRequest<TypeConfig>,
-        option: RPCOption,
+        _rpc: AppendEntriesRequest<TypeConfig>,
+        _option: RPCOption,
     ) -> Result<AppendEntriesResponse<u64>, CallError> {
         Ok(AppendEntriesResponse::Success)
     }
 
     async fn install_snapshot(
         &mut self,
-        rpc: InstallSnapshotRequest<TypeConfig>,
-        option: RPCOption,
+        _rpc: InstallSnapshotRequest<TypeConfig>,
+        _option: RPCOption,
     ) -> Result<InstallSnapshotResponse<u64>, CallError<InstallSnapshotError>> {
         Ok(InstallSnapshotResponse { vote: Vote::default() })
     }
 
-    async fn vote(&mut self, rpc: VoteRequest<u64>, option: RPCOption) -> Result<VoteResponse<u64>, CallError> {
+    async fn vote(&mut self, _rpc: VoteRequest<u64>, _option: RPCOption) -> Result<VoteResponse<u64>, CallError> {
         Ok(VoteResponse {
             vote: Vote::default(),
             vote_granted: false,
@@ -328,32 +326,32 @@ pub struct RaftNode {}
 
 impl RaftNode {
     /// Un cluster d'un seul nœud, sur un réseau à lui (R1).
-    pub async fn new(id: u64, config: Config) -> Result<Self, RaftError> {
+    pub async fn new(_id: u64, _config: Config) -> Result<Self, RaftError> {
         Ok(Self {})
     }
 
     /// Un nœud relié à un réseau, avec ce que contient son stockage (R1, R8).
-    pub async fn start(id: u64, config: Config, router: &Router, storage: MemStorage) -> Result<Self, RaftError> {
+    pub async fn start(_id: u64, _config: Config, _router: &Router, _storage: MemStorage) -> Result<Self, RaftError> {
         Ok(Self {})
     }
 
     /// Forme un cluster de ces nœuds (R1).
-    pub async fn initialize(&self, members: Vec<u64>) -> Result<(), RaftError> {
+    pub async fn initialize(&self, _members: Vec<u64>) -> Result<(), RaftError> {
         Ok(())
     }
 
     /// Fait exécuter une requête par le cluster (R2).
-    pub async fn client_write(&self, req: Request) -> Result<Response, RaftError> {
+    pub async fn client_write(&self, _req: Request) -> Result<Response, RaftError> {
         Ok(Response::Ok)
     }
 
     /// Lecture linéarisable (R3).
-    pub async fn client_read(&self, key: &str) -> Result<Option<Vec<u8>>, RaftError> {
+    pub async fn client_read(&self, _key: &str) -> Result<Option<Vec<u8>>, RaftError> {
         Ok(None)
     }
 
     /// Fait de ces nœuds les votants (R10).
-    pub async fn change_membership(&self, members: Vec<u64>) -> Result<(), RaftError> {
+    pub async fn change_membership(&self, _members: Vec<u64>) -> Result<(), RaftError> {
         Ok(())
     }
 

@@ -2,8 +2,6 @@
 //!
 //! Tout compile et rien ne se passe.
 
-#![allow(unused_variables, reason = "rien ne sert")]
-
 use std::collections::HashMap;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -17,19 +15,19 @@ impl NodeId {
         Self([0; 32])
     }
     /// L'identifiant d'une clé publique.
-    pub fn from_public_key(key: &[u8]) -> Self {
+    pub fn from_public_key(_key: &[u8]) -> Self {
         Self([0; 32])
     }
     /// La distance XOR.
-    pub fn xor_distance(&self, other: &NodeId) -> NodeId {
+    pub fn xor_distance(&self, _other: &NodeId) -> NodeId {
         Self([0; 32])
     }
     /// Le bit à cette position, depuis le poids le plus fort.
-    pub fn bit_at(&self, pos: usize) -> bool {
+    pub fn bit_at(&self, _pos: usize) -> bool {
         false
     }
     /// Le nombre de bits de tête communs.
-    pub fn common_prefix_length(&self, other: &NodeId) -> usize {
+    pub fn common_prefix_length(&self, _other: &NodeId) -> usize {
         0
     }
 }
@@ -39,7 +37,7 @@ impl NodeId {
 pub struct Key(pub [u8; 32]);
 impl Key {
     /// La clé de ces octets.
-    pub fn from_bytes(data: &[u8]) -> Self {
+    pub fn from_bytes(_data: &[u8]) -> Self {
         Self([0; 32])
     }
     /// Le point de mêmes octets.
@@ -62,11 +60,11 @@ pub struct NodeAddr {
 pub struct KBucket {}
 impl KBucket {
     /// Construit l'objet, vide.
-    pub fn new(k: usize) -> Self {
+    pub fn new(_k: usize) -> Self {
         Self {}
     }
     /// Note qu'un nœud a été vu.
-    pub fn add(&mut self, node: NodeAddr) {}
+    pub fn add(&mut self, _node: NodeAddr) {}
     /// Les contacts.
     pub fn nodes(&self) -> &[NodeAddr] {
         &[]
@@ -81,17 +79,17 @@ impl KBucket {
 pub struct RoutingTable {}
 impl RoutingTable {
     /// Construit l'objet, vide.
-    pub fn new(local_id: NodeId, k: usize) -> Self {
+    pub fn new(_local_id: NodeId, _k: usize) -> Self {
         Self {}
     }
     /// Le seau d'un identifiant.
-    pub fn bucket_index(&self, id: &NodeId) -> usize {
+    pub fn bucket_index(&self, _id: &NodeId) -> usize {
         0
     }
     /// Note qu'un nœud a été vu.
-    pub fn add(&mut self, node: NodeAddr) {}
+    pub fn add(&mut self, _node: NodeAddr) {}
     /// Les `count` contacts les plus proches, triés.
-    pub fn closest(&self, target: &NodeId, count: usize) -> Vec<NodeAddr> {
+    pub fn closest(&self, _target: &NodeId, _count: usize) -> Vec<NodeAddr> {
         Vec::new()
     }
     /// Tous les contacts.
@@ -158,35 +156,35 @@ pub struct KademliaNode {
 }
 impl KademliaNode {
     /// Construit l'objet, vide.
-    pub fn new(id: NodeId) -> Self {
+    pub fn new(_id: NodeId) -> Self {
         Self {
             storage: HashMap::new(),
         }
     }
     /// Un nœud relié aux autres (ajout au texte du cours).
-    pub fn with_transport(local: NodeAddr, transport: Arc<dyn Transport>) -> Self {
+    pub fn with_transport(_local: NodeAddr, _transport: Arc<dyn Transport>) -> Self {
         Self {
             storage: HashMap::new(),
         }
     }
     /// Rejoint le réseau d'un nœud connu.
-    pub async fn bootstrap(&mut self, bootstrap: NodeAddr) -> Result<(), DhtError> {
+    pub async fn bootstrap(&mut self, _bootstrap: NodeAddr) -> Result<(), DhtError> {
         Ok(())
     }
     /// Les 20 nœuds vivants les plus proches, triés.
-    pub async fn find_node(&self, target: NodeId) -> Vec<NodeAddr> {
+    pub async fn find_node(&self, _target: NodeId) -> Vec<NodeAddr> {
         Vec::new()
     }
     /// Range une valeur sur les 20 nœuds les plus proches.
-    pub async fn put(&mut self, key: Key, value: Vec<u8>) -> Result<(), DhtError> {
+    pub async fn put(&mut self, _key: Key, _value: Vec<u8>) -> Result<(), DhtError> {
         Ok(())
     }
     /// La valeur d'une clé, où qu'elle soit.
-    pub async fn get(&self, key: &Key) -> Result<Option<Vec<u8>>, DhtError> {
+    pub async fn get(&self, _key: &Key) -> Result<Option<Vec<u8>>, DhtError> {
         Ok(None)
     }
     /// Répond à un message.
-    pub fn handle_message(&mut self, from: NodeAddr, msg: KademliaMessage) -> Option<KademliaMessage> {
+    pub fn handle_message(&mut self, _from: NodeAddr, _msg: KademliaMessage) -> Option<KademliaMessage> {
         None
     }
 }
@@ -195,15 +193,15 @@ impl KademliaNode {
 pub struct Dht {}
 impl Dht {
     /// Construit l'objet, vide.
-    pub async fn new(listen_addr: &str) -> Result<Self, DhtError> {
+    pub async fn new(_listen_addr: &str) -> Result<Self, DhtError> {
         Ok(Self {})
     }
     /// Range des données.
-    pub async fn store(&mut self, data: &[u8]) -> Result<Key, DhtError> {
+    pub async fn store(&mut self, _data: &[u8]) -> Result<Key, DhtError> {
         Ok(Key([0; 32]))
     }
     /// Rend des données, ou `NotFound`.
-    pub async fn fetch(&self, key: &Key) -> Result<Vec<u8>, DhtError> {
+    pub async fn fetch(&self, _key: &Key) -> Result<Vec<u8>, DhtError> {
         Ok(Vec::new())
     }
     /// Le nombre de contacts.

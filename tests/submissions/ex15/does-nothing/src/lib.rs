@@ -2,8 +2,6 @@
 //!
 //! Tout compile et rien ne se passe.
 
-#![allow(unused_variables, reason = "rien ne sert")]
-
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -55,7 +53,7 @@ pub struct PhiAccrualDetector {}
 
 impl PhiAccrualDetector {
     /// Un détecteur qui n'a rien entendu.
-    pub fn new(threshold: f64, max_samples: usize) -> Self {
+    pub fn new(_threshold: f64, _max_samples: usize) -> Self {
         Self {}
     }
 
@@ -63,15 +61,15 @@ impl PhiAccrualDetector {
     pub fn heartbeat(&mut self) {}
 
     /// Ajout : un battement à un instant donné.
-    pub fn heartbeat_at(&mut self, at: Instant) {}
+    pub fn heartbeat_at(&mut self, _at: Instant) {}
 
     /// Le niveau de suspicion après le silence de `last_heartbeat` à `now`.
-    pub fn phi(&self, now: Instant, last_heartbeat: Instant) -> f64 {
+    pub fn phi(&self, _now: Instant, _last_heartbeat: Instant) -> f64 {
         0.0
     }
 
     /// Si ce silence est suspect.
-    pub fn is_suspected(&self, now: Instant, last_heartbeat: Instant) -> bool {
+    pub fn is_suspected(&self, _now: Instant, _last_heartbeat: Instant) -> bool {
         false
     }
 }
@@ -122,12 +120,12 @@ pub struct LeaderElection {}
 
 impl LeaderElection {
     /// Un nœud qui ne connaît ni pair ni leader.
-    pub fn new(local_id: NodeId, algorithm: LeaderElectionAlgorithm) -> Self {
+    pub fn new(_local_id: NodeId, _algorithm: LeaderElectionAlgorithm) -> Self {
         Self {}
     }
 
     /// Ajout : les autres nœuds du cluster, désormais.
-    pub fn set_peers(&mut self, peers: &[NodeId]) {}
+    pub fn set_peers(&mut self, _peers: &[NodeId]) {}
 
     /// Démarre une élection ; ce qu'il faut envoyer.
     pub fn start_election(&mut self) -> Vec<(NodeId, ElectionMessage)> {
@@ -135,7 +133,7 @@ impl LeaderElection {
     }
 
     /// Traite un message ; ce qu'il faut envoyer alors.
-    pub fn handle_message(&mut self, from: NodeId, msg: ElectionMessage) -> Option<Vec<(NodeId, ElectionMessage)>> {
+    pub fn handle_message(&mut self, _from: NodeId, _msg: ElectionMessage) -> Option<Vec<(NodeId, ElectionMessage)>> {
         None
     }
 
@@ -171,25 +169,25 @@ pub struct ShardManager {}
 
 impl ShardManager {
     /// Des shards sans propriétaire.
-    pub fn new(num_shards: u32) -> Self {
+    pub fn new(_num_shards: u32) -> Self {
         Self {}
     }
 
     /// Répartit les shards à neuf.
-    pub fn assign(&self, nodes: &[NodeId]) {}
+    pub fn assign(&self, _nodes: &[NodeId]) {}
 
     /// Rééquilibre en déplaçant le moins de shards possible ; ces déplacements.
-    pub fn rebalance(&self, nodes: &[NodeId]) -> Vec<ShardMove> {
+    pub fn rebalance(&self, _nodes: &[NodeId]) -> Vec<ShardMove> {
         Vec::new()
     }
 
     /// Le propriétaire d'un shard.
-    pub fn get_owner(&self, shard: ShardId) -> Option<NodeId> {
+    pub fn get_owner(&self, _shard: ShardId) -> Option<NodeId> {
         None
     }
 
     /// Définit le coordinateur.
-    pub fn set_coordinator(&mut self, coordinator: NodeId) {}
+    pub fn set_coordinator(&mut self, _coordinator: NodeId) {}
 }
 
 /// Résultat des sondes.
@@ -208,22 +206,22 @@ pub struct HealthChecker {}
 
 impl HealthChecker {
     /// Un vérificateur ; une réponse qui tarde plus que `interval` n'en est pas une.
-    pub fn new(interval: Duration) -> Self {
+    pub fn new(_interval: Duration) -> Self {
         Self {}
     }
 
     /// Configure le chemin de la sonde de vie.
-    pub fn with_liveness(self, endpoint: &str) -> Self {
+    pub fn with_liveness(self, _endpoint: &str) -> Self {
         self
     }
 
     /// Configure le chemin de la sonde de disponibilité.
-    pub fn with_readiness(self, endpoint: &str) -> Self {
+    pub fn with_readiness(self, _endpoint: &str) -> Self {
         self
     }
 
     /// Exécute les deux sondes.
-    pub async fn check(&self, node: &NodeInfo) -> HealthProbes {
+    pub async fn check(&self, _node: &NodeInfo) -> HealthProbes {
         HealthProbes {
             liveness: false,
             readiness: false,
@@ -278,12 +276,12 @@ pub struct ClusterManager {}
 
 impl ClusterManager {
     /// Un nœud qui n'a encore rejoint personne.
-    pub fn new(local_id: NodeId, config: ClusterConfig) -> Self {
+    pub fn new(_local_id: NodeId, _config: ClusterConfig) -> Self {
         Self {}
     }
 
     /// Rejoint le cluster.
-    pub async fn join(&self, seed: &str) -> Result<(), ClusterError> {
+    pub async fn join(&self, _seed: &str) -> Result<(), ClusterError> {
         Ok(())
     }
 
@@ -293,10 +291,10 @@ impl ClusterManager {
     }
 
     /// Un battement, maintenant.
-    pub fn on_heartbeat(&self, from: NodeId) {}
+    pub fn on_heartbeat(&self, _from: NodeId) {}
 
     /// Ajout : un battement à un instant donné.
-    pub fn on_heartbeat_at(&self, from: NodeId, at: Instant) {}
+    pub fn on_heartbeat_at(&self, _from: NodeId, _at: Instant) {}
 
     /// Contrôle les membres, maintenant.
     pub async fn check_members(&self) -> Vec<NodeId> {
@@ -304,7 +302,7 @@ impl ClusterManager {
     }
 
     /// Ajout : contrôle les membres à un instant donné.
-    pub fn check_members_at(&self, now: Instant) -> Vec<NodeId> {
+    pub fn check_members_at(&self, _now: Instant) -> Vec<NodeId> {
         Vec::new()
     }
 

@@ -2,8 +2,6 @@
 //!
 //! Tout compile et rien ne se passe.
 
-#![allow(unused_variables, reason = "rien ne sert")]
-
 use std::error::Error;
 use std::fmt;
 use std::future::Future;
@@ -134,18 +132,18 @@ impl MetadataMap {
     }
 
     /// Donne à une clé cette seule valeur.
-    pub fn insert(&mut self, key: &str, value: &str) {}
+    pub fn insert(&mut self, _key: &str, _value: &str) {}
 
     /// Donne à une clé une valeur de plus (ajout).
-    pub fn append(&mut self, key: &str, value: &str) {}
+    pub fn append(&mut self, _key: &str, _value: &str) {}
 
     /// La première valeur d'une clé.
-    pub fn get(&self, key: &str) -> Option<&String> {
+    pub fn get(&self, _key: &str) -> Option<&String> {
         None
     }
 
     /// Toutes les valeurs d'une clé, dans l'ordre (ajout).
-    pub fn get_all(&self, key: &str) -> Vec<&str> {
+    pub fn get_all(&self, _key: &str) -> Vec<&str> {
         Vec::new()
     }
 }
@@ -191,7 +189,7 @@ pub enum Code {
 
 impl Code {
     /// Le code d'un numéro (R3, ajout).
-    pub fn from_i32(number: i32) -> Self {
+    pub fn from_i32(_number: i32) -> Self {
         Self::Ok
     }
 }
@@ -202,7 +200,7 @@ pub struct Status {}
 
 impl Status {
     /// Un code et un message.
-    pub fn new(code: Code, msg: impl Into<String>) -> Self {
+    pub fn new(_code: Code, _msg: impl Into<String>) -> Self {
         Self {}
     }
 
@@ -276,11 +274,11 @@ impl UserServiceServer {
 }
 
 impl UserService for UserServiceServer {
-    async fn get_user(&self, req: Request<GetUserRequest>) -> Result<Response<GetUserResponse>, Status> {
+    async fn get_user(&self, _req: Request<GetUserRequest>) -> Result<Response<GetUserResponse>, Status> {
         Ok(Response::new(GetUserResponse { user: None }))
     }
 
-    async fn create_user(&self, req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
+    async fn create_user(&self, _req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
         Ok(Response::new(CreateUserResponse {
             user: User {
                 id: String::new(),
@@ -306,12 +304,12 @@ pub struct ServerBuilder {}
 
 impl ServerBuilder {
     /// Ajoute un service.
-    pub fn add_service<S: Send + Sync + 'static>(self, s: S) -> Self {
+    pub fn add_service<S: Send + Sync + 'static>(self, _s: S) -> Self {
         self
     }
 
     /// Répond à `hôte:port` désormais.
-    pub async fn serve(self, addr: &str) -> Result<(), Status> {
+    pub async fn serve(self, _addr: &str) -> Result<(), Status> {
         Ok(())
     }
 }
@@ -321,17 +319,17 @@ pub struct UserServiceClient {}
 
 impl UserServiceClient {
     /// Un client de `http://hôte:port`.
-    pub async fn connect(endpoint: &str) -> Result<Self, Status> {
+    pub async fn connect(_endpoint: &str) -> Result<Self, Status> {
         Ok(Self {})
     }
 
     /// Appelle `get_user` du service.
-    pub async fn get_user(&self, req: Request<GetUserRequest>) -> Result<Response<GetUserResponse>, Status> {
+    pub async fn get_user(&self, _req: Request<GetUserRequest>) -> Result<Response<GetUserResponse>, Status> {
         Ok(Response::new(GetUserResponse { user: None }))
     }
 
     /// Appelle `create_user` du service (ajout).
-    pub async fn create_user(&self, req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
+    pub async fn create_user(&self, _req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
         Ok(Response::new(CreateUserResponse {
             user: User {
                 id: String::new(),
@@ -360,12 +358,12 @@ pub mod build {
     }
 
     /// Lit un fichier et le vérifie (R15).
-    pub fn compile_protos(path: &str) -> Result<(), io::Error> {
+    pub fn compile_protos(_path: &str) -> Result<(), io::Error> {
         Ok(())
     }
 
     /// Les méthodes que définit un texte (R14, ajout).
-    pub fn parse_proto(source: &str) -> Result<Vec<Rpc>, io::Error> {
+    pub fn parse_proto(_source: &str) -> Result<Vec<Rpc>, io::Error> {
         Ok(Vec::new())
     }
 }

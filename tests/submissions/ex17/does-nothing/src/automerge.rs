@@ -33,17 +33,17 @@ impl AutoCommit {
     }
 
     /// Crée le document vide d'un acteur (R16).
-    pub fn with_actor(actor: &str) -> Self {
+    pub fn with_actor(_actor: &str) -> Self {
         Self {}
     }
 
     /// Écrit une valeur sous une clé (R16).
-    pub fn put(&mut self, key: &str, value: Value) -> Result<(), String> {
+    pub fn put(&mut self, _key: &str, _value: Value) -> Result<(), String> {
         Ok(())
     }
 
     /// La dernière valeur écrite sous une clé (R16).
-    pub fn get(&self, key: &str) -> Option<&Value> {
+    pub fn get(&self, _key: &str) -> Option<&Value> {
         None
     }
 
@@ -64,13 +64,13 @@ impl Automerge {
     }
 
     /// Écrit une valeur sous une clé (R17).
-    pub fn put(&mut self, key: &str, value: Value) {}
+    pub fn put(&mut self, _key: &str, _value: Value) {}
 
     /// La dernière valeur écrite sous une clé (R17).
-    pub fn get(&self, key: &str) -> Option<&Value> {
+    pub fn get(&self, _key: &str) -> Option<&Value> {
         None
     }
 
     /// Prend les écritures de l'autre document (R17).
-    pub fn merge(&mut self, other: &Self) {}
+    pub fn merge(&mut self, _other: &Self) {}
 }

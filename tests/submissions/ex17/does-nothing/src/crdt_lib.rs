@@ -2,8 +2,6 @@
 //!
 //! Tout compile et rien ne se passe.
 
-#![allow(unused_variables, reason = "rien ne sert")]
-
 pub mod automerge;
 
 use std::hash::Hash;
@@ -24,18 +22,18 @@ impl VectorClock {
     }
 
     /// Compte un événement de `actor` (R1).
-    pub fn inc(&mut self, actor: ActorId) {}
+    pub fn inc(&mut self, _actor: ActorId) {}
 
     /// Le compte de `actor`, 0 s'il est inconnu (R1).
-    pub fn get(&self, actor: &ActorId) -> u64 {
+    pub fn get(&self, _actor: &ActorId) -> u64 {
         0
     }
 
     /// Garde le plus grand compte de chaque acteur (R1).
-    pub fn merge(&mut self, other: &Self) {}
+    pub fn merge(&mut self, _other: &Self) {}
 
     /// Si cette horloge est strictement avant `other` (R2).
-    pub fn happens_before(&self, other: &Self) -> bool {
+    pub fn happens_before(&self, _other: &Self) -> bool {
         false
     }
 }
@@ -66,7 +64,7 @@ impl GCounter {
     }
 
     /// Ajoute 1 au compte de `actor` (R3).
-    pub fn inc(&mut self, actor: ActorId) {}
+    pub fn inc(&mut self, _actor: ActorId) {}
 
     /// La somme de tous les comptes (R3).
     pub fn read(&self) -> u64 {
@@ -76,7 +74,7 @@ impl GCounter {
 
 impl StateCrdt for GCounter {
     /// Garde le plus grand compte de chaque acteur (R3).
-    fn merge(&mut self, other: &Self) {}
+    fn merge(&mut self, _other: &Self) {}
 }
 
 impl OpCrdt for GCounter {
@@ -84,7 +82,7 @@ impl OpCrdt for GCounter {
     type Op = (ActorId, u64);
 
     /// Apprend ce qu'un acteur a compté (R14).
-    fn apply(&mut self, op: (ActorId, u64)) {}
+    fn apply(&mut self, _op: (ActorId, u64)) {}
 }
 
 /// Compteur qui monte et qui descend (R4).
@@ -98,10 +96,10 @@ impl PNCounter {
     }
 
     /// Ajoute 1 au nom de `actor` (R4).
-    pub fn inc(&mut self, actor: ActorId) {}
+    pub fn inc(&mut self, _actor: ActorId) {}
 
     /// Retire 1 au nom de `actor` (R4).
-    pub fn dec(&mut self, actor: ActorId) {}
+    pub fn dec(&mut self, _actor: ActorId) {}
 
     /// Ce qui a été ajouté moins ce qui a été retiré (R4).
     pub fn read(&self) -> i64 {
@@ -111,7 +109,7 @@ impl PNCounter {
 
 impl StateCrdt for PNCounter {
     /// Compte chaque opération une fois, dans les deux sens (R4).
-    fn merge(&mut self, other: &Self) {}
+    fn merge(&mut self, _other: &Self) {}
 }
 
 /// Ensemble qui ne fait que croître (R5).
@@ -127,10 +125,10 @@ impl<T: Clone + Eq + Hash> GSet<T> {
     }
 
     /// Ajoute un élément (R5).
-    pub fn add(&mut self, elem: T) {}
+    pub fn add(&mut self, _elem: T) {}
 
     /// Si un élément est présent (R5).
-    pub fn contains(&self, elem: &T) -> bool {
+    pub fn contains(&self, _elem: &T) -> bool {
         false
     }
 
@@ -147,7 +145,7 @@ impl<T: Clone + Eq + Hash> GSet<T> {
 
 impl<T: Clone + Eq + Hash> StateCrdt for GSet<T> {
     /// La réunion (R5).
-    fn merge(&mut self, other: &Self) {}
+    fn merge(&mut self, _other: &Self) {}
 }
 
 impl<T: Clone + Eq + Hash> OpCrdt for GSet<T> {
@@ -155,7 +153,7 @@ impl<T: Clone + Eq + Hash> OpCrdt for GSet<T> {
     type Op = T;
 
     /// Apprend un ajout (R14).
-    fn apply(&mut self, op: T) {}
+    fn apply(&mut self, _op: T) {}
 }
 
 /// Ensemble où un retrait retire ce qu'il a observé, sans pierres tombales (R6 à R8).
@@ -171,13 +169,13 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
     }
 
     /// Ajoute un élément au nom de `actor` (R6, R7).
-    pub fn add(&mut self, elem: T, actor: ActorId) {}
+    pub fn add(&mut self, _elem: T, _actor: ActorId) {}
 
     /// Retire un élément : tous les ajouts dont cet état a entendu parler (R6, R7).
-    pub fn remove(&mut self, elem: &T) {}
+    pub fn remove(&mut self, _elem: &T) {}
 
     /// Si un élément est présent (R6).
-    pub fn contains(&self, elem: &T) -> bool {
+    pub fn contains(&self, _elem: &T) -> bool {
         false
     }
 
@@ -195,7 +193,7 @@ impl<T: Clone + Eq + Hash> Default for Orswot<T> {
 
 impl<T: Clone + Eq + Hash> StateCrdt for Orswot<T> {
     /// Prend les ajouts et les retraits de l'autre état (R7).
-    fn merge(&mut self, other: &Self) {}
+    fn merge(&mut self, _other: &Self) {}
 }
 
 /// Registre qui ne perd aucune écriture concurrente (R9, R10).
@@ -211,7 +209,7 @@ impl<T: Clone> MVReg<T> {
     }
 
     /// Fait connaître une écriture et son horloge (R9).
-    pub fn set(&mut self, value: T, clock: VectorClock) {}
+    pub fn set(&mut self, _value: T, _clock: VectorClock) {}
 
     /// Les valeurs des dernières écritures, chacune une fois (R9).
     pub fn read(&self) -> Vec<&T> {
@@ -227,7 +225,7 @@ impl<T: Clone> Default for MVReg<T> {
 
 impl<T: Clone> StateCrdt for MVReg<T> {
     /// Prend connaissance des écritures de l'autre (R10).
-    fn merge(&mut self, other: &Self) {}
+    fn merge(&mut self, _other: &Self) {}
 }
 
 /// Dictionnaire dont les valeurs se répliquent elles-mêmes (R11).
@@ -243,17 +241,17 @@ impl<K: Clone + Eq + Hash, V: StateCrdt> CrdtMap<K, V> {
     }
 
     /// La valeur d'une clé (R11).
-    pub fn get(&self, key: &K) -> Option<&V> {
+    pub fn get(&self, _key: &K) -> Option<&V> {
         None
     }
 
     /// La valeur d'une clé, à modifier en place (R11).
-    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
+    pub fn get_mut(&mut self, _key: &K) -> Option<&mut V> {
         None
     }
 
     /// Pose la valeur d'une clé neuve, ou la fusionne avec celle qui est là (R11).
-    pub fn insert(&mut self, key: K, value: V) {}
+    pub fn insert(&mut self, _key: K, _value: V) {}
 
     /// Les clés, chacune une fois (R11).
     pub fn keys(&self) -> impl Iterator<Item = &K> {
@@ -269,7 +267,7 @@ impl<K: Clone + Eq + Hash, V: StateCrdt> Default for CrdtMap<K, V> {
 
 impl<K: Clone + Eq + Hash, V: StateCrdt> StateCrdt for CrdtMap<K, V> {
     /// Fusionne les valeurs clé par clé (R11).
-    fn merge(&mut self, other: &Self) {}
+    fn merge(&mut self, _other: &Self) {}
 }
 
 /// Liste que chacun modifie par position (R12, R13).
@@ -285,10 +283,10 @@ impl<T: Clone> CrdtList<T> {
     }
 
     /// Insère une valeur à l'indice donné parmi les éléments visibles (R12).
-    pub fn insert(&mut self, index: usize, value: T, actor: ActorId) {}
+    pub fn insert(&mut self, _index: usize, _value: T, _actor: ActorId) {}
 
     /// Supprime l'élément visible de cet indice, s'il existe (R12).
-    pub fn delete(&mut self, index: usize) {}
+    pub fn delete(&mut self, _index: usize) {}
 
     /// Les éléments visibles, dans l'ordre (R12).
     pub fn iter(&self) -> impl Iterator<Item = &T> {
@@ -309,7 +307,7 @@ impl<T: Clone> Default for CrdtList<T> {
 
 impl<T: Clone> StateCrdt for CrdtList<T> {
     /// Prend les insertions et les suppressions de l'autre liste (R13).
-    fn merge(&mut self, other: &Self) {}
+    fn merge(&mut self, _other: &Self) {}
 }
 
 /// Dit comment un état quelconque se réplique (R15).
@@ -340,9 +338,9 @@ impl CustomCrdt for MaxRegister {
         0
     }
 
-    fn apply_op(state: &mut i64, op: i64) {}
+    fn apply_op(_state: &mut i64, _op: i64) {}
 
-    fn merge_states(a: &i64, b: &i64) -> i64 {
+    fn merge_states(_a: &i64, _b: &i64) -> i64 {
         0
     }
 }

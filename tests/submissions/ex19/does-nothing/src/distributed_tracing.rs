@@ -204,7 +204,7 @@ impl TracerProvider {
 
     /// Un tracer pour cette partie du programme.
     pub fn tracer(&self, _name: &str) -> Tracer<'_> {
-        Tracer { provider: self }
+        Tracer { _provider: self }
     }
 
     /// Revient quand les exporters ont reçu tout ce qui était terminé (R8).
@@ -229,8 +229,7 @@ impl TracerProviderBuilder {
 /// Commence des spans (R7).
 pub struct Tracer<'a> {
     /// À qui vont les spans.
-    #[allow(dead_code, reason = "le squelette ne s'en sert pas encore")]
-    provider: &'a TracerProvider,
+    _provider: &'a TracerProvider,
 }
 
 impl Tracer<'_> {

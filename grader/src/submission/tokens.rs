@@ -1,26 +1,33 @@
-//! The tokens of a file as one flat list: groups are an opening and a closing token that know each other's place.
-//!
-//! Nothing here follows the nesting of a text with calls of its own, so that no text, however deep, can exhaust the stack.
+//! The tokens of a file as a flat list, so that untrusted code is processed without recursion.
 
-use proc_macro2::{Delimiter, LexError, Spacing, Span, TokenStream, TokenTree};
+use std::thread;
+
+use proc_macro2::{Delimiter, Spacing, Span, TokenStream, TokenTree};
+
+/// Runs `work` on a short-lived thread: proc-macro2 keeps every lexed text until its thread ends.
+pub(super) fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
+    thread::scope(|scope| match thread::Builder::new().spawn_scoped(scope, &work) {
+        Ok(lexer) => lexer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+        Err(_) => work(),
+    })
+}
 
 /// One token.
 #[derive(Debug, Clone)]
 pub(super) struct Token {
-    /// What it is.
     pub(super) kind: Kind,
-    /// Where it is; only good in the thread that read the text.
+    /// Valid only on the thread that read the text.
     pub(super) span: Span,
 }
 
-/// What a token is. Comments are gone; doc comments are attributes, as the compiler sees them.
+/// The kind of a token. Comments are dropped, and doc comments become attributes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Kind {
     /// An identifier or a keyword, without `r#`.
     Word {
         /// Its name.
         name: Box<str>,
-        /// Whether it was written with `r#`, and is no keyword.
+        /// Whether it was written with `r#`.
         raw: bool,
     },
     /// A parameter of a macro, `$name`.
@@ -28,10 +35,10 @@ pub(super) enum Kind {
     /// A lifetime or a label.
     Lifetime,
     /// A character of punctuation, and whether the next one follows without a space.
-    Mark(char, bool),
+    Punct(char, bool),
     /// A literal as it is written.
     Literal(Box<str>),
-    /// The start of a group; where it ends.
+    /// The start of a group, with the index of its closing token.
     Open(Delimiter, usize),
     /// The end of a group.
     Close(Delimiter),
@@ -44,18 +51,17 @@ pub(super) struct Tokens {
 }
 
 impl Tokens {
-    /// Reads a text. The place of what cannot be read is in the error.
-    pub(super) fn read(text: &str) -> Result<Self, LexError> {
-        Ok(Self::flatten(text.parse()?))
-    }
-
-    /// Reads a text that stands inside a literal: every token is where the literal is.
-    pub(super) fn read_inside(text: &str, span: Span) -> Result<Self, LexError> {
-        let mut tokens = Self::read(text)?;
-        for token in &mut tokens.list {
-            token.span = span;
-        }
-        Ok(tokens)
+    /// Splits a text into tokens. Invalid text yields none, and is left to the compiler to report.
+    pub(super) fn read(text: &str) -> Self {
+        let has_shebang = text
+            .strip_prefix("#!")
+            .is_some_and(|rest| !rest.trim_start().starts_with('['));
+        let stream = if has_shebang {
+            text.replacen("#!", "//", 1).parse()
+        } else {
+            text.parse()
+        };
+        Self::flatten(stream.unwrap_or_default())
     }
 
     fn flatten(stream: TokenStream) -> Self {
@@ -72,7 +78,7 @@ impl Tokens {
                         span: group.span_open(),
                     });
                     let stream = group.stream();
-                    // With the group gone the stream has one owner, and is taken apart without a copy.
+                    // A stream with a single owner is consumed without a copy.
                     drop(group);
                     inner = stream.into_iter();
                 }
@@ -83,11 +89,11 @@ impl Tokens {
                         .map_or((text.as_str(), false), |name| (name, true));
                     let before = list.last().map(|token| &token.kind);
                     let kind = match before {
-                        Some(Kind::Mark('\'', _)) => Kind::Lifetime,
-                        Some(Kind::Mark('$', _)) if name != "crate" => Kind::Var,
+                        Some(Kind::Punct('\'', _)) => Kind::Lifetime,
+                        Some(Kind::Punct('$', _)) if name != "crate" => Kind::Var,
                         _ => Kind::Word { name: name.into(), raw },
                     };
-                    if matches!(before, Some(Kind::Mark('\'' | '$', _))) {
+                    if matches!(before, Some(Kind::Punct('\'' | '$', _))) {
                         list.pop();
                     }
                     list.push(Token {
@@ -95,9 +101,9 @@ impl Tokens {
                         span: word.span(),
                     });
                 }
-                Some(TokenTree::Punct(mark)) => list.push(Token {
-                    kind: Kind::Mark(mark.as_char(), mark.spacing() == Spacing::Joint),
-                    span: mark.span(),
+                Some(TokenTree::Punct(punct)) => list.push(Token {
+                    kind: Kind::Punct(punct.as_char(), punct.spacing() == Spacing::Joint),
+                    span: punct.span(),
                 }),
                 Some(TokenTree::Literal(literal)) => list.push(Token {
                     kind: Kind::Literal(literal.to_string().into()),
@@ -119,22 +125,22 @@ impl Tokens {
         }
     }
 
-    /// How many there are.
+    /// Returns the number of tokens.
     pub(super) fn len(&self) -> usize {
         self.list.len()
     }
 
-    /// Where a token is.
+    /// Returns the span of a token.
     pub(super) fn span(&self, at: usize) -> Span {
         self.list.get(at).map_or_else(Span::call_site, |token| token.span)
     }
 
-    /// What a token is.
+    /// Returns the kind of a token.
     pub(super) fn kind(&self, at: usize) -> Option<&Kind> {
         self.list.get(at).map(|token| &token.kind)
     }
 
-    /// The name of an identifier or keyword, raw or not.
+    /// Returns the name of an identifier or keyword, raw or not.
     pub(super) fn word(&self, at: usize) -> Option<&str> {
         match self.kind(at)? {
             Kind::Word { name, .. } => Some(name),
@@ -142,30 +148,25 @@ impl Tokens {
         }
     }
 
-    /// The name of a keyword, or of an identifier that is not raw.
-    pub(super) fn plain(&self, at: usize) -> Option<&str> {
+    /// Returns the name of a keyword, or of an identifier that is not raw.
+    pub(super) fn keyword(&self, at: usize) -> Option<&str> {
         match self.kind(at)? {
             Kind::Word { name, raw: false } => Some(name),
             _ => None,
         }
     }
 
-    /// Whether a token is this mark.
-    pub(super) fn mark(&self, at: usize, mark: char) -> bool {
-        matches!(self.kind(at), Some(Kind::Mark(found, _)) if *found == mark)
+    /// Returns whether a token is this punctuation character.
+    pub(super) fn punct(&self, at: usize, punct: char) -> bool {
+        matches!(self.kind(at), Some(Kind::Punct(found, _)) if *found == punct)
     }
 
-    /// Whether `::` begins here.
+    /// Returns whether `::` starts at `at`.
     pub(super) fn separator(&self, at: usize) -> bool {
-        matches!(self.kind(at), Some(Kind::Mark(':', true))) && self.mark(at + 1, ':')
+        matches!(self.kind(at), Some(Kind::Punct(':', true))) && self.punct(at + 1, ':')
     }
 
-    /// Whether `::` ends right before this token.
-    pub(super) fn after_separator(&self, at: usize) -> bool {
-        at >= 2 && self.separator(at - 2)
-    }
-
-    /// The end of the group that begins here.
+    /// Returns the delimiter and closing index of the group that opens at `at`.
     pub(super) fn group(&self, at: usize) -> Option<(Delimiter, usize)> {
         match self.kind(at)? {
             Kind::Open(delimiter, close) => Some((*delimiter, *close)),
@@ -173,35 +174,39 @@ impl Tokens {
         }
     }
 
-    /// The end of the group that begins here, if it has these delimiters.
-    pub(super) fn group_of(&self, at: usize, delimiter: Delimiter) -> Option<usize> {
-        self.group(at)
-            .and_then(|(found, close)| (found == delimiter).then_some(close))
+    /// Returns the 1-based line and column of a token.
+    pub(super) fn position(&self, at: usize) -> (u32, u32) {
+        let start = self.span(at).start();
+        let number = |number| u32::try_from(number).unwrap_or(u32::MAX);
+        (number(start.line), number(start.column + 1))
     }
 
-    /// If a macro is called here: the place of the group of its arguments. `here` is the last word of its path.
-    pub(super) fn call(&self, at: usize) -> Option<usize> {
-        (self.word(at).is_some() && self.mark(at + 1, '!') && self.group(at + 2).is_some()).then_some(at + 2)
+    /// Returns the index after the token or whole group at `at`.
+    pub(super) fn after(&self, at: usize) -> usize {
+        self.group(at).map_or(at, |(_, close)| close) + 1
     }
 
-    /// If macro_rules defines a macro here: the place of its name.
-    pub(super) fn definition(&self, at: usize) -> Option<usize> {
-        let named = matches!(self.kind(at + 2), Some(Kind::Word { .. } | Kind::Var));
-        (self.word(at) == Some("macro_rules") && self.mark(at + 1, '!') && named && self.group(at + 3).is_some())
-            .then_some(at + 2)
+    /// Iterates from `start` to the end of the enclosing group, without entering nested groups.
+    pub(super) fn siblings(&self, start: usize) -> impl Iterator<Item = usize> {
+        std::iter::successors(Some(start), |at| Some(self.after(*at)))
+            .take_while(|at| !matches!(self.kind(*at), None | Some(Kind::Close(_))))
     }
 
-    /// If an attribute begins here: the place of its group, and whether it is one of the thing around it, `#![..]`.
-    pub(super) fn attribute(&self, at: usize) -> Option<(usize, bool)> {
-        if !self.mark(at, '#') {
-            return None;
-        }
-        let inner = self.mark(at + 1, '!');
-        let open = at + 1 + usize::from(inner);
-        self.group_of(open, Delimiter::Bracket).map(|_| (open, inner))
+    /// Returns the start of each comma-separated item, if a group opens at `open`.
+    pub(super) fn list_items(&self, open: usize) -> impl Iterator<Item = usize> {
+        let start = self.group(open).map_or(self.len(), |_| open + 1);
+        self.siblings(start)
+            .filter(move |at| *at == start || self.punct(at - 1, ','))
     }
 
-    /// The tokens without some ranges, which are in order and hold whole groups.
+    /// If an attribute starts at `at`, returns the index of its name and the index after it.
+    pub(super) fn attribute(&self, at: usize) -> Option<(usize, usize)> {
+        let open = at + 1 + usize::from(self.punct(at + 1, '!'));
+        let (delimiter, close) = self.group(open)?;
+        (self.punct(at, '#') && delimiter == Delimiter::Bracket).then_some((open + 1, close + 1))
+    }
+
+    /// Removes `ranges`, which must be sorted by start and contain only whole groups.
     pub(super) fn without(self, ranges: &[std::ops::Range<usize>]) -> Self {
         if ranges.is_empty() {
             return self;

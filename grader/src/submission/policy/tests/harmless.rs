@@ -1,8 +1,10 @@
-//! What must not be found, though it looks like it.
+//! Code that resembles a violation but is allowed.
 
 use super::rules_of;
 
-const INNOCENT: &[&str] = &[
+const HARMLESS: &[&str] = &[
+    "use std::{net, process}; fn f(a: net::SocketAddr) -> u32 { process::id() + std::process::id() }",
+    "use std::{*, net::*, process::*}; fn f(fs: SocketAddr) { task.abort(); env::var(\"DEBUG\"); }",
     "mod fs; mod net { pub mod process {} } use crate::fs::Store; fn f() { fs::open(); net::process::run(); self::net::x() }",
     "use crate::process as p; fn f() { p::exit(0); process::Command::new() } mod process {}",
     "fn f(x: &X) { x.env(); x.process().net; let unsafe_count = 1; let process = env(fs); fn env(fs: u8) -> u8 { fs } }",
@@ -44,8 +46,8 @@ const INNOCENT: &[&str] = &[
 ];
 
 #[test]
-fn honest_names_are_no_findings() {
-    let wrong: Vec<String> = INNOCENT
+fn harmless_code_has_no_findings() {
+    let wrong: Vec<String> = HARMLESS
         .iter()
         .map(|code| (code, rules_of(code)))
         .filter(|(_, found)| !found.is_empty())

@@ -1,0 +1,73 @@
+//! Tests of which files are loaded.
+
+use std::os::unix::fs::symlink;
+
+use tempfile::TempDir;
+
+use super::*;
+use crate::submission::fixtures;
+
+fn tree(files: &[(&str, &[u8])]) -> TempDir {
+    let root = TempDir::new().expect("temporary directory");
+    for (path, bytes) in files {
+        let path = root.path().join(path);
+        fs::create_dir_all(path.parent().expect("parent")).expect("created");
+        fs::write(path, bytes).expect("written");
+    }
+    root
+}
+
+fn load(folder: &Path) -> Result<Sources, String> {
+    match exercise(folder, &fixtures::exercise(), &IntakeLimits::default()) {
+        Intake::Received(sources) => Ok(sources),
+        Intake::Malformed(findings) => Err(findings[0].message.clone()),
+    }
+}
+
+#[test]
+fn unreached_files_change_nothing() {
+    let littered = tree(&[
+        ("src/lib.rs", b""),
+        ("src/._lib.rs", b"\0\xff"),
+        ("src/lib.rs~", b""),
+        ("src/large.rs", &vec![b' '; 2 << 20]),
+        ("src/a/b/c/d/e/f/g/h/i/j/k.rs", b""),
+        ("scorecard.json", b""),
+    ]);
+    symlink("nowhere", littered.path().join("src/.#lib.rs")).expect("linked");
+    assert_eq!(load(littered.path()), load(tree(&[("src/lib.rs", b"")]).path()));
+}
+
+#[test]
+fn named_files_are_loaded_or_skipped_with_a_reason() {
+    let root = tree(&[
+        ("ex/src/lib.rs", b"\xef\xbb\xbfdeclare!(a, latin, inside, outside);\r\n"),
+        ("ex/src/a/mod.rs", b"include_bytes!(\"../../data/x-1.bin\")"),
+        ("ex/src/latin.rs", b"\n// \xe9"),
+        ("ex/data/x-1.bin", b"\xff\r\n"),
+        ("other.rs", b""),
+    ]);
+    let folder = root.path().join("ex");
+    symlink("a/mod.rs", folder.join("src/inside.rs")).expect("linked");
+    symlink("../../other.rs", folder.join("src/outside.rs")).expect("linked");
+    let sources = load(&folder).expect("loaded");
+    assert_eq!(
+        Vec::from_iter(sources.files.keys()),
+        ["src/a/mod.rs", "src/inside.rs", "src/lib.rs"]
+    );
+    assert_eq!(sources.files["src/lib.rs"], "declare!(a, latin, inside, outside);\n");
+    assert_eq!(sources.assets["data/x-1.bin"], b"\xff\r\n");
+    assert!(sources.skipped["src/latin.rs"].starts_with("line 2 is not valid UTF-8"));
+    assert!(sources.skipped["src/outside.rs"].contains("outside the exercise"));
+    assert_eq!(sources.findings, []);
+    fs::write(folder.join("data/x-1.bin"), "new").expect("written");
+    assert_ne!(load(&folder).expect("loaded").digest(), sources.digest());
+}
+
+#[test]
+fn a_missing_or_unreadable_entry_file_is_explained() {
+    let reason = |path, bytes| load(tree(&[(path, bytes)]).path()).expect_err("no entry file");
+    let large = vec![b' '; 2 << 20];
+    assert!(reason("src/main.rs", &[][..]).contains("found src/main.rs"));
+    assert!(reason("src/lib.rs", &large).contains("larger than 1024 KiB"));
+}
