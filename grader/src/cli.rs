@@ -12,8 +12,9 @@ use crate::host::signals;
 use crate::model::ids::ExerciseId;
 use sandbox::{LayerName, SandboxMode};
 
-mod catalogue;
+mod catalog;
 mod doctor;
+mod gate;
 mod grade;
 mod init;
 mod keep;
@@ -22,6 +23,7 @@ mod output;
 mod progress;
 mod report;
 mod sample;
+mod selection;
 mod session;
 mod verify;
 
@@ -76,6 +78,9 @@ pub struct Common {
     /// Take the rubrics from another directory
     #[arg(long, global = true, value_name = "DIR")]
     rubrics: Option<PathBuf>,
+    /// Work on the exercises of one assignment (see `moulinette list`)
+    #[arg(long, global = true, value_name = "NAME")]
+    assignment: Option<String>,
     /// Where the kit and earlier results are kept [default: the user's cache directory]
     #[arg(long, global = true, value_name = "DIR", env = "MOULINETTE_CACHE", value_parser = OsStringValueParser::new().map(PathBuf::from))]
     cache_dir: Option<PathBuf>,
@@ -127,7 +132,7 @@ enum Command {
     /// Show an exercise: statement, requirements, checks
     Show {
         /// Which, as in ex07
-        exercise: ExerciseId,
+        exercise: Option<ExerciseId>,
     },
     /// Print what submissions may not use, and why
     Policy,
@@ -235,8 +240,8 @@ pub fn main() -> ExitCode {
         Command::Explain(args) => report::explain(&args, &common),
         Command::Report(args) => report::run(&args, &common),
         Command::Verify(args) => verify::run(&args, &common),
-        Command::List => catalogue::list(&common),
-        Command::Show { exercise } => catalogue::show(&exercise, &common),
+        Command::List => catalog::list(&common),
+        Command::Show { exercise } => catalog::show(exercise, &common),
         Command::Policy => output::print(&crate::submission::policy::guide()).map(|()| Exit::Done),
         Command::Init { dir, exercises } => init::run(&dir, &exercises, &common),
         Command::Kit { action } => kit::run(&action, &common),

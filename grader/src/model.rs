@@ -1,4 +1,4 @@
-//! The nouns of grading: plain values that stages pass on. Nothing here touches a file, a process or a clock.
+//! Plain data types shared by the grading stages. This module does no I/O and reads no clock.
 
 pub mod check;
 pub mod concepts;

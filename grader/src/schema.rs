@@ -1,20 +1,22 @@
-//! The JSON Schemas of the formats that others read and write.
+//! JSON Schemas of the scorecard and the configuration files.
 
 use schemars::schema_for;
 
-use crate::course::config::RubricFile;
+use crate::course::config::{CourseFile, RubricFile};
 use crate::model::exercise::Exercise;
 use crate::model::scorecard::Scorecard;
 
 /// A format with a published schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Kind {
-    /// What `grade --format json` writes.
+    /// The output of `grade --format json`
     Scorecard,
     /// rubrics/exNN.toml
     Rubric,
     /// exercises/exNN/exercise.toml
     Exercise,
+    /// rubrics/course.toml
+    Course,
 }
 
 /// The JSON Schema of a format, as text that ends with a line break.
@@ -23,6 +25,7 @@ pub fn schema(kind: Kind) -> String {
         Kind::Scorecard => schema_for!(Scorecard),
         Kind::Rubric => schema_for!(RubricFile),
         Kind::Exercise => schema_for!(Exercise),
+        Kind::Course => schema_for!(CourseFile),
     };
     let text = serde_json::to_string_pretty(&schema).expect("a schema is plain JSON");
     text + "\n"
@@ -49,7 +52,7 @@ mod tests {
 
     #[test]
     fn files_of_the_course_take_no_unknown_keys() {
-        for kind in [Kind::Rubric, Kind::Exercise] {
+        for kind in [Kind::Rubric, Kind::Exercise, Kind::Course] {
             let schema: serde_json::Value = serde_json::from_str(&schema(kind)).expect("JSON");
             assert_eq!(
                 schema["additionalProperties"],

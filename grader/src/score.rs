@@ -1,12 +1,11 @@
-//! Rubric and evidence to scorecard. Pure: the same input gives the same card.
+//! Computes a scorecard from rubrics and run results, as a pure function.
 //!
-//! - An exercise earns, for each criterion, the points of the checks that hold; less penalties, never below zero; less lateness.
-//! - The mark is the weighted mean over all exercises that were asked for, missing ones included.
-//! - A check that could not be decided counts as held, and the card says that it is provisional. Taking the check out instead would
-//!   raise what the others are worth, and cost points whenever the undecided check would have held and another one did not.
-//!   Counting it as held is the only rule under which our doubt never costs a point and one more passed check never lowers a mark.
-//! - A check without a record is `not_run`; of several records for one check the worst counts. Silence and duplicates never become a pass.
-//! - All sums are of whole hundredths of points, so the card adds up exactly as it is shown.
+//! - An exercise earns the points of its passed checks, minus penalties and the late deduction.
+//! - The mark is the weighted mean of the selected exercises, including missing ones.
+//! - An inconclusive check earns its points and makes the scorecard provisional. Dropping it
+//!   instead would increase the weight of failed checks, and so could cost points.
+//! - A check without a record is `not_run`. Of duplicate records, the worst counts.
+//! - Points are whole hundredths, so the scorecard adds up exactly as displayed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,13 +15,16 @@ use crate::model::concepts::Concepts;
 use crate::model::points::{Points, Weight};
 use crate::model::result::{ExerciseResult, Session};
 use crate::model::rules::CourseRules;
-use crate::model::scorecard::{Audience, ConceptScore, ExerciseScore, Lateness, Schema, Scorecard, State, Timing};
+use crate::model::scorecard::{Audience, ConceptScore, ExerciseScore, Schema, Scorecard, State, Timing};
 use crate::model::verdict::Verdict;
 
 mod criteria;
 mod exercise;
 mod late;
+mod regressions;
 mod timing;
+
+pub use regressions::regressions;
 
 #[cfg(test)]
 mod properties;
@@ -31,7 +33,7 @@ mod support;
 #[cfg(test)]
 mod tests;
 
-/// The scorecard of a submission, as an instructor sees it. The order of the results does not matter.
+/// Returns the unredacted scorecard. The order of `results` does not matter.
 pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Session) -> Scorecard {
     let mut results: Vec<&ExerciseResult<'_>> = results.iter().collect();
     results.sort_by_key(|result| &result.exercise.id);
@@ -44,6 +46,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
     Scorecard {
         schema: Schema::V1,
         audience: Audience::Instructor,
+        assignment: rules.selected_assignment.clone(),
         mark: (!incomplete).then_some(mark),
         letter: (!incomplete).then(|| rules.letters.of(mark).to_owned()),
         pass_mark: rules.pass_mark,
@@ -88,24 +91,27 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
     }
 }
 
-/// One exercise: what it earned, weighted and on time or not.
+/// Scores an exercise and applies its weight and the late policy.
 fn mark(result: &ExerciseResult<'_>, rules: &CourseRules, submitted_at: Option<Timestamp>) -> ExerciseScore {
     let mut score = exercise::score(result);
     score.weight = rules.weight(&score.id);
-    if let Some(kept) = submitted_at.and_then(|time| late::kept(&rules.late, &score.id, time)) {
-        let percentage = score.percentage.share(kept.percent / 100.0);
-        score.late = Some(Lateness {
-            due: kept.due.to_string(),
-            days: kept.days,
-            kept_percent: kept.percent,
-            lost: score.percentage.less(percentage),
-        });
-        score.percentage = percentage;
+    if score.state == State::Missing {
+        // These lists would only repeat the course, at tens of kilobytes per exercise.
+        return ExerciseScore {
+            criteria: Vec::new(),
+            requirements: Vec::new(),
+            checks: Vec::new(),
+            ..score
+        };
+    }
+    score.late = submitted_at.and_then(|time| late::assess(rules, &score.id, score.percentage, time));
+    if let Some(late) = &score.late {
+        score.percentage = score.percentage.less(late.lost);
     }
     score
 }
 
-/// The weighted mean; of nothing, zero.
+/// Returns the weighted mean, or zero if there are no marks.
 fn mean(marks: impl Iterator<Item = (Points, Weight)>) -> Points {
     let (sum, weights) = marks.fold((0.0, 0.0), |(sum, weights), (mark, weight)| {
         (sum + mark.number() * weight.number(), weights + weight.number())
@@ -117,7 +123,7 @@ fn mean(marks: impl Iterator<Item = (Points, Weight)>) -> Points {
     }
 }
 
-/// For each concept, how many checks of a requirement about it hold, where anybody looked.
+/// Counts passed checks per concept, skipping unfinished exercises.
 fn concepts(exercises: &[ExerciseScore], known: &Concepts) -> BTreeMap<String, ConceptScore> {
     let mut table: BTreeMap<String, ConceptScore> = BTreeMap::new();
     for exercise in exercises.iter().filter(|exercise| exercise.state != State::Unfinished) {

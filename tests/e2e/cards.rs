@@ -174,10 +174,7 @@ fn what_was_not_handed_in_is_missing_and_strangers_are_ignored() {
         assert_eq!(missing["state"], "missing", "{id}");
         assert_eq!(missing["percentage"].as_f64(), Some(0.0), "{id}");
         let checks = missing["checks"].as_array().expect("an exercise has checks");
-        assert!(
-            checks.iter().all(|check| check["verdict"] == "not_run"),
-            "{id}: {checks:?}"
-        );
+        assert!(checks.is_empty(), "{id}: {checks:?}");
     }
     assert_eq!(card["mark"].as_f64(), Some(0.0));
     assert_eq!(card["passed"], false);

@@ -8,6 +8,7 @@ use tempfile::TempDir;
 
 use crate::support::{Outcome, Sample, cache, command, copy, finish, repository, scratch};
 
+mod assignments;
 mod broken; // courses with mistakes
 mod colours; // terminals, pipes, colours
 mod commands; // each command does what it says

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use clap::Args;
 use jiff::Timestamp;
 
+use super::gate::Gate;
 use super::report::{self, OutputArgs};
-use super::{CliError, Common, Exit, SandboxArg, output, progress, session};
+use super::{CliError, Common, Exit, SandboxArg, output, progress, selection, session};
 use crate::examine::Examiner;
 use crate::grade::Grader;
 use crate::model::ids::ExerciseId;
@@ -24,9 +25,8 @@ pub struct GradeArgs {
     exercises: Vec<ExerciseId>,
     #[command(flatten)]
     output: OutputArgs,
-    /// Exit with status 1 if the mark is below this percentage
-    #[arg(long, value_name = "PCT", value_parser = percentage)]
-    fail_under: Option<f64>,
+    #[command(flatten)]
+    gate: Gate,
     /// The seed of generated scripts: the same seed gives the same scorecard
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
@@ -47,17 +47,6 @@ pub struct GradeArgs {
     submitted_at: Option<Timestamp>,
 }
 
-fn percentage(text: &str) -> Result<f64, String> {
-    let number: f64 = text
-        .parse()
-        .map_err(|_| "give a number from 0 to 100, as in `--fail-under 60`".to_owned())?;
-    if (0.0..=100.0).contains(&number) {
-        Ok(number)
-    } else {
-        Err("give a number from 0 to 100".to_owned())
-    }
-}
-
 fn moment(text: &str) -> Result<Timestamp, String> {
     text.parse()
         .map_err(|_| "give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`".to_owned())
@@ -67,7 +56,7 @@ fn moment(text: &str) -> Result<Timestamp, String> {
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     super::sample::reject_patch(&args.dir)?;
     let course = session::course(common)?;
-    let mut catalog = session::catalog(&course, &args.exercises)?;
+    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
     let submission = load::read(
         &args.dir,
         &catalog.exercises(),
@@ -86,8 +75,10 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
             submission.notes.join("\n")
         )));
     }
-    if submission.is_single_exercise {
+    if submission.is_single_exercise && common.assignment.is_none() {
         catalog.packages.retain(|id, _| submission.exercises.contains_key(id));
+    } else if args.exercises.is_empty() {
+        selection::retain_released(&mut catalog, args.submitted_at.unwrap_or_else(Timestamp::now), common)?;
     }
     let reports = args.output.open(Some(&args.dir))?;
     let machine = session::Machine::new(common, args.sandbox.into())?;
@@ -99,7 +90,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     if let Some(directory) = &args.keep {
         super::keep::packages(directory, &course, &catalog, &submission)?;
     }
-    if args.submitted_at.is_some() && catalog.packages.keys().all(|id| catalog.rules.late.due(id).is_none()) {
+    if args.submitted_at.is_some() && catalog.packages.keys().all(|id| catalog.rules.due(id).is_none()) {
         output::warn(
             "nothing is due in this course, so `--submitted-at` changes no mark; `rubrics/course.toml` says when",
             common,
@@ -134,18 +125,14 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let card = args.output.redact(card);
     report::save_last(&card, common);
     reports.write(&card, common)?;
-    let Some(mark) = mark else {
+    if mark.is_none() {
         let left: Vec<String> = unfinished.iter().map(ToString::to_string).collect();
         return Err(CliError::Failed(format!(
             "no mark is given: {} could not be examined, see the report; `--exercise` grades the others",
             left.join(", ")
         )));
-    };
-    Ok(if args.fail_under.is_some_and(|least| mark.number() < least) {
-        Exit::Below
-    } else {
-        Exit::Done
-    })
+    }
+    Ok(args.gate.check(&card, common))
 }
 
 fn mode(arg: SandboxArg) -> &'static str {

@@ -3,15 +3,18 @@
 use std::fs;
 use std::path::Path;
 
-use super::{CliError, Common, Exit, output, session};
+use super::{CliError, Common, Exit, output, selection, session};
 use crate::course::catalog::Package;
 use crate::course::{Course, statement};
 use crate::model::ids::{CheckId, CheckKind, ExerciseId};
 
-/// Writes the templates of some exercises below a directory; what is there already is kept.
+/// Writes starter crates, statements and public tests into `dir`. Existing files are kept.
 pub(super) fn run(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
-    let catalog = session::catalog(&course, exercises)?;
+    let mut catalog = selection::catalog(&course, exercises, common)?;
+    if exercises.is_empty() {
+        selection::retain_released(&mut catalog, jiff::Timestamp::now(), common)?;
+    }
     let chosen: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     let (mut written, mut kept) = (0, 0);
     for (id, package) in &catalog.packages {

@@ -4,7 +4,7 @@ use std::fs;
 
 use clap::Subcommand;
 
-use super::{CliError, Common, Exit, output, progress, session};
+use super::{CliError, Common, Exit, output, progress, selection, session};
 use crate::model::ids::ExerciseId;
 use sandbox::SandboxMode;
 
@@ -29,7 +29,7 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
     let kit = machine.kit(&course);
     match action {
         KitAction::Build { exercises } => {
-            let catalog = session::catalog(&course, exercises)?;
+            let catalog = selection::catalog(&course, exercises, common)?;
             let observer = progress::observer(common);
             for package in catalog.packages.values() {
                 kit.prepare(&course, &package.exercise, &machine.toolchain, &*observer)?;
@@ -41,9 +41,13 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
             ))?;
         }
         KitAction::Status => {
+            let selected = selection::exercises(&course, &[], common)?;
             let mut text = format!("kit {}\ndirectory {}\n", kit.key(), kit.directory().display());
             for name in course.entries("exercises") {
                 let Ok(id) = name.parse::<ExerciseId>() else { continue };
+                if !selected.is_empty() && !selected.contains(&id) {
+                    continue;
+                }
                 let state = if kit.find(&course, &id).is_some() {
                     "complete"
                 } else {

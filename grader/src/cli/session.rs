@@ -7,11 +7,9 @@ use std::path::PathBuf;
 use super::{CliError, Common};
 use crate::build::kit::Kit;
 use crate::course::Course;
-use crate::course::catalog::Catalog;
 use crate::host::cache;
 use crate::host::job_slots::JobSlots;
 use crate::host::toolchain::Toolchain;
-use crate::model::ids::ExerciseId;
 use sandbox::{ProcessSandbox, SandboxMode};
 
 /// The course of this call.
@@ -30,24 +28,6 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
             .map_err(|error| CliError::Usage(error.to_string())),
         None => Ok(course),
     }
-}
-
-/// The exercises of a course, all or those that are named.
-pub(super) fn catalog(course: &Course, wanted: &[ExerciseId]) -> Result<Catalog, CliError> {
-    let known = course.entries("exercises");
-    let unknown: Vec<String> = wanted
-        .iter()
-        .filter(|id| !known.iter().any(|name| name == id.as_str()))
-        .map(ToString::to_string)
-        .collect();
-    if !unknown.is_empty() {
-        return Err(CliError::Usage(format!(
-            "the course has no exercise {}; it has {}",
-            unknown.join(", "),
-            known.join(", ")
-        )));
-    }
-    Catalog::read(course, wanted).map_err(|error| CliError::Invalid(error.to_string()))
 }
 
 /// What compiling and running need.

@@ -2,7 +2,8 @@
 
 use clap::Args;
 
-use super::{CliError, Common, Exit, output, progress, session};
+use super::{CliError, Common, Exit, output, progress, selection, session};
+use crate::course::catalog::Catalog;
 use crate::examine::Examiner;
 use crate::model::ids::ExerciseId;
 use crate::run::result_cache::ResultCache;
@@ -32,7 +33,8 @@ pub struct VerifyArgs {
 /// Verifies exercises one after another and prints what is wrong with each.
 pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> {
     let course = super::sample::course_with_samples(common)?;
-    let catalog = session::catalog(&course, &args.exercises)?;
+    let selected = selection::exercises(&course, &args.exercises, common)?;
+    let catalog = Catalog::read_with_extensions(&course, &selected)?;
     let machine = session::Machine::new(common, SandboxMode::Auto)?;
     let kit = machine.kit(&course);
     let observer = progress::observer(common);
@@ -84,7 +86,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
             output::print(&generated.to_string())?;
         }
     }
-    if args.exercises.is_empty() {
+    if selected.is_empty() {
         let coverage = Coverage::of(&catalog);
         sound &= coverage.complaints.is_empty();
         output::print(&coverage.to_string())?;

@@ -1,4 +1,4 @@
-//! The exercises of a course, read and cross-checked: every mistake in the course's files is found here, before anything is graded.
+//! Loads and cross-checks the exercises and rules of a course, before anything is graded.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,7 +7,7 @@ use std::panic::resume_unwind;
 use std::thread;
 
 use crate::course::config;
-use crate::course::diagnostic::{Diagnostic, Place};
+use crate::course::diagnostic::{Diagnostic, Location};
 use crate::course::discovery::{self, Problem, SpecFile};
 use crate::course::{Course, hash_file};
 use crate::model::check::CheckInfo;
@@ -16,10 +16,10 @@ use crate::model::ids::{CheckId, CheckKind, ExerciseId};
 use crate::model::rubric::Rubric;
 use crate::model::rules::CourseRules;
 
-/// One exercise with all that examining a submission needs.
+/// An exercise with everything needed to grade it.
 #[derive(Debug, Clone)]
 pub struct Package {
-    /// What exercise.toml says.
+    /// The contents of exercise.toml.
     pub exercise: Exercise,
     /// Its checks: public ones, hidden ones, budgets, each in the order of its file.
     pub checks: Vec<CheckInfo>,
@@ -31,7 +31,7 @@ pub struct Package {
     pub workload: Option<String>,
     /// A digest of everything that its verdicts depend on.
     pub key: String,
-    /// How it is marked.
+    /// Its rubric.
     pub rubric: Rubric,
     /// A digest of the rubric's text.
     pub rubric_digest: String,
@@ -40,7 +40,7 @@ pub struct Package {
 /// All exercises, and the rules of the course.
 #[derive(Debug, Clone)]
 pub struct Catalog {
-    /// By id.
+    /// The exercises by ID.
     pub packages: BTreeMap<ExerciseId, Package>,
     /// Pass mark, letters, late policy.
     pub rules: CourseRules,
@@ -52,16 +52,34 @@ pub struct Catalog {
 pub struct Invalid(pub Vec<Diagnostic>);
 
 impl Catalog {
-    /// Reads the exercises of a course, all of them or those that are wanted.
+    /// Reads the `wanted` exercises (all, if empty), without extensions if those are switched off.
+    ///
+    /// # Errors
+    ///
+    /// Returns the problems of all invalid files.
     pub fn read(course: &Course, wanted: &[ExerciseId]) -> Result<Self, Invalid> {
-        let mut problems = Vec::new();
+        let mut catalog = Self::read_with_extensions(course, wanted)?;
+        if !catalog.rules.extensions {
+            for package in catalog.packages.values_mut() {
+                drop_extensions(course, package)?;
+            }
+        }
+        Ok(catalog)
+    }
+
+    /// Like [`Catalog::read`], but ignores `extensions = false`.
+    pub fn read_with_extensions(course: &Course, wanted: &[ExerciseId]) -> Result<Self, Invalid> {
+        let (rules, mut problems) = match read_rules(course) {
+            Ok(rules) => (rules, Vec::new()),
+            Err(Invalid(problems)) => (CourseRules::default(), problems),
+        };
         let mut ids = Vec::new();
         for name in course.entries("exercises") {
             let Ok(id) = name.parse::<ExerciseId>() else {
                 let remedy = "folders here are named `ex00` to `ex99`; move it elsewhere";
                 problems.push(Diagnostic::about(
                     format!("exercises/{name}"),
-                    "it is no exercise",
+                    "invalid exercise folder name",
                     remedy,
                 ));
                 continue;
@@ -72,35 +90,77 @@ impl Catalog {
         }
         let crates = crates(course).map_err(Invalid)?;
         let mut packages = BTreeMap::new();
-        for (id, package) in ids.iter().zip(packages_of(course, &ids, &crates)) {
+        for (id, package) in ids.iter().zip(packages_of(course, &ids, &crates, &rules)) {
             match package {
                 Ok(package) => drop(packages.insert(id.clone(), package)),
                 Err(mut found) => problems.append(&mut found),
             }
         }
-        let (rules, concepts) = ("rubrics/course.toml", "rubrics/concepts.toml");
-        let rules = text(course, rules)
-            .and_then(|text| config::course(&course.label(rules), &text, &course.entries("exercises")));
-        let concepts = text(course, concepts).and_then(|text| config::concepts(&course.label(concepts), &text));
-        match (rules, concepts) {
-            (Ok(rules), Ok(concepts)) if problems.is_empty() => Ok(Self {
-                packages,
-                rules: CourseRules { concepts, ..rules },
-            }),
-            (rules, concepts) => {
-                problems.extend(rules.err().into_iter().chain(concepts.err()).flatten());
-                Err(Invalid(problems))
-            }
+        if problems.is_empty() {
+            Ok(Self { packages, rules })
+        } else {
+            Err(Invalid(problems))
         }
     }
 
-    /// The exercises alone.
+    /// Returns the settings of each exercise.
     pub fn exercises(&self) -> BTreeMap<ExerciseId, Exercise> {
         self.packages
             .iter()
             .map(|(id, package)| (id.clone(), package.exercise.clone()))
             .collect()
     }
+}
+
+/// Reads `course.toml` and `concepts.toml`.
+pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
+    let (rules, concepts) = ("rubrics/course.toml", "rubrics/concepts.toml");
+    let rules =
+        text(course, rules).and_then(|text| config::course(&course.label(rules), &text, &course.entries("exercises")));
+    let concepts = text(course, concepts).and_then(|text| config::concepts(&course.label(concepts), &text));
+    match (rules, concepts) {
+        (Ok(rules), Ok(concepts)) => Ok(CourseRules { concepts, ..rules }),
+        (rules, concepts) => Err(Invalid(
+            rules.err().into_iter().chain(concepts.err()).flatten().collect(),
+        )),
+    }
+}
+
+/// Removes every check that names an extension requirement, and rescales the rubric.
+fn drop_extensions(course: &Course, package: &mut Package) -> Result<(), Invalid> {
+    let Exercise {
+        id,
+        requirements,
+        budgets,
+        ..
+    } = &mut package.exercise;
+    let is_extension = |id: &String| {
+        requirements
+            .iter()
+            .any(|requirement| requirement.extension && requirement.id == *id)
+    };
+    let dropped = package
+        .checks
+        .extract_if(.., |check| check.requirements.iter().any(is_extension));
+    let dropped: Vec<CheckId> = dropped.map(|check| check.id).collect();
+    if dropped.is_empty() {
+        return Ok(());
+    }
+    budgets.retain(|budget| !is_extension(&budget.requirement));
+    package.workload.take_if(|_| budgets.is_empty());
+    package.rubric = package.rubric.without(&dropped).ok_or_else(|| {
+        Invalid(vec![Diagnostic::about(
+            course.label(&format!("exercises/{id}/exercise.toml")),
+            "no points remain with `extensions = false`",
+            "remove `extension = true` from a requirement, or leave the exercise out",
+        )])
+    })?;
+    // Cached results of this subset must not be reused for the full exercise.
+    package.key = format!(
+        "{:.16}",
+        blake3::hash(format!("{} {dropped:?}", package.key).as_bytes()).to_hex()
+    );
+    Ok(())
 }
 
 /// Returns a digest of the files that an exercise's judge and verdicts depend on.
@@ -146,14 +206,19 @@ fn unparsed(course: &Course, problem: Problem) -> Diagnostic {
     )
 }
 
-/// Reads some exercises, as many at once as there are cores: parsing the checks of a whole course takes half a second.
+/// Reads exercises in parallel, because parsing the checks of a whole course takes half a second.
 fn packages_of(
     course: &Course,
     ids: &[ExerciseId],
     crates: &BTreeSet<String>,
+    rules: &CourseRules,
 ) -> Vec<Result<Package, Vec<Diagnostic>>> {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    let read = |ids: &[ExerciseId]| ids.iter().map(|id| package(course, id, crates)).collect::<Vec<_>>();
+    let read = |ids: &[ExerciseId]| {
+        ids.iter()
+            .map(|id| package(course, id, crates, rules))
+            .collect::<Vec<_>>()
+    };
     thread::scope(|scope| {
         let parts = ids.chunks(ids.len().div_ceil(cores).max(1));
         let readers: Vec<_> = parts.map(|ids| scope.spawn(move || read(ids))).collect();
@@ -164,7 +229,12 @@ fn packages_of(
     })
 }
 
-fn package(course: &Course, id: &ExerciseId, crates: &BTreeSet<String>) -> Result<Package, Vec<Diagnostic>> {
+fn package(
+    course: &Course,
+    id: &ExerciseId,
+    crates: &BTreeSet<String>,
+    rules: &CourseRules,
+) -> Result<Package, Vec<Diagnostic>> {
     let path = |name: &str| format!("exercises/{id}/{name}");
     let file = |name: &str| text(course, &path(name));
     let unparsed = |problems: Vec<Problem>| {
@@ -202,8 +272,7 @@ fn package(course: &Course, id: &ExerciseId, crates: &BTreeSet<String>) -> Resul
     }));
     let rubric_path = format!("rubrics/{id}.toml");
     let rubric_text = text(course, &rubric_path)?;
-    let ids: Vec<CheckId> = checks.iter().map(|check| check.id.clone()).collect();
-    let rubric = config::rubric(&course.label(&rubric_path), &rubric_text, id, &ids)?;
+    let rubric = config::rubric(&course.label(&rubric_path), &rubric_text, id, &checks, &rules.penalties)?;
     let mut driver = vec![("driver.rs".to_owned(), file("driver.rs")?)];
     let folder = format!("exercises/{id}/");
     let modules = course
@@ -233,12 +302,12 @@ fn package(course: &Course, id: &ExerciseId, crates: &BTreeSet<String>) -> Resul
     })
 }
 
-/// The crates that exercises may allow: those of the course's table of versions.
+/// Returns the names of the workspace dependencies, which exercises may allow.
 fn crates(course: &Course) -> Result<BTreeSet<String>, Vec<Diagnostic>> {
     let text = text(course, "Cargo.toml")?;
     let broken = |error: toml::de::Error| Diagnostic {
         file: course.label("Cargo.toml"),
-        place: error.span().map(|span| Place::of(&text, span)),
+        location: error.span().map(|span| Location::of(&text, span)),
         message: error.message().to_owned(),
         remedy: "correct the TOML".to_owned(),
     };

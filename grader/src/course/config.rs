@@ -1,19 +1,17 @@
-//! The course's TOML files: text in, model types out, or every problem of the file at once, each with its line, key and remedy.
+//! Parses and validates the course's TOML files.
 //!
-//! Nothing here opens a file; `path` only names it in messages.
+//! Each function takes the text of a file; `path` is only used in diagnostics.
 
 mod concepts;
 mod course;
 mod exercise;
-mod format;
-mod reader;
 mod rubric;
+mod source;
 
 #[cfg(test)]
 mod tests;
 
 pub use concepts::concepts;
-pub use course::course;
+pub use course::{CourseFile, course};
 pub use exercise::exercise;
-pub use format::RubricFile;
-pub use rubric::rubric;
+pub use rubric::{RubricFile, rubric};

@@ -1,4 +1,4 @@
-//! What is wrong with a file of the course, shown with its line and with what to do about it.
+//! Errors in course files, rendered with the source line and a remedy.
 
 use std::fmt;
 use std::ops::Range;
@@ -10,22 +10,22 @@ use annotate_snippets::{AnnotationKind, Level, Origin, Renderer, Snippet};
 pub struct Diagnostic {
     /// The file, relative to the course's root.
     pub file: String,
-    /// Where in it, unless the problem is what the file lacks.
-    pub place: Option<Place>,
-    /// What is wrong: a lower-case fragment, keys and values in backticks.
+    /// The location, unless the problem concerns the whole file.
+    pub location: Option<Location>,
+    /// The problem, in lower case, with keys and values in backticks.
     pub message: String,
-    /// What to do about it.
+    /// A suggested fix.
     pub remedy: String,
 }
 
-/// A place in a file: its line, and the part of the line that is meant.
+/// A highlighted range within one line of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Place {
+pub struct Location {
     /// The line's number, from 1.
     pub line: usize,
     /// The line itself.
     pub text: String,
-    /// The bytes of the line that are meant.
+    /// The highlighted byte range of `text`.
     pub span: Range<usize>,
 }
 
@@ -34,7 +34,7 @@ impl Diagnostic {
     pub fn about(file: impl Into<String>, message: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             file: file.into(),
-            place: None,
+            location: None,
             message: message.into(),
             remedy: remedy.into(),
         }
@@ -42,18 +42,18 @@ impl Diagnostic {
 
     /// The line, or 0 for a problem of the whole file.
     pub fn line(&self) -> usize {
-        self.place.as_ref().map_or(0, |place| place.line)
+        self.location.as_ref().map_or(0, |location| location.line)
     }
 
     /// The problem as text, with colours or without.
     pub fn render(&self, renderer: &Renderer) -> String {
         let title = Level::ERROR.primary_title(&self.message);
-        let report = match &self.place {
-            Some(place) => title.element(
-                Snippet::source(&place.text)
+        let report = match &self.location {
+            Some(location) => title.element(
+                Snippet::source(&location.text)
                     .path(&self.file)
-                    .line_start(place.line)
-                    .annotation(AnnotationKind::Primary.span(place.span.clone())),
+                    .line_start(location.line)
+                    .annotation(AnnotationKind::Primary.span(location.span.clone())),
             ),
             None => title.element(Origin::path(&self.file)),
         };
@@ -61,27 +61,21 @@ impl Diagnostic {
     }
 }
 
-impl Place {
-    /// The place of some bytes of a text. Of several lines, the first is meant.
+impl Location {
+    /// Locates a byte range in `text`. A range over several lines is cut to the first.
     pub fn of(text: &str, bytes: Range<usize>) -> Self {
-        let start = floor(text, bytes.start);
+        let start = text.floor_char_boundary(bytes.start);
         let first = text[..start].rfind('\n').map_or(0, |at| at + 1);
         let last = text[first..].find('\n').map_or(text.len(), |at| first + at);
         let line = text[first..last].trim_end_matches('\r');
         let from = (start - first).min(line.len());
-        let to = floor(text, bytes.end.max(start)) - first;
+        let to = text.floor_char_boundary(bytes.end.max(start)) - first;
         Self {
             line: text[..first].matches('\n').count() + 1,
             text: line.to_owned(),
             span: from..to.clamp(from, line.len()),
         }
     }
-}
-
-/// The last character boundary that is not after a byte.
-fn floor(text: &str, byte: usize) -> usize {
-    let byte = byte.min(text.len());
-    (0..=byte).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0)
 }
 
 impl fmt::Display for Diagnostic {
@@ -95,22 +89,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_place_is_one_line_of_its_text() {
+    fn a_location_is_one_line_of_its_text() {
         let text = "a = 1\r\nété = [\n  2,\n]\n";
         let at = text.find("été").expect("there");
-        let place = Place::of(text, at..text.len());
-        assert_eq!((place.line, place.text.as_str(), place.span), (2, "été = [", 0..9));
-        let place = Place::of(text, 4..5);
-        assert_eq!((place.line, place.text.as_str(), place.span), (1, "a = 1", 4..5));
+        let location = Location::of(text, at..text.len());
+        assert_eq!(
+            (location.line, location.text.as_str(), location.span),
+            (2, "été = [", 0..9)
+        );
+        let location = Location::of(text, 4..5);
+        assert_eq!(
+            (location.line, location.text.as_str(), location.span),
+            (1, "a = 1", 4..5)
+        );
     }
 
     #[test]
-    fn any_range_has_a_place() {
+    fn any_range_has_a_location() {
         let text = "é\n";
         for start in 0..6 {
             for end in 0..6 {
-                let place = Place::of(text, start..end);
-                assert!(place.text.get(place.span).is_some(), "{start}..{end}");
+                let location = Location::of(text, start..end);
+                assert!(location.text.get(location.span).is_some(), "{start}..{end}");
             }
         }
     }

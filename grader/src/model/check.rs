@@ -1,14 +1,14 @@
-//! What is known of a check before it is run.
+//! Static information about a check.
 
 use super::ids::CheckId;
 
-/// A check as it is known from the exercise's files.
+/// A check as declared in the exercise's files.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CheckInfo {
-    /// Which.
+    /// The check ID.
     pub id: CheckId,
     /// The requirements it checks.
     pub requirements: Vec<String>,
-    /// What it checks, one sentence; may be empty.
+    /// A one-sentence description; may be empty.
     pub summary: String,
 }

@@ -1,4 +1,4 @@
-//! The concepts of the course: what rubrics/concepts.toml means.
+//! The concepts of the course, from `rubrics/concepts.toml`.
 
 use std::collections::BTreeMap;
 
@@ -8,8 +8,8 @@ pub type Concepts = BTreeMap<String, Concept>;
 /// One concept that the course teaches.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Concept {
-    /// What a student knows it by.
+    /// The name shown to students.
     pub title: String,
-    /// Why no check is about it, if a program cannot check it.
+    /// The reason why no check covers it, if none can.
     pub unchecked: Option<String>,
 }

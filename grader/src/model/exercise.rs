@@ -1,4 +1,4 @@
-//! What an exercise.toml means.
+//! The contents of `exercise.toml`.
 
 use std::time::Duration;
 
@@ -11,15 +11,15 @@ use super::limits::Limits;
 
 /// One exercise of the course.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[schemars(deny_unknown_fields)]
 pub struct Exercise {
-    /// Which.
+    /// The exercise ID, which is also its folder name.
     pub id: ExerciseId,
-    /// Its name, `VectorClock`.
+    /// The name, such as `VectorClock`.
     pub title: String,
-    /// What it is about, one line.
+    /// A one-line description.
     pub summary: String,
-    /// The file of a submission that holds its public items, `src/lib.rs`.
+    /// The root file of the submitted library, such as `src/lib.rs`.
     pub entry: String,
     /// The crates that a submission may use.
     #[serde(default)]
@@ -27,48 +27,48 @@ pub struct Exercise {
     /// Whether its processes may talk to each other over loopback.
     #[serde(default)]
     pub network: Network,
-    /// Whether a build script generates code for it: then the reference's runs when the kit is built, a submission includes what it
-    /// generated from `OUT_DIR`, and a build script in the submission is expected and ignored.
+    /// Whether the exercise uses generated code. The reference's build script runs when the kit is
+    /// built, and submissions include its output from `OUT_DIR`. Their own build scripts are
+    /// ignored.
     #[serde(default)]
     pub generated: bool,
-    /// Where a submission is compiled with optimisation.
+    /// The builds in which a submission is optimised.
     #[serde(default)]
     pub optimised: Optimised,
-    /// Modules of `std` and `tokio` that a submission may use although the policy refuses them elsewhere. `network = "loopback"` gives
-    /// `std::net` and `tokio::net` by itself.
+    /// Modules exempt from the policy. `network = "loopback"` implies `std::net` and `tokio::net`.
     #[serde(default)]
     pub allows: Vec<Module>,
     /// Compiler lints without a penalty, because the required API triggers them.
     #[serde(default)]
     pub allowed_lints: Vec<String>,
-    /// What each process may use, where it differs from the usual.
+    /// Resource limits per process.
     #[serde(default)]
     pub limits: ProcessLimits,
-    /// What the statement asks for.
+    /// The requirements, in statement order.
     #[serde(rename = "requirement")]
     pub requirements: Vec<Requirement>,
-    /// What is timed and counted.
+    /// The performance checks.
     #[serde(default, rename = "budget")]
     pub budgets: Vec<Budget>,
 }
 
-/// Where a submission is compiled with optimisation; the reference always is compiled in the same way.
+/// The builds in which submissions and the reference are optimised.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Optimised {
-    /// For budgets only: checks are over before it pays.
+    /// Budgets only. Most other checks are too short to repay the compile time.
     #[default]
     Budgets,
-    /// For checks too: where they keep submissions busy for seconds.
+    /// All builds, for exercises whose checks take seconds of CPU time.
     Always,
-    /// Nowhere, not even for budgets: where it takes longer than all the rest.
+    /// No build, for exercises where optimising would dominate the grading time.
     Never,
 }
 
 /// A module that the policy refuses unless the exercise allows it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Module {
-    /// Other processes, and the end of this one.
+    /// Spawning processes, and exiting.
     #[serde(rename = "std::process")]
     StdProcess,
     /// Files.
@@ -80,7 +80,7 @@ pub enum Module {
     /// Environment variables and arguments.
     #[serde(rename = "std::env")]
     StdEnv,
-    /// What one kind of system has.
+    /// Platform-specific interfaces.
     #[serde(rename = "std::os")]
     StdOs,
     /// Other processes.
@@ -95,7 +95,7 @@ pub enum Module {
 }
 
 impl Module {
-    /// All of them by their names.
+    /// All modules with their paths.
     pub const NAMED: [(&str, Self); 8] = [
         ("std::process", Self::StdProcess),
         ("std::fs", Self::StdFs),
@@ -107,7 +107,7 @@ impl Module {
         ("tokio::net", Self::TokioNet),
     ];
 
-    /// The one of a name.
+    /// Looks up a module by its path.
     pub fn named(name: &str) -> Option<Self> {
         Self::NAMED
             .iter()
@@ -124,19 +124,20 @@ impl Exercise {
     }
 }
 
-/// What one process of an exercise may use.
+/// Resource limits for each process of an exercise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
+#[serde(default)]
+#[schemars(deny_unknown_fields)]
 pub struct ProcessLimits {
-    /// Cpu time of one check or one script, milliseconds.
+    /// CPU time per check or script, in milliseconds.
     pub cpu_ms: u64,
     /// Memory, MiB.
     pub memory_mib: u64,
     /// Output of a check, KiB.
     pub output_kib: u64,
-    /// Threads at once.
+    /// Maximum number of concurrent threads.
     pub threads: u64,
-    /// Cpu time of one call of the compiler, milliseconds.
+    /// CPU time per compiler run, in milliseconds.
     pub compile_cpu_ms: u64,
 }
 
@@ -153,7 +154,8 @@ impl Default for ProcessLimits {
 }
 
 impl ProcessLimits {
-    /// As the sandbox takes them. Wall time is five times the cpu time, for what sleeps or waits for ever.
+    /// Returns the sandbox limits for a check. The wall-clock limit, which stops blocked processes,
+    /// is five times the CPU limit.
     pub fn limits(&self) -> Limits {
         let cpu = Duration::from_millis(self.cpu_ms);
         Limits {
@@ -166,7 +168,8 @@ impl ProcessLimits {
         }
     }
 
-    /// For one call of the compiler or linker. Wall time is three times the cpu time: compilers do not wait for anything.
+    /// Returns the sandbox limits for a compiler run. The wall-clock limit is three times the CPU
+    /// limit.
     pub fn compiling(&self) -> Limits {
         let cpu = Duration::from_millis(self.compile_cpu_ms);
         Limits {
@@ -179,7 +182,7 @@ impl ProcessLimits {
 
 /// A numbered requirement of the statement.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[schemars(deny_unknown_fields)]
 pub struct Requirement {
     /// `R` and a number, such as `R1`.
     pub id: String,
@@ -225,9 +228,9 @@ impl Requirement {
     }
 }
 
-/// A budget: a workload and what it may cost.
+/// A performance check: a workload and a limit on its cost.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[schemars(deny_unknown_fields)]
 pub struct Budget {
     /// Its name.
     pub id: String,
@@ -235,19 +238,19 @@ pub struct Budget {
     pub requirement: String,
     /// The function of workload.rs.
     pub workload: String,
-    /// What is bounded.
+    /// The measured quantity.
     pub kind: BudgetUnit,
-    /// For time and allocations: the size.
+    /// The input size of a time or allocation budget.
     #[serde(default)]
     pub size: Option<u64>,
-    /// For growth: the sizes, rising.
+    /// The increasing input sizes of a growth budget.
     #[serde(default)]
     pub sizes: Vec<u64>,
     /// The bound.
     pub limit: f64,
 }
 
-/// What a budget bounds.
+/// The quantity that a budget limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum BudgetUnit {

@@ -1,27 +1,27 @@
-//! Names that mean something: parsed once, compared cheaply.
+//! Validated IDs of exercises, checks and criteria.
 
-use std::fmt;
 use std::str::FromStr;
 
+use derive_more::{Display, Into};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// An exercise, `ex00` to `ex99`: the name of its folder everywhere.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+/// An exercise ID, `ex00` to `ex99`.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display, Into)]
 #[serde(try_from = "String", into = "String")]
 pub struct ExerciseId(String);
 
-/// What is wrong with a name.
+/// A malformed ID.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum IdError {
     /// Not an exercise id.
-    #[error("`{0}` is no exercise: write `ex` and two digits, as in `ex07`")]
+    #[error("invalid exercise ID `{0}`: write `ex` and two digits, as in `ex07`")]
     Exercise(String),
     /// Not a check id.
-    #[error("`{0}` is no check: write `spec/name`, `hidden/name` or `budget/name`")]
+    #[error("invalid check ID `{0}`: write `spec/name`, `hidden/name` or `budget/name`")]
     Check(String),
     /// Not a criterion id.
-    #[error("`{0}` is no name of a criterion: write lower-case letters, digits and `-`, as in `causal-order`")]
+    #[error("invalid criterion ID `{0}`: write lower-case letters, digits and `-`, as in `causal-order`")]
     Criterion(String),
 }
 
@@ -31,7 +31,7 @@ impl ExerciseId {
         &self.0
     }
 
-    /// The exercise that a folder of a submission holds: `ex07`, `EX07-tracing` and `ex07_tracing` are all `ex07`.
+    /// Extracts the ID from a folder name such as `ex07`, `EX07-tracing` or `ex07_tracing`.
     pub fn from_folder(name: &str) -> Option<Self> {
         let lower = name.to_ascii_lowercase();
         let id = lower.get(..4)?.parse().ok()?;
@@ -62,27 +62,15 @@ impl TryFrom<String> for ExerciseId {
     }
 }
 
-impl From<ExerciseId> for String {
-    fn from(id: ExerciseId) -> Self {
-        id.0
-    }
-}
-
-impl fmt::Display for ExerciseId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-/// Where a check runs and who judges it.
+/// The kind of a check, which determines how it is run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum CheckKind {
-    /// A public check: a test function that runs in the submission's process (honest-student trust).
+    /// A public check: a test function that runs in the submission's process.
     Spec,
     /// A hidden check: judged outside the submission's process.
     Hidden,
-    /// A budget: time against the reference, growth, allocations.
+    /// A performance check: relative time, growth rate or allocation count.
     Budget,
 }
 
@@ -97,8 +85,9 @@ impl CheckKind {
     }
 }
 
-/// One check of an exercise: `spec/test_basic_tick`, `hidden/compare_is_componentwise`, `budget/merge-time`.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+/// A check ID, such as `spec/test_basic_tick` or `budget/merge-time`.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display)]
+#[display("{}/{name}", kind.as_str())]
 #[serde(try_from = "String", into = "String")]
 pub struct CheckId {
     kind: CheckKind,
@@ -106,7 +95,7 @@ pub struct CheckId {
 }
 
 impl CheckId {
-    /// The check `name` of a kind.
+    /// Creates an ID without validating `name`.
     pub fn new(kind: CheckKind, name: impl Into<String>) -> Self {
         Self {
             kind,
@@ -114,12 +103,12 @@ impl CheckId {
         }
     }
 
-    /// Where it runs.
+    /// Returns the kind of the check.
     pub fn kind(&self) -> CheckKind {
         self.kind
     }
 
-    /// Its name within its kind.
+    /// Returns the part after the slash.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -158,14 +147,8 @@ impl From<CheckId> for String {
     }
 }
 
-impl fmt::Display for CheckId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.kind.as_str(), self.name)
-    }
-}
-
-/// One criterion of a rubric, `causal-order`.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+/// A criterion ID, such as `causal-order`.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display, Into)]
 #[serde(try_from = "String", into = "String")]
 pub struct CriterionId(String);
 
@@ -187,18 +170,6 @@ impl TryFrom<String> for CriterionId {
 
     fn try_from(text: String) -> Result<Self, IdError> {
         text.parse()
-    }
-}
-
-impl From<CriterionId> for String {
-    fn from(id: CriterionId) -> Self {
-        id.0
-    }
-}
-
-impl fmt::Display for CriterionId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
     }
 }
 
@@ -228,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_check_id_survives_its_text() {
+    fn a_check_id_round_trips_through_text() {
         for text in ["spec/test_merge", "hidden/compare", "budget/merge-time"] {
             assert_eq!(text.parse::<CheckId>().expect("an id").to_string(), text);
         }

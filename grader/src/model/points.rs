@@ -1,4 +1,5 @@
-//! Points and weights. Points are whole hundredths, so sums are exact and a scorecard adds up as it is shown.
+//! Points and weights. Points are whole hundredths, so sums are exact and a scorecard adds up as it
+//! is shown.
 
 use std::fmt;
 use std::iter::Sum;
@@ -6,12 +7,13 @@ use std::iter::Sum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// No rubric needs more, and sums of points stay far from the end of the type.
-const MOST: f64 = 10_000.0;
-/// No weight needs to be larger.
-const HEAVIEST: f64 = 1000.0;
+/// The upper bound of points in a file, which keeps sums from overflowing.
+const MAX_POINTS: f64 = 10_000.0;
+/// The upper bound of a weight.
+const MAX_WEIGHT: f64 = 1000.0;
 
-/// Points, never negative, in whole hundredths. In files they are a number with at most two decimals.
+/// Points, never negative, in whole hundredths. In files they are a number with at most two
+/// decimals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "f64", into = "f64")]
 #[schemars(with = "f64", extend("minimum" = 0, "maximum" = 10_000))]
@@ -23,7 +25,7 @@ pub struct Points(u64);
 #[schemars(with = "f64", extend("exclusiveMinimum" = 0, "maximum" = 1000))]
 pub struct Weight(f64);
 
-/// Why a number is no points and no weight.
+/// The reason why a number is invalid as points or as a weight.
 #[derive(Debug, Clone, Copy, PartialEq, thiserror::Error)]
 pub enum NumberError {
     /// NaN or infinite.
@@ -32,26 +34,26 @@ pub enum NumberError {
     /// Below zero.
     #[error("`{0:?}` is negative")]
     Negative(f64),
-    /// Zero, where something has to count.
-    #[error("a weight of 0 counts nothing")]
+    /// A weight of zero.
+    #[error("a weight must be above 0")]
     Zero,
     /// Too large.
     #[error("`{0:?}` is more than {1}")]
     TooLarge(f64, f64),
-    /// Finer than points are counted.
+    /// More than two decimals.
     #[error("`{0:?}` has more than two decimals, and points are counted in hundredths")]
     TooFine(f64),
 }
 
 impl Points {
-    /// None.
+    /// Zero points.
     pub const ZERO: Self = Self(0);
     /// Full marks: what the criteria of a rubric sum to.
     pub const FULL: Self = Self(10_000);
 
-    /// Points as a file gives them.
+    /// Converts a number from 0 to 10,000 with at most two decimals, and rejects any other.
     pub fn new(number: f64) -> Result<Self, NumberError> {
-        let bounded = bounded(number, MOST)?;
+        let bounded = bounded(number, MAX_POINTS)?;
         let hundredths = (bounded * 100.0).round();
         if (hundredths / 100.0 - bounded).abs() > 1e-9 {
             Err(NumberError::TooFine(number))
@@ -60,7 +62,7 @@ impl Points {
         }
     }
 
-    /// The nearest points to a number; what is no number or below zero is zero. Every rounding of points happens here.
+    /// Rounds to the nearest hundredth. NaN and negative numbers become zero.
     pub fn rounded(number: f64) -> Self {
         // A cast of a float saturates, and NaN becomes zero.
         Self((number * 100.0).round() as u64)
@@ -86,29 +88,29 @@ impl Points {
         Self(self.0.saturating_add(other.0))
     }
 
-    /// What is left, at least zero.
+    /// Subtracts, saturating at zero.
     pub fn less(self, other: Self) -> Self {
         Self(self.0.saturating_sub(other.0))
     }
 
-    /// So many times as much.
+    /// Multiplies by `count`.
     pub fn times(self, count: u64) -> Self {
         Self(self.0.saturating_mul(count))
     }
 
-    /// This share of it, for a share from 0 to 1.
+    /// Multiplies by `share` and rounds.
     pub fn share(self, share: f64) -> Self {
         Self::rounded(self.number() * share)
     }
 }
 
 impl Weight {
-    /// The usual weight.
+    /// The default weight.
     pub const ONE: Self = Self(1.0);
 
-    /// A weight as a file gives it.
+    /// Converts a number above 0 and up to 1000, and rejects any other.
     pub fn new(number: f64) -> Result<Self, NumberError> {
-        match bounded(number, HEAVIEST)? {
+        match bounded(number, MAX_WEIGHT)? {
             0.0 => Err(NumberError::Zero),
             weight => Ok(Self(weight)),
         }
@@ -170,7 +172,7 @@ impl Sum for Points {
 }
 
 impl fmt::Display for Points {
-    /// As few decimals as show it: `7`, `7.5`, `7.25`.
+    /// Omits trailing zeros: `7`, `7.5`, `7.25`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(&self.number().to_string())
     }
@@ -181,7 +183,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_points_is_refused() {
+    fn invalid_points_are_rejected() {
         for number in [
             f64::NAN,
             f64::INFINITY,
@@ -200,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_weight_is_refused() {
+    fn invalid_weights_are_rejected() {
         for number in [f64::NAN, f64::INFINITY, -0.5, 0.0, 1000.5, f64::MAX] {
             assert!(Weight::new(number).is_err(), "{number}");
         }

@@ -1,4 +1,4 @@
-//! What scoring is given: the exercises with what was observed of each, and the circumstances of the run.
+//! The inputs of scoring.
 
 use std::collections::BTreeMap;
 
@@ -10,39 +10,39 @@ use super::rubric::Rubric;
 use super::run_results::RunResults;
 use super::scorecard::{Digests, ExerciseDigests, SandboxReport};
 
-/// One exercise, its marking scheme and what was observed of it.
+/// An exercise with its rubric and run results.
 #[derive(Debug, Clone)]
 pub struct ExerciseResult<'a> {
     /// The exercise.
     pub exercise: &'a Exercise,
-    /// How it is marked.
+    /// Its rubric.
     pub rubric: &'a Rubric,
     /// All of its checks, in the order in which they are shown.
     pub checks: &'a [CheckInfo],
     /// The name of its folder in the submission, if it has one of its own.
     pub folder: String,
-    /// What was observed.
+    /// The run results.
     pub evidence: RunResults,
-    /// What the mark depends on.
+    /// Digests of the inputs.
     pub digests: ExerciseDigests,
-    /// How long examining took, milliseconds.
+    /// The grading time in milliseconds.
     pub wall_ms: f64,
-    /// Whether the evidence came from the cache.
+    /// Whether the results came from the cache.
     pub cached: bool,
 }
 
-/// The run that made the evidence.
+/// The circumstances of a grading run.
 #[derive(Debug, Clone)]
 pub struct Session {
-    /// Of the whole submission and the whole course.
+    /// Digests of the submission and the course.
     pub digests: Digests,
     /// The compiler, one line.
     pub toolchain: String,
     /// The seed of generated scripts.
     pub seed: u64,
-    /// What confined the submission.
+    /// The isolation in effect.
     pub sandbox: SandboxReport,
-    /// When it was handed in, if that was said.
+    /// The submission time, if known.
     pub submitted_at: Option<Timestamp>,
     /// Folders of the submission that belong to no exercise.
     pub ignored: Vec<String>,

@@ -1,6 +1,4 @@
 //! The marking scheme of one exercise.
-//!
-//! A rubric cannot be wrong once it exists: [`Rubric::new`] is the only way to one, and refuses every contradiction at once.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::points::{Points, Weight};
 
-/// What rubrics/exNN.toml means.
+/// A validated rubric: its criteria add up to 100 points and share no check.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Rubric {
     exercise: ExerciseId,
@@ -18,24 +16,24 @@ pub struct Rubric {
     penalties: Penalties,
 }
 
-/// One marked line of a rubric.
+/// A group of checks that share points.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Criterion {
-    /// Its name.
+    /// A name that is unique in the rubric.
     pub id: CriterionId,
-    /// What is marked, as the student reads it.
+    /// The heading in statements and reports.
     pub title: String,
-    /// What all of its checks together earn.
+    /// The points of all its checks together.
     pub points: Points,
     /// The most that counts, if less than `points`: a few checks may then fail without loss.
     pub cap: Option<Points>,
-    /// Whether it is on top of the hundred.
+    /// Whether its points come on top of the 100.
     pub bonus: bool,
-    /// Who sees its points.
+    /// Whether students see the criterion.
     pub visibility: Visibility,
     /// How passed checks become points.
     pub rule: Rule,
-    /// Its checks and how much each counts, in the order of the file.
+    /// Its checks and their weights.
     pub checks: Vec<(CheckId, Weight)>,
 }
 
@@ -46,11 +44,11 @@ pub enum Rule {
     /// Each check earns its part, by weight.
     #[default]
     Proportional,
-    /// All points if every check holds, else none.
+    /// All points if every check passes, otherwise none.
     AllOrNothing,
 }
 
-/// Who sees what a criterion is worth.
+/// The readers who see a criterion.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Visibility {
@@ -61,9 +59,10 @@ pub enum Visibility {
     Hidden,
 }
 
-/// What findings cost.
+/// Point deductions by kind of finding.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
+#[serde(default)]
+#[schemars(deny_unknown_fields)]
 pub struct Penalties {
     /// Warnings of the compiler.
     pub warning: Penalty,
@@ -73,58 +72,58 @@ pub struct Penalties {
     pub policy: Penalty,
 }
 
-/// What one kind of finding costs.
+/// The deduction for one kind of finding.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[schemars(deny_unknown_fields)]
 pub struct Penalty {
-    /// Points lost for each.
+    /// Points lost per finding.
     pub each: Points,
-    /// The most that all of them take.
+    /// The maximum total deduction.
     pub cap: Points,
 }
 
-/// A contradiction in a rubric. Criteria are named by their place, from 0.
+/// An inconsistency in a rubric. Indices start at 0.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum RubricError {
     /// The criteria do not sum to a hundred.
     #[error("the criteria award {0} points, and must award 100")]
     Sum(Points),
     /// Two criteria with one name.
-    #[error("`{id}` is the name of an earlier criterion")]
+    #[error("duplicate criterion ID `{id}`")]
     DuplicateCriterion {
-        /// The second one.
+        /// The index of the second criterion.
         criterion: usize,
         /// The name.
         id: CriterionId,
     },
     /// A criterion without checks could never be earned.
-    #[error("it owns no check, so its points can never be earned")]
+    #[error("the criterion has no checks")]
     NoChecks {
-        /// Which.
+        /// The index of the criterion.
         criterion: usize,
     },
     /// A criterion worth nothing.
-    #[error("it is worth nothing")]
+    #[error("the criterion has no points")]
     NoPoints {
-        /// Which.
+        /// The index of the criterion.
         criterion: usize,
     },
-    /// A cap that does not bound.
-    #[error("a cap of {cap} does not bound {points} points")]
+    /// A cap of 0, or above the criterion's points.
+    #[error("invalid cap of {cap} for {points} points")]
     Cap {
-        /// Which.
+        /// The index of the criterion.
         criterion: usize,
         /// The cap.
         cap: Points,
         /// Its points.
         points: Points,
     },
-    /// A check of two criteria, or twice of one.
+    /// A check is assigned twice.
     #[error("`{check}` already belongs to criterion `{owner}`")]
     OwnedTwice {
         /// The second criterion.
         criterion: usize,
-        /// Which check of it, from 0.
+        /// The index of the check in that criterion.
         at: usize,
         /// The check.
         check: CheckId,
@@ -141,15 +140,19 @@ impl Criterion {
 }
 
 impl Rubric {
-    /// A rubric, or everything that is contradictory in it.
+    /// Creates a rubric.
+    ///
+    /// # Errors
+    ///
+    /// Returns every inconsistency found.
     pub fn new(exercise: ExerciseId, criteria: Vec<Criterion>, penalties: Penalties) -> Result<Self, Vec<RubricError>> {
         let mut errors = Vec::new();
         let mut owners: BTreeMap<&CheckId, &CriterionId> = BTreeMap::new();
-        for (place, criterion) in criteria.iter().enumerate() {
-            errors.extend(alone(place, criterion));
-            if criteria[..place].iter().any(|earlier| earlier.id == criterion.id) {
+        for (index, criterion) in criteria.iter().enumerate() {
+            errors.extend(validate_criterion(index, criterion));
+            if criteria[..index].iter().any(|earlier| earlier.id == criterion.id) {
                 errors.push(RubricError::DuplicateCriterion {
-                    criterion: place,
+                    criterion: index,
                     id: criterion.id.clone(),
                 });
             }
@@ -157,7 +160,7 @@ impl Rubric {
                 if let Some(owner) = owners.insert(check, &criterion.id) {
                     let (check, owner) = (check.clone(), owner.clone());
                     errors.push(RubricError::OwnedTwice {
-                        criterion: place,
+                        criterion: index,
                         at,
                         check,
                         owner,
@@ -184,6 +187,46 @@ impl Rubric {
         }
     }
 
+    /// Returns the rubric without some checks, or `None` if only bonus points would remain.
+    ///
+    /// Each criterion loses the share of its dropped checks. The criteria without `bonus` are then
+    /// scaled to 100 points, so the remaining checks keep their relative value.
+    pub fn without(&self, dropped: &[CheckId]) -> Option<Self> {
+        let weight = |criterion: &Criterion| criterion.checks.iter().map(|(_, weight)| weight.number()).sum::<f64>();
+        let mut kept = Vec::new();
+        for original in &self.criteria {
+            let mut criterion = original.clone();
+            criterion.checks.retain(|(id, _)| !dropped.contains(id));
+            if !criterion.checks.is_empty() {
+                let value = original.possible().number() * weight(&criterion) / weight(original);
+                kept.push((criterion, value));
+            }
+        }
+        let regular = kept.iter().filter(|(criterion, _)| !criterion.bonus);
+        let total = regular.map(|(_, value)| *value).reduce(|sum, value| sum + value)?;
+        let mut running = 0.0;
+        let criteria = kept.into_iter().map(|(criterion, value)| {
+            let possible = if criterion.bonus {
+                Points::rounded(value)
+            } else {
+                // Rounding the running total makes the criteria add up to exactly 100.
+                let start = Points::FULL.share(running / total);
+                running += value;
+                Points::FULL.share(running / total).less(start)
+            };
+            Criterion {
+                points: possible.share(criterion.points.number() / criterion.possible().number()),
+                cap: criterion.cap.map(|_| possible),
+                ..criterion
+            }
+        });
+        Some(Self {
+            exercise: self.exercise.clone(),
+            criteria: criteria.collect(),
+            penalties: self.penalties,
+        })
+    }
+
     /// The exercise it marks.
     pub fn exercise(&self) -> &ExerciseId {
         &self.exercise
@@ -194,12 +237,12 @@ impl Rubric {
         &self.criteria
     }
 
-    /// What findings cost.
+    /// Returns the penalties, including the course's defaults.
     pub fn penalties(&self) -> &Penalties {
         &self.penalties
     }
 
-    /// The points on top of the hundred.
+    /// Returns the total of the bonus criteria.
     pub fn bonus(&self) -> Points {
         self.criteria
             .iter()
@@ -209,16 +252,16 @@ impl Rubric {
     }
 }
 
-/// What is wrong with one criterion taken alone.
-fn alone(place: usize, criterion: &Criterion) -> Vec<RubricError> {
+/// Validates a criterion independently of the others.
+fn validate_criterion(index: usize, criterion: &Criterion) -> Vec<RubricError> {
     let mut errors = Vec::new();
     if criterion.points == Points::ZERO {
-        errors.push(RubricError::NoPoints { criterion: place });
+        errors.push(RubricError::NoPoints { criterion: index });
     }
     match criterion.cap {
         Some(cap) if cap == Points::ZERO || cap > criterion.points => {
             errors.push(RubricError::Cap {
-                criterion: place,
+                criterion: index,
                 cap,
                 points: criterion.points,
             });
@@ -226,7 +269,7 @@ fn alone(place: usize, criterion: &Criterion) -> Vec<RubricError> {
         _ => {}
     }
     if criterion.checks.is_empty() {
-        errors.push(RubricError::NoChecks { criterion: place });
+        errors.push(RubricError::NoChecks { criterion: index });
     }
     errors
 }

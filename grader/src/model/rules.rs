@@ -1,59 +1,84 @@
-//! The rules of the course: what rubrics/course.toml means, with the concepts that cards name.
+//! The course-wide settings, from `rubrics/course.toml` and `rubrics/concepts.toml`.
 
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::concepts::Concepts;
 use super::ids::ExerciseId;
 use super::points::{Points, Weight};
+use super::rubric::Penalties;
 
 /// How marks of exercises become the mark of a submission.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CourseRules {
-    /// The mark from which a submission passes.
+    /// The lowest passing mark.
     pub pass_mark: Points,
-    /// The letters, from the best to the one for zero.
+    /// The letter scale.
     pub letters: Letters,
-    /// What lateness costs.
+    /// The late policy.
     pub late: LatePolicy,
-    /// How much exercises count in the mean, where it is not 1. None is zero.
+    /// Weights of exercises in the mean. Other exercises weigh 1.
     pub weights: BTreeMap<ExerciseId, Weight>,
-    /// What the codes of concepts stand for.
+    /// The concepts by code.
     pub concepts: Concepts,
+    /// The time zone in which late days are counted.
+    pub time_zone: TimeZone,
+    /// Whether extension requirements are graded.
+    pub extensions: bool,
+    /// The penalties that apply unless a rubric overrides them.
+    pub penalties: Penalties,
+    /// The assignments, in file order.
+    pub assignments: Vec<Assignment>,
+    /// The name of the assignment being graded, if one was selected.
+    pub selected_assignment: Option<String>,
 }
 
-/// A letter scale: never empty, falling, the last letter from zero, so every mark has a letter.
+/// A named group of exercises.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Assignment {
+    /// The name to pass to `--assignment`.
+    pub name: String,
+    /// Its exercises; never empty.
+    pub exercises: Vec<ExerciseId>,
+    /// The time from which its exercises are graded by default.
+    pub release: Option<Timestamp>,
+    /// The due date.
+    pub due: Option<Timestamp>,
+}
+
+/// A letter scale in descending order. The last letter starts at 0, so every mark has one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Letters(Vec<Letter>);
 
 /// A letter and the mark from which it is given.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[schemars(deny_unknown_fields)]
 pub struct Letter {
-    /// `A`.
+    /// The letter, such as `A`.
     pub letter: String,
     /// The lowest mark that has it.
     pub from: Points,
 }
 
-/// What is wrong with a letter scale. Letters are named by their place, from 0.
+/// An inconsistency in a letter scale. Indices start at 0.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LettersError {
-    /// Two of one name.
+    /// A letter is listed twice.
     #[error("`{letter}` is given twice")]
     Duplicate {
-        /// The second one.
+        /// The index of the second entry.
         at: usize,
         /// The name.
         letter: String,
     },
-    /// It starts no lower than the one before it.
-    #[error("it does not start below the letter before it")]
+    /// A letter does not start below the previous one.
+    #[error("the letter does not start below the previous one")]
     NotFalling {
-        /// Which.
+        /// The index of the letter.
         at: usize,
     },
     /// Low marks have no letter.
@@ -61,29 +86,58 @@ pub enum LettersError {
     NoLast,
 }
 
-/// What lateness costs.
+/// The deduction for late work.
 ///
-/// A submission is late once the time since its due date is more than the grace; it then keeps, of each late exercise's mark,
-/// `100 - percent_per_day` times the started days since the due date, in percent, but not less than `floor`.
-/// After `max_days` nothing is kept.
+/// After the grace period, an exercise keeps `100 - percent_per_day * days` percent of its mark,
+/// but at least `floor`. `days` counts calendar days since the due date, rounded up.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LatePolicy {
     /// Minutes after the due date that are not late.
     pub grace_minutes: u32,
     /// Percent of the mark lost for each started day, 0 to 100.
     pub percent_per_day: f64,
-    /// The last day on which a submission is taken.
+    /// Work that is more days late than this scores 0.
     pub max_days: u32,
-    /// Percent of the mark that is kept up to the last day, 0 to 100.
+    /// The smallest percentage kept until `max_days`.
     pub floor: f64,
-    /// When exercises are due, if nothing is said of one by itself; without a due date nothing is late.
+    /// The due date of exercises that have no other.
     pub due: Option<Timestamp>,
-    /// When single exercises are due.
+    /// Due dates of single exercises.
     pub exercises: BTreeMap<ExerciseId, Timestamp>,
 }
 
 impl CourseRules {
-    /// How much an exercise counts.
+    /// Returns the first due date that exists of: the exercise's own, the selected assignment's,
+    /// the latest among its assignments, and the course's.
+    pub fn due(&self, exercise: &ExerciseId) -> Option<Timestamp> {
+        let is_selected = |assignment: &Assignment| self.selected_assignment.as_ref() == Some(&assignment.name);
+        let dates = self
+            .assignments_of(exercise)
+            .filter_map(|assignment| Some((is_selected(assignment), assignment.due?)));
+        let assigned = dates.max().map(|(_, due)| due);
+        self.late
+            .exercises
+            .get(exercise)
+            .copied()
+            .or(assigned)
+            .or(self.late.due)
+    }
+
+    /// Returns whether the exercise's earliest release date, if it has any, is reached at `time`.
+    pub fn is_released(&self, exercise: &ExerciseId, time: Timestamp) -> bool {
+        let dates = self
+            .assignments_of(exercise)
+            .filter_map(|assignment| assignment.release);
+        dates.min().is_none_or(|release| release <= time)
+    }
+
+    fn assignments_of(&self, exercise: &ExerciseId) -> impl Iterator<Item = &Assignment> {
+        self.assignments
+            .iter()
+            .filter(move |assignment| assignment.exercises.contains(exercise))
+    }
+
+    /// Returns the weight of an exercise in the mean.
     pub fn weight(&self, exercise: &ExerciseId) -> Weight {
         self.weights.get(exercise).copied().unwrap_or(Weight::ONE)
     }
@@ -102,12 +156,17 @@ impl Default for CourseRules {
             late: LatePolicy::none(),
             weights: BTreeMap::new(),
             concepts: Concepts::new(),
+            time_zone: TimeZone::UTC,
+            extensions: true,
+            penalties: Penalties::default(),
+            assignments: Vec::new(),
+            selected_assignment: None,
         }
     }
 }
 
 impl LatePolicy {
-    /// Nothing is ever late.
+    /// Returns a policy without due dates.
     pub fn none() -> Self {
         Self {
             grace_minutes: 0,
@@ -118,15 +177,14 @@ impl LatePolicy {
             exercises: BTreeMap::new(),
         }
     }
-
-    /// When an exercise is due.
-    pub fn due(&self, exercise: &ExerciseId) -> Option<Timestamp> {
-        self.exercises.get(exercise).copied().or(self.due)
-    }
 }
 
 impl Letters {
-    /// A scale, or everything that is wrong with it.
+    /// Creates a scale.
+    ///
+    /// # Errors
+    ///
+    /// Returns every inconsistency found.
     pub fn new(letters: Vec<Letter>) -> Result<Self, Vec<LettersError>> {
         let mut errors = Vec::new();
         for (at, letter) in letters.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! What was observed of one exercise of a submission; scoring decides what it is worth.
+//! The results of building and running one exercise, before scoring.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -6,40 +6,40 @@ use serde::{Deserialize, Serialize};
 use super::ids::CheckId;
 use super::verdict::{Finding, Resource, Verdict};
 
-/// Everything observed of one exercise. An enum, so that impossible mixtures do not exist.
+/// The results for one exercise, by the stage that grading reached.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "state")]
 pub enum RunResults {
     /// The submission has no such exercise.
     Missing,
-    /// Not examined: a signal came first, or this machine lacks what the exercise takes.
+    /// Not graded, because grading was stopped or the host cannot run the exercise.
     Unfinished {
-        /// Why.
+        /// The cause and its remedy.
         reason: String,
     },
-    /// There, but not gradable: no entry file, too large, a policy violation that forbids building.
+    /// Submitted but rejected, for example for its size or by the policy.
     Refused {
-        /// Why.
+        /// The reasons for the rejection.
         findings: Vec<Finding>,
     },
     /// The submission itself does not compile.
     Unbuildable {
         /// The compiler's errors in the student's own files, trimmed.
         errors: Vec<CompileError>,
-        /// Findings that did not stop it.
+        /// Non-fatal findings.
         findings: Vec<Finding>,
     },
     /// Built, at least in part, and checked.
     Examined {
         /// One record per check of the exercise, in the exercise's order.
         checks: Vec<CheckRecord>,
-        /// Findings that did not stop it.
+        /// Non-fatal findings.
         findings: Vec<Finding>,
     },
 }
 
 impl RunResults {
-    /// Whether another run would find the same: no check was left undecided.
+    /// Returns whether the results are complete, with no inconclusive check.
     pub fn is_decided(&self) -> bool {
         match self {
             Self::Examined { checks, .. } => checks.iter().all(|check| check.verdict != Verdict::Inconclusive),
@@ -49,7 +49,7 @@ impl RunResults {
     }
 }
 
-/// One error of the compiler, for a person.
+/// A compiler error, prepared for display.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CompileError {
     /// The file, relative to the exercise's folder.
@@ -67,19 +67,20 @@ pub struct CompileError {
 /// One check and its outcome.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckRecord {
-    /// Which check.
+    /// The check ID.
     pub id: CheckId,
     /// Its outcome.
     pub verdict: Verdict,
     /// One line for the student: the panic message, the violation, the compiler's message.
     pub detail: String,
-    /// The steps that show it, for hidden checks.
+    /// The counterexample of a failed hidden check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub story: Option<Counterexample>,
-    /// What ran out, when the verdict is `exhausted`.
+    /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,
-    /// The figures of a budget. They vary from run to run, so a scorecard keeps them in its timing block.
+    /// The figures of a budget. They vary from run to run, so a scorecard keeps them in its timing
+    /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
     /// Wall time spent, milliseconds; kept in the timing block.
@@ -88,26 +89,26 @@ pub struct CheckRecord {
     pub cpu_ms: f64,
 }
 
-/// The shortest script found on which a submission does not do what it should.
+/// The shortest failing script found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Counterexample {
-    /// The steps, in order; the last one is where it shows.
+    /// The steps in order. The last one exposes the failure.
     pub lines: Vec<StoryLine>,
-    /// What the check says of it.
+    /// A description of the violated property.
     #[serde(rename = "objection")]
     pub violation: String,
     /// How many scripts the check had run when it found the first failing one.
     pub found_after: u32,
 }
 
-/// One step of a story.
+/// One step of a counterexample.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StoryLine {
-    /// The line of Rust that does it.
+    /// The step as a line of Rust.
     pub call: String,
-    /// What the submission answered; empty for a step that returns nothing.
+    /// The submission's response; empty if the step returns nothing.
     pub actual: String,
-    /// What was expected, where the reference's answer differs.
+    /// The reference's response, if it differs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected: Option<String>,
 }
@@ -115,7 +116,7 @@ pub struct StoryLine {
 /// The figures behind the verdict of a budget.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Measurement {
-    /// What the figures count: `ratio`, `exponent`, `allocations`.
+    /// The unit: `ratio`, `exponent` or `allocations`.
     pub unit: String,
     /// The estimate.
     pub value: f64,

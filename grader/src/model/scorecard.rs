@@ -1,7 +1,7 @@
-//! What the evidence is worth, with all that is needed to explain it and to reproduce it.
+//! The scorecard: a mark, with the data needed to explain and reproduce it.
 //!
-//! Everything outside [`Scorecard::timing`] depends on the submission, the course, the seed and the machine's sandbox alone: two gradings
-//! of the same differ in that block only. Maps are ordered, and points are whole hundredths.
+//! Everything outside [`Scorecard::timing`] is determined by the submission, the course, the
+//! options and the host's sandbox.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ use super::verdict::{Finding, FindingKind, Resource, Verdict};
 /// The version of this format. A reader refuses any other.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Schema {
-    /// The first.
+    /// Version 1.
     #[default]
     #[serde(rename = "moulinette.scorecard/1")]
     V1,
@@ -27,11 +27,14 @@ pub enum Schema {
 /// The outcome of grading one submission.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Scorecard {
-    /// Which format this is.
+    /// The format version.
     pub schema: Schema,
-    /// For whom it was written: a student's card leaves out what only instructors see.
+    /// The intended reader. Scorecards for students are redacted.
     pub audience: Audience,
-    /// The mark: the weighted mean of the exercises' percentages. None if something was not examined: part of a submission has no mark.
+    /// The assignment that was graded, if one was selected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assignment: Option<String>,
+    /// The weighted mean of the exercises' percentages. Absent if grading is incomplete.
     pub mark: Option<Points>,
     /// Its letter, where there is a mark.
     pub letter: Option<String>,
@@ -39,13 +42,13 @@ pub struct Scorecard {
     pub pass_mark: Points,
     /// Whether the mark reaches it.
     pub passed: bool,
-    /// Whether some check could not be decided: the mark is then the highest that it can be.
+    /// Whether a check was inconclusive. The mark is then an upper bound.
     pub provisional: bool,
-    /// Whether exercises of state `unfinished` were not examined, by a signal or for want of what they take: nobody may take this for a result.
+    /// Whether an exercise is in state `unfinished`. Such a scorecard is not a final result.
     pub incomplete: bool,
-    /// When it was handed in, RFC 3339, if that was said.
+    /// The submission time in RFC 3339 format, if known.
     pub submitted_at: Option<String>,
-    /// The exercises that came late.
+    /// The exercises that were submitted late.
     pub late: Vec<ExerciseId>,
     /// Folders of the submission that belong to no exercise and were ignored.
     pub ignored: Vec<String>,
@@ -54,9 +57,9 @@ pub struct Scorecard {
     pub notes: Vec<String>,
     /// The exercises, by id.
     pub exercises: Vec<ExerciseScore>,
-    /// The concepts of the course that the exercises check, by code, `5.4.4.k`.
+    /// Results of the submitted exercises by concept code, such as `5.4.4.k`.
     pub concepts: BTreeMap<String, ConceptScore>,
-    /// Digests of what was graded and by what.
+    /// Digests of the submission and the course.
     pub digests: Digests,
     /// The compiler.
     pub toolchain: String,
@@ -64,49 +67,49 @@ pub struct Scorecard {
     pub grader: String,
     /// The seed of generated scripts.
     pub seed: u64,
-    /// What confined the submission.
+    /// The isolation in effect.
     pub sandbox: SandboxReport,
-    /// All that may differ between two gradings of the same.
+    /// Durations and measurements, which vary between runs.
     pub timing: Timing,
 }
 
-/// For whom a card or a report is.
+/// The intended reader of a scorecard or report.
 ///
-/// A student does not see what a hidden check or a criterion of visibility `hidden` is worth, nor the name of such a criterion.
-/// Everything else is for both: the requirement, the verdict, the detail and the story of every check, findings, and what was lost for them.
+/// Students see neither hidden criteria nor the points of hidden checks. They do see every verdict,
+/// counterexample, finding and penalty.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Audience {
     /// The author of the submission.
     #[default]
     Student,
-    /// Who marks it.
+    /// The course staff.
     Instructor,
 }
 
 /// Points earned of points possible.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Worth {
-    /// Earned.
+    /// Points earned.
     pub earned: Points,
-    /// The most that could be.
+    /// Points available.
     pub possible: Points,
 }
 
-/// What one exercise is worth.
+/// The score of one exercise. A missing exercise lists no criteria, requirements or checks.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ExerciseScore {
-    /// Which.
+    /// The exercise ID.
     pub id: ExerciseId,
     /// Its name.
     pub title: String,
-    /// Its folder in the submission; empty if it was not handed in, or if the submission is this exercise alone.
+    /// Its folder in the submission. Empty if it is missing or is the submission's root.
     pub folder: String,
-    /// The file of the submission that holds its public items.
+    /// The root file of the library.
     pub entry: String,
     /// How far grading came.
     pub state: State,
-    /// The mark of the exercise, 0 to 100 and its bonus above: criteria, less penalties, less lateness.
+    /// Criterion points minus penalties and the late deduction: 0 to 100, plus any bonus.
     pub percentage: Points,
     /// How much it counts in the mean.
     pub weight: Weight,
@@ -114,24 +117,24 @@ pub struct ExerciseScore {
     pub provisional: bool,
     /// The criteria, in the rubric's order.
     pub criteria: Vec<CriterionScore>,
-    /// On whose word its points rest, if the reader may know.
+    /// Points by trust level. Instructors only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust: Option<TrustScore>,
-    /// What findings cost, where any did.
+    /// Deductions for findings.
     pub penalties: Vec<PenaltyScore>,
-    /// What lateness cost, if it was late.
+    /// The late deduction, if any.
     pub late: Option<Lateness>,
     /// The requirements of the statement.
     pub requirements: Vec<RequirementScore>,
     /// The checks: public, hidden, budgets.
     pub checks: Vec<CheckScore>,
-    /// Why it does not compile, if it does not.
+    /// The compiler's errors.
     pub errors: Vec<CompileError>,
-    /// What its author should know, sorted.
+    /// Warnings and notes, sorted by file and line.
     pub findings: Vec<Finding>,
-    /// What each process could use.
+    /// The resource limits per process.
     pub limits: ProcessLimits,
-    /// What network they had.
+    /// The network access that the checks had.
     pub network: Network,
     /// Digests of what this mark depends on.
     pub digests: ExerciseDigests,
@@ -141,9 +144,9 @@ pub struct ExerciseScore {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// Not handed in.
+    /// Not submitted.
     Missing,
-    /// Not examined; its checks say why.
+    /// Not graded; the details of its checks give the reason.
     Unfinished,
     /// Not gradable: the findings say why.
     Refused,
@@ -158,149 +161,152 @@ pub enum State {
 pub struct CriterionScore {
     /// Its name.
     pub id: CriterionId,
-    /// What is marked.
+    /// The heading.
     pub title: String,
     /// How passed checks become points.
     pub rule: Rule,
-    /// Whether it is on top of the hundred.
+    /// Whether its points come on top of the 100.
     pub bonus: bool,
-    /// Who sees its points.
+    /// Whether students see the criterion.
     pub visibility: Visibility,
-    /// How many of its checks hold.
+    /// The number of passed checks.
     pub passed: u32,
-    /// How many it has.
+    /// The number of checks.
     pub total: u32,
-    /// What it earned.
+    /// Points earned and available.
     pub worth: Worth,
 }
 
-/// Who vouches for the outcome of a check.
+/// The process that decides a verdict, and hence whether a submission could forge it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Trust {
-    /// The process that runs the submission: public checks, counts of allocations. It takes an honest student, as no secret is safe
-    /// from code in the same process.
+    /// The submission's own process (public checks, allocation counts). Malicious code could forge
+    /// the verdict.
     #[default]
     Inside,
-    /// Another process, which believes nothing: hidden checks, cpu time. Forging it means to implement the contract.
+    /// A separate, trusted process (hidden checks, CPU time).
     Outside,
 }
 
-/// The points of an exercise by who vouches for them, caps and penalties apart.
+/// The points of an exercise by trust level, before caps and penalties.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrustScore {
-    /// Those that rest on what the submission's process says.
+    /// Points decided in the submission's process.
     pub inside: Worth,
-    /// Those that do not.
+    /// Points decided by a trusted process.
     pub outside: Worth,
 }
 
 /// One check.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckScore {
-    /// Which.
+    /// The check ID.
     pub id: CheckId,
     /// The requirements it checks.
     pub requirements: Vec<String>,
-    /// What it checks, one sentence; may be empty.
+    /// A one-sentence description; may be empty.
     pub summary: String,
-    /// Who vouches for the outcome.
+    /// The process that decided the verdict.
     #[serde(default)]
     pub trust: Trust,
     /// Its outcome.
     pub verdict: Verdict,
     /// One line for the student.
     pub detail: String,
-    /// The steps that show it.
+    /// The counterexample, if one was found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub story: Option<Counterexample>,
-    /// What ran out, when the verdict is `exhausted`.
+    /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,
-    /// The criterion that owns it, if the reader may know.
+    /// Its criterion, unless redacted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub criterion: Option<CriterionId>,
-    /// What it earned, if the reader may know.
+    /// Points earned and available, unless redacted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub worth: Option<Worth>,
 }
 
-/// One requirement of the statement and whether its checks hold.
+/// The results for one requirement.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RequirementScore {
-    /// `R1`.
+    /// The requirement ID, such as `R1`.
     pub id: String,
-    /// What it asks for.
+    /// Its title and first sentences. The statement has the full wording.
     pub text: String,
     /// The concepts of the course that it is about.
     pub concepts: Vec<String>,
-    /// How many of its checks hold.
+    /// The number of passed checks.
     pub passed: u32,
-    /// How many it has.
+    /// The number of checks.
     pub total: u32,
 }
 
 /// One concept of the course.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConceptScore {
-    /// What it is called.
+    /// The name of the concept.
     pub title: String,
-    /// How many checks about it hold.
+    /// The number of passed checks that cover it.
     pub passed: u32,
-    /// How many there are.
+    /// The number of checks that cover it.
     pub total: u32,
 }
 
-/// What the findings of one kind cost.
+/// The deduction for one kind of finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PenaltyScore {
-    /// Of which kind.
+    /// The kind of finding.
     pub kind: FindingKind,
-    /// How many.
+    /// The number of findings.
     pub count: u32,
-    /// What they cost together.
+    /// The points deducted.
     pub lost: Points,
-    /// Whether more of them would cost no more.
+    /// Whether the deduction reached its cap.
     pub capped: bool,
 }
 
-/// What lateness cost.
+/// The deduction for a late exercise.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Lateness {
     /// When it was due, RFC 3339.
     pub due: String,
-    /// Started days since then.
+    /// Days late, rounded up.
     pub days: u32,
-    /// Percent of the mark that are kept.
+    /// The time zone in which calendar days were counted. If absent, a day is 24 hours.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
+    /// The percentage of the mark that is kept.
     pub kept_percent: f64,
-    /// Points that are not.
+    /// The points deducted.
     pub lost: Points,
 }
 
-/// What was graded, and by which course.
+/// Digests that identify the inputs of a grading.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Digests {
-    /// Of the submission's files that were taken.
+    /// Digest of the submitted files that were loaded.
     pub submission: String,
-    /// Of the course: exercises, references, rubrics, runtimes.
+    /// Digest of the exercises, references, rubrics and runtimes.
     pub course: String,
 }
 
-/// What the mark of one exercise depends on.
+/// Digests that identify the inputs for one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExerciseDigests {
-    /// Of the exercise's files in the submission; empty if there are none.
+    /// Digest of its submitted files; empty if there are none.
     pub submission: String,
-    /// Of the exercise, its reference and the runtimes.
+    /// Digest of its checks and reference.
     pub checks: String,
-    /// Of its rubric.
+    /// Digest of its rubric file.
     pub rubric: String,
 }
 
-/// What confined the submission.
+/// The isolation in effect during grading.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SandboxReport {
-    /// What was asked for: `auto`, `strict`, `off`.
+    /// The requested mode: `auto`, `strict` or `off`.
     pub mode: String,
     /// The layers that were in force.
     pub layers: Vec<String>,
@@ -324,7 +330,7 @@ pub struct LackingLayer {
     pub reason: String,
 }
 
-/// All that may differ between two gradings of the same submission.
+/// Durations and measurements, which vary between runs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Timing {
     /// When grading started, RFC 3339.
@@ -344,7 +350,7 @@ pub struct Timing {
 pub struct ExerciseTiming {
     /// Milliseconds.
     pub wall_ms: f64,
-    /// Whether the evidence came from the cache; the figures are then those of the run that made it.
+    /// Whether the results were cached. Check timings are then those of the original run.
     pub cached: bool,
     /// Its checks.
     pub checks: BTreeMap<CheckId, CheckTiming>,
@@ -363,14 +369,14 @@ pub struct CheckTiming {
 }
 
 impl ConceptScore {
-    /// Whether every check about it holds.
+    /// Returns whether every check that covers the concept passed.
     pub fn holds(&self) -> bool {
         self.passed == self.total
     }
 }
 
 impl Scorecard {
-    /// The card without what its reader may not know. A card for instructors holds everything; a student's card stays a student's.
+    /// Redacts the scorecard for `audience`. Redaction cannot be undone.
     pub fn for_audience(mut self, audience: Audience) -> Self {
         if audience == Audience::Student && self.audience == Audience::Instructor {
             self.audience = Audience::Student;
@@ -386,12 +392,12 @@ impl Scorecard {
 }
 
 impl ExerciseScore {
-    /// The checks that do not hold, those that could not be decided included.
+    /// Returns the checks that did not pass, including inconclusive ones.
     pub fn open(&self) -> impl Iterator<Item = &CheckScore> {
         self.checks.iter().filter(|check| check.verdict != Verdict::Passed)
     }
 
-    /// How many checks hold.
+    /// Returns the number of passed checks.
     pub fn passed(&self) -> usize {
         self.checks
             .iter()
@@ -400,7 +406,7 @@ impl ExerciseScore {
     }
 
     fn redact(&mut self) {
-        // It would say what the hidden checks are worth together.
+        // The totals would reveal the points of hidden checks.
         self.trust = None;
         self.criteria
             .retain(|criterion| criterion.visibility == Visibility::Public);

@@ -10,13 +10,13 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// Held.
+    /// The check passed.
     Passed,
-    /// Ran and did not hold.
+    /// The check ran and failed.
     Failed,
     /// Used up its cpu or wall time.
     TimedOut,
-    /// The process that ran the submission died: a signal, an early exit, nonsense on its channel.
+    /// The runner was killed by a signal, exited early or broke the protocol.
     Crashed,
     /// Used up memory, output, processes or disk.
     Exhausted,
@@ -24,12 +24,12 @@ pub enum Verdict {
     NotCompiled,
     /// Not attempted; the detail says why.
     NotRun,
-    /// We could not tell. Never costs a point, makes the card provisional.
+    /// The grader could not decide. This costs no points and makes the scorecard provisional.
     Inconclusive,
 }
 
 impl Verdict {
-    /// Whether the check counts as held.
+    /// Returns whether the check passed.
     pub fn earns(self) -> bool {
         self == Self::Passed
     }
@@ -55,7 +55,7 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// What a finding is about; rubrics price some of them.
+/// The category of a finding, which determines its penalty.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum FindingKind {
@@ -69,20 +69,20 @@ pub enum FindingKind {
     MissingDocs,
 }
 
-/// Something about a submission that its author should know: where, what, what to do.
+/// A warning or note about a submission, with its location.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Finding {
-    /// What it is about.
+    /// The category.
     pub kind: FindingKind,
     /// A short stable name, `dependency-not-allowed`.
     pub rule: String,
-    /// The file, relative to the exercise's folder; empty when it is about the whole.
+    /// The file, relative to the exercise's folder; empty if no single file is concerned.
     pub file: String,
     /// The line, from 1; 0 when it is about the whole file.
     pub line: u32,
     /// The column in characters, from 1; 0 when it is about the whole line.
     #[serde(default)]
     pub column: u32,
-    /// What was found and what to do about it.
+    /// The problem and its remedy.
     pub message: String,
 }

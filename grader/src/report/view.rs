@@ -202,8 +202,11 @@ pub fn deductions(exercise: &ExerciseScore) -> Vec<String> {
 /// Describes a late penalty.
 pub fn lateness(late: &Lateness) -> String {
     format!(
-        "submitted {} late (rounded up; due {}): {} lost, {} % of the mark kept",
+        "submitted {} late ({}, rounded up; due {}): {} lost, {} % of the mark kept",
         count(late.days as usize, "day"),
+        late.time_zone
+            .as_ref()
+            .map_or_else(|| "24-hour days".to_owned(), |zone| format!("calendar days in {zone}")),
         late.due,
         points(late.lost),
         late.kept_percent

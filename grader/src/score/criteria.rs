@@ -6,27 +6,27 @@ use crate::model::rubric::{Criterion, Rule};
 use crate::model::scorecard::Worth;
 use crate::model::verdict::Verdict;
 
-/// What each check of a criterion earned, and what the criterion did.
+/// The points of a criterion and of each of its checks.
 pub struct Marked {
     /// By check, in the criterion's order.
     pub checks: Vec<(CheckId, Worth)>,
-    /// Of the criterion, its cap applied.
+    /// The total, after applying the cap.
     pub worth: Worth,
 }
 
 /// Marks one criterion.
 pub fn mark(criterion: &Criterion, verdict: impl Fn(&CheckId) -> Verdict) -> Marked {
-    let holds: Vec<bool> = criterion.checks.iter().map(|(id, _)| counts(verdict(id))).collect();
-    let all = holds.iter().all(|holds| *holds);
-    let earns = |holds: bool| match criterion.rule {
-        Rule::Proportional => holds,
+    let passed: Vec<bool> = criterion.checks.iter().map(|(id, _)| counts(verdict(id))).collect();
+    let all = passed.iter().all(|passed| *passed);
+    let earns = |passed: bool| match criterion.rule {
+        Rule::Proportional => passed,
         Rule::AllOrNothing => all,
     };
     let checks: Vec<(CheckId, Worth)> = shares(criterion)
         .zip(&criterion.checks)
-        .zip(&holds)
-        .map(|((possible, (id, _)), holds)| {
-            let earned = if earns(*holds) { possible } else { Points::ZERO };
+        .zip(&passed)
+        .map(|((possible, (id, _)), passed)| {
+            let earned = if earns(*passed) { possible } else { Points::ZERO };
             (id.clone(), Worth { earned, possible })
         })
         .collect();
@@ -46,8 +46,7 @@ fn counts(verdict: Verdict) -> bool {
     verdict.earns() || verdict == Verdict::Inconclusive
 }
 
-/// The parts of a criterion's points, by weight, in whole hundredths that sum to them exactly: each part ends where the rounded running
-/// total does.
+/// Splits the points by weight. Rounding the running total makes the shares add up exactly.
 fn shares(criterion: &Criterion) -> impl Iterator<Item = Points> {
     let total: f64 = criterion.checks.iter().map(|(_, weight)| weight.number()).sum();
     let mut weights = 0.0;

@@ -1,4 +1,4 @@
-//! One exercise: rubric and evidence to its score, lateness apart.
+//! Scores one exercise, before the late policy.
 
 use std::collections::BTreeMap;
 
@@ -16,11 +16,11 @@ use crate::model::verdict::{Finding, FindingKind, Verdict};
 
 use super::criteria;
 
-/// What one exercise earned.
+/// Applies the rubric to the run results.
 pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
     let mut checks: Vec<CheckScore> = outcomes(result);
     for check in &mut checks {
-        check.trust = vouches(&check.id, result.exercise);
+        check.trust = trust_level(&check.id, result.exercise);
     }
     let verdicts: BTreeMap<CheckId, Verdict> = checks.iter().map(|check| (check.id.clone(), check.verdict)).collect();
     let verdict = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
@@ -89,8 +89,8 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
     }
 }
 
-fn state(evidence: &RunResults) -> State {
-    match evidence {
+fn state(results: &RunResults) -> State {
+    match results {
         RunResults::Missing => State::Missing,
         RunResults::Unfinished { .. } => State::Unfinished,
         RunResults::Refused { .. } => State::Refused,
@@ -99,7 +99,7 @@ fn state(evidence: &RunResults) -> State {
     }
 }
 
-/// The points of the checks by who vouches for them.
+/// Sums the points by trust level.
 fn trust(checks: &[CheckScore]) -> TrustScore {
     let sum = |trust: Trust| {
         let worths = checks
@@ -117,8 +117,9 @@ fn trust(checks: &[CheckScore]) -> TrustScore {
     }
 }
 
-/// Who vouches for a check. What is counted inside of the submission's process is its own word, whatever process asks for it.
-fn vouches(id: &CheckId, exercise: &Exercise) -> Trust {
+/// Allocations are counted in the submission's process, so they are no more trusted than public
+/// checks.
+fn trust_level(id: &CheckId, exercise: &Exercise) -> Trust {
     let counted = |budget: &Budget| budget.id == id.name() && budget.kind == BudgetUnit::Allocations;
     match id.kind() {
         CheckKind::Spec => Trust::Inside,
@@ -137,7 +138,7 @@ fn outcomes(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
             .collect()
     };
     match &result.evidence {
-        RunResults::Missing => all(Verdict::NotRun, "the exercise was not handed in"),
+        RunResults::Missing => all(Verdict::NotRun, "the exercise was not submitted"),
         RunResults::Unfinished { reason } => all(Verdict::NotRun, reason),
         RunResults::Refused { .. } => all(Verdict::NotRun, "the submission was refused; see its findings"),
         RunResults::Unbuildable { .. } => all(Verdict::NotCompiled, "the submission does not compile"),
@@ -178,7 +179,7 @@ fn recorded(info: &CheckInfo, record: Option<&CheckRecord>) -> CheckScore {
     }
 }
 
-/// The records by check. Of several for one check the one that earns least is kept, whatever their order.
+/// Indexes the records by check, keeping the worst of any duplicates.
 fn worst(records: &[CheckRecord]) -> BTreeMap<&CheckId, &CheckRecord> {
     let rank = |record: &CheckRecord| match record.verdict {
         Verdict::Passed => 2,
@@ -200,8 +201,8 @@ fn worst(records: &[CheckRecord]) -> BTreeMap<&CheckId, &CheckRecord> {
 }
 
 /// The findings in the order of the files, each once.
-fn findings(evidence: &RunResults) -> Vec<Finding> {
-    let mut findings = match evidence {
+fn findings(results: &RunResults) -> Vec<Finding> {
+    let mut findings = match results {
         RunResults::Missing | RunResults::Unfinished { .. } => Vec::new(),
         RunResults::Refused { findings }
         | RunResults::Unbuildable { findings, .. }
@@ -212,7 +213,7 @@ fn findings(evidence: &RunResults) -> Vec<Finding> {
     findings
 }
 
-/// What findings cost, for each kind that has a price and was found.
+/// Returns the non-zero deductions by kind of finding.
 fn penalties(prices: &Penalties, findings: &[Finding]) -> Vec<PenaltyScore> {
     let priced = [
         (FindingKind::Policy, prices.policy),
@@ -246,7 +247,13 @@ fn requirements(result: &ExerciseResult<'_>, checks: &[CheckScore]) -> Vec<Requi
             total: tally(checks.iter().filter(about)),
         }
     };
-    result.exercise.requirements.iter().map(score).collect()
+    result
+        .exercise
+        .requirements
+        .iter()
+        .map(score)
+        .filter(|score| score.total > 0)
+        .collect()
 }
 
 fn tally<T>(things: impl Iterator<Item = T>) -> u32 {

@@ -1,37 +1,71 @@
-//! What lateness leaves of a mark.
+//! Applies the late policy.
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::tz::TimeZone;
+use jiff::{SignedDuration, Timestamp, Unit};
 
 use crate::model::ids::ExerciseId;
-use crate::model::rules::LatePolicy;
+use crate::model::points::Points;
+use crate::model::rules::CourseRules;
+use crate::model::scorecard::Lateness;
 
-/// What is kept of a late exercise.
-pub struct Kept {
-    /// When it was due.
-    pub due: Timestamp,
-    /// Started days since then.
-    pub days: u32,
-    /// Percent of the mark.
-    pub percent: f64,
-}
-
-const DAY: i128 = SignedDuration::from_hours(24).as_nanos();
-
-/// What is kept of an exercise handed in at a time; nothing to say if that was in time.
-pub fn kept(policy: &LatePolicy, exercise: &ExerciseId, submitted_at: Timestamp) -> Option<Kept> {
-    let due = policy.due(exercise)?;
-    let since = submitted_at.duration_since(due);
-    if since <= SignedDuration::from_mins(i64::from(policy.grace_minutes)) || !since.is_positive() {
+/// Returns the deduction from `mark`, or `None` if the exercise is on time or has no due date.
+pub fn assess(rules: &CourseRules, exercise: &ExerciseId, mark: Points, submitted_at: Timestamp) -> Option<Lateness> {
+    let policy = &rules.late;
+    let due = rules.due(exercise)?;
+    if submitted_at.duration_since(due) <= SignedDuration::from_mins(i64::from(policy.grace_minutes)) {
         return None;
     }
-    let started = (since.as_nanos() + DAY - 1) / DAY;
-    let days = u32::try_from(started).unwrap_or(u32::MAX);
-    let percent = if days > policy.max_days {
+    let days = started_days(due, submitted_at, &rules.time_zone);
+    let kept_percent = if days > policy.max_days {
         0.0
     } else {
         (100.0 - policy.percent_per_day * f64::from(days))
             .max(policy.floor)
             .clamp(0.0, 100.0)
     };
-    Some(Kept { due, days, percent })
+    Some(Lateness {
+        due: due.to_string(),
+        days,
+        time_zone: rules
+            .time_zone
+            .iana_name()
+            .filter(|name| *name != "UTC")
+            .map(str::to_owned),
+        kept_percent,
+        lost: mark.less(mark.share(kept_percent / 100.0)),
+    })
+}
+
+/// Counts calendar days, rounded up. A day ends at the wall-clock time of `due`, so it lasts 23 or
+/// 25 hours when the clocks change.
+fn started_days(due: Timestamp, submitted_at: Timestamp, zone: &TimeZone) -> u32 {
+    let [due, submitted_at] = [due, submitted_at].map(|time| time.to_zoned(zone.clone()));
+    due.until((Unit::Day, &submitted_at)).map_or(u32::MAX, |span| {
+        span.get_days().unsigned_abs() + u32::from(!span.days(0).is_zero())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn late_days_follow_the_calendar_across_clock_changes() {
+        let paris = TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
+        for (due, submitted_at, days) in [
+            ("2026-10-24T23:59+02:00", "2026-10-25T23:30+01:00", 1),
+            ("2026-10-24T23:59+02:00", "2026-10-25T22:59Z", 1),
+            ("2026-10-24T23:59+02:00", "2026-10-25T22:59:01Z", 2),
+            ("2026-10-25T02:30+02:00", "2026-10-25T02:10+01:00", 1),
+            ("2026-10-25T02:10+01:00", "2026-10-25T02:50+01:00", 1),
+            ("2027-03-27T23:59+01:00", "2027-03-28T23:59+02:00", 1),
+            ("2027-03-27T23:59+01:00", "2027-03-29T00:30+02:00", 2),
+        ] {
+            assert_eq!(
+                started_days(due.parse().unwrap(), submitted_at.parse().unwrap(), &paris),
+                days,
+                "{submitted_at}"
+            );
+        }
+    }
 }

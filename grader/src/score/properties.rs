@@ -1,4 +1,4 @@
-//! What holds of every rubric and all evidence.
+//! Property tests of scoring.
 
 use proptest::prelude::*;
 
@@ -97,7 +97,7 @@ fn records(subject: &Subject, verdicts: &[Verdict]) -> Vec<CheckRecord> {
 
 type Shuffled = (Subject, Vec<CheckRecord>, Vec<CheckRecord>, Vec<Finding>, Vec<Finding>);
 
-/// An exercise, and its evidence in two orders.
+/// Generates an exercise with the same results in two orders.
 fn shuffled() -> impl Strategy<Value = Shuffled> {
     examined().prop_flat_map(|(subject, verdicts, found)| {
         let records = records(&subject, &verdicts);
@@ -112,7 +112,7 @@ fn shuffled() -> impl Strategy<Value = Shuffled> {
     })
 }
 
-/// Three days late under a policy that bites.
+/// Scores the results as submitted three days late.
 fn graded(subject: &Subject, checks: Vec<CheckRecord>, findings: Vec<Finding>) -> Scorecard {
     let due = Some("2026-11-20T00:00:00Z".parse().expect("a time"));
     let late = LatePolicy {
@@ -149,7 +149,7 @@ proptest! {
     }
 
     #[test]
-    fn doubt_of_ours_never_costs_a_point((subject, verdicts, found) in examined(), at in any::<prop::sample::Index>()) {
+    fn an_inconclusive_check_never_costs_points((subject, verdicts, found) in examined(), at in any::<prop::sample::Index>()) {
         let at = at.index(verdicts.len());
         let with = |verdict| {
             let mut verdicts = verdicts.clone();
@@ -197,14 +197,14 @@ proptest! {
     }
 
     #[test]
-    fn the_order_of_evidence_leaves_no_trace((subject, records, shuffled, found, refound) in shuffled()) {
+    fn the_order_of_results_does_not_matter((subject, records, shuffled, found, refound) in shuffled()) {
         let one = graded(&subject, records, found);
         let other = graded(&subject, shuffled, refound);
         prop_assert_eq!(serde_json::to_string(&one).ok(), serde_json::to_string(&other).ok());
     }
 
     #[test]
-    fn the_order_of_exercises_leaves_no_trace((left, verdicts, found) in examined(), right in subjects()) {
+    fn the_order_of_exercises_does_not_matter((left, verdicts, found) in examined(), right in subjects()) {
         let right = Subject { exercise: crate::model::exercise::Exercise { id: super::support::exercise_id("ex01"), ..right.exercise }, ..right };
         let one = left.with(RunResults::Examined { checks: records(&left, &verdicts), findings: found });
         let other = right.with(RunResults::Missing);
@@ -224,7 +224,7 @@ proptest! {
         let measured = graded(&subject, measured, found);
         let untimed = |card: &Scorecard| Scorecard { timing: Timing::default(), ..card.clone() };
         prop_assert_eq!(untimed(&plain), untimed(&measured));
-        // Also with figures that JSON does not have, the card survives its text.
+        // The JSON round trip must also work for NaN and infinite measurements.
         let text = serde_json::to_string(&measured).expect("a card is JSON");
         prop_assert_eq!(serde_json::from_str::<Scorecard>(&text).expect("a card"), measured);
     }
@@ -239,7 +239,7 @@ proptest! {
     }
 
     #[test]
-    fn points_survive_their_text(hundredths in 0u64..1_000_000) {
+    fn points_round_trip_through_text(hundredths in 0u64..1_000_000) {
         let points = Points::from_hundredths(hundredths);
         let text = serde_json::to_string(&points).expect("a number");
         prop_assert_eq!(serde_json::from_str::<Points>(&text).expect("points"), points);

@@ -1,4 +1,4 @@
-//! What the tests of scoring have in common: small exercises, rubrics and evidence.
+//! Fixtures for the scoring tests.
 
 use std::collections::BTreeMap;
 

@@ -155,14 +155,14 @@ fn an_undecided_check_costs_nothing_and_makes_the_card_provisional() {
     let result = card(&[subject.examined(PASSED, &undecided, vec![])]);
     assert_eq!(result.exercises[0].percentage, points(65.0));
     assert!(result.provisional && result.exercises[0].provisional);
-    // The card still says that it does not hold yet.
+    // The check earns points but is not counted as passed.
     let order = &result.exercises[0].criteria[1];
     assert_eq!((order.passed, order.total, order.worth.earned), (0, 2, points(35.0)));
     assert_eq!(result.concepts["5.4.4.a"].passed, 3);
 }
 
 #[test]
-fn what_was_not_examined_is_worth_nothing_and_says_so() {
+fn missing_refused_and_unbuildable_exercises_score_zero() {
     let subject = subject("ex00", two_criteria());
     let refused = RunResults::Refused {
         findings: findings(FindingKind::Intake, 1),
@@ -176,8 +176,8 @@ fn what_was_not_examined_is_worth_nothing_and_says_so() {
         (refused, State::Refused, Verdict::NotRun, 1),
         (unbuildable, State::Unbuildable, Verdict::NotCompiled, 1),
     ];
-    for (evidence, state, verdict, found) in cases {
-        let score = single(subject.with(evidence));
+    for (results, state, verdict, found) in cases {
+        let score = single(subject.with(results));
         assert_eq!(
             (score.state, score.percentage, score.findings.len()),
             (state, Points::ZERO, found)
@@ -188,19 +188,20 @@ fn what_was_not_examined_is_worth_nothing_and_says_so() {
                 .iter()
                 .all(|check| check.verdict == verdict && !check.detail.is_empty())
         );
+        assert_eq!(score.checks.is_empty(), state == State::Missing);
         assert!(score.penalties.is_empty() && !score.provisional);
     }
 }
 
 #[test]
-fn silence_duplicates_and_strangers_never_become_a_pass() {
+fn missing_duplicate_and_unknown_records_never_pass() {
     let subject = subject("ex00", vec![criterion("all", 100.0, &["spec/a", "spec/b"])]);
     let (a, b) = (check_id("spec/a"), check_id("spec/b"));
-    let evidence = |checks| RunResults::Examined {
+    let results = |checks| RunResults::Examined {
         checks,
         findings: vec![],
     };
-    let silent = single(subject.with(evidence(vec![record(&a, PASSED)])));
+    let silent = single(subject.with(results(vec![record(&a, PASSED)])));
     assert_eq!(
         (silent.percentage, silent.checks[1].verdict),
         (points(50.0), Verdict::NotRun)
@@ -211,15 +212,15 @@ fn silence_duplicates_and_strangers_never_become_a_pass() {
         record(&b, FAILED),
         record(&b, PASSED),
     ];
-    assert_eq!(single(subject.with(evidence(twice))).percentage, points(50.0));
+    assert_eq!(single(subject.with(results(twice))).percentage, points(50.0));
     let doubtful = vec![
         record(&a, PASSED),
         record(&b, PASSED),
         record(&b, Verdict::Inconclusive),
     ];
-    assert!(single(subject.with(evidence(doubtful))).provisional);
+    assert!(single(subject.with(results(doubtful))).provisional);
     let strange = vec![record(&check_id("spec/z"), PASSED)];
-    let strange = single(subject.with(evidence(strange)));
+    let strange = single(subject.with(results(strange)));
     assert_eq!((strange.percentage, strange.checks.len()), (Points::ZERO, 2));
 }
 
@@ -247,7 +248,7 @@ fn the_mark_is_the_weighted_mean_over_all_exercises() {
 }
 
 #[test]
-fn part_of_a_submission_has_no_mark() {
+fn incomplete_grading_gives_no_mark() {
     let (first, second) = (subject("ex00", two_criteria()), subject("ex01", two_criteria()));
     let card = card(&[
         first.examined(PASSED, &[], vec![]),
@@ -411,4 +412,25 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
     // An instructor sees everything, and a student's card does not become an instructor's.
     assert_eq!(card.clone().for_audience(Audience::Instructor), card);
     assert_eq!(seen.clone().for_audience(Audience::Instructor), seen);
+}
+
+#[test]
+fn only_checks_that_passed_before_can_regress() {
+    let subject = subject("ex00", two_criteria());
+    let before = card(&[subject.examined(PASSED, &[("spec/a", FAILED)], vec![])]);
+    let changes = [
+        ("spec/a", FAILED),
+        ("spec/b", Verdict::TimedOut),
+        ("budget/e", Verdict::Inconclusive),
+    ];
+    let now = card(&[subject.examined(PASSED, &changes, vec![])]);
+    assert_eq!(
+        super::regressions(&before, &now),
+        [(&exercise_id("ex00"), &check_id("spec/b"))]
+    );
+    assert_eq!(
+        super::regressions(&before, &card(&[subject.with(RunResults::Missing)])).len(),
+        4
+    );
+    assert!(super::regressions(&before, &card(&[])).is_empty());
 }

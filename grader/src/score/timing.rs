@@ -1,13 +1,13 @@
-//! The figures that may differ between two gradings of the same.
+//! Builds the timing block of a scorecard.
 
 use crate::model::result::ExerciseResult;
 use crate::model::run_results::{CheckRecord, Measurement, RunResults};
 use crate::model::scorecard::{CheckTiming, ExerciseTiming};
 
-/// No figure is larger; JSON has no infinity.
-const LARGEST: f64 = 1e12;
+/// JSON cannot represent infinity, so values are clamped to this magnitude.
+const MAX_MAGNITUDE: f64 = 1e12;
 
-/// The figures of one exercise.
+/// Returns the timings of one exercise.
 pub fn of(result: &ExerciseResult<'_>) -> ExerciseTiming {
     let records = match &result.evidence {
         RunResults::Examined { checks, .. } => checks.as_slice(),
@@ -40,11 +40,11 @@ fn check(record: &CheckRecord) -> CheckTiming {
     }
 }
 
-/// A figure with three decimals that JSON can hold.
+/// Rounds to a finite number with three decimals.
 pub fn rounded(figure: f64) -> f64 {
     if figure.is_nan() {
         0.0
     } else {
-        (figure.clamp(-LARGEST, LARGEST) * 1e3).round() / 1e3
+        (figure.clamp(-MAX_MAGNITUDE, MAX_MAGNITUDE) * 1e3).round() / 1e3
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::Complaint;
 use crate::course::Course;
 use crate::course::catalog::Package;
-use crate::course::{discovery, samples};
+use crate::course::{discovery, samples, statement};
 use crate::model::ids::CheckKind;
 
 /// The files that every exercise has. One with budgets also has `workload.rs`.
@@ -69,6 +69,12 @@ pub(super) fn complaints(course: &Course, package: &Package) -> Vec<Complaint> {
     if let Some(text) = course.text(&manifest) {
         for message in super::starter::check(course, &package.exercise, &text) {
             complain(manifest.clone(), message);
+        }
+    }
+    let path = format!("exercises/{}/statement.md", package.exercise.id);
+    if let Some(text) = course.text(&path) {
+        for message in statement::validate(&text, &package.exercise.requirements) {
+            complain(path.clone(), message);
         }
     }
     requirements(package, &mut complain);

@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 
 use moulinette::course::config::{exercise, rubric};
 use moulinette::course::diagnostic::Diagnostic;
+use moulinette::model::check::CheckInfo;
 use moulinette::model::exercise::{Exercise, Module};
-use moulinette::model::ids::{CheckId, ExerciseId};
+use moulinette::model::ids::ExerciseId;
 use moulinette::model::points::Points;
+use moulinette::model::rubric::Penalties;
 use proptest::prelude::*;
 
 use super::{cases, damaged};
@@ -70,13 +72,17 @@ fn read_exercise(text: &str) -> Result<Exercise, Vec<Diagnostic>> {
     exercise("exercise.toml", text, &id(), &crates)
 }
 
-fn checks() -> Vec<CheckId> {
+fn checks() -> Vec<CheckInfo> {
     ["spec/a", "hidden/b", "budget/c"]
-        .map(|check| check.parse().unwrap())
+        .map(|id| CheckInfo {
+            id: id.parse().unwrap(),
+            requirements: Vec::new(),
+            summary: String::new(),
+        })
         .to_vec()
 }
 
-/// Each problem has a place within the text, can be shown, and shows nothing that could fool a terminal.
+/// Each problem must lie within the text, render, and have a remedy.
 fn sensible(text: &str, problems: &[Diagnostic]) -> Result<(), TestCaseError> {
     prop_assert!(!problems.is_empty(), "refused without a reason");
     for problem in problems {
@@ -89,7 +95,7 @@ fn sensible(text: &str, problems: &[Diagnostic]) -> Result<(), TestCaseError> {
 fn check_exercise(text: &str) -> Result<(), TestCaseError> {
     match read_exercise(text) {
         Ok(read) => {
-            // What was read can be written, and reads the same.
+            // A parsed exercise round-trips through TOML.
             let written = toml::to_string(&read).unwrap();
             prop_assert_eq!(
                 read_exercise(&written).map_err(|problems| format!("{problems:?} in {written}")),
@@ -103,7 +109,7 @@ fn check_exercise(text: &str) -> Result<(), TestCaseError> {
 }
 
 fn check_rubric(text: &str) -> Result<(), TestCaseError> {
-    match rubric("rubric.toml", text, &id(), &checks()) {
+    match rubric("rubric.toml", text, &id(), &checks(), &Penalties::default()) {
         Ok(read) => {
             let sum: Points = read.criteria().iter().filter(|c| !c.bonus).map(|c| c.possible()).sum();
             prop_assert_eq!(sum, Points::FULL);
@@ -143,18 +149,18 @@ proptest! {
     fn exercises_that_are_written_are_read_again(
         title in "\\PC{1,20}", allows in prop::sample::subsequence(Module::NAMED.to_vec(), 0..8), cpu_ms in 10..60_000_u64, limit in 0.1..1e6_f64
     ) {
-        let mut sound = read_exercise(EXERCISE).unwrap();
-        sound.title = format!("T{title}");
-        sound.allows = allows.into_iter().map(|(_, module)| module).collect();
-        sound.limits.cpu_ms = cpu_ms;
-        sound.budgets[0].limit = limit;
-        let written = toml::to_string(&sound).unwrap();
-        prop_assert_eq!(read_exercise(&written), Ok(sound));
+        let mut valid = read_exercise(EXERCISE).unwrap();
+        valid.title = format!("T{title}");
+        valid.allows = allows.into_iter().map(|(_, module)| module).collect();
+        valid.limits.cpu_ms = cpu_ms;
+        valid.budgets[0].limit = limit;
+        let written = toml::to_string(&valid).unwrap();
+        prop_assert_eq!(read_exercise(&written), Ok(valid));
     }
 }
 
 #[test]
-fn bombs_are_refused_in_time() {
+fn oversized_files_are_rejected() {
     let started = std::time::Instant::now();
     for text in [
         format!("x = {}", "[".repeat(200_000)),
@@ -165,7 +171,7 @@ fn bombs_are_refused_in_time() {
         (0..20_000).map(|n| format!("k{n} = 1\n")).collect(),
     ] {
         assert!(read_exercise(&text).is_err());
-        assert!(rubric("rubric.toml", &text, &id(), &checks()).is_err());
+        assert!(rubric("rubric.toml", &text, &id(), &checks(), &Penalties::default()).is_err());
     }
     assert!(started.elapsed().as_secs() < 60, "{:?}", started.elapsed());
 }

@@ -98,8 +98,8 @@ fn a_rubric_that_awards_95_points_says_so() {
 #[test]
 fn a_rubric_with_an_unknown_check_shows_the_line() {
     let original = fs::read_to_string(repository().join("rubrics/ex00.toml")).expect("it is there");
-    let (at, owner) = line(&original, "\"spec/");
-    let renamed = owner.replacen("\"spec/", "\"spec/no_such_", 1);
+    let (at, owner) = line(&original, "checks = [");
+    let renamed = owner.replacen('[', "[\"spec/no_such_check\", ", 1);
     let outcome = with_edited("rubrics/ex00.toml", |text| text.replacen(owner, &renamed, 1));
     assert!(
         outcome.stderr.contains(&format!("rubrics/ex00.toml:{at}:")),

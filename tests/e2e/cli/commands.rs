@@ -46,7 +46,7 @@ fn list_names_every_exercise_with_its_concepts() {
     let exercises = exercises_below("exercises");
     let heads: Vec<&str> = listed
         .lines()
-        .filter(|line| !line.starts_with(' '))
+        .filter(|line| !line.starts_with(' ') && !line.starts_with("assignment "))
         .filter_map(|line| line.split_whitespace().next())
         .collect();
     assert_eq!(heads, exercises);
@@ -66,8 +66,10 @@ fn show_gives_the_statement_and_the_checks_of_each_requirement() {
         let shown = moulinette(["show", &id]).expect(0).stdout;
         let statement = fs::read_to_string(repository().join(format!("exercises/{id}/statement.md")))
             .expect("an exercise has a statement");
-        assert!(shown.starts_with(statement.trim_end()), "{shown}");
-        let checks = &shown[statement.trim_end().len()..];
+        for line in statement.lines() {
+            assert_eq!(shown.contains(line), !line.starts_with("{{"), "{id}: {line}");
+        }
+        let (_, checks) = shown.split_once("Checks by requirement").expect("a list of checks");
         for part in ["\nR1 (", " 5.4.", "  spec/", "  hidden/"] {
             assert!(checks.contains(part), "{id}: {checks}");
         }

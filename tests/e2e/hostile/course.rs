@@ -92,6 +92,7 @@ fn judge(text: &str) -> String {
 }
 
 fn rubric(budgets: bool) -> String {
+    const FREE: &str = "{ each = 0, cap = 0 }";
     let specs = SPECS.iter().map(|name| format!("\"spec/{name}\""));
     let hidden = HIDDEN
         .iter()
@@ -102,7 +103,7 @@ fn rubric(budgets: bool) -> String {
         .map(|name| format!("\"budget/{name}\""));
     let checks: Vec<String> = specs.chain(hidden).chain(budgets).collect();
     format!(
-        "exercise = \"ex00\"\n\n[[criterion]]\nid = \"all\"\ntitle = \"Tout\"\npoints = 100\nchecks = [{}]\n",
+        "exercise = \"ex00\"\npenalties = {{ warning = {FREE}, missing_docs = {FREE}, policy = {FREE} }}\n[[criterion]]\nid = \"all\"\ntitle = \"Tout\"\npoints = 100\nchecks = [{}]\n",
         checks.join(", ")
     )
 }

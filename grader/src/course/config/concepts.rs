@@ -1,52 +1,70 @@
-//! rubrics/concepts.toml.
+//! Parses `rubrics/concepts.toml`.
 
 use std::collections::BTreeMap;
 
-use super::exercise::is_concept;
-use super::reader::{Source, Table};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use super::source::{Source, parse};
 use crate::course::diagnostic::Diagnostic;
 use crate::model::concepts::{Concept, Concepts};
 
-/// Reads the concepts of the course.
-pub fn concepts(path: &str, text: &str) -> Result<Concepts, Vec<Diagnostic>> {
-    Source::read(path, text, read)
+#[derive(Deserialize, JsonSchema)]
+struct ConceptsFile {
+    #[serde(default)]
+    topic: Vec<Topic>,
 }
 
-fn read(table: &Table<'_>) -> Option<Concepts> {
-    let mut concepts = Concepts::new();
-    for topic in table.tables("topic") {
-        let code = topic.required("code").and_then(|value| value.line());
-        topic.required("title").and_then(|value| value.line());
-        let named = topic.required("concepts").and_then(|value| value.table());
-        let excused = topic.optional("unchecked").and_then(|value| value.table());
-        topic.finish();
-        let (Some(code), Some(named)) = (code, named) else {
-            continue;
-        };
-        let mut reasons = BTreeMap::new();
-        for (letter, spot, reason) in excused.iter().flat_map(Table::entries) {
-            reasons.insert(letter, (spot, reason.line()));
-        }
-        for (letter, spot, title) in named.entries() {
-            let code = format!("{code}.{letter}");
-            if !is_concept(&code) {
-                spot.complain(
-                    &format!("`{code}` is no concept"),
-                    "name it by one or two small letters",
-                );
+#[derive(Deserialize, JsonSchema)]
+struct Topic {
+    code: String,
+    title: String,
+    concepts: BTreeMap<String, String>,
+    #[serde(default)]
+    unchecked: BTreeMap<String, String>,
+}
+
+/// Parses the concepts of the course.
+pub fn concepts(path: &str, text: &str) -> Result<Concepts, Vec<Diagnostic>> {
+    parse(path, text, |file: ConceptsFile, source| {
+        let mut concepts = Concepts::new();
+        source.require_unique("topic.*.code", file.topic.iter().map(|topic| &topic.code));
+        for (index, topic) in file.topic.into_iter().enumerate() {
+            source.require_line(&format!("topic.{index}.title"), &topic.title);
+            for (letter, reason) in &topic.unchecked {
+                let path = format!("topic.{index}.unchecked.{letter}");
+                source.require_line(&path, reason);
+                if !topic.concepts.contains_key(letter) {
+                    source.report(
+                        &path,
+                        format!("unknown concept `{letter}`"),
+                        "add it to `concepts`, or remove this line",
+                    );
+                }
             }
-            let unchecked = reasons.remove(letter).and_then(|(_, reason)| reason);
-            let title = title.line().unwrap_or_default();
-            if concepts.insert(code.clone(), Concept { title, unchecked }).is_some() {
-                spot.complain(&format!("`{code}` stands twice"), "give each topic once");
+            for (letter, title) in topic.concepts {
+                let path = format!("topic.{index}.concepts.{letter}");
+                let code = format!("{}.{letter}", topic.code);
+                require_code(source, &path, &code);
+                source.require_line(&path, &title);
+                let unchecked = topic.unchecked.get(&letter).cloned();
+                concepts.insert(code, Concept { title, unchecked });
             }
         }
-        for (spot, _) in reasons.into_values() {
-            spot.complain(
-                "there is no such concept",
-                "name it under `concepts` first, or drop the reason",
-            );
-        }
+        Some(concepts)
+    })
+}
+
+/// Requires a well-formed concept code.
+pub(super) fn require_code(source: &mut Source<'_>, path: &str, code: &str) {
+    let is_number = |part: &str| (1..=3).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit());
+    let is_letters = |part: &str| (1..=2).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_lowercase());
+    let parts: Vec<&str> = code.split('.').collect();
+    if !matches!(parts[..], [a, b, c, last] if [a, b, c].into_iter().all(is_number) && is_letters(last)) {
+        source.report(
+            path,
+            format!("invalid concept code `{code}`"),
+            "write three numbers and one or two letters, as in `5.4.4.k`",
+        );
     }
-    Some(concepts)
 }

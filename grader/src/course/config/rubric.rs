@@ -1,236 +1,256 @@
-//! rubrics/exNN.toml.
+//! Parses `rubrics/exNN.toml` and assigns each check to a criterion.
 
-use super::reader::{Source, Spot, Table, Value, nearest};
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use wildmatch::WildMatch;
+
+use super::source::{Source, parse, suggest};
 use crate::course::diagnostic::Diagnostic;
-use crate::model::ids::{CheckId, ExerciseId};
+use crate::model::check::CheckInfo;
+use crate::model::ids::{CheckId, CriterionId, ExerciseId};
 use crate::model::points::{Points, Weight};
 use crate::model::rubric::{Criterion, Penalties, Penalty, Rubric, RubricError, Rule, Visibility};
 
-/// Reads a rubric. `exercise` is the name of its file; `checks` are all checks and budgets of the exercise, each of which one criterion
-/// must own.
-pub fn rubric(path: &str, text: &str, exercise: &ExerciseId, checks: &[CheckId]) -> Result<Rubric, Vec<Diagnostic>> {
-    Source::read(path, text, |table| read(table, exercise, checks))
+/// The marking scheme of one exercise: `rubrics/exNN.toml`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+pub struct RubricFile {
+    /// The exercise ID, which is also the file name.
+    exercise: ExerciseId,
+    /// The criteria. Those without `bonus` add up to 100 points.
+    criterion: Vec<CriterionTable>,
+    /// Penalties that differ from the defaults in course.toml.
+    #[serde(default)]
+    penalties: PenaltyOverrides,
 }
 
-/// A criterion, and where its parts are in the file.
-struct Placed<'s> {
-    criterion: Criterion,
-    id: Spot<'s>,
-    points: Spot<'s>,
-    cap: Option<Spot<'s>>,
-    list: Spot<'s>,
-    checks: Vec<Spot<'s>>,
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+struct PenaltyOverrides {
+    warning: Option<Penalty>,
+    missing_docs: Option<Penalty>,
+    policy: Option<Penalty>,
 }
 
-fn read(table: &Table<'_>, file: &ExerciseId, known: &[CheckId]) -> Option<Rubric> {
-    let exercise = table.required("exercise").and_then(|value| {
-        let id: ExerciseId = value.parsed()?;
-        if id != *file {
-            value.complain(
-                &format!("`{id}` is not the file's name"),
-                &format!("write `{file}`, or rename the file"),
-            );
-        }
-        Some(id)
-    });
-    let placed: Vec<Placed<'_>> = table
-        .tables("criterion")
-        .iter()
-        .filter_map(|entry| criterion(entry, known))
-        .collect();
-    let penalties = table
-        .optional("penalties")
-        .map_or_else(|| Some(Penalties::default()), |value| penalties(&value.table()?));
-    // A criterion that could not be read would make every sum and every ownership look wrong as well.
-    let complete = table.sound();
-    let criteria = placed.iter().map(|placed| placed.criterion.clone()).collect();
-    match Rubric::new(exercise?, criteria, penalties.unwrap_or_default()) {
-        Ok(rubric) => {
-            if complete {
-                unowned(table, &rubric, known);
-            }
-            Some(rubric)
-        }
-        Err(errors) => {
-            errors
+/// A group of checks that share points.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+struct CriterionTable {
+    /// A name that is unique in the rubric.
+    id: CriterionId,
+    /// The heading in statements and reports.
+    title: String,
+    /// The points of all its checks together, with at most two decimals.
+    points: Points,
+    /// Selectors: check IDs, patterns such as `budget/*`, or requirement IDs such as `R3`.
+    checks: Vec<String>,
+    /// The rule that turns passed checks into points.
+    #[serde(default)]
+    rule: Rule,
+    /// Weights by selector. Other checks weigh 1.
+    #[serde(default)]
+    weights: BTreeMap<String, Weight>,
+    /// The most that the criterion can earn, if less than `points`.
+    cap: Option<Points>,
+    /// Whether its points come on top of the 100.
+    #[serde(default)]
+    bonus: bool,
+    /// Whether students see the criterion.
+    #[serde(default)]
+    visibility: Visibility,
+}
+
+/// The ways in which a selector matches a check, most specific first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Match {
+    Id,
+    Pattern,
+    /// Holds the position of the requirement among those that the check names.
+    Requirement(usize),
+}
+
+impl Match {
+    fn of(selector: &str, check: &CheckInfo) -> Option<Self> {
+        if selector.split_once('/') == Some((check.id.kind().as_str(), check.id.name())) {
+            Some(Self::Id)
+        } else if selector.contains(['*', '?']) {
+            WildMatch::new(selector)
+                .matches(&check.id.to_string())
+                .then_some(Self::Pattern)
+        } else {
+            check
+                .requirements
                 .iter()
-                .filter(|error| complete || !matches!(error, RubricError::Sum(_)))
-                .for_each(|error| locate(error, table, &placed));
-            None
+                .position(|id| id == selector)
+                .map(Self::Requirement)
         }
     }
 }
 
-/// Reports an error of a rubric where the file causes it.
-fn locate(error: &RubricError, table: &Table<'_>, placed: &[Placed<'_>]) {
-    let message = error.to_string();
-    match error {
-        RubricError::Sum(_) => {
-            let remedy = "adjust `points` so that the criteria without `bonus` sum to 100; where there is a `cap`, it counts instead";
-            match placed.iter().rfind(|placed| !placed.criterion.bonus) {
-                Some(last) => last.points.complain(&message, remedy),
-                None => table.complain(
-                    "no criterion is given",
-                    "add a `[[criterion]]` for each line of the marking scheme",
-                ),
-            }
-        }
-        RubricError::DuplicateCriterion { criterion, .. } => placed[*criterion]
-            .id
-            .complain(&message, "give each criterion its own id"),
-        RubricError::NoChecks { criterion } => placed[*criterion]
-            .list
-            .complain(&message, "list the checks that earn its points, or drop it"),
-        RubricError::NoPoints { criterion } => placed[*criterion]
-            .points
-            .complain(&message, "give it points, or drop it and move its checks"),
-        RubricError::Cap { criterion, .. } => {
-            let placed = &placed[*criterion];
-            placed
-                .cap
-                .as_ref()
-                .unwrap_or(&placed.points)
-                .complain(&message, "write a cap above 0 and at most `points`, or drop it");
-        }
-        RubricError::OwnedTwice { criterion, at, .. } => {
-            placed[*criterion].checks[*at].complain(&message, "list it once, in one criterion")
-        }
-    }
+/// Returns the values of the most specific selectors that match `check`.
+fn best_matches<'a, T>(check: &CheckInfo, selectors: impl IntoIterator<Item = (&'a String, T)>) -> Vec<T> {
+    let matches: Vec<_> = selectors
+        .into_iter()
+        .filter_map(|(selector, value)| Some((Match::of(selector, check)?, value)))
+        .collect();
+    let best = matches.iter().map(|(kind, _)| *kind).min();
+    matches
+        .into_iter()
+        .filter(|(kind, _)| Some(*kind) == best)
+        .map(|(_, value)| value)
+        .collect()
 }
 
-/// Reports the checks that no criterion owns.
-fn unowned(table: &Table<'_>, rubric: &Rubric, known: &[CheckId]) {
-    let owned = |id: &&CheckId| {
-        rubric
-            .criteria()
-            .iter()
-            .any(|criterion| criterion.checks.iter().any(|(check, _)| check == *id))
-    };
-    for id in known.iter().filter(|id| !owned(id)) {
-        table.complain(&format!("no criterion owns `{id}`"), "add it to the `checks` of one");
-    }
-}
-
-fn criterion<'s>(entry: &Table<'s>, known: &[CheckId]) -> Option<Placed<'s>> {
-    let id = entry.required("id");
-    let name = id.as_ref().and_then(Value::parsed);
-    let title = entry.required("title").and_then(|value| value.line());
-    let points = entry.required("points");
-    let amount = points.as_ref().and_then(points_of);
-    let cap = entry.optional("cap");
-    let bound = cap.as_ref().map_or(Some(None), |value| points_of(value).map(Some));
-    let bonus = entry.optional("bonus").map_or(Some(false), |value| value.flag());
-    let visibilities = [("public", Visibility::Public), ("hidden", Visibility::Hidden)];
-    let visibility = entry
-        .optional("visibility")
-        .map_or(Some(Visibility::Public), |value| value.choice(&visibilities));
-    let rules = [
-        ("proportional", Rule::Proportional),
-        ("all-or-nothing", Rule::AllOrNothing),
-    ];
-    let rule = entry
-        .optional("rule")
-        .map_or(Some(Rule::Proportional), |value| value.choice(&rules));
-    let list = entry.required("checks");
-    let checks: Option<Vec<(CheckId, Spot<'s>)>> = list.as_ref().and_then(|value| {
-        let checks = value.list()?;
-        Some(
-            checks
-                .into_iter()
-                .filter_map(|value| Some((check(&value, known)?, value.spot)))
-                .collect(),
-        )
-    });
-    let weights = entry.optional("weights");
-    let weighted = weights.as_ref().map_or_else(
-        || Some(Vec::new()),
-        |value| weights_of(&value.table()?, checks.as_deref()),
-    );
-    entry.finish();
-    let (checks, weighted) = (checks?, weighted?);
-    let weight = |check: &CheckId| {
-        weighted
-            .iter()
-            .find(|(id, _)| id == check)
-            .map_or(Weight::ONE, |(_, weight)| *weight)
-    };
-    Some(Placed {
-        criterion: Criterion {
-            id: name?,
-            title: title?,
-            points: amount?,
-            cap: bound?,
-            bonus: bonus?,
-            visibility: visibility?,
-            rule: rule?,
-            checks: checks.iter().map(|(check, _)| (check.clone(), weight(check))).collect(),
-        },
-        id: id?.spot,
-        points: points?.spot,
-        cap: cap.map(|value| value.spot),
-        list: list?.spot,
-        checks: checks.into_iter().map(|(_, spot)| spot).collect(),
-    })
-}
-
-fn points_of(value: &Value<'_>) -> Option<Points> {
-    value.amount(
-        Points::new,
-        "write a number of points from 0 to 10000, with at most two decimals",
-    )
-}
-
-fn check(value: &Value<'_>, known: &[CheckId]) -> Option<CheckId> {
-    let id: CheckId = value.parsed()?;
-    if !known.contains(&id) {
-        let names: Vec<String> = known.iter().map(ToString::to_string).collect();
-        let remedy = match nearest(&id.to_string(), names.iter().map(String::as_str)) {
-            Some(near) => format!("did you mean `{near}`?"),
-            None => "remove it, or write the check".to_owned(),
-        };
-        value.complain(&format!("the exercise has no check `{id}`"), &remedy);
-        return None;
-    }
-    Some(id)
-}
-
-/// The weights of a criterion; those of other checks are refused.
-fn weights_of(table: &Table<'_>, checks: Option<&[(CheckId, Spot<'_>)]>) -> Option<Vec<(CheckId, Weight)>> {
-    let mut weights = Vec::new();
-    for (key, spot, value) in table.entries() {
-        let id: Option<CheckId> = spot.parse(key);
-        let weight = value.amount(Weight::new, "write a weight above 0 and up to 1000; 1 is usual");
-        if let (Some(id), Some(checks)) = (&id, checks)
-            && !checks.iter().any(|(check, _)| check == id)
-        {
-            spot.complain(
-                "a weight for a check that the criterion does not own",
-                "add it to `checks`, or drop the weight",
+/// Parses the rubric of `exercise`. Each of `checks` must end up in exactly one criterion.
+/// `defaults` are the penalties of the course.
+pub fn rubric(
+    path: &str,
+    text: &str,
+    exercise: &ExerciseId,
+    checks: &[CheckInfo],
+    defaults: &Penalties,
+) -> Result<Rubric, Vec<Diagnostic>> {
+    parse(path, text, |file: RubricFile, source| {
+        if file.exercise != *exercise {
+            source.report(
+                "exercise",
+                "the ID differs from the file name",
+                &format!("write `{exercise}`, or rename the file"),
             );
         }
-        weights.push(id.zip(weight));
-    }
-    weights.into_iter().collect()
-}
-
-fn penalties(table: &Table<'_>) -> Option<Penalties> {
-    let price = |key| {
-        table
-            .optional(key)
-            .map_or_else(|| Some(Penalty::default()), |value| penalty(&value.table()?))
-    };
-    let (warning, missing_docs, policy) = (price("warning"), price("missing_docs"), price("policy"));
-    table.finish();
-    Some(Penalties {
-        warning: warning?,
-        missing_docs: missing_docs?,
-        policy: policy?,
+        let members = assign_checks(&file.criterion, checks, source);
+        let mut criteria = Vec::new();
+        for (index, (table, members)) in file.criterion.into_iter().zip(members).enumerate() {
+            source.require_line(&format!("criterion.{index}.title"), &table.title);
+            criteria.push(Criterion {
+                checks: assign_weights(index, &table, &members, source),
+                id: table.id,
+                title: table.title,
+                points: table.points,
+                cap: table.cap,
+                bonus: table.bonus,
+                visibility: table.visibility,
+                rule: table.rule,
+            });
+        }
+        let penalties = Penalties {
+            warning: file.penalties.warning.unwrap_or(defaults.warning),
+            missing_docs: file.penalties.missing_docs.unwrap_or(defaults.missing_docs),
+            policy: file.penalties.policy.unwrap_or(defaults.policy),
+        };
+        let last = criteria.iter().rposition(|criterion| !criterion.bonus).unwrap_or(0);
+        let rubric = Rubric::new(file.exercise, criteria, penalties);
+        for error in rubric.as_ref().err().into_iter().flatten() {
+            let (index, key, remedy) = match *error {
+                RubricError::Sum(_) => (
+                    last,
+                    "points",
+                    "adjust `points` (or `cap`) of the criteria without `bonus`",
+                ),
+                RubricError::DuplicateCriterion { criterion, .. } => (criterion, "id", "rename one of them"),
+                RubricError::NoChecks { criterion } => (criterion, "checks", "select checks, or remove the criterion"),
+                RubricError::NoPoints { criterion } => (criterion, "points", "give it points, or remove it"),
+                RubricError::Cap { criterion, .. } => (criterion, "cap", "write a cap above 0 and at most `points`"),
+                RubricError::OwnedTwice { criterion, .. } => {
+                    (criterion, "checks", "list its ID in exactly one criterion")
+                }
+            };
+            source.report(&format!("criterion.{index}.{key}"), error, remedy);
+        }
+        rubric.ok()
     })
 }
 
-fn penalty(table: &Table<'_>) -> Option<Penalty> {
-    let each = table.required("each").and_then(|value| points_of(&value));
-    let cap = table.required("cap").and_then(|value| points_of(&value));
-    table.finish();
-    Some(Penalty { each: each?, cap: cap? })
+/// Returns the checks of each criterion. A tie puts a check into several, which [`Rubric::new`]
+/// rejects.
+fn assign_checks<'c>(
+    tables: &[CriterionTable],
+    checks: &'c [CheckInfo],
+    source: &mut Source<'_>,
+) -> Vec<Vec<&'c CheckInfo>> {
+    let mut selectors = Vec::new();
+    for (index, table) in tables.iter().enumerate() {
+        source.require_unique(&format!("criterion.{index}.checks.*"), &table.checks);
+        for (at, selector) in table.checks.iter().enumerate() {
+            if checks.iter().all(|check| Match::of(selector, check).is_none()) {
+                let remedy = suggest(
+                    selector,
+                    checks.iter().map(|check| &check.id),
+                    "`moulinette show` lists the checks",
+                );
+                source.report(
+                    &format!("criterion.{index}.checks.{at}"),
+                    format!("`{selector}` matches no check"),
+                    &remedy,
+                );
+            }
+            selectors.push((selector, index));
+        }
+    }
+    // A mistyped selector already explains why its checks are left over.
+    let report_leftovers = source.is_valid();
+    let mut members = vec![Vec::new(); tables.len()];
+    for check in checks {
+        let mut owners = best_matches(check, selectors.iter().copied());
+        owners.dedup();
+        if owners.is_empty() && report_leftovers {
+            source.report(
+                "",
+                format!("no criterion selects `{}`", check.id),
+                "add it to the `checks` of a criterion",
+            );
+        }
+        for owner in owners {
+            members[owner].push(check);
+        }
+    }
+    // The order decides which check gets a hundredth left over by rounding. A list of plain IDs
+    // keeps its own order; any other selection follows the exercise.
+    for (table, members) in tables.iter().zip(&mut members) {
+        let position = |check: &CheckInfo| {
+            table
+                .checks
+                .iter()
+                .position(|id| Match::of(id, check) == Some(Match::Id))
+        };
+        if members.iter().all(|check| position(check).is_some()) {
+            members.sort_by_key(|check| position(check));
+        }
+    }
+    members
+}
+
+fn assign_weights(
+    index: usize,
+    table: &CriterionTable,
+    members: &[&CheckInfo],
+    source: &mut Source<'_>,
+) -> Vec<(CheckId, Weight)> {
+    let path = format!("criterion.{index}.weights");
+    for selector in table.weights.keys() {
+        if members.iter().all(|check| Match::of(selector, check).is_none()) {
+            let message = format!("`{selector}` matches no check of this criterion");
+            source.report(
+                &format!("{path}.{selector}"),
+                message,
+                "add it to `checks`, or remove the weight",
+            );
+        }
+    }
+    let mut weighted = Vec::new();
+    for check in members {
+        let mut weights = best_matches(check, &table.weights);
+        weights.dedup();
+        if weights.len() > 1 {
+            source.report(
+                &path,
+                format!("`{}` has conflicting weights", check.id),
+                "give it a weight by its ID",
+            );
+        }
+        weighted.push((check.id.clone(), weights.pop().copied().unwrap_or_default()));
+    }
+    weighted
 }

@@ -1,15 +1,15 @@
-//! The diagnostics of every file of the course, as they are shown.
+//! Tests of parsing and validating the course's TOML files.
 
 use std::collections::BTreeSet;
 
-use insta::assert_snapshot;
-
-use super::{RubricFile, course, exercise, rubric};
+use super::{course, exercise, rubric};
 use crate::course::diagnostic::Diagnostic;
+use crate::model::check::CheckInfo;
 use crate::model::exercise::{Exercise, Network, Optimised};
-use crate::model::ids::{CheckId, ExerciseId};
+use crate::model::ids::ExerciseId;
 use crate::model::points::Points;
 use crate::model::rubric::{Rubric, Rule, Visibility};
+use crate::model::rules::CourseRules;
 
 const EXERCISE: &str = r#"id = "ex07"
 title = "Tracing"
@@ -72,12 +72,28 @@ bonus = true
 visibility = "hidden"
 
 [penalties]
-warning = { each = 0.5, cap = 3 }
 missing_docs = { each = 0.5, cap = 5 }
 policy = { each = 5, cap = 20 }
 "#;
 
-const COURSE: &str = include_str!("../../../../rubrics/course.toml");
+const COURSE: &str = r#"pass_mark = 50
+time_zone = "Europe/Paris"
+letter = [{ letter = "P", from = 60 }, { letter = "F", from = 0 }]
+weights = { ex07 = 2 }
+penalties.warning = { each = 1, cap = 9 }
+late = { grace_minutes = 30, percent_per_day = 10, max_days = 7, floor = 30 }
+
+[[assignment]]
+name = "first"
+exercises = ["ex07"]
+release = 2027-01-18
+due = 2027-01-31
+
+[[assignment]]
+name = "resit"
+exercises = ["ex07"]
+due = "2027-06-30T12:00"
+"#;
 
 fn id() -> ExerciseId {
     "ex07".parse().expect("an id")
@@ -90,45 +106,50 @@ fn read_exercise(text: &str) -> Result<Exercise, Vec<Diagnostic>> {
 
 fn read_rubric(text: &str) -> Result<Rubric, Vec<Diagnostic>> {
     let checks = [
-        "spec/test_ids",
-        "hidden/ids_are_not_zero",
-        "budget/parse-growth",
-        "budget/parse-time",
+        ("spec/test_ids", "R1"),
+        ("hidden/ids_are_not_zero", "R1 R2"),
+        ("budget/parse-growth", "R2 R1"),
+        ("budget/parse-time", "R2"),
     ];
-    let checks: Vec<CheckId> = checks.iter().map(|check| check.parse().expect("an id")).collect();
-    rubric("rubrics/ex07.toml", text, &id(), &checks)
-}
-
-/// What is wrong with a text in which some parts are replaced; each must occur.
-fn wrong<T>(text: &str, edits: &[(&str, &str)], read: impl Fn(&str) -> Result<T, Vec<Diagnostic>>) -> String {
-    let edited = edits.iter().fold(text.to_owned(), |text, (from, to)| {
-        assert!(text.contains(from), "{from}");
-        text.replacen(from, to, 1)
+    let checks = checks.map(|(id, requirements)| CheckInfo {
+        id: id.parse().unwrap(),
+        requirements: requirements.split(' ').map(str::to_owned).collect(),
+        summary: String::new(),
     });
-    let Err(problems) = read(&edited) else {
-        panic!("nothing is wrong with:\n{edited}")
-    };
-    problems
-        .iter()
-        .map(ToString::to_string)
-        .collect::<Vec<_>>()
-        .join("\n\n")
+    rubric(
+        "rubrics/ex07.toml",
+        text,
+        &id(),
+        &checks,
+        &read_course(COURSE)?.penalties,
+    )
 }
 
-/// The names of a course's exercises.
-fn known() -> Vec<String> {
-    ["ex00", "ex01", "ex02", "ex03"].map(str::to_owned).to_vec()
+fn read_course(text: &str) -> Result<CourseRules, Vec<Diagnostic>> {
+    course("rubrics/course.toml", text, &["ex07".to_owned()])
+}
+
+/// Applies each `(from, to, message)` separately, and expects the message on the edited line.
+fn assert_rejected<T>(text: &str, read: fn(&str) -> Result<T, Vec<Diagnostic>>, edits: &[(&str, &str, &str)]) {
+    for (from, to, message) in edits {
+        let line = text[..text.find(from).expect(from)].matches('\n').count() + 1;
+        let problems = read(&text.replacen(from, to, 1)).err().expect(to);
+        let matches = |problem: &Diagnostic| {
+            problem.line() == line && format!("{}; {}", problem.message, problem.remedy).contains(message)
+        };
+        assert!(problems.iter().any(matches), "{to}: {problems:#?}");
+    }
 }
 
 #[test]
 fn an_exercise_is_read_as_it_is_written() {
-    let read = read_exercise(EXERCISE).expect("sound");
+    let read = read_exercise(EXERCISE).expect("valid");
     assert_eq!(read.network, Network::Loopback);
     assert!(!read.generated && read.optimised == Optimised::Budgets);
     let generating = EXERCISE.replacen("[limits]", "generated = true\n\n[limits]", 1);
-    assert!(read_exercise(&generating).expect("sound").generated);
+    assert!(read_exercise(&generating).expect("valid").generated);
     let plain = EXERCISE.replacen("[limits]", "optimised = \"never\"\n\n[limits]", 1);
-    assert_eq!(read_exercise(&plain).expect("sound").optimised, Optimised::Never);
+    assert_eq!(read_exercise(&plain).expect("valid").optimised, Optimised::Never);
     assert_eq!(read.limits.threads, 16);
     assert_eq!(read.requirements[0].concepts, ["5.4.7.a", "5.4.7.ab"]);
     assert_eq!(
@@ -141,7 +162,7 @@ fn an_exercise_is_read_as_it_is_written() {
 
 #[test]
 fn a_rubric_is_read_as_it_is_written() {
-    let read = read_rubric(RUBRIC).expect("sound");
+    let read = read_rubric(RUBRIC).expect("valid");
     let [ids, cost, extra] = read.criteria() else {
         panic!("three criteria")
     };
@@ -152,189 +173,149 @@ fn a_rubric_is_read_as_it_is_written() {
         (true, Visibility::Hidden, Points::rounded(5.0))
     );
     assert_eq!(read.penalties().policy.cap, Points::rounded(20.0));
-    toml::from_str::<RubricFile>(RUBRIC).expect("the schema's shape");
+    assert_eq!(read.penalties().warning.cap, Points::rounded(9.0), "the course default");
 }
 
 #[test]
-fn the_rules_of_this_course_are_sound() {
-    let rules = course("rubrics/course.toml", COURSE, &known()).unwrap_or_else(|problems| panic!("{}", problems[0]));
-    assert_eq!(rules.letters.of(Points::rounded(89.99)), "B");
-    assert_eq!(rules.letters.of(Points::ZERO), "F");
-    assert_eq!(rules.late.due(&id()), None);
-}
-
-#[test]
-fn broken_toml() {
-    assert_snapshot!(wrong(
+fn exercise_errors_name_their_line() {
+    assert_rejected(
         EXERCISE,
-        &[("title = \"Tracing\"", "title = Tracing"), ("[limits]", "[limits")],
-        read_exercise
-    ));
-    assert_snapshot!(wrong(EXERCISE, &[("network", "title")], read_exercise));
-}
-
-#[test]
-fn keys_that_are_missing_unknown_or_of_another_type() {
-    let edits = [
-        ("title = \"Tracing\"\n", ""),
-        ("summary", "sumary"),
-        ("entry = \"src/lib.rs\"", "entry = 3"),
-        ("crates = [\"serde\", \"tokio\"]", "crates = \"serde\""),
-        ("threads = 16", "threads = \"16\"\nfiles = 3"),
-        ("memory_mib = 256", "memory_mib = 1.5"),
-        ("[[requirement]]\nid = \"R1\"\n", "[[requirement]]\n"),
-    ];
-    assert_snapshot!(wrong(EXERCISE, &edits, read_exercise));
-}
-
-#[test]
-fn values_of_an_exercise_that_mean_nothing() {
-    let edits = [
-        ("id = \"ex07\"", "id = \"ex08\""),
-        ("title = \"Tracing\"", "title = \"\""),
-        ("src/lib.rs", "../lib.rs"),
-        (
-            "[\"serde\", \"tokio\"]",
-            "[\"serde\", \"serde-json\", \"rand\", \"serde\"]",
-        ),
-        ("loopback", "internet"),
-        ("cpu_ms = 4000", "cpu_ms = -1"),
-        ("memory_mib = 256", "memory_mib = 99999999"),
-        ("id = \"R1\"", "id = \"1\""),
-        ("[\"5.4.7.a\", \"5.4.7.ab\"]", "[\"5.4.a\", \"5.4.7.b\", \"5.4.7.b\"]"),
-        ("limit = 1.5", "limit = nan"),
-    ];
-    assert_snapshot!(wrong(EXERCISE, &edits, read_exercise));
-    assert_snapshot!(wrong(
-        EXERCISE,
+        read_exercise,
         &[
-            ("id = \"ex07\"", "id = \"seven\""),
-            ("concepts = [\"5.4.7.a\", \"5.4.7.ab\"]", "concepts = []")
+            ("[limits]", "[limits", "correct the TOML"),
+            ("network", "title", "duplicate key"),
+            ("summary", "sumary", "did you mean `summary`"),
+            ("threads", "files", "valid keys: `"),
+            ("workload", "worklod", "did you mean `workload`"),
+            ("= 256", "= 1.5", "expected a whole number"),
+            ("= 256", "= 99999", "from 16 to 4096"),
+            ("4000", "-1", "invalid value"),
+            ("ex07", "ex08", "folder name"),
+            ("ex07", "seven", "invalid exercise ID"),
+            ("Tracing", "", "one line"),
+            ("src/lib", "src/../lib", "below `src/`"),
+            ("tokio", "serde-json", "did you mean `serde_json`"),
+            ("tokio", "serde", "duplicate"),
+            ("loopback", "internet", "`loopback`"),
+            ("R1", "1", "invalid requirement ID"),
+            ("5.4.7.ab", "5.4.a", "invalid concept"),
+            ("5.4.7.ab", "5.4.7.a", "duplicate"),
+            ("\"5.4.7.a\", \"5.4.7.ab\"", "", "no concept"),
+            ("1.5", "nan", "out of range"),
+            ("ment = \"R1", "ment = \"R9", "unknown requirement"),
+            ("64, 256", "64, 64", "increasing"),
+            ("parse-time", "parse-growth", "duplicate"),
+            ("parse-time", "parse time", "invalid budget ID"),
+            ("size = 1024", "size = 0", "out of range"),
+            ("\"growth\"", "\"time\"", "needs a `size`"),
         ],
-        read_exercise
-    ));
-    let bare = &EXERCISE[..EXERCISE.find("[[requirement]]").expect("there")];
-    assert_snapshot!(wrong(bare, &[], read_exercise));
+    );
 }
 
 #[test]
-fn budgets_that_bound_nothing() {
-    let edits = [
-        ("requirement = \"R1\"", "requirement = \"R9\""),
-        ("sizes = [64, 256, 1024]", "sizes = [64, 64, 1024]"),
-        ("id = \"parse-time\"", "id = \"parse-growth\""),
-        ("size = 1024", "size = 0"),
-        ("limit = 2", "limit = inf"),
-    ];
-    assert_snapshot!(wrong(EXERCISE, &edits, read_exercise));
-    let edits = [
-        ("kind = \"growth\"", "kind = \"time\""),
-        ("size = 1024", ""),
-        ("parse-time", "parse time"),
-    ];
-    assert_snapshot!(wrong(EXERCISE, &edits, read_exercise));
-    assert_snapshot!(wrong(
-        EXERCISE,
-        &[
-            ("sizes = [64, 256, 1024]", "size = 64"),
-            ("kind = \"time\"", "kind = \"memory\"")
-        ],
-        read_exercise
-    ));
-}
-
-#[test]
-fn points_must_sum_to_a_hundred() {
-    assert_snapshot!(wrong(RUBRIC, &[("60.5", "55.5")], read_rubric));
-    assert_snapshot!(wrong("exercise = \"ex07\"\n", &[], read_rubric));
-}
-
-#[test]
-fn numbers_of_a_rubric_that_are_none() {
-    let edits = [
-        ("60.5", "-60.5"),
-        ("2.0", "nan"),
-        ("points = 45", "points = inf"),
-        ("39.5", "1e300"),
-        ("points = 5", "points = 33.333"),
-        ("each = 0.5, cap = 3", "each = -0.5, cap = nan"),
-    ];
-    assert_snapshot!(wrong(RUBRIC, &edits, read_rubric));
-    assert_snapshot!(wrong(
+fn rubric_errors_name_their_line() {
+    assert_rejected(
         RUBRIC,
+        read_rubric,
         &[
-            ("2.0", "1e9"),
-            (
-                "[\"budget/parse-time\"]",
-                "[\"budget/parse-time\"]\nweights = { \"budget/parse-time\" = 0 }"
-            )
+            ("ex07", "ex08", "file name"),
+            ("60.5", "-1", "negative"),
+            ("60.5", "33.333", "two decimals"),
+            ("2.0", "nan", "finite"),
+            ("2.0", "0", "above 0"),
+            ("39.5", "46", "invalid cap"),
+            ("points = 5", "points = 0", "no points"),
+            ("cost", "ids", "duplicate criterion"),
+            ("extra", "Extra marks", "invalid criterion ID"),
+            ("test_ids", "test_id", "did you mean `spec/test_ids`"),
+            ("spec/test_ids", "R9", "matches no check"),
+            ("budget/parse-growth", "spec/test_ids", "already belongs"),
+            ("\"budget/parse-time\"", "", "no checks"),
+            ("{ \"hidden", "{ \"budget", "of this criterion"),
+            ("{ \"h", "{ \"s*\" = 2, \"sp*\" = 3, \"h", "conflicting"),
+            ("each = 5, ", "", "missing field `each`"),
+            ("each = 5", "eachh = 5", "did you mean `each`"),
         ],
-        read_rubric
-    ));
+    );
 }
 
 #[test]
-fn criteria_that_contradict_themselves_or_each_other() {
-    let edits = [
-        ("id = \"cost\"", "id = \"ids\""),
-        ("cap = 39.5", "cap = 46"),
-        ("[\"budget/parse-growth\"]", "[\"spec/test_ids\"]"),
-        ("[\"budget/parse-time\"]", "[]"),
-        ("points = 5", "points = 0"),
-    ];
-    assert_snapshot!(wrong(RUBRIC, &edits, read_rubric));
+fn course_errors_name_their_line() {
+    assert_rejected(
+        COURSE,
+        read_course,
+        &[
+            ("50", "101", "out of range"),
+            ("Paris", "Pariss", "did you mean `Europe/Paris`"),
+            ("\"F\"", "\"P\"", "twice"),
+            ("from = 0", "from = 70", "highest mark down"),
+            ("from = 0", "from = 10", "`from = 0`"),
+            ("ex07 =", "ex08 =", "no exercise"),
+            ("= 10", "= nan", "out of range"),
+            ("floor", "flor", "did you mean `floor`"),
+            ("\"ex07\"", "\"ex08\"", "no exercise"),
+            ("resit", "first", "duplicate"),
+            ("2027-01-31", "2027-01-01", "before its release"),
+            ("2027-01-31", "\"soon\"", "incomplete date"),
+        ],
+    );
 }
 
 #[test]
-fn each_check_is_known_and_has_one_owner() {
-    assert_snapshot!(wrong(RUBRIC, &[("[\"spec/test_ids\", ", "[")], read_rubric));
-    let edits = [
-        (
-            "[\"spec/test_ids\", ",
-            "[\"spec/test_id\", \"tests/x\", \"hidden/gone\", ",
-        ),
-        (
-            "{ \"hidden/ids_are_not_zero\"",
-            "{ \"budget/parse-growth\" = 1, \"hidden/ids_are_not_zero\"",
-        ),
-        ("exercise = \"ex07\"", "exercise = \"ex08\""),
-        ("id = \"extra\"", "id = \"Extra marks\""),
-        ("visibility = \"hidden\"", "visibility = \"secret\"\nweight = 3"),
-    ];
-    assert_snapshot!(wrong(RUBRIC, &edits, read_rubric));
+fn errors_across_tables_are_reported() {
+    let rubric = |from, to| read_rubric(&RUBRIC.replace(from, to)).unwrap_err().remove(0).message;
+    assert!(rubric("60.5", "55.5").contains("95 points"));
+    assert_eq!(
+        rubric("\"spec/test_ids\", ", ""),
+        "no criterion selects `spec/test_ids`"
+    );
+    let course = |from, to| read_course(&COURSE.replace(from, to)).unwrap_err().remove(0).message;
+    assert_eq!(course("late =", "#"), "a due date needs a late policy");
+    assert_eq!(course("time_zone", "#"), "invalid or incomplete date");
 }
 
 #[test]
-fn rules_of_a_course_that_decide_nothing() {
-    let edits = [
-        ("pass_mark = 50", "pass_mark = 101"),
-        ("percent_per_day = 10", "percent_per_day = nan"),
-        ("max_days = 7", "max_days = \"7\""),
-        ("# due = 2027-01-31T23:59:00+01:00", "due = 2027-01-31"),
-        (
-            "# [late.exercises]\n# ex00 = 2026-12-13T23:59:00+01:00",
-            "[late.exercises]\nex0 = 2026-12-13T23:59:00+01:00\nex01 = \"soon\"",
-        ),
-        ("# [weights]\n# ex02 = 2", "[weights]\nex02 = 0\nex03 = -1"),
-    ];
-    assert_snapshot!(wrong(COURSE, &edits, |text| course(
-        "rubrics/course.toml",
-        text,
-        &known()
-    )));
-    let edits = [
-        ("letter = \"B\"", "letter = \"A\""),
-        ("from = 70", "from = 85"),
-        ("from = 0", "from = 10"),
-    ];
-    assert_snapshot!(wrong(COURSE, &edits, |text| course(
-        "rubrics/course.toml",
-        text,
-        &known()
-    )));
-    assert_snapshot!(wrong("pass_mark = 50\n", &[], |text| course(
-        "rubrics/course.toml",
-        text,
-        &known()
-    )));
+fn the_most_specific_selector_wins() {
+    let text = RUBRIC
+        .replace(r#""spec/test_ids", "hidden/ids_are_not_zero""#, "'R1'")
+        .replace("hidden/ids_are_not_zero", "hidden/*");
+    for (cost, extra) in [("R2", "*-time"), ("budget/*", "budget/parse-time")] {
+        let text = text
+            .replace("budget/parse-growth", cost)
+            .replace("budget/parse-time", extra);
+        assert_eq!(read_rubric(&text).unwrap(), read_rubric(RUBRIC).unwrap());
+    }
+}
+
+#[test]
+fn dropping_checks_rescales_the_rest() {
+    let rubric = read_rubric(RUBRIC).unwrap();
+    let ids = ["hidden/ids_are_not_zero", "spec/test_ids", "budget/parse-growth"].map(|id| id.parse().unwrap());
+    let points = |count: usize| -> Option<Vec<f64>> {
+        Some(
+            rubric
+                .without(&ids[..count])?
+                .criteria()
+                .iter()
+                .map(|criterion| criterion.possible().number())
+                .collect(),
+        )
+    };
+    assert_eq!(rubric.without(&[]).as_ref(), Some(&rubric));
+    assert_eq!(points(1), Some(vec![33.8, 66.2, 5.0]));
+    assert_eq!(points(2), Some(vec![100.0, 5.0]));
+    assert_eq!(points(3), None);
+}
+
+#[test]
+fn assignment_dates_are_in_the_course_time_zone() {
+    let time = |text: &str| text.parse::<jiff::Timestamp>().unwrap();
+    let mut rules = read_course(COURSE).unwrap();
+    assert!(!rules.is_released(&id(), time("2027-01-17T22:59Z")));
+    assert!(rules.is_released(&id(), time("2027-01-17T23:00Z")));
+    assert_eq!(rules.due(&id()), Some(time("2027-06-30T10:00Z")));
+    rules.selected_assignment = Some("first".to_owned());
+    assert_eq!(rules.due(&id()), Some(time("2027-01-31T22:59:59Z")));
+    rules.late.exercises.insert(id(), time("2027-01-20T00:00Z"));
+    assert_eq!(rules.due(&id()), Some(time("2027-01-20T00:00Z")));
 }

@@ -372,6 +372,7 @@ fn rules() -> CourseRules {
         ]
         .map(concept)
         .into(),
+        ..CourseRules::default()
     }
 }
 

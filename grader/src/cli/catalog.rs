@@ -1,16 +1,19 @@
-//! `moulinette list` and `moulinette show`: what the course asks for.
+//! `moulinette list` and `moulinette show`: describe the exercises and assignments.
 
 use std::collections::BTreeSet;
 
-use super::{CliError, Common, Exit, output, session};
-use crate::course::statement;
+use super::{CliError, Common, Exit, output, selection, session};
+use crate::course::catalog::Package;
+use crate::course::{Course, statement};
+use crate::model::concepts::Concepts;
 use crate::model::exercise::{Exercise, Module};
 use crate::model::ids::{CheckKind, ExerciseId};
+use crate::model::rules::CourseRules;
 
 /// Lists the exercises: id, title, summary, concepts, checks.
 pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
-    let catalog = session::catalog(&course, &[])?;
+    let catalog = selection::catalog(&course, &[], common)?;
     let mut text = String::new();
     for (id, package) in &catalog.packages {
         let exercise = &package.exercise;
@@ -32,37 +35,75 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
             concepts.into_iter().collect::<Vec<_>>().join(" "),
         );
     }
-    output::print(&text)?;
+    output::print(&(text + &describe_assignments(&catalog.rules)))?;
     Ok(Exit::Done)
 }
 
-/// What a submission may use, in one line.
+/// Describes the selected assignment, or all of them, one per line.
+fn describe_assignments(rules: &CourseRules) -> String {
+    let mut text = String::new();
+    for assignment in &rules.assignments {
+        if rules
+            .selected_assignment
+            .as_ref()
+            .is_some_and(|name| *name != assignment.name)
+        {
+            continue;
+        }
+        let ids: Vec<&str> = assignment.exercises.iter().map(ExerciseId::as_str).collect();
+        text += &format!("\nassignment {}: {}", assignment.name, ids.join(" "));
+        for (label, date) in [("release", assignment.release), ("due", assignment.due)] {
+            if let Some(date) = date {
+                text += &format!(
+                    ", {label} {}",
+                    date.to_zoned(rules.time_zone.clone()).strftime("%F %R %Z")
+                );
+            }
+        }
+    }
+    text
+}
+
+/// Describes the allowed crates and modules in one line.
 fn permissions(exercise: &Exercise) -> String {
-    let listed = |names: Vec<&str>, none: &str| match names.as_slice() {
-        [] => none.to_owned(),
+    let listed = |names: Vec<&str>| match names.as_slice() {
+        [] => "none".to_owned(),
         names => names.join(", "),
     };
     let crates = exercise.crates.iter().map(String::as_str).collect();
     let modules = Module::NAMED.iter().filter(|(_, module)| exercise.may_use(*module));
     let modules = modules.map(|(name, _)| *name).collect();
     format!(
-        "May use: crates {}; of what `moulinette policy` refuses elsewhere {}",
-        listed(crates, "none"),
-        listed(modules, "nothing")
+        "Allowed crates: {}. Exemptions from `moulinette policy`: {}.",
+        listed(crates),
+        listed(modules)
     )
 }
 
-/// Shows one exercise: its statement, then its requirements with their checks.
-pub(super) fn show(id: &ExerciseId, common: &Common) -> Result<Exit, CliError> {
+/// Shows one exercise, or those of the selected assignment.
+pub(super) fn show(id: Option<ExerciseId>, common: &Common) -> Result<Exit, CliError> {
+    if id.is_none() && common.assignment.is_none() {
+        return Err(CliError::Usage(
+            "name an exercise, as in `show ex07`, or pass `--assignment`".to_owned(),
+        ));
+    }
     let course = session::course(common)?;
-    let catalog = session::catalog(&course, std::slice::from_ref(id))?;
-    let package = &catalog.packages[id];
-    let statement = statement::render(&course, package);
+    let catalog = selection::catalog(&course, &Vec::from_iter(id), common)?;
+    let texts = catalog
+        .packages
+        .values()
+        .map(|package| describe(&course, package, &catalog.rules.concepts));
+    output::print(&texts.collect::<Vec<_>>().join("\n"))?;
+    Ok(Exit::Done)
+}
+
+/// Returns the statement, followed by the checks of each requirement.
+fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
+    let statement = statement::render(course, package);
     let mut text = format!("{}\n\n", statement.trim_end());
     text += &format!("{}\n\n", permissions(&package.exercise));
     text += "Checks by requirement\n";
     for requirement in &package.exercise.requirements {
-        let known = &catalog.rules.concepts;
         let concepts = requirement.concepts.iter().map(|code| match known.get(code) {
             Some(concept) => format!("{} {code}", concept.title),
             None => code.clone(),
@@ -81,6 +122,5 @@ pub(super) fn show(id: &ExerciseId, common: &Common) -> Result<Exit, CliError> {
             text += &format!("  {}{summary}\n", check.id);
         }
     }
-    output::print(&text)?;
-    Ok(Exit::Done)
+    text
 }

@@ -1,0 +1,92 @@
+//! Decides which exercises a command works on: those named, an assignment, or all released ones.
+
+use jiff::Timestamp;
+
+use super::{CliError, Common, output};
+use crate::course::Course;
+use crate::course::catalog::{Catalog, Invalid, read_rules};
+use crate::model::ids::ExerciseId;
+
+impl From<Invalid> for CliError {
+    fn from(error: Invalid) -> Self {
+        Self::Invalid(error.to_string())
+    }
+}
+
+/// Combines the exercises named on the command line with `--assignment`. Empty means all.
+pub(super) fn exercises(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Vec<ExerciseId>, CliError> {
+    let known = course.entries("exercises");
+    let is_unknown = |id: &&ExerciseId| !known.iter().any(|name| name == id.as_str());
+    let unknown: Vec<&str> = named.iter().filter(is_unknown).map(ExerciseId::as_str).collect();
+    if !unknown.is_empty() {
+        return Err(CliError::Usage(format!(
+            "the course has no exercise {}; it has {}",
+            unknown.join(", "),
+            known.join(", ")
+        )));
+    }
+    let Some(name) = &common.assignment else {
+        return Ok(named.to_vec());
+    };
+    let rules = read_rules(course)?;
+    let file = course.label("rubrics/course.toml");
+    let Some(assignment) = rules.assignments.iter().find(|assignment| assignment.name == *name) else {
+        let names: Vec<&str> = rules
+            .assignments
+            .iter()
+            .map(|assignment| assignment.name.as_str())
+            .collect();
+        let names = if names.is_empty() {
+            "none".to_owned()
+        } else {
+            names.join(", ")
+        };
+        return Err(CliError::Usage(format!(
+            "unknown assignment `{name}`; `{file}` defines {names}"
+        )));
+    };
+    if let Some(id) = assignment.exercises.iter().find(is_unknown) {
+        return Err(CliError::Invalid(format!(
+            "assignment `{name}` lists the unknown exercise {id}; correct `{file}`"
+        )));
+    }
+    if let Some(id) = named.iter().find(|id| !assignment.exercises.contains(id)) {
+        return Err(CliError::Usage(format!(
+            "{id} is not part of assignment `{name}`; see `moulinette list`"
+        )));
+    }
+    Ok(if named.is_empty() {
+        assignment.exercises.clone()
+    } else {
+        named.to_vec()
+    })
+}
+
+/// Reads the selected exercises as they are graded.
+pub(super) fn catalog(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Catalog, CliError> {
+    let mut catalog = Catalog::read(course, &exercises(course, named, common)?)?;
+    catalog.rules.selected_assignment.clone_from(&common.assignment);
+    Ok(catalog)
+}
+
+/// Removes the exercises that are not released at `time`, unless an assignment was selected.
+pub(super) fn retain_released(catalog: &mut Catalog, time: Timestamp, common: &Common) -> Result<(), CliError> {
+    let unreleased = |id: &ExerciseId, _: &mut _| common.assignment.is_none() && !catalog.rules.is_released(id, time);
+    let skipped: Vec<String> = catalog
+        .packages
+        .extract_if(.., unreleased)
+        .map(|(id, _)| id.into())
+        .collect();
+    if !skipped.is_empty() {
+        if catalog.packages.is_empty() {
+            return Err(CliError::Usage(
+                "no exercise is released yet; select some with `--assignment`".to_owned(),
+            ));
+        }
+        output::warn(
+            &format!("not released yet, so left out: {}", skipped.join(", ")),
+            common,
+        );
+    }
+    Ok(())
+}

@@ -1,0 +1,180 @@
+//! Deserializes a TOML file and reports problems with their line and a remedy.
+//!
+//! Values are addressed by dotted paths with array indices, such as `criterion.2.points`.
+
+use std::collections::BTreeSet;
+use std::fmt::Display;
+use std::ops::{Range, RangeInclusive};
+
+use schemars::JsonSchema;
+use schemars::generate::SchemaSettings;
+use serde::de::DeserializeOwned;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue, Deserializer};
+
+use crate::course::diagnostic::{Diagnostic, Location};
+
+/// Finding the line of a problem scans the file, so the number of problems is bounded.
+const MAX_PROBLEMS: usize = 100;
+
+/// A parsed file and the problems found in it so far.
+pub struct Source<'a> {
+    file: &'a str,
+    text: &'a str,
+    root: Spanned<DeValue<'a>>,
+    problems: Vec<Diagnostic>,
+}
+
+/// Deserializes `text` and passes it to `validate`, which may return `None` after reporting why.
+///
+/// # Errors
+///
+/// Returns the problems in file order. Deserialization stops at the first value of a wrong type.
+pub fn parse<F: DeserializeOwned + JsonSchema, T>(
+    file: &str,
+    text: &str,
+    validate: impl FnOnce(F, &mut Source<'_>) -> Option<T>,
+) -> Result<T, Vec<Diagnostic>> {
+    let (table, errors) = DeTable::parse_recoverable(text);
+    let root = Spanned::new(table.span(), DeValue::Table(table.get_ref().clone()));
+    let mut source = Source {
+        file,
+        text,
+        root,
+        problems: Vec::new(),
+    };
+    for error in &errors {
+        source.push(
+            error.span(),
+            error.message(),
+            "correct the TOML; strings are quoted, and each key is given once",
+        );
+    }
+    if errors.is_empty() {
+        // serde_ignored writes `?` for each `Option` on the path.
+        let unknown = |path: serde_ignored::Path<'_>| source.unknown_key::<F>(&path.to_string().replace("?.", ""));
+        match serde_ignored::deserialize(Deserializer::from(table), unknown) {
+            Ok(parsed) => {
+                if let Some(value) = validate(parsed, &mut source)
+                    && source.is_valid()
+                {
+                    return Ok(value);
+                }
+            }
+            Err(error) => {
+                let action = if error.message().starts_with("missing field") {
+                    "add the key"
+                } else {
+                    "correct the value"
+                };
+                let message = [
+                    ("f64", "a number"),
+                    ("u64", "a whole number"),
+                    ("u32", "a whole number"),
+                ]
+                .iter()
+                .fold(error.message().to_owned(), |message, (rust, plain)| {
+                    message.replace(&format!("expected {rust}"), &format!("expected {plain}"))
+                });
+                source.push(
+                    error.span(),
+                    message,
+                    &format!("{action}; docs/rubrics.md describes every key"),
+                );
+            }
+        }
+    }
+    source
+        .problems
+        .sort_by_key(|problem| (problem.location.is_none(), problem.line()));
+    Err(source.problems)
+}
+
+impl Source<'_> {
+    /// Returns whether no problem was reported so far.
+    pub fn is_valid(&self) -> bool {
+        self.problems.is_empty()
+    }
+
+    /// Reports a problem at `path`, or at its closest ancestor that exists in the file.
+    pub fn report(&mut self, path: &str, message: impl Display, remedy: &str) {
+        let values = path.split('.').scan(&self.root, |value, key| {
+            *value = match (value.get_ref(), key.parse::<usize>()) {
+                (array @ DeValue::Array(_), Ok(index)) => array.get(index)?,
+                (table, _) => table.get(key)?,
+            };
+            Some(value.span())
+        });
+        self.push(values.last(), message, remedy);
+    }
+
+    /// Requires a single line that is not blank.
+    pub fn require_line(&mut self, path: &str, text: &str) {
+        if text.trim().is_empty() || text.contains(char::is_control) {
+            self.report(path, "expected one line of text", "write a text without line breaks");
+        }
+    }
+
+    /// Requires a number within `range`.
+    pub fn require_range<N: PartialOrd + Display + Copy>(&mut self, path: &str, number: N, range: RangeInclusive<N>) {
+        if !range.contains(&number) {
+            let remedy = format!("write a number from {} to {}", range.start(), range.end());
+            self.report(path, format!("`{number}` is out of range"), &remedy);
+        }
+    }
+
+    /// Requires distinct values in an array. `*` in `path` stands for the index.
+    pub fn require_unique<V: Ord>(&mut self, path: &str, values: impl IntoIterator<Item = V>) {
+        let mut seen = BTreeSet::new();
+        for (index, value) in values.into_iter().enumerate() {
+            if !seen.insert(value) {
+                self.report(
+                    &path.replace('*', &index.to_string()),
+                    "duplicate value",
+                    "remove or rename it",
+                );
+            }
+        }
+    }
+
+    /// Reports an unknown key, and suggests the keys that the schema of `F` allows in its table.
+    fn unknown_key<F: JsonSchema>(&mut self, path: &str) {
+        if self.problems.len() >= MAX_PROBLEMS {
+            return;
+        }
+        let settings = SchemaSettings::default().with(|settings| settings.inline_subschemas = true);
+        let schema = settings.into_generator().into_root_schema_for::<F>();
+        let mut parents = path.split('.');
+        let key = parents.next_back().unwrap_or_default();
+        let table = parents.fold(schema.as_value(), |schema, key| {
+            schema.get("items").unwrap_or(&schema["properties"][key])
+        });
+        let known: Vec<&str> = table["properties"]
+            .as_object()
+            .into_iter()
+            .flatten()
+            .map(|(key, _)| key.as_str())
+            .collect();
+        let fallback = format!("remove it; valid keys: `{}`", known.join("`, `"));
+        self.report(path, format!("unknown key `{key}`"), &suggest(key, &known, &fallback));
+    }
+
+    fn push(&mut self, span: Option<Range<usize>>, message: impl Display, remedy: &str) {
+        if self.problems.len() < MAX_PROBLEMS {
+            self.problems.push(Diagnostic {
+                location: span.map(|span| Location::of(self.text, span)),
+                ..Diagnostic::about(self.file, message.to_string(), remedy)
+            });
+        }
+    }
+}
+
+/// Returns a remedy that names the candidate closest to `word`, or `fallback` if none is close.
+pub fn suggest(word: &str, candidates: impl IntoIterator<Item = impl Display>, fallback: &str) -> String {
+    let names: Vec<String> = candidates.into_iter().map(|name| name.to_string()).collect();
+    let names: Vec<&str> = names.iter().map(String::as_str).collect();
+    match similar::get_close_matches(word, &names, 1, 0.7).first() {
+        Some(closest) => format!("did you mean `{closest}`?"),
+        None => fallback.to_owned(),
+    }
+}

@@ -1,0 +1,84 @@
+//! Assignments, gates, late days and extensions, through the command line.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::json;
+
+use super::{grade, small_course};
+use crate::support::{Sample, command, copy, finish, moulinette, repository, scratch};
+
+fn edit(path: &Path, from: &str, to: &str) {
+    let text = fs::read_to_string(path).expect("the file exists");
+    assert!(text.contains(from), "{from}");
+    fs::write(path, text.replacen(from, to, 1)).expect("the file is writable");
+}
+
+fn arg(path: &Path) -> &str {
+    path.to_str().expect("a UTF-8 path")
+}
+
+#[test]
+fn assignments_decide_which_exercises_count_and_when_they_are_due() {
+    let (work, rubrics) = (scratch(), scratch());
+    copy(&Sample::named("ex00", "perfect").directory(), &work.path().join("ex00"));
+    let course = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap()
+        + "[[assignment]]\nname = 'one'\nexercises = ['ex00', 'ex01']\ndue = 2026-10-24T23:59:00\n"
+        + "[[assignment]]\nname = 'two'\nexercises = ['ex02']\nrelease = 2026-11-01\n";
+    fs::write(rubrics.path().join("course.toml"), course).unwrap();
+    let run = |options: &str| {
+        let mut command = command();
+        command.args(["grade", arg(work.path()), "--rubrics", arg(rubrics.path())]);
+        command.args(["-f", "json", "--submitted-at", "2026-10-25T22:30:00Z"]);
+        command.env("TZ", "Asia/Tokyo").args(options.split_whitespace());
+        finish(command)
+    };
+    let card = run("--assignment one --fail-under 45").expect(0).json();
+    assert_eq!((&card["assignment"], &card["mark"]), (&json!("one"), &json!(45.0)));
+    let errors = run("--assignment one --fail-under-each 90").expect(1).stderr;
+    assert!(errors.contains("ex01 scored 0") && !errors.contains("ex00 scored"));
+    let released = run("").expect(0).stdout;
+    assert!(released.contains("\"ex03\"") && !released.contains("\"ex02\""));
+    assert!(released.len() < 100_000, "missing exercises take little space");
+    run("--assignment three").expect(2);
+    run("--assignment one -e ex02").expect(2);
+}
+
+#[test]
+fn a_regression_against_the_baseline_fails() {
+    let folder = scratch();
+    let card = folder.path().join("card.json");
+    let [good, bad] = ["perfect", "does-not-compile"].map(|name| Sample::named("ex00", name));
+    let options = ["--baseline", arg(&card), "--output", arg(&card)];
+    grade(&good, options).expect(2);
+    grade(&good, &options[2..]).expect(0);
+    assert!(grade(&bad, options).expect(1).stderr.contains("spec/test_merge passed"));
+    grade(&bad, options).expect(0);
+}
+
+#[test]
+fn switching_extensions_off_changes_marks_statements_and_public_tests() {
+    let (course, work) = (small_course("ex00"), scratch());
+    edit(
+        &course.path().join("exercises/ex00/exercise.toml"),
+        "id = \"R5\"",
+        "id = \"R5\"\nextension = true",
+    );
+    edit(
+        &course.path().join("rubrics/course.toml"),
+        "# extensions =",
+        "extensions =",
+    );
+    let graded = grade(
+        &Sample::named("ex00", "perfect"),
+        ["-f", "json", "--course", arg(course.path())],
+    )
+    .expect(0);
+    assert_eq!(graded.json()["mark"], 100.0);
+    assert!(!graded.stdout.contains("\"R5\""));
+    moulinette(["init", arg(work.path()), "--course", arg(course.path())]).expect(0);
+    let read = |name| fs::read_to_string(work.path().join(name)).unwrap();
+    let statement = read("ex00/STATEMENT.md");
+    assert!(statement.contains("Transport.** *(extension, 0 pt)*") && !statement.contains("| Transport"));
+    assert!(read("ex00/tests/spec.rs").contains("not graded\"]\nfn test_serialization_roundtrip"));
+}
