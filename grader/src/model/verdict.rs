@@ -74,7 +74,7 @@ pub enum FindingKind {
 pub struct Finding {
     /// The category.
     pub kind: FindingKind,
-    /// A short stable name, `dependency-not-allowed`.
+    /// A short stable name, `unsafe-code`.
     pub rule: String,
     /// The file, relative to the exercise's folder; empty if no single file is concerned.
     pub file: String,

@@ -119,7 +119,8 @@ impl Manifest {
     }
 
     fn library_path(&self) -> Option<String> {
-        normalize(self.library()?.path.as_ref()?).filter(|path| !path.contains(char::is_control))
+        normalize(self.library()?.path.as_ref()?)
+            .filter(|path| path.len() <= MAX_NAME && !path.contains(char::is_control))
     }
 
     /// Returns the possible crate roots in order of preference. `expected` is the exercise's entry file.

@@ -96,7 +96,8 @@ mod tests {
     fn other_versions_features_and_crates_are_reported() {
         let course = Course::embedded();
         let starter = course.text("templates/ex21/Cargo.toml").expect("starter manifest");
-        let problems = |text: &str| compare(&course, &["chrono".into(), "tokio".into()], text).expect("valid TOML");
+        let problems =
+            |text: &str| compare(&course, &["chrono", "tokio", "uuid"].map(String::from), text).expect("valid TOML");
         assert_eq!(problems(&starter), [""; 0]);
         for (from, to) in [
             ("default-features = false, ", ""),
