@@ -1,9 +1,11 @@
 //! Compiles submissions, and the prebuilt crates and programs that grading needs.
 
+pub mod context;
 pub mod diagnostics;
 pub mod kit;
 pub mod partial;
-pub(crate) mod reference;
+pub mod programs;
+pub mod reference;
 pub mod rustc;
 pub mod scaffold;
 pub mod shims;

@@ -4,12 +4,14 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::builder::{OsStringValueParser, TypedValueParser};
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Args, CommandFactory, Parser, Subcommand, ValueEnum};
 
 use crate::build::kit::KitError;
-use crate::examine::ExamineError;
+use crate::grade::GradeError;
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
+use crate::run::RunError;
+use crate::submission::load::LoadError;
 use sandbox::{LayerName, SandboxMode};
 
 mod catalog;
@@ -27,23 +29,23 @@ mod selection;
 mod session;
 mod verify;
 
-/// What a call of the program came to.
+/// The outcome of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Exit {
-    /// It did what it was asked; a graded submission is at or above `--fail-under`.
+    /// Success. A graded submission is at or above `--fail-under`.
     Done,
-    /// A submission was graded and is below `--fail-under`, or `verify` found the course wanting.
+    /// A submission was graded and is below `--fail-under`, or `verify` found problems.
     Below,
-    /// The call cannot be understood, or names what does not exist.
+    /// The arguments are invalid.
     Usage,
     /// The course or a rubric is invalid; nothing was graded.
     Invalid,
-    /// The harness failed and no mark was given.
+    /// Grading failed or was stopped, and no mark was given.
     Failed,
 }
 
 impl Exit {
-    /// The exit status.
+    /// Returns the exit status.
     pub fn code(self) -> u8 {
         match self {
             Self::Done => 0,
@@ -57,8 +59,8 @@ impl Exit {
 
 /// Grades Rust submissions of a course on distributed systems.
 ///
-/// Exit status: 0 graded (and at or above --fail-under), 1 graded but below, or the course is not sound (verify), 2 usage,
-/// 3 course or rubric invalid, 70 the harness failed and no mark was given.
+/// Exit status: 0 success, 1 the mark is below --fail-under or `verify` found problems, 2 invalid
+/// arguments, 3 invalid course or rubric, 70 grading failed or was stopped and no mark was given.
 #[derive(Debug, Parser)]
 #[command(name = "moulinette", version, max_term_width = 110)]
 pub struct Cli {
@@ -68,23 +70,23 @@ pub struct Cli {
     common: Common,
 }
 
-/// Options of every command.
+/// Global options.
 #[derive(Debug, Clone, Args)]
-#[command(next_help_heading = "Options of every command")]
+#[command(next_help_heading = "Global options")]
 pub struct Common {
-    /// Use an edited course: a directory laid out as the repository [default: the one in the program]
+    /// Read the course from a directory laid out like the repository [default: the built-in course]
     #[arg(long, global = true, value_name = "DIR")]
     course: Option<PathBuf>,
-    /// Take the rubrics from another directory
+    /// Read the rubrics from another directory
     #[arg(long, global = true, value_name = "DIR")]
     rubrics: Option<PathBuf>,
     /// Work on the exercises of one assignment (see `moulinette list`)
     #[arg(long, global = true, value_name = "NAME")]
     assignment: Option<String>,
-    /// Where the kit and earlier results are kept [default: the user's cache directory]
+    /// Directory for the kit and cached results [default: the user's cache directory]
     #[arg(long, global = true, value_name = "DIR", env = "MOULINETTE_CACHE", value_parser = OsStringValueParser::new().map(PathBuf::from))]
     cache_dir: Option<PathBuf>,
-    /// Leave out layers of the sandbox, to test what the others hold; reports and `doctor` show them as off
+    /// Disable sandbox layers, for testing; reports and `doctor` show them as off
     #[arg(
         long,
         global = true,
@@ -98,12 +100,15 @@ pub struct Common {
     /// Without namespaces, run network exercises on the host's network (disposable containers only)
     #[arg(long, global = true)]
     allow_host_loopback: bool,
-    /// Colours: `auto` uses them on a terminal unless NO_COLOR is set
+    /// When to use colours; `auto` uses them on a terminal unless NO_COLOR is set
     #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
     color: Color,
-    /// Say nothing on standard error but errors
+    /// Do not print progress or warnings
     #[arg(long, short, global = true)]
     quiet: bool,
+    /// Log each command that is run to standard error
+    #[arg(long, short, global = true)]
+    verbose: bool,
 }
 
 /// When to use colours.
@@ -125,25 +130,25 @@ enum Command {
     Explain(report::ExplainArgs),
     /// Render a stored scorecard in any format, without grading again
     Report(report::ReportArgs),
-    /// Prove the course sound: references, templates, mutants and samples get what they must
+    /// Check that references, templates, mutants and samples get their expected results
     Verify(verify::VerifyArgs),
     /// List the exercises and their concepts
     List,
     /// Show an exercise: statement, requirements, checks
     Show {
-        /// Which, as in ex07
+        /// The exercise ID, such as ex07
         exercise: Option<ExerciseId>,
     },
-    /// Print what submissions may not use, and why
+    /// Print the rules that submissions must follow
     Policy,
     /// Write starter crates into a directory
     Init {
-        /// Where
+        /// The destination directory
         dir: PathBuf,
-        /// Which exercises [default: all]
+        /// The exercises to write [default: all]
         exercises: Vec<ExerciseId>,
     },
-    /// The kit: crates, judges and reference twins compiled once
+    /// Manage the kit: prebuilt crates, judges and baselines
     Kit {
         #[command(subcommand)]
         action: kit::KitAction,
@@ -155,19 +160,24 @@ enum Command {
     },
     /// Print the JSON Schema of a file format
     Schema {
-        /// Of which
+        /// The file format
         kind: crate::schema::Kind,
     },
-    /// Say what this machine has: toolchain, sandbox layers, cache
+    /// Check the toolchain, the sandbox and the cache on this host
     Doctor,
+    /// Print a shell completion script
+    Completions {
+        /// The shell to generate it for
+        shell: clap_complete::Shell,
+    },
 }
 
-/// How much protection is asked for.
+/// The requested level of isolation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum SandboxArg {
-    /// Use every layer that the machine has.
+    /// Use every layer that the host supports.
     Auto,
-    /// Refuse to grade below memory, process, network and file isolation.
+    /// Refuse to grade without memory, process, network and file isolation.
     Strict,
     /// No isolation; every report says so.
     Off,
@@ -183,14 +193,14 @@ impl From<SandboxArg> for SandboxMode {
     }
 }
 
-/// Why a command ended without doing its work; each kind has its exit code.
+/// A failed command. Each variant has its own exit status.
 #[derive(Debug)]
 pub enum CliError {
-    /// The call names what does not exist or cannot be.
+    /// The arguments are invalid.
     Usage(String),
     /// The course or a rubric is invalid.
     Invalid(String),
-    /// The harness failed.
+    /// The host or the grader failed.
     Failed(String),
 }
 
@@ -203,10 +213,22 @@ impl From<KitError> for CliError {
     }
 }
 
-impl From<ExamineError> for CliError {
-    fn from(error: ExamineError) -> Self {
+impl From<GradeError> for CliError {
+    fn from(error: GradeError) -> Self {
         match error {
-            ExamineError::Kit(error) => error.into(),
+            GradeError::Load(LoadError::Extract(_)) => Self::Failed(error.to_string()),
+            GradeError::Load(LoadError::Unreadable { .. })
+            | GradeError::Empty { .. }
+            | GradeError::NothingReleased(_) => Self::Usage(error.to_string()),
+            GradeError::Run(error) => error.into(),
+        }
+    }
+}
+
+impl From<RunError> for CliError {
+    fn from(error: RunError) -> Self {
+        match error {
+            RunError::Kit(error) => error.into(),
             _ => Self::Failed(error.to_string()),
         }
     }
@@ -228,9 +250,24 @@ impl CliError {
     }
 }
 
-/// Parses the arguments, runs the command, gives the exit status.
+fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut Cli::command(), "moulinette", &mut script);
+    output::print(&String::from_utf8_lossy(&script)).map(|()| Exit::Done)
+}
+
+/// Parses the arguments, runs the command, and returns the exit status.
 pub fn main() -> ExitCode {
     let Cli { command, common } = Cli::parse();
+    if common.verbose {
+        tracing_subscriber::fmt()
+            .with_max_level(tracing::Level::DEBUG)
+            .with_timer(tracing_subscriber::fmt::time::uptime())
+            .with_target(false)
+            .with_level(false)
+            .with_writer(std::io::stderr)
+            .init();
+    }
     if let Err(error) = signals::listen() {
         output::complain(&format!("cannot listen for signals: {error}"));
         return ExitCode::from(Exit::Failed.code());
@@ -248,9 +285,10 @@ pub fn main() -> ExitCode {
         Command::Sample { action } => sample::run(&action, &common),
         Command::Schema { kind } => output::print(&crate::schema::schema(kind)).map(|()| Exit::Done),
         Command::Doctor => doctor::run(&common),
+        Command::Completions { shell } => print_completions(shell),
     };
     let exit = done.unwrap_or_else(|error| {
-        match signals::signal() {
+        match signals::received() {
             Some(signal) => output::complain(&format!("interrupted by {signal}; no mark is given")),
             None => output::complain(error.message()),
         }

@@ -1,222 +1,203 @@
-//! Composes the stages, in order: the only place that knows it.
+//! The grading pipeline. [`Grader::grade`] calls every stage in order.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::thread;
-use std::time::Instant;
+use std::sync::Arc;
 
-use jiff::Timestamp;
+use futures_util::future::try_join_all;
+use futures_util::{Stream, StreamExt, stream};
 
+use crate::build::context::{Context, Environment};
+use crate::build::programs::{self, Built};
 use crate::course::catalog::{Catalog, Package};
-use crate::examine::{ExamineError, Examiner, Scope};
 use crate::host::isolation;
-use crate::host::signals;
-use crate::model::ids::ExerciseId;
-use crate::model::result::{ExerciseResult, Session};
+use crate::host::scheduler::{Queue, Stage};
+use crate::model::exercise::Network;
 use crate::model::run_results::RunResults;
-use crate::model::scorecard::{Digests, ExerciseDigests, Scorecard};
+use crate::model::scope::Scope;
+use crate::model::scorecard::Scorecard;
 use crate::progress::Event;
-use crate::run::result_cache::ResultCache;
-use crate::score;
-use crate::submission::load::{Intake, Submission};
+use crate::run::control::Control;
+use crate::run::result_cache::{Key, ResultCache};
+use crate::run::{self, RunError, RunOptions};
+use crate::submission::load::{Intake, Sources};
+use crate::submission::policy::{self, Admission, Admitted};
 
-/// Grades submissions of a course.
-pub struct Grader<'a> {
-    /// Examines single exercises.
-    pub examiner: Examiner<'a>,
-    /// The exercises to grade.
-    pub catalog: &'a Catalog,
-    /// Earlier evidence, unless every exercise is to be examined anew.
-    pub memory: Option<ResultCache>,
-    /// How many exercises at once.
-    pub jobs: usize,
-    /// How the sandbox was asked for, `auto`.
-    pub sandbox_mode: &'a str,
-    /// When the submission was handed in, if that is known.
-    pub submitted_at: Option<Timestamp>,
+mod error;
+mod load;
+mod request;
+mod summary;
+
+pub use error::GradeError;
+pub use load::{Loaded, load};
+pub use request::Request;
+use summary::{Graded, Summary};
+
+/// Grades any number of submissions, concurrently, on one scheduler.
+pub struct Grader {
+    /// The course and the host.
+    pub env: Arc<Environment>,
+    /// The seed and other settings of checks.
+    pub options: RunOptions,
+    /// Stores results for reuse, if present.
+    pub cache: Option<ResultCache>,
+    /// Rules out faults of the host.
+    pub control: Control,
 }
 
-/// RunResults of one exercise and how it came about.
-struct Examined {
-    evidence: RunResults,
-    digest: String,
-    wall_ms: f64,
-    cached: bool,
-}
+impl Grader {
+    /// Grades one submission. The scorecard lists every exercise of `catalog`, submitted or not.
+    ///
+    /// If the request is cancelled or its deadline passes, the scorecard has the exercises finished
+    /// by then, lists the others as unfinished, and has no overall mark.
+    pub async fn grade(&self, catalog: &Arc<Catalog>, request: &Request) -> Result<Scorecard, GradeError> {
+        let summary = Summary::start(&self.env, self.options.seed, request);
 
-impl Examined {
-    /// Of an exercise that was not examined before the signal came.
-    fn unfinished() -> Self {
-        Self {
-            evidence: RunResults::Unfinished {
-                reason: "grading was interrupted before this exercise".to_owned(),
-            },
-            digest: String::new(),
-            wall_ms: 0.0,
-            cached: false,
-        }
-    }
-}
+        // 1. Load: find the exercises and read their sources.
+        let Loaded { catalog, submission } = load::in_job(catalog, request, &summary.queue).await?;
 
-impl Grader<'_> {
-    /// Grades a submission: every exercise of the catalogue has its place on the card, handed in or not. A signal ends it early, and the
-    /// card then says which exercises were not examined.
-    pub fn grade(&self, submission: &Submission) -> Result<Scorecard, ExamineError> {
-        let (started_at, started) = (Timestamp::now(), Instant::now());
-        let examined = self.examine_all(submission)?;
-        let mut results = Vec::new();
-        let mut digest = blake3::Hasher::new();
-        for (package, examined) in self.catalog.packages.values().zip(examined) {
-            digest.update(examined.digest.as_bytes());
-            results.push(ExerciseResult {
-                exercise: &package.exercise,
-                rubric: &package.rubric,
-                checks: &package.checks,
-                folder: submission
-                    .folders
-                    .get(&package.exercise.id)
-                    .cloned()
-                    .unwrap_or_default(),
-                evidence: examined.evidence,
-                digests: ExerciseDigests {
-                    submission: examined.digest,
-                    checks: package.key.clone(),
-                    rubric: package.rubric_digest.clone(),
-                },
-                wall_ms: examined.wall_ms,
-                cached: examined.cached,
-            });
-        }
-        let session = Session {
-            digests: Digests {
-                submission: short(&digest.finalize()),
-                course: short(&self.examiner.course.digest(&[
-                    "exercises",
-                    "reference",
-                    "rubrics",
-                    "grader",
-                    "Cargo.lock",
-                    "Cargo.toml",
-                ])),
-            },
-            toolchain: self
-                .examiner
-                .toolchain
-                .version()
-                .lines()
-                .next()
-                .unwrap_or_default()
-                .to_owned(),
-            seed: self.examiner.seed,
-            sandbox: isolation::report(self.examiner.sandbox, self.sandbox_mode),
-            submitted_at: self.submitted_at,
-            notes: submission.notes.clone(),
-            ignored: submission.ignored.clone(),
-            started_at,
-            wall_ms: started.elapsed().as_secs_f64() * 1e3,
-            jobs: u32::try_from(self.jobs).unwrap_or(u32::MAX),
-            stages_ms: BTreeMap::new(),
-        };
-        Ok(score::score(&results, &self.catalog.rules, &session))
-    }
-
-    /// Examines the exercises, some at once, and gives them in the catalogue's order.
-    fn examine_all(&self, submission: &Submission) -> Result<Vec<Examined>, ExamineError> {
-        let packages: Vec<(&ExerciseId, &Package)> = self.catalog.packages.iter().collect();
-        let order = longest_first(&packages);
-        let next = AtomicUsize::new(0);
-        let done = Mutex::new(BTreeMap::new());
-        let work = || {
-            loop {
-                if signals::signal().is_some() {
-                    return;
-                }
-                let Some(&at) = order.get(next.fetch_add(1, Ordering::Relaxed)) else {
-                    return;
+        let exercises = slowest_first(&catalog).into_iter().map(|package| {
+            let intake = submission.exercises.get(&package.exercise.id);
+            self.cached_or(package, intake, request, move |sources, queue| async move {
+                // 2. Policy: refuse sources that must not be built.
+                let admitted = match self.admit(package, sources, &queue).await {
+                    Ok(admitted) => admitted,
+                    Err(refused) => return Ok(refused),
                 };
-                let (id, package) = packages[at];
-                let examined = self.examine(package, submission.exercises.get(id));
-                let failed = examined.is_err();
-                if signals::signal().is_some() && failed {
-                    // Whatever went wrong, it was ended by the signal. What was examined before that counts.
-                    return;
-                }
-                done.lock().unwrap_or_else(PoisonError::into_inner).insert(at, examined);
-                if failed {
-                    // No mark can be given any more: the others need not begin.
-                    next.store(packages.len(), Ordering::Relaxed);
-                    return;
-                }
-            }
-        };
-        thread::scope(|scope| {
-            // The kit's locks and the jail want long-lived threads; with one job this is still one.
-            for _ in 0..self.jobs.clamp(1, packages.len().max(1)) {
-                scope.spawn(work);
-            }
+
+                // 3. Build: compile the sources and link them with the exercise's driver.
+                let context = Context::prepare(&self.env, package, &queue).await?;
+                let built = programs::compile(&context, admitted, &Scope::All).await?;
+
+                // 4. Run: public checks, hidden checks and budgets. Then rule out host faults.
+                let results = match built {
+                    Ok(programs) => run::run_checks(&context, &programs, &Scope::All, &self.options).await?,
+                    Err(rejected) => rejected,
+                };
+                self.control.confirm(&context, &results).await?;
+                Ok(results)
+            })
         });
-        let mut done = done.into_inner().unwrap_or_else(PoisonError::into_inner);
-        if signals::signal().is_some() {
-            for at in 0..packages.len() {
-                done.entry(at).or_insert_with(|| Ok(Examined::unfinished()));
-            }
-        }
-        done.into_values().collect()
+        let graded = try_join_all(exercises).await?;
+
+        // 5. Score: apply the rubrics.
+        Ok(summary.score(graded, &catalog.rules, &submission))
     }
 
-    fn examine(&self, package: &Package, intake: Option<&Intake>) -> Result<Examined, ExamineError> {
-        let started = Instant::now();
-        let known = |evidence, digest| Examined {
-            evidence,
+    /// Grades many submissions and yields each as it finishes. An error affects only its own
+    /// submission. Only a few submissions are in memory at a time.
+    pub fn grade_all(
+        &self,
+        catalog: &Arc<Catalog>,
+        requests: impl IntoIterator<Item = Request>,
+    ) -> impl Stream<Item = (Request, Result<Scorecard, GradeError>)> {
+        let grade = move |request| async move {
+            let scorecard = self.grade(catalog, &request).await;
+            (request, scorecard)
+        };
+        // More than there are slots, since some submissions only sleep.
+        stream::iter(requests)
+            .map(grade)
+            .buffer_unordered(4 * self.env.scheduler.jobs())
+    }
+
+    /// Builds `sources` and runs the checks in `scope`, without caching or scoring.
+    pub async fn check(&self, package: &Package, sources: Sources, scope: &Scope) -> Result<RunResults, RunError> {
+        let queue = self.env.scheduler.queue();
+        let admitted = match self.admit(package, sources, &queue).await {
+            Ok(admitted) => admitted,
+            Err(refused) => return Ok(refused),
+        };
+        let context = Context::prepare(&self.env, package, &queue).await?;
+        let results = match programs::compile(&context, admitted, scope).await? {
+            Ok(programs) => run::run_checks(&context, &programs, scope, &self.options).await?,
+            Err(rejected) => rejected,
+        };
+        self.control.confirm(&context, &results).await?;
+        Ok(results)
+    }
+
+    /// Applies the policy, and checks that this host can run the exercise.
+    pub async fn admit(&self, package: &Package, sources: Sources, queue: &Queue) -> Built<Admitted> {
+        let exercise = package.exercise.clone();
+        let admission = queue.run(Stage::Policy, move || policy::scan(sources, &exercise)).await;
+        match (admission, self.unsupported(package)) {
+            (Admission::Refused(findings), _) => Err(RunResults::Refused { findings }),
+            (_, Some(reason)) => Err(RunResults::Unfinished {
+                reason: reason.to_owned(),
+            }),
+            (Admission::Admitted(admitted), None) => Ok(admitted),
+        }
+    }
+
+    /// Returns the reason why this host cannot run the exercise, if there is one.
+    pub fn unsupported(&self, package: &Package) -> Option<&'static str> {
+        isolation::unsupported(&self.env.sandbox, package.exercise.network)
+    }
+
+    /// Returns the key under which the results for `sources` are cached.
+    pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
+        let settings = format!(
+            "{scope:?} {:?} {:?}",
+            self.options,
+            isolation::active_layers(&self.env.sandbox)
+        );
+        Key::new(sources.digest(), &[&package.key, self.env.kit.key(), &settings])
+    }
+
+    /// Returns the cached results of an exercise, or runs `stages` until the request is stopped.
+    async fn cached_or<'a, F: Future<Output = Result<RunResults, RunError>>>(
+        &self,
+        package: &'a Package,
+        intake: Option<&Intake>,
+        request: &Request,
+        stages: impl FnOnce(Sources, Queue) -> F,
+    ) -> Result<Graded<'a>, RunError> {
+        let queue = self.env.scheduler.queue();
+        let graded = |results, digest, cached| Graded {
+            package,
+            results,
             digest,
-            wall_ms: 0.0,
-            cached: false,
+            cached,
+            wall_ms: queue.elapsed_ms(),
+            stages_ms: queue.stages_ms(),
         };
         let sources = match intake {
-            None => return Ok(known(RunResults::Missing, String::new())),
+            Some(Intake::Received(sources)) => sources,
             Some(Intake::Malformed(findings)) => {
-                return Ok(known(
+                return Ok(graded(
                     RunResults::Refused {
                         findings: findings.clone(),
                     },
-                    String::new(),
+                    None,
+                    false,
                 ));
             }
-            Some(Intake::Received(sources)) => sources,
+            None => return Ok(graded(RunResults::Missing, None, false)),
         };
-        let digest = sources.digest();
-        let examiner = Examiner {
-            parallel: self.jobs > 1 && self.catalog.packages.len() == 1,
-            ..self.examiner
+        let key = self.cache_key(package, sources, &Scope::All);
+        let (results, cached) = match self.cache.as_ref().and_then(|cache| cache.get(key)) {
+            Some(results) => (results, true),
+            None => (
+                request.until_stopped(stages(sources.clone(), queue.clone())).await?,
+                false,
+            ),
         };
-        let (evidence, cached) =
-            examiner.examine_or_recall(self.memory.as_ref(), package, sources.clone(), &Scope::All)?;
-        if !matches!(evidence, RunResults::Unfinished { .. }) {
-            self.examiner.observer.on(Event::Graded {
+        if !matches!(results, RunResults::Unfinished { .. }) {
+            if !cached && let Some(cache) = &self.cache {
+                cache.insert(key, &results);
+            }
+            self.env.observer.on(Event::Graded {
                 exercise: package.exercise.id.clone(),
                 cached,
             });
         }
-        Ok(Examined {
-            evidence,
-            digest: short(&digest),
-            wall_ms: started.elapsed().as_secs_f64() * 1e3,
-            cached,
-        })
+        Ok(graded(results, Some(sources.digest()), cached))
     }
 }
 
-/// The places of exercises in the order in which to begin them: those with most checks first, which take longest. What begins
-/// last should be short, since nothing runs beside it when it is all that is left.
-fn longest_first(packages: &[(&ExerciseId, &Package)]) -> Vec<usize> {
-    let mut order: Vec<usize> = (0..packages.len()).collect();
-    order.sort_by_key(|at| Reverse(packages[*at].1.checks.len()));
-    order
-}
-
-/// A digest as cards show it.
-fn short(digest: &blake3::Hash) -> String {
-    digest.to_hex()[..32].to_owned()
+/// Orders exercises so that the short ones come last, when there is little left to overlap with.
+fn slowest_first(catalog: &Catalog) -> Vec<&Package> {
+    let mut packages: Vec<_> = catalog.packages.values().collect();
+    packages.sort_by_key(|package| Reverse((package.exercise.network != Network::None, package.checks.len())));
+    packages
 }

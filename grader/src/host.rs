@@ -1,8 +1,9 @@
-//! What touches the outside: directories, processes, the toolchain, the cache.
+//! Access to the host: the scheduler, signals, the toolchain, the cache and working directories.
 
 pub mod cache;
 pub mod isolation;
-pub mod job_slots;
+pub mod permissions;
+pub mod scheduler;
 pub mod signals;
 pub mod toolchain;
 pub mod workdir;

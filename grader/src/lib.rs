@@ -1,13 +1,12 @@
 //! moulinette grades Rust submissions.
 //!
-//! One submission goes one way through the stages: intake reads it, the policy admits it, the scaffold plans what is built beside it,
-//! the build compiles it, checks and budgets observe it, scoring turns the evidence into a scorecard and a report shows that.
+//! A submission passes through five stages: load and policy ([`submission`]), [`build`], [`run`]
+//! and [`score`]. [`grade::Grader::grade`] calls them in order, and [`report`] renders the result.
 //! See `ARCHITECTURE.md` for the map.
 
 pub mod build;
 pub mod cli;
 pub mod course;
-pub mod examine;
 pub mod grade;
 pub mod host;
 pub mod model;

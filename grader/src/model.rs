@@ -10,6 +10,7 @@ pub mod result;
 pub mod rubric;
 pub mod rules;
 pub mod run_results;
+pub mod scope;
 pub mod scorecard;
 pub mod shim;
 pub(crate) mod text;

@@ -1,70 +1,70 @@
-//! What happens while grading, as one event type: stages tell it, the command line shows it. No stage prints.
+//! Progress events. The stages emit them and the command line displays them; no stage prints.
 
 use std::path::PathBuf;
 
 use crate::model::ids::ExerciseId;
 
-/// Something worth showing to a person who waits.
+/// A step of grading or verification.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Event {
-    /// The kit of an exercise is not built yet; this many packages are.
+    /// Building an exercise's kit has started.
     KitStarted {
-        /// Which exercise.
+        /// The exercise.
         exercise: ExerciseId,
-        /// How many packages it needs, dependencies included.
+        /// The number of packages to build, dependencies included.
         packages: usize,
     },
     /// One package of the kit is compiled (or was already).
     KitCompiled {
-        /// Which exercise asked for it.
+        /// The exercise.
         exercise: ExerciseId,
         /// The package's name.
         package: String,
     },
-    /// A file of the kit is not what was built; it is built again.
+    /// A file of the kit is damaged and will be rebuilt.
     KitDamaged {
-        /// Which exercise found it.
+        /// The exercise.
         exercise: ExerciseId,
-        /// Which file.
+        /// The damaged file.
         file: PathBuf,
     },
     /// The kit of an exercise is complete.
     KitFinished {
-        /// Which exercise.
+        /// The exercise.
         exercise: ExerciseId,
     },
     /// Grading of an exercise entered a stage.
     Entered {
-        /// Which exercise.
+        /// The exercise.
         exercise: ExerciseId,
         /// The stage's name: `build`, `checks`, `budgets`.
         stage: &'static str,
     },
-    /// Verifying an exercise examined one more of its mutants and samples.
-    Examined {
-        /// Which exercise.
+    /// One more case of `verify` has finished.
+    Verified {
+        /// The exercise.
         exercise: ExerciseId,
-        /// How many so far.
+        /// The number of finished cases.
         done: usize,
-        /// How many there are.
+        /// The number of cases.
         total: usize,
     },
     /// An exercise is graded.
     Graded {
-        /// Which exercise.
+        /// The exercise.
         exercise: ExerciseId,
-        /// Whether its evidence came from the cache.
+        /// Whether its results came from the cache.
         cached: bool,
     },
 }
 
-/// Somebody who watches; called from several threads.
-pub trait Observer: Sync {
-    /// Takes one event.
+/// Receives progress events, possibly from several threads.
+pub trait Observer: Send + Sync {
+    /// Handles one event.
     fn on(&self, event: Event);
 }
 
-/// Nobody watches.
+/// Ignores all events.
 pub struct Silent;
 
 impl Observer for Silent {

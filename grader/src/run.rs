@@ -1,8 +1,167 @@
-//! Runs public checks, hidden checks and performance budgets on a compiled submission.
+//! The run stage: public checks, hidden checks and performance budgets of a compiled submission.
+
+use std::ffi::OsString;
+use std::sync::Arc;
+
+use futures_util::future::try_join_all;
+
+use crate::build::context::Context;
+use crate::build::programs::{Executable, Programs};
+use crate::build::reference;
+use crate::host::scheduler::Stage;
+use crate::model::exercise::{Budget, Network};
+use crate::model::ids::{CheckId, CheckKind};
+use crate::model::run_results::{CheckRecord, RunResults};
+use crate::model::scope::Scope;
+use crate::model::verdict::Verdict;
 
 pub mod budgets;
 pub mod checks;
+pub mod control;
+mod error;
 mod judging;
 pub mod result_cache;
 
+use budgets::Measuring;
+use checks::{Checking, record};
+pub use error::RunError;
 pub use judging::JudgeError;
+
+/// With [`Scope::FailFast`], the number of checks to run before looking for a failure.
+const FAIL_FAST_BATCH: usize = 6;
+
+/// Settings that affect the results of checks.
+#[derive(Debug, Clone, Default)]
+pub struct RunOptions {
+    /// The seed for generated test cases.
+    pub seed: u64,
+    /// Whether to shrink counterexamples. This is slow and changes no verdict.
+    pub shrink: bool,
+    /// Environment variables for the runner.
+    pub env: Vec<(OsString, OsString)>,
+}
+
+/// Runs the checks in `scope`: public ones, then hidden ones, then budgets.
+pub async fn run_checks(
+    context: &Context,
+    programs: &Programs,
+    scope: &Scope,
+    options: &RunOptions,
+) -> Result<RunResults, RunError> {
+    let all = context.package.checks.iter().map(|check| check.id.clone());
+    let (budgets, functional): (Vec<_>, Vec<_>) = all
+        .filter(|id| scope.contains(id))
+        .partition(|id| id.kind() == CheckKind::Budget);
+    let mut checks = Vec::new();
+    if let Some(runner) = &programs.runner {
+        let size = if matches!(scope, Scope::FailFast(_)) {
+            FAIL_FAST_BATCH
+        } else {
+            usize::MAX
+        };
+        for ids in functional.chunks(size) {
+            checks.extend(run_functional(context, runner, ids, options).await?);
+            if checks.iter().any(|check| !check.verdict.earns()) {
+                break;
+            }
+        }
+    }
+    match programs.bench.clone() {
+        None => {}
+        Some(Err(message)) => checks.extend(budgets.into_iter().map(|id| record(id, Verdict::NotCompiled, &message))),
+        Some(Ok(bench)) => checks.extend(
+            context
+                .job(Stage::Budgets, move |context| measure(context, &bench, &budgets))
+                .await?,
+        ),
+    }
+    Ok(RunResults::Examined {
+        checks,
+        findings: programs.findings.clone(),
+    })
+}
+
+/// Runs public and hidden checks, and returns their records in the order of `ids`.
+async fn run_functional(
+    context: &Context,
+    runner: &Arc<Executable>,
+    ids: &[CheckId],
+    options: &RunOptions,
+) -> Result<Vec<CheckRecord>, RunError> {
+    let (public, hidden): (Vec<_>, Vec<_>) = ids.iter().cloned().partition(|id| id.kind() == CheckKind::Spec);
+    let mut records = Vec::new();
+    if !public.is_empty() {
+        let run = move |checking: &Checking<'_>| public.iter().map(|id| Ok(checking.spec(id.name())?)).collect();
+        records = check_job(context, runner, options, run).await?;
+    }
+    let batches = split(&hidden, context.package.exercise.network)
+        .into_iter()
+        .map(|batch| {
+            check_job(context, runner, options, move |checking| {
+                Ok(checking.hidden(&batch.iter().map(CheckId::name).collect::<Vec<_>>())?)
+            })
+        });
+    records.extend(try_join_all(batches).await?.into_iter().flatten());
+    records.sort_by_cached_key(|record| ids.iter().position(|id| *id == record.id));
+    Ok(records)
+}
+
+/// Splits hidden checks into batches, each for one judge process.
+///
+/// The batches do not depend on the number of slots, so neither do the results. Slow checks tend to
+/// be adjacent, hence round robin. Network checks mostly sleep, so more of them can overlap.
+fn split(ids: &[CheckId], network: Network) -> Vec<Vec<CheckId>> {
+    let count = match network {
+        Network::None => ids.len().div_ceil(FAIL_FAST_BATCH).min(3),
+        Network::Loopback => ids.len().min(5),
+    };
+    (0..count)
+        .map(|first| ids[first..].iter().step_by(count).cloned().collect())
+        .collect()
+}
+
+/// Runs `work` as one job with its own scratch directories.
+async fn check_job(
+    context: &Context,
+    runner: &Arc<Executable>,
+    options: &RunOptions,
+    work: impl FnOnce(&Checking<'_>) -> Result<Vec<CheckRecord>, RunError> + Send + 'static,
+) -> Result<Vec<CheckRecord>, RunError> {
+    let (runner, options) = (Arc::clone(runner), options.clone());
+    let job = move |context: &Context| {
+        let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
+        work(&Checking {
+            program: &runner.program,
+            kit: &context.kit,
+            sandbox: context.sandbox(),
+            scratch: &workdir.scratch("run")?,
+            judge_scratch: &workdir.scratch("judge")?,
+            limits: exercise.limits.limits(),
+            network: exercise.network,
+            env: &options.env,
+            seed: options.seed,
+            shrinks: options.shrink,
+        })
+    };
+    context.job(Stage::Checks, job).await
+}
+
+fn measure(context: &Context, bench: &Executable, ids: &[CheckId]) -> Result<Vec<CheckRecord>, RunError> {
+    let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
+    let selected = |budget: &&Budget| ids.iter().any(|id| id.name() == budget.id);
+    let budgets: Vec<_> = exercise.budgets.iter().filter(selected).cloned().collect();
+    let measuring = Measuring {
+        candidate: &bench.program,
+        twin: &reference::baseline(context)?,
+        judge: &context.kit.judge,
+        sandbox: context.sandbox(),
+        scratch: [
+            &workdir.scratch("measure")?,
+            &workdir.scratch("measure-baseline")?,
+            &workdir.scratch("measure-judge")?,
+        ],
+        limits: exercise.limits.limits(),
+        network: exercise.network,
+    };
+    Ok(measuring.measure(&budgets)?)
+}

@@ -9,19 +9,21 @@ use std::fmt;
 use jiff::Timestamp;
 
 use crate::course::catalog::Package;
-use crate::examine::{ExamineError, Examiner, Scope};
+use crate::grade::Grader;
 use crate::model::ids::{CheckId, ExerciseId};
 use crate::model::result::{ExerciseResult, Session};
 use crate::model::rules::CourseRules;
 use crate::model::run_results::RunResults;
+use crate::model::scope::Scope;
 use crate::model::scorecard::{Digests, ExerciseDigests, SandboxReport};
 use crate::model::verdict::Verdict;
-use crate::run::result_cache::ResultCache;
+use crate::run::RunError;
 use crate::score;
 
 mod api;
+mod batch;
+mod case;
 pub mod concepts;
-mod family;
 pub mod files;
 pub mod generated;
 mod metamutant;
@@ -29,9 +31,8 @@ pub mod mutants;
 mod outline;
 pub mod samples;
 mod starter;
-mod trial;
 
-use trial::{Outcome, VerifyCase};
+use case::{Outcome, VerifyCase};
 
 /// Something that must change before a course is sound.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,17 +64,15 @@ pub struct Proof {
     pub known: usize,
 }
 
-/// Verifies one exercise, `jobs` trials at a time, with one in `share` of its curated mutants and samples.
-pub fn exercise(
-    examiner: &Examiner<'_>,
+/// Verifies one exercise, with one in `share` of its curated mutants and samples.
+pub async fn exercise(
+    grader: &Grader,
     package: &Package,
     rules: &CourseRules,
     share: usize,
-    memory: Option<&ResultCache>,
-    jobs: usize,
-) -> Result<Proof, ExamineError> {
+) -> Result<Proof, RunError> {
     let mut proof = Proof {
-        complaints: files::complaints(examiner.course, package),
+        complaints: files::complaints(&grader.env.course, package),
         ..Proof::default()
     };
     let complain = |place: &str, message: String| Complaint {
@@ -81,20 +80,20 @@ pub fn exercise(
         place: place.to_owned(),
         message,
     };
-    if let Some(reason) = examiner.obstacle(package) {
+    if let Some(reason) = grader.unsupported(package) {
         let place = format!("exercises/{}", package.exercise.id);
         proof
             .complaints
             .push(complain(&place, format!("nothing was proved: {reason}")));
         return Ok(proof);
     }
-    let mut trials = vec![reference(examiner, package, rules)];
-    trials.extend(template(examiner, package));
+    let mut trials = vec![reference(grader, package, rules)];
+    trials.extend(template(grader, package));
     let fixed = trials.len();
     match mutants::trials(
-        examiner.course,
+        &grader.env.course,
         package,
-        &crate::build::reference::sources(examiner, package),
+        &crate::build::reference::sources(&grader.env.course, package),
     ) {
         Ok(more) => trials.extend(one_in(share, more, &package.key)),
         Err(problems) => proof
@@ -102,17 +101,17 @@ pub fn exercise(
             .extend(problems.into_iter().map(|(place, message)| complain(&place, message))),
     }
     let curated = trials.len() - fixed;
-    match samples::trials(examiner.course, package, rules) {
+    match samples::trials(&grader.env.course, package, rules) {
         Ok(more) => trials.extend(one_in(share, more, &package.key)),
         Err(problems) => proof
             .complaints
             .extend(problems.into_iter().map(|(place, message)| complain(&place, message))),
     }
-    let outcomes = trial::run(examiner, package, &trials, memory, jobs)?;
+    let outcomes = case::run(grader, package, &trials).await?;
     let seen = |range: &[Outcome]| range.iter().filter(|outcome| outcome.found.is_empty()).count();
     proof.mutants = (curated, seen(&outcomes[fixed..fixed + curated]));
     proof.samples = (trials.len() - fixed - curated, seen(&outcomes[fixed + curated..]));
-    proof.known = outcomes.iter().filter(|outcome| outcome.is_known).count();
+    proof.known = outcomes.iter().filter(|outcome| outcome.cached).count();
     for (trial, Outcome { found, .. }) in trials.iter().zip(outcomes) {
         proof
             .complaints
@@ -129,7 +128,7 @@ fn one_in<T>(share: usize, all: Vec<T>, key: &str) -> impl Iterator<Item = T> {
 }
 
 /// The reference earns everything.
-fn reference<'p>(examiner: &Examiner<'_>, package: &'p Package, rules: &'p CourseRules) -> VerifyCase<'p> {
+fn reference<'p>(grader: &Grader, package: &'p Package, rules: &'p CourseRules) -> VerifyCase<'p> {
     let judge = |evidence: &RunResults| {
         let wanted = package
             .checks
@@ -147,7 +146,7 @@ fn reference<'p>(examiner: &Examiner<'_>, package: &'p Package, rules: &'p Cours
     };
     VerifyCase {
         place: format!("reference/{}", package.exercise.id),
-        sources: crate::build::reference::sources(examiner, package),
+        sources: crate::build::reference::sources(&grader.env.course, package),
         scope: Scope::All,
         compiles: true,
         judge: Box::new(judge),
@@ -155,9 +154,9 @@ fn reference<'p>(examiner: &Examiner<'_>, package: &'p Package, rules: &'p Cours
 }
 
 /// The template compiles and earns next to nothing.
-fn template<'p>(examiner: &Examiner<'_>, package: &'p Package) -> Option<VerifyCase<'p>> {
+fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>> {
     let root = format!("templates/{}/", package.exercise.id);
-    let sources = samples::sources(examiner.course, &root);
+    let sources = samples::sources(&grader.env.course, &root);
     if sources.files.is_empty() {
         return None;
     }

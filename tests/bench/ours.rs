@@ -4,21 +4,25 @@ use std::env;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::Mutex;
-use std::thread;
+use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
+use futures_util::future::try_join_all;
+use moulinette::build::context::Environment;
 use moulinette::build::kit::Kit;
 use moulinette::course::Course;
 use moulinette::course::catalog::{Catalog, Package};
-use moulinette::examine::{Examiner, Scope};
-use moulinette::host::job_slots::JobSlots;
+use moulinette::grade::Grader;
+use moulinette::host::scheduler::{HostSlots, ScheduledSandbox, Scheduler, block_on};
 use moulinette::host::toolchain::Toolchain;
 use moulinette::model::ids::{CheckKind, ExerciseId};
 use moulinette::model::run_results::RunResults;
+use moulinette::model::scope::Scope;
 use moulinette::model::verdict::Verdict;
 use moulinette::progress::Silent;
+use moulinette::run::RunOptions;
+use moulinette::run::control::Control;
 use moulinette::submission::load::{self, Intake, IntakeLimits, Submission};
 use sandbox::{ProcessSandbox, SandboxMode};
 
@@ -170,36 +174,36 @@ impl Examine {
         )?;
         let toolchain = Toolchain::locate(OsStr::new("rustc"), &self.cache)?;
         let kit = Kit::locate(&self.cache, &course, &toolchain);
-        let sandbox = Traced::new(ProcessSandbox::new(self.program.clone(), SandboxMode::Auto)?);
-        let examiner = Examiner {
-            course: &course,
-            kit: &kit,
-            toolchain: &toolchain,
-            sandbox: &sandbox,
-            scratch: &env::temp_dir(),
-            seed: 0,
-            shrinks: true,
-            parallel: self.jobs > 1 && catalog.packages.len() == 1,
-            cores: &JobSlots::of(&self.cache),
-            observer: &Silent,
+        let sandbox = Arc::new(Traced::new(ProcessSandbox::new(
+            self.program.clone(),
+            SandboxMode::Auto,
+        )?));
+        let env = Environment {
+            course,
+            kit,
+            toolchain,
+            sandbox: ScheduledSandbox(sandbox.clone()),
+            sandbox_mode: "auto",
+            scratch: env::temp_dir(),
+            scheduler: Scheduler::new(Some(self.jobs), HostSlots::from_env()),
+            observer: Box::new(Silent),
+        };
+        let grader = Grader {
+            env: Arc::new(env),
+            options: RunOptions {
+                shrink: true,
+                ..RunOptions::default()
+            },
+            cache: None,
+            control: Control::default(),
         };
         let startup = started.elapsed().as_secs_f64();
         // In the order in which the program begins them.
         let mut packages: Vec<&Package> = catalog.packages.values().collect();
         packages.sort_by_key(|package| std::cmp::Reverse(package.checks.len()));
-        let packages = Mutex::new(packages.into_iter());
-        thread::scope(|scope| {
-            let work = || -> Result<(), String> {
-                while let Some(package) = next(&packages) {
-                    functional(&examiner, package, &submission).map_err(|error| error.to_string())?;
-                }
-                Ok(())
-            };
-            let workers: Vec<_> = (0..self.jobs).map(|_| scope.spawn(work)).collect();
-            workers
-                .into_iter()
-                .try_for_each(|worker| worker.join().unwrap_or_else(|_| Err("a worker panicked".to_owned())))
-        })?;
+        block_on(try_join_all(
+            packages.iter().map(|package| functional(&grader, package, &submission)),
+        ))?;
         let split = Split {
             whole: started.elapsed().as_secs_f64(),
             startup,
@@ -209,15 +213,8 @@ impl Examine {
     }
 }
 
-fn next<'a>(packages: &Mutex<impl Iterator<Item = &'a Package>>) -> Option<&'a Package> {
-    packages
-        .lock()
-        .unwrap_or_else(std::sync::PoisonError::into_inner)
-        .next()
-}
-
 /// Runs the public and hidden checks of one exercise. Anything but passes would make the time mean nothing.
-fn functional(examiner: &Examiner<'_>, package: &Package, submission: &Submission) -> Result<()> {
+async fn functional(grader: &Grader, package: &Package, submission: &Submission) -> Result<()> {
     let id = &package.exercise.id;
     let Some(Intake::Received(sources)) = submission.exercises.get(id) else {
         return Err(format!("{id} is not in the submission").into());
@@ -227,7 +224,9 @@ fn functional(examiner: &Examiner<'_>, package: &Package, submission: &Submissio
         .iter()
         .map(|check| &check.id)
         .filter(|id| id.kind() != CheckKind::Budget);
-    let evidence = examiner.examine(package, sources.clone(), &Scope::Only(scope.cloned().collect()))?;
+    let evidence = grader
+        .check(package, sources.clone(), &Scope::Only(scope.cloned().collect()))
+        .await?;
     match evidence {
         RunResults::Examined { checks, .. } => match checks.iter().find(|check| check.verdict != Verdict::Passed) {
             None => Ok(()),

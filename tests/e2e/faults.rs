@@ -211,7 +211,14 @@ fn many_graders_at_once_share_the_cores_and_agree() {
     let right = right();
     let cores = std::thread::available_parallelism().expect("there are some").get();
     let place = open_place();
-    let mut children: Vec<Child> = (0..MANY).map(|_| start(grading(command(), place.path()))).collect();
+    // Private slots, so that other tests cannot starve these graders.
+    let slots = scratch();
+    let grader = |_| {
+        let mut command = grading(command(), place.path());
+        command.env("MOULINETTE_SLOTS", slots.path());
+        start(command)
+    };
+    let mut children: Vec<Child> = (0..MANY).map(grader).collect();
     let mut most = 0;
     while children
         .iter_mut()

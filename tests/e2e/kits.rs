@@ -9,6 +9,7 @@ use std::path::Path;
 use std::process::{Command, ExitStatus};
 use std::time::SystemTime;
 
+use crate::host_faults::after_shell;
 use crate::hostile::course;
 use crate::support::{Outcome, Sample, command_with_cache, finish, moulinette, reachable, repository, scratch};
 
@@ -96,6 +97,7 @@ fn damage_is_found(cache: &Path) {
     };
     let mark = |outcome: &Outcome| outcome.json()["mark"].clone();
     let intact = grade();
+    assert_eq!(mark(&intact), 100.0);
     let protocol = walkdir::WalkDir::new(cache.join("kit"))
         .into_iter()
         .filter_map(Result::ok)
@@ -127,9 +129,9 @@ fn damage_is_found(cache: &Path) {
     assert!(!grade().stderr.contains("building"), "it is intact again");
 }
 
-/// Builds the kit of one exercise.
+/// Builds the kit of one exercise under a strict umask. Grading with that kit must still work.
 fn build(cache: &Path) -> Command {
-    let mut command = command_with_cache(cache);
+    let mut command = after_shell("umask 077", cache);
     command.args(["kit", "build", "ex00"]).env("CARGO", env!("CARGO"));
     command
 }

@@ -5,13 +5,16 @@ mod cli; // the command line: output, messages, exit status
 mod clock; // a machine whose date jumps
 mod faults; // machines that fail, and many graders at once
 mod generated; // code that a build script generates, and the loopback
+mod host_faults; // a fault of the host is never a mark
 mod hostile; // attacks: contained, forging nothing, leaving nothing
+mod in_process; // a grader inside the test process
 mod kits; // kits that are interrupted, or built by two at once
 mod offline; // grading without cargo and without a network
 mod partial; // a missing public item costs only the checks that need it
 mod policy; // what the policy refuses is not run, and what it only prices is graded
 mod samples; // every sample submission gets its expected verdicts and points
 mod sandbox; // what is said of the sandbox, and what a killed grader leaves
+mod scheduling; // job slots, deadlines, logging, many submissions
 mod schema; // a reader of JSON Schemas, for the tests of cards
 mod signals; // graders that are interrupted or killed
 mod support; // the program, its cache, the repository

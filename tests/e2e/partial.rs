@@ -5,25 +5,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
-use std::ffi::OsStr;
+use std::sync::Arc;
 
-use moulinette::build::kit::Kit;
-use moulinette::course::Course;
 use moulinette::course::catalog::{Catalog, Package};
-use moulinette::examine::{Examiner, Scope};
-use moulinette::host::cache;
-use moulinette::host::job_slots::JobSlots;
-use moulinette::host::toolchain::Toolchain;
+use moulinette::grade::Grader;
+use moulinette::host::scheduler::block_on;
 use moulinette::model::ids::CheckKind;
 use moulinette::model::run_results::{CheckRecord, RunResults};
+use moulinette::model::scope::Scope;
 use moulinette::model::verdict::Verdict;
-use moulinette::progress::Silent;
 use moulinette::submission::load::Sources;
-use sandbox::{ProcessSandbox, SandboxMode};
 
 use self::items::{Files, Lack, Way};
 use self::mentions::Mentions;
-use crate::support::{PROGRAM, cache as shared_cache, each};
+use crate::in_process;
+use crate::support::each;
 
 mod items;
 mod mentions;
@@ -37,26 +33,16 @@ const CHOICE: &str = "MOULINETTE_TESTS_WITHOUT";
 
 /// All that examining needs, owned.
 struct Bench {
-    course: Course,
+    grader: Grader,
     catalog: Catalog,
-    kit: Kit,
-    toolchain: Toolchain,
-    sandbox: ProcessSandbox,
-    cores: JobSlots,
 }
 
 impl Bench {
     fn new() -> Self {
-        let course = Course::embedded();
-        let cache = cache::root(Some(shared_cache())).expect("the tests' cache is usable");
-        let toolchain = Toolchain::locate(OsStr::new("rustc"), &cache).expect("there is a compiler");
+        let grader = in_process::grader(Arc::new(in_process::sandbox()));
         Self {
-            catalog: Catalog::read(&course, &[]).expect("the course is valid"),
-            kit: Kit::locate(&cache, &course, &toolchain),
-            sandbox: ProcessSandbox::new(PROGRAM.into(), SandboxMode::Auto).expect("there is a sandbox"),
-            cores: JobSlots::of(&cache),
-            course,
-            toolchain,
+            catalog: Catalog::read(&grader.env.course, &[]).expect("the course is valid"),
+            grader,
         }
     }
 
@@ -67,26 +53,12 @@ impl Bench {
 
     /// Examines some sources: public and hidden checks, and budgets if things are chosen by name.
     fn examine(&self, package: &Package, files: Files) -> RunResults {
-        let examiner = Examiner {
-            course: &self.course,
-            kit: &self.kit,
-            toolchain: &self.toolchain,
-            sandbox: &self.sandbox,
-            scratch: &env::temp_dir(),
-            seed: 0,
-            shrinks: false,
-            parallel: false,
-            cores: &self.cores,
-            observer: &Silent,
-        };
         let sources = Sources {
             files,
             ..Sources::default()
         };
         let scope = if is_chosen() { Scope::All } else { Scope::Unmeasured };
-        examiner
-            .examine(package, sources, &scope)
-            .expect("the harness does not fail")
+        block_on(self.grader.check(package, sources, &scope)).expect("the harness does not fail")
     }
 
     /// Grades the reference without an item. Returns `None` if it then no longer compiles.
@@ -101,7 +73,7 @@ impl Bench {
 
     fn reference(&self, package: &Package) -> Files {
         let root = format!("reference/{}/", package.exercise.id);
-        let files = self.course.below(&root).filter_map(|(path, bytes)| {
+        let files = self.grader.env.course.below(&root).filter_map(|(path, bytes)| {
             let path = path.strip_prefix(&root)?;
             (path.starts_with("src/") && path.ends_with(".rs"))
                 .then(|| (path.to_owned(), String::from_utf8_lossy(bytes).into_owned()))
@@ -112,14 +84,21 @@ impl Bench {
     /// Returns the identifiers that each check can reach.
     fn names(&self, package: &Package) -> BTreeMap<String, BTreeSet<String>> {
         let folder = format!("exercises/{}", package.exercise.id);
-        let text = |path: &str| self.course.text(path).expect("the exercise has it").into_owned();
+        let text = |path: &str| {
+            self.grader
+                .env
+                .course
+                .text(path)
+                .expect("the exercise has it")
+                .into_owned()
+        };
         let public = text(&format!("{folder}/spec.rs"));
         let mut hidden = vec![
             text(&format!("{folder}/driver.rs")),
             text(&format!("{folder}/judge.rs")),
         ];
         for modules in [format!("{folder}/driver"), format!("{folder}/judge")] {
-            hidden.extend(self.course.below(&modules).map(|(path, _)| text(path)));
+            hidden.extend(self.grader.env.course.below(&modules).map(|(path, _)| text(path)));
         }
         let work = package.workload.iter().map(String::as_str);
         let (public, work) = (Mentions::of([public.as_str()]), Mentions::of(work));

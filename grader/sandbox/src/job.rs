@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::fmt;
 use std::path::PathBuf;
+use std::sync::atomic::AtomicU32;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -38,6 +39,8 @@ pub struct Job {
     pub channel: Option<Vec<u8>>,
     /// Cancelling this token kills the job, and running it fails as interrupted.
     pub cancel: CancellationToken,
+    /// Receives the process ID of the supervisor, which is the ancestor of all the job's processes.
+    pub supervisor_pid: Arc<AtomicU32>,
     /// Ends the job early if it stalls.
     pub watchdog: Option<Watchdog>,
 }
@@ -57,6 +60,7 @@ impl Job {
             stdin: Vec::new(),
             channel: None,
             cancel: CancellationToken::new(),
+            supervisor_pid: Arc::default(),
             watchdog: None,
         }
     }

@@ -1,25 +1,28 @@
-//! The reference, compiled once per version of an exercise: what submissions are measured against, and what spares their compiler work.
+//! Compiles known-good code, such as the reference solution, the same way as a submission.
 
-use std::fs;
+use std::fs::Permissions;
+use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use crate::build::kit::{ExerciseKit, KitError};
-use crate::build::rustc::{BuildError, BuildProfile, Builder, Compiled};
-use crate::build::scaffold::Scaffold;
+use fs_err as fs;
+
+use super::context::{Context, PrepareError};
+use super::kit::file_error;
+use super::rustc::{BuildError, BuildProfile, Compiled, Program};
+use super::scaffold::{self, Scaffold};
+use crate::course::Course;
 use crate::course::catalog::Package;
-use crate::examine::{ExamineError, Examiner};
-use crate::host::{cache, workdir::Workdir};
+use crate::host::workdir::Workdir;
+use crate::host::{cache, permissions};
 use crate::submission::load::Sources;
 use crate::submission::policy::{self, Admission};
 
-pub(crate) mod baseline;
-
-/// The reference's sources, as if it had been handed in.
-pub(crate) fn sources(examiner: &Examiner<'_>, package: &Package) -> Sources {
+/// Returns the reference solution as a submission. It has no files if the course omits references.
+pub fn sources(course: &Course, package: &Package) -> Sources {
     let root = format!("reference/{}/", package.exercise.id);
     let folder = format!("{root}src");
-    let files = examiner.course.below(&folder).filter(|(path, _)| path.ends_with(".rs"));
+    let files = course.below(&folder).filter(|(path, _)| path.ends_with(".rs"));
     let files = files.map(|(path, bytes)| {
         (
             path[root.len()..].to_owned(),
@@ -32,118 +35,100 @@ pub(crate) fn sources(examiner: &Examiner<'_>, package: &Package) -> Sources {
     }
 }
 
-/// Whether checks compile with the reference. If they do and do not with a submission, it is the submission's doing.
-pub(crate) fn compiles(
-    examiner: &Examiner<'_>,
-    package: &Package,
-    kit: &ExerciseKit,
+/// Returns whether `checks` compile with the reference. A course without references is assumed to
+/// have been verified before it was published.
+pub(super) fn checks_are_valid(
+    context: &Context,
     checks: &Scaffold,
     profile: BuildProfile,
-) -> Result<bool, ExamineError> {
-    let directory = place(examiner, profile)?;
-    let builder = builder(examiner, package, kit, directory.path());
-    let library = library(&builder, examiner, package, profile)?;
-    match builder.program(checks, &library, profile) {
-        Ok(program) => Ok(program.lost.is_empty()),
+) -> Result<bool, PrepareError> {
+    let sources = sources(&context.env.course, &context.package);
+    if sources.files.is_empty() {
+        return Ok(true);
+    }
+    match program(context, &context.build_dir(profile)?, sources, checks, profile) {
+        Ok(_) => Ok(true),
         Err(BuildError::Checks { .. }) => Ok(false),
         Err(error) => Err(error.into()),
     }
 }
 
-/// Where the reference is compiled.
-fn place(examiner: &Examiner<'_>, profile: BuildProfile) -> Result<Workdir, ExamineError> {
-    let made = Workdir::create(examiner.scratch).and_then(|directory| {
-        directory.scratch(profile.directory())?;
-        Ok(directory)
-    });
-    made.map_err(|source| ExamineError::Workdir {
-        path: examiner.scratch.to_owned(),
-        source,
-    })
-}
-
-/// What compiles the reference, in a directory of its own.
-fn builder<'a>(
-    examiner: &Examiner<'a>,
-    package: &'a Package,
-    kit: &'a ExerciseKit,
-    directory: &'a Path,
-) -> Builder<'a> {
-    Builder {
-        exercise: &package.exercise.id,
-        toolchain: examiner.toolchain,
-        kit,
-        sandbox: examiner.sandbox,
-        directory,
-        limits: package.exercise.limits.compiling(),
-        parallel: false,
-    }
-}
-
-/// The reference as a library.
-fn library(
-    builder: &Builder<'_>,
-    examiner: &Examiner<'_>,
-    package: &Package,
+/// Builds `plan` against known-good `sources` in `workdir`.
+///
+/// # Errors
+///
+/// Returns [`BuildError::Checks`] if any part of either does not compile.
+pub fn program(
+    context: &Context,
+    workdir: &Workdir,
+    sources: Sources,
+    plan: &Scaffold,
     profile: BuildProfile,
-) -> Result<PathBuf, ExamineError> {
-    let exercise = &package.exercise;
-    let admitted = match policy::scan(sources(examiner, package), exercise) {
-        Admission::Admitted(admitted) => admitted,
-        Admission::Refused(findings) => {
-            return Err(broken(package, format!("the reference is refused: {findings:?}")).into());
-        }
-    };
-    match builder.submission(&admitted, &exercise.entry, profile)? {
-        Compiled::Library { path, .. } => Ok(path),
-        Compiled::Refused(findings) => Err(broken(package, format!("the reference is refused: {findings:?}")).into()),
-        Compiled::Rejected(errors) => {
-            let text: Vec<_> = errors.into_iter().map(|error| error.rendered).collect();
-            let text = format!("the reference does not compile: {}", text.join("\n"));
-            Err(broken(package, text).into())
-        }
-    }
-}
-
-fn broken(package: &Package, text: String) -> BuildError {
-    BuildError::Checks {
-        exercise: package.exercise.id.clone(),
+) -> Result<Program, BuildError> {
+    let exercise = &context.package.exercise;
+    let invalid = |text| BuildError::Checks {
+        exercise: exercise.id.clone(),
         text,
         errors: Vec::new(),
-    }
-}
-
-/// Makes a file unless it is there as it was made. Who comes second waits: making it twice takes longer.
-fn once(path: &Path, make: impl FnOnce() -> Result<Vec<u8>, ExamineError>) -> Result<(), ExamineError> {
-    let seal = path.with_extension("digest");
-    let sealed = || Some(fs::read_to_string(&seal).ok()? == cache::digest(path).ok()?);
-    if sealed() == Some(true) {
-        return Ok(());
-    }
-    let failed = |action, path: &Path| {
-        let path = path.to_owned();
-        move |source| ExamineError::Kit(KitError::File { action, path, source })
     };
-    if let Some(directory) = path.parent() {
-        fs::create_dir_all(directory).map_err(failed("create", directory))?;
+    let admitted = match policy::scan(sources, exercise) {
+        Admission::Admitted(admitted) => admitted,
+        Admission::Refused(findings) => return Err(invalid(format!("refused by the policy: {findings:?}"))),
+    };
+    let builder = context.builder(workdir);
+    let program = match builder.submission(&admitted, &exercise.entry, profile)? {
+        Compiled::Library { path, .. } => builder.program(plan, &path, profile)?,
+        Compiled::Refused(findings) => return Err(invalid(format!("refused by the policy: {findings:?}"))),
+        Compiled::Rejected(errors) => {
+            let errors = errors.into_iter().map(|error| {
+                if error.rendered.is_empty() {
+                    error.message
+                } else {
+                    error.rendered
+                }
+            });
+            return Err(invalid(errors.collect::<Vec<_>>().join("\n")));
+        }
+    };
+    match program.lost.first_key_value() {
+        None => Ok(program),
+        Some(((_, name), loss)) => Err(invalid(format!(
+            "`{name}` does not compile with the reference: {}",
+            loss.message
+        ))),
     }
-    let lock = path.with_extension("lock");
-    let _lock = cache::lock(&lock).map_err(failed("lock", &lock))?;
-    if sealed() == Some(true) {
-        return Ok(());
-    }
-    let staged = path.with_extension(std::process::id().to_string());
-    cache::write_atomically(&staged, &make()?).map_err(failed("write", &staged))?;
-    fs::set_permissions(&staged, fs::Permissions::from_mode(0o755)).map_err(failed("make executable", &staged))?;
-    let digest = cache::digest(&staged).map_err(failed("read", &staged))?;
-    fs::rename(&staged, path).map_err(failed("rename", &staged))?;
-    cache::write_atomically(&seal, digest.as_bytes()).map_err(failed("write", &seal))
 }
 
-/// What the compiler made.
-fn read(path: &Path) -> Result<Vec<u8>, ExamineError> {
-    fs::read(path).map_err(|source| {
-        let (action, path) = ("read", path.to_owned());
-        ExamineError::Kit(KitError::File { action, path, source })
-    })
+/// Returns the path of the baseline: the reference's bench, which budgets are measured against.
+/// Builds it if it is missing or damaged.
+pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {
+    let (package, kit) = (&context.package, &context.env.kit);
+    let (id, profile) = (&package.exercise.id, BuildProfile::of_budgets(&package.exercise));
+    let directory = kit.directory().join("baselines");
+    let path = directory.join(format!("{id}-{}-{}-{}", package.key, kit.key(), profile.key()));
+    if is_intact(&path) {
+        return Ok(path);
+    }
+    permissions::create_dir_all(&directory).map_err(file_error("create", &directory))?;
+    let _lock = cache::lock(&path.with_extension("lock")).map_err(file_error("lock", &path))?;
+    if !is_intact(&path) {
+        let workdir = context.build_dir(profile)?;
+        let plan = scaffold::bench(id, package.workload.as_deref().unwrap_or_default());
+        let built = program(context, &workdir, sources(&context.env.course, package), &plan, profile)?;
+        install(&built.path, &path).map_err(file_error("write", &path))?;
+    }
+    Ok(path)
+}
+
+fn is_intact(path: &Path) -> bool {
+    let recorded = fs::read_to_string(path.with_extension("digest"));
+    recorded.is_ok_and(|recorded| cache::digest(path).is_ok_and(|actual| actual == recorded))
+}
+
+fn install(built: &Path, path: &Path) -> io::Result<()> {
+    let staged = path.with_extension("new");
+    fs::copy(built, &staged)?;
+    fs::set_permissions(&staged, Permissions::from_mode(0o755))?;
+    fs::rename(&staged, path)?;
+    cache::write_atomically(&path.with_extension("digest"), cache::digest(built)?.as_bytes())
 }

@@ -4,7 +4,6 @@
 //! items, and a forgotten `pub` would go unnoticed.
 
 use std::ffi::OsString;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use nix::libc;
@@ -13,6 +12,7 @@ use sandbox::{Job, Outcome, Profile, Sandbox, Termination};
 
 use crate::build::diagnostics::{self, Message};
 use crate::build::kit::ExerciseKit;
+use crate::host::permissions;
 use crate::host::toolchain::{self, Toolchain};
 use crate::model::ids::ExerciseId;
 use crate::model::limits::Limits;
@@ -46,8 +46,6 @@ pub struct Builder<'a> {
     pub directory: &'a Path,
     /// The limits of each compiler call.
     pub limits: Limits,
-    /// Whether to generate unoptimised code on two cores, for 8 % less wall time and 5 % more CPU time.
-    pub parallel: bool,
 }
 
 impl Builder<'_> {
@@ -58,8 +56,7 @@ impl Builder<'_> {
         job.args
             .extend(profile::FLAGS.iter().chain(profile.flags()).map(OsString::from));
         if profile == BuildProfile::Checked {
-            let units = if self.parallel { 2 } else { 1 };
-            job.args.push(format!("-Ccodegen-units={units}").into());
+            job.args.push("-Ccodegen-units=1".into());
         }
         job.args.push(flag("--remap-path-prefix=", &root.join("=")));
         job.args.push(flag("-Ldependency=", &self.kit.dependencies));
@@ -129,10 +126,7 @@ fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), BuildError> {
         path: path.to_owned(),
         source,
     };
-    if let Some(parent) = path.parent() {
-        fs::create_dir_all(parent).map_err(failed)?;
-    }
-    fs::write(path, content).map_err(failed)
+    permissions::write(path, content).map_err(failed)
 }
 
 /// Appends a path to a command-line flag.

@@ -47,7 +47,7 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     };
     text += &format!("cache       {}\n", machine.cache.display());
     text += &format!("scratch     {}\n", machine.scratch.display());
-    text += &format!("cores       {}\n", session::jobs(None));
+    text += &format!("cores       {}\n", crate::host::scheduler::available_cpus());
     text += &format!(
         "course      {} exercises, kit {}\n",
         course.entries("exercises").len(),

@@ -1,19 +1,20 @@
 //! `moulinette grade`: one submission to a scorecard.
 
 use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use clap::Args;
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 
 use super::gate::Gate;
 use super::report::{self, OutputArgs};
-use super::{CliError, Common, Exit, SandboxArg, output, progress, selection, session};
-use crate::examine::Examiner;
-use crate::grade::Grader;
+use super::{CliError, Common, Exit, SandboxArg, output, selection, session};
+use crate::grade::{self, Request};
+use crate::host::signals;
 use crate::model::ids::ExerciseId;
 use crate::model::scorecard::State;
-use crate::run::result_cache::ResultCache;
-use crate::submission::load::{self, IntakeLimits, LoadError};
+use crate::run::RunOptions;
 
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]
@@ -27,68 +28,64 @@ pub struct GradeArgs {
     output: OutputArgs,
     #[command(flatten)]
     gate: Gate,
-    /// The seed of generated scripts: the same seed gives the same scorecard
+    /// Seed for generated test cases; the same seed gives the same scorecard
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
-    /// How many exercises to examine at once [default: the number of cores]
+    /// Number of parallel jobs [default: the number of CPUs]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     jobs: Option<u16>,
-    /// How submissions are confined
+    /// How to isolate submissions
     #[arg(long, value_name = "MODE", default_value = "auto")]
     sandbox: SandboxArg,
-    /// Examine every exercise anew, also unchanged ones
+    /// Grade unchanged exercises again and replace their cached results
     #[arg(long)]
     no_cache: bool,
-    /// Leave a cargo package per exercise in a directory, to reproduce the build by hand
+    /// Stop after this long (such as 540, 90s or 9m) and report the exercises graded so far
+    #[arg(long, value_name = "DURATION", value_parser = duration)]
+    deadline: Option<Duration>,
+    /// Write a cargo package for each exercise to a directory, to reproduce the build by hand
     #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
-    /// When the submission was handed in, RFC 3339, for the late policy
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    /// Submission time in RFC 3339 format, for the late policy
+    #[arg(long, value_name = "TIME", value_parser = timestamp)]
     submitted_at: Option<Timestamp>,
 }
 
-fn moment(text: &str) -> Result<Timestamp, String> {
+fn duration(text: &str) -> Result<Duration, String> {
+    let parsed = text.parse().map(SignedDuration::from_secs).or_else(|_| text.parse());
+    let positive = parsed.ok().filter(SignedDuration::is_positive);
+    positive
+        .map(SignedDuration::unsigned_abs)
+        .ok_or_else(|| "give a positive duration, such as `540`, `90s` or `9m`".to_owned())
+}
+
+fn timestamp(text: &str) -> Result<Timestamp, String> {
     text.parse()
         .map_err(|_| "give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`".to_owned())
 }
 
-/// Grades a submission, shows the report, says by the exit status whether it is good enough.
+/// Grades a submission, prints the report, and returns the exit status.
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     super::sample::reject_patch(&args.dir)?;
+    let request = Request {
+        path: args.dir.clone(),
+        exercises: args.exercises.clone(),
+        submitted_at: args.submitted_at,
+        // At a terminal this is probably a wrong path. A platform needs a report with 0 and the reason.
+        reject_empty: args.output.is_terminal_only(),
+        cancel: signals::token(),
+        deadline: args.deadline.and_then(|limit| Instant::now().checked_add(limit)),
+    };
     let course = session::course(common)?;
-    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
-    let submission = load::read(
-        &args.dir,
-        &catalog.exercises(),
-        &args.exercises,
-        &IntakeLimits::default(),
-    );
-    let submission = submission.map_err(|error| match error {
-        LoadError::Unreadable { .. } => CliError::Usage(error.to_string()),
-        LoadError::Extract(_) => CliError::Failed(error.to_string()),
-    })?;
-    // At a terminal this is probably a wrong path. A platform needs a report with 0 and the reason.
-    if submission.is_empty && args.output.is_terminal_only() {
-        return Err(CliError::Usage(format!(
-            "cannot grade `{}`: {}\nTo grade a single crate, name its exercise with `--exercise`.",
-            args.dir.display(),
-            submission.notes.join("\n")
-        )));
-    }
-    if submission.is_single_exercise && common.assignment.is_none() {
-        catalog.packages.retain(|id, _| submission.exercises.contains_key(id));
-    } else if args.exercises.is_empty() {
-        selection::retain_released(&mut catalog, args.submitted_at.unwrap_or_else(Timestamp::now), common)?;
-    }
+    let catalog = Arc::new(selection::catalog(&course, &args.exercises, common)?);
     let reports = args.output.open(Some(&args.dir))?;
     let machine = session::Machine::new(common, args.sandbox.into())?;
-    let kit = machine.kit(&course);
-    let observer = progress::observer(common);
     if args.sandbox == SandboxArg::Off {
         output::warn("the sandbox is off: the submission runs with your rights", common);
     }
     if let Some(directory) = &args.keep {
-        super::keep::packages(directory, &course, &catalog, &submission)?;
+        let loaded = grade::load(&catalog, &request)?;
+        super::keep::packages(directory, &course, &loaded.catalog, &loaded.submission)?;
     }
     if args.submitted_at.is_some() && catalog.packages.keys().all(|id| catalog.rules.due(id).is_none()) {
         output::warn(
@@ -96,26 +93,13 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
             common,
         );
     }
-    let grader = Grader {
-        examiner: Examiner {
-            course: &course,
-            kit: &kit,
-            toolchain: &machine.toolchain,
-            sandbox: &machine.sandbox,
-            scratch: &machine.scratch,
-            seed: args.seed,
-            shrinks: true,
-            parallel: false,
-            cores: &machine.cores,
-            observer: &*observer,
-        },
-        catalog: &catalog,
-        memory: (!args.no_cache).then(|| ResultCache::new(&machine.cache)),
-        jobs: session::jobs(args.jobs.map(usize::from)),
-        sandbox_mode: mode(args.sandbox),
-        submitted_at: args.submitted_at,
+    let options = RunOptions {
+        seed: args.seed,
+        shrink: true,
+        ..RunOptions::default()
     };
-    let card = grader.grade(&submission)?;
+    let grader = machine.into_grader(course, common, args.jobs, options, args.no_cache);
+    let card = session::run(&grader, grader.grade(&catalog, &request))?;
     let mark = card.mark;
     let left = card
         .exercises
@@ -133,12 +117,4 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         )));
     }
     Ok(args.gate.check(&card, common))
-}
-
-fn mode(arg: SandboxArg) -> &'static str {
-    match arg {
-        SandboxArg::Auto => "auto",
-        SandboxArg::Strict => "strict",
-        SandboxArg::Off => "off",
-    }
 }

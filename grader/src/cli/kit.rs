@@ -4,8 +4,10 @@ use std::fs;
 
 use clap::Subcommand;
 
-use super::{CliError, Common, Exit, output, progress, selection, session};
+use super::{CliError, Common, Exit, output, selection, session};
+use crate::build::context::Context;
 use crate::model::ids::ExerciseId;
+use crate::run::RunOptions;
 use sandbox::SandboxMode;
 
 /// What to do with the kit.
@@ -30,9 +32,10 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
     match action {
         KitAction::Build { exercises } => {
             let catalog = selection::catalog(&course, exercises, common)?;
-            let observer = progress::observer(common);
+            let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
+            let queue = grader.env.scheduler.queue();
             for package in catalog.packages.values() {
-                kit.prepare(&course, &package.exercise, &machine.toolchain, &*observer)?;
+                session::run_interruptible(&grader, Context::prepare(&grader.env, package, &queue))??;
             }
             output::print(&format!(
                 "the kit of {} exercises is complete: {}",

@@ -11,11 +11,11 @@ use super::Common;
 use crate::model::ids::ExerciseId;
 use crate::progress::{Event, Observer, Silent};
 
-/// The observer for this call.
+/// Returns the progress display that suits the options and standard error.
 pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
     if common.quiet {
         Box::new(Silent)
-    } else if io::stderr().is_terminal() {
+    } else if io::stderr().is_terminal() && !common.verbose {
         Box::new(Bars {
             all: MultiProgress::new(),
             open: Mutex::default(),
@@ -25,7 +25,7 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
     }
 }
 
-/// In a log, every so many things that are examined have a line.
+/// In a log, `verify` prints one line per this many cases.
 const STRIDE: usize = 25;
 
 /// For logs: one line when something long begins and when an exercise is done.
@@ -49,17 +49,17 @@ impl Observer for Lines {
                 exercise,
                 cached: false,
             } => format!("{exercise}: graded"),
-            Event::Examined { exercise, done, total } if done % STRIDE == 0 => {
-                format!("{exercise}: {done} of {total} examined")
+            Event::Verified { exercise, done, total } if done % STRIDE == 0 => {
+                format!("{exercise}: {done} of {total} cases run")
             }
-            Event::KitCompiled { .. } | Event::Entered { .. } | Event::Examined { .. } => return,
+            Event::KitCompiled { .. } | Event::Entered { .. } | Event::Verified { .. } => return,
         };
-        // Progress that nobody can read is no fault.
+        // A closed standard error must not stop grading.
         let _ = writeln!(io::stderr().lock(), "{line}");
     }
 }
 
-/// For a person: one bar for each exercise under way.
+/// For terminals: one bar for each exercise under way.
 struct Bars {
     all: MultiProgress,
     open: Mutex<BTreeMap<ExerciseId, ProgressBar>>,
@@ -78,7 +78,7 @@ impl Bars {
             .clone()
     }
 
-    /// Takes a bar away; the exercise gets a new one if it comes again.
+    /// Removes the exercise's bar. A later event creates a new one.
     fn close(&self, exercise: &ExerciseId) {
         let mut open = self.open.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         if let Some(bar) = open.remove(exercise) {
@@ -102,15 +102,15 @@ impl Observer for Bars {
                 bar.set_message(package);
                 bar.inc(1);
             }
-            Event::KitDamaged { exercise, .. } => self.bar(&exercise).set_message("kit damaged, mending it"),
+            Event::KitDamaged { exercise, .. } => self.bar(&exercise).set_message("kit damaged, rebuilding it"),
             Event::KitFinished { exercise } => {
                 let bar = self.bar(&exercise);
                 bar.set_style(ProgressStyle::default_spinner());
                 bar.set_message("kit ready");
             }
             Event::Entered { exercise, stage } => self.bar(&exercise).set_message(stage),
-            Event::Examined { exercise, done, total } => {
-                self.bar(&exercise).set_message(format!("{done} of {total} examined"));
+            Event::Verified { exercise, done, total } => {
+                self.bar(&exercise).set_message(format!("{done} of {total} cases run"));
                 if done == total {
                     self.close(&exercise);
                 }

@@ -71,22 +71,12 @@ pub(super) fn catalog(course: &Course, named: &[ExerciseId], common: &Common) ->
 
 /// Removes the exercises that are not released at `time`, unless an assignment was selected.
 pub(super) fn retain_released(catalog: &mut Catalog, time: Timestamp, common: &Common) -> Result<(), CliError> {
-    let unreleased = |id: &ExerciseId, _: &mut _| common.assignment.is_none() && !catalog.rules.is_released(id, time);
-    let skipped: Vec<String> = catalog
-        .packages
-        .extract_if(.., unreleased)
-        .map(|(id, _)| id.into())
-        .collect();
-    if !skipped.is_empty() {
-        if catalog.packages.is_empty() {
-            return Err(CliError::Usage(
-                "no exercise is released yet; select some with `--assignment`".to_owned(),
-            ));
-        }
-        output::warn(
-            &format!("not released yet, so left out: {}", skipped.join(", ")),
-            common,
-        );
+    if common.assignment.is_none()
+        && let Some(note) = catalog
+            .retain_released(time)
+            .map_err(|error| CliError::Usage(error.to_string()))?
+    {
+        output::warn(&note, common);
     }
     Ok(())
 }

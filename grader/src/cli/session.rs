@@ -1,18 +1,25 @@
-//! What most commands need: the course, its catalogue, the cache, the toolchain, the sandbox.
+//! Set-up shared by the commands: the course, its catalog, the host and the grader.
 
 use std::env;
 use std::ffi::OsString;
 use std::path::PathBuf;
+use std::sync::Arc;
 
-use super::{CliError, Common};
+use super::{CliError, Common, progress};
+use crate::build::context::Environment;
 use crate::build::kit::Kit;
 use crate::course::Course;
+use crate::grade::Grader;
 use crate::host::cache;
-use crate::host::job_slots::JobSlots;
+use crate::host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
+use crate::host::signals;
 use crate::host::toolchain::Toolchain;
+use crate::run::RunOptions;
+use crate::run::control::Control;
+use crate::run::result_cache::ResultCache;
 use sandbox::{ProcessSandbox, SandboxMode};
 
-/// The course of this call.
+/// Loads the course that the options select.
 pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     let course = match &common.course {
         Some(directory) => Course::read(directory).map_err(|error| CliError::Usage(error.to_string()))?,
@@ -30,17 +37,17 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     }
 }
 
-/// What compiling and running need.
+/// The host's resources for compiling and running.
 pub(super) struct Machine {
     pub cache: PathBuf,
     pub toolchain: Toolchain,
     pub sandbox: ProcessSandbox,
     pub scratch: PathBuf,
-    pub cores: JobSlots,
+    mode: SandboxMode,
 }
 
 impl Machine {
-    /// Looks at this machine.
+    /// Locates the cache and the toolchain, and probes the sandbox.
     pub fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
         let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
         let cache = cache::root(common.cache_dir.as_deref()).map_err(|error| failed(&error))?;
@@ -54,7 +61,7 @@ impl Machine {
             sandbox.allow_host_loopback().map_err(|error| failed(&error))?;
         }
         Ok(Self {
-            cores: JobSlots::of(&cache),
+            mode,
             cache,
             toolchain,
             sandbox,
@@ -62,15 +69,51 @@ impl Machine {
         })
     }
 
-    /// The kit of a course on this machine.
+    /// Returns the course's kit in the cache.
     pub fn kit(&self, course: &Course) -> Kit {
         Kit::locate(&self.cache, course, &self.toolchain)
     }
+
+    /// Creates the grader. With `no_cache`, stored results are replaced instead of reused.
+    pub fn into_grader(
+        self,
+        course: Course,
+        common: &Common,
+        jobs: Option<u16>,
+        options: RunOptions,
+        no_cache: bool,
+    ) -> Grader {
+        let env = Environment {
+            kit: self.kit(&course),
+            course,
+            toolchain: self.toolchain,
+            sandbox: ScheduledSandbox(Arc::new(self.sandbox)),
+            sandbox_mode: match self.mode {
+                SandboxMode::Auto => "auto",
+                SandboxMode::Strict => "strict",
+                SandboxMode::Off => "off",
+            },
+            scratch: self.scratch,
+            scheduler: Scheduler::new(jobs.map(usize::from), HostSlots::from_env()),
+            observer: progress::observer(common),
+        };
+        Grader {
+            env: Arc::new(env),
+            options,
+            cache: Some(ResultCache::new(&self.cache, no_cache)),
+            control: Control::default(),
+        }
+    }
 }
 
-/// How many exercises to examine at once: as many as the machine has cores, if not said.
-pub(super) fn jobs(asked: Option<usize>) -> usize {
-    asked
-        .unwrap_or_else(|| std::thread::available_parallelism().map_or(1, std::num::NonZero::get))
-        .max(1)
+/// Runs `work` to completion, then waits for cancelled jobs to clean up.
+pub(super) fn run<T>(grader: &Grader, work: impl Future<Output = T>) -> T {
+    let result = scheduler::block_on(work);
+    scheduler::block_on(grader.env.scheduler.drain());
+    result
+}
+
+/// Like [`run`], but abandons `work` on SIGINT or SIGTERM.
+pub(super) fn run_interruptible<T>(grader: &Grader, work: impl Future<Output = T>) -> Result<T, CliError> {
+    run(grader, signals::token().run_until_cancelled(work)).ok_or_else(|| CliError::Failed("interrupted".to_owned()))
 }

@@ -2,11 +2,10 @@
 
 use clap::Args;
 
-use super::{CliError, Common, Exit, output, progress, selection, session};
+use super::{CliError, Common, Exit, output, selection, session};
 use crate::course::catalog::Catalog;
-use crate::examine::Examiner;
 use crate::model::ids::ExerciseId;
-use crate::run::result_cache::ResultCache;
+use crate::run::RunOptions;
 use crate::verify;
 use crate::verify::concepts::Coverage;
 use sandbox::SandboxMode;
@@ -36,22 +35,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     let selected = selection::exercises(&course, &args.exercises, common)?;
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
     let machine = session::Machine::new(common, SandboxMode::Auto)?;
-    let kit = machine.kit(&course);
-    let observer = progress::observer(common);
-    let examiner = Examiner {
-        course: &course,
-        kit: &kit,
-        toolchain: &machine.toolchain,
-        sandbox: &machine.sandbox,
-        scratch: &machine.scratch,
-        seed: 0,
-        shrinks: false,
-        parallel: false,
-        cores: &machine.cores,
-        observer: &*observer,
-    };
-    let jobs = session::jobs(args.jobs.map(usize::from));
-    let memory = (!args.no_cache).then(|| ResultCache::new(&machine.cache));
+    let grader = machine.into_grader(course, common, args.jobs, RunOptions::default(), args.no_cache);
     let share = usize::from(args.one_in);
     if share > 1 {
         output::print(&format!(
@@ -60,7 +44,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     }
     let mut sound = true;
     for (id, package) in &catalog.packages {
-        let proof = verify::exercise(&examiner, package, &catalog.rules, share, memory.as_ref(), jobs)?;
+        let proof = session::run_interruptible(&grader, verify::exercise(&grader, package, &catalog.rules, share))??;
         let ((mutants, caught), (samples, right)) = (proof.mutants, proof.samples);
         let state = if proof.complaints.is_empty() {
             "sound"
@@ -80,7 +64,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         }
         sound &= proof.complaints.is_empty();
         if args.mutants {
-            let generated = verify::generated::run(&examiner, package, memory.as_ref(), jobs)
+            let generated = session::run_interruptible(&grader, verify::generated::run(&grader, package))?
                 .map_err(|error| CliError::Failed(error.to_string()))?;
             sound &= generated.is_enough();
             output::print(&generated.to_string())?;
@@ -91,7 +75,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         sound &= coverage.complaints.is_empty();
         output::print(&coverage.to_string())?;
     }
-    if !course.has_samples() {
+    if !grader.env.course.has_samples() {
         output::print(&format!("no samples were checked: {}", super::sample::NO_SAMPLES))?;
     }
     Ok(if sound { Exit::Done } else { Exit::Below })

@@ -2,14 +2,12 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::num::NonZero;
-use std::panic::resume_unwind;
-use std::thread;
 
 use crate::course::config;
 use crate::course::diagnostic::{Diagnostic, Location};
 use crate::course::discovery::{self, Problem, SpecFile};
 use crate::course::{Course, hash_file};
+use crate::host::scheduler;
 use crate::model::check::CheckInfo;
 use crate::model::exercise::Exercise;
 use crate::model::ids::{CheckId, CheckKind, ExerciseId};
@@ -51,7 +49,25 @@ pub struct Catalog {
 #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n\n"))]
 pub struct Invalid(pub Vec<Diagnostic>);
 
+/// Every exercise has a release date in the future.
+#[derive(Debug, thiserror::Error)]
+#[error("no exercise is released yet; select some with `--assignment`")]
+pub struct NothingReleased;
+
 impl Catalog {
+    /// Removes the exercises that are not released at `time`. Returns a note that names them.
+    pub fn retain_released(&mut self, time: jiff::Timestamp) -> Result<Option<String>, NothingReleased> {
+        let unreleased = self.packages.extract_if(.., |id, _| !self.rules.is_released(id, time));
+        let skipped: Vec<String> = unreleased.map(|(id, _)| id.into()).collect();
+        if skipped.is_empty() {
+            Ok(None)
+        } else if self.packages.is_empty() {
+            Err(NothingReleased)
+        } else {
+            Ok(Some(format!("not released yet, so left out: {}", skipped.join(", "))))
+        }
+    }
+
     /// Reads the `wanted` exercises (all, if empty), without extensions if those are switched off.
     ///
     /// # Errors
@@ -213,20 +229,17 @@ fn packages_of(
     crates: &BTreeSet<String>,
     rules: &CourseRules,
 ) -> Vec<Result<Package, Vec<Diagnostic>>> {
-    let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    let read = |ids: &[ExerciseId]| {
+    let parts = ids.chunks(ids.len().div_ceil(scheduler::available_cpus()).max(1));
+    let (course, crates, rules) = (course.clone(), crates.clone(), rules.clone());
+    let read = move |ids: Vec<ExerciseId>| {
         ids.iter()
-            .map(|id| package(course, id, crates, rules))
+            .map(|id| package(&course, id, &crates, &rules))
             .collect::<Vec<_>>()
     };
-    thread::scope(|scope| {
-        let parts = ids.chunks(ids.len().div_ceil(cores).max(1));
-        let readers: Vec<_> = parts.map(|ids| scope.spawn(move || read(ids))).collect();
-        let packages = readers.into_iter().map(|reader| reader.join());
-        packages
-            .flat_map(|packages| packages.unwrap_or_else(|panic| resume_unwind(panic)))
-            .collect()
-    })
+    scheduler::parallel_map(parts.map(<[_]>::to_vec).collect(), read)
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 fn package(

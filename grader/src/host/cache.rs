@@ -1,66 +1,70 @@
-//! Where things are kept between runs, and how files get there whole.
+//! The cache directory, and atomic writes and locks for the files in it.
 
 use std::env;
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access, geteuid};
 pub use sandbox::closed_to_others;
 use tempfile::NamedTempFile;
 
-/// The cache of a grader that runs as root: jobs run as other users, who must reach the compiled crates in it.
+use super::{permissions, scheduler};
+
+/// The default cache for root. Jobs then run as other users, who cannot enter root's home.
 const SYSTEM: &str = "/var/cache/moulinette";
 
-/// Why there is no cache.
+/// The reason why the cache directory cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum CacheError {
-    /// Nothing says where.
+    /// No location is configured.
     #[error("no place for the cache: neither XDG_CACHE_HOME nor HOME is an absolute path; give one with --cache-dir")]
     Nowhere,
-    /// It cannot be made.
+    /// The directory cannot be created.
     #[error("cannot create the cache `{path}`: {source}; give another place with --cache-dir")]
     Create {
-        /// Where.
+        /// The cache directory.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         source: io::Error,
     },
-    /// It belongs to somebody else.
+    /// The directory is not writable by this user.
     #[error("cannot write to the cache `{path}`: {source}; give one of your own with --cache-dir or MOULINETTE_CACHE")]
     Closed {
-        /// Where.
+        /// The cache directory.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         source: io::Error,
     },
-    /// Jobs could not read it.
+    /// Sandboxed jobs could not read the directory.
     #[error(
         "the cache `{path}` cannot be reached by the users that submissions run as: `{blocked}` is closed to others; give another place with --cache-dir"
     )]
     Unreachable {
-        /// Where.
+        /// The cache directory.
         path: PathBuf,
-        /// The directory that is closed.
+        /// The ancestor that other users cannot enter.
         blocked: PathBuf,
     },
 }
 
-/// The cache directory, created: the given one, or the default of this user.
+/// Creates and returns the cache directory: `given`, or this user's default.
 pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     let variable = |name| env::var_os(name).map(PathBuf::from);
     let is_root = geteuid().is_root();
     let chosen = choose(given, is_root, variable("XDG_CACHE_HOME"), variable("HOME")).ok_or(CacheError::Nowhere)?;
-    let created = fs::DirBuilder::new()
-        .recursive(true)
-        .mode(if is_root { 0o755 } else { 0o700 })
-        .create(&chosen);
+    let created = if is_root {
+        permissions::create_dir_all(&chosen)
+    } else {
+        fs::DirBuilder::new().recursive(true).mode(0o700).create(&chosen)
+    };
     let path = created.and_then(|()| chosen.canonicalize());
     let path = path.map_err(|source| CacheError::Create { path: chosen, source })?;
     match access(&path, AccessFlags::W_OK) {
-        // Mounted read-only, it serves as it is.
+        // A cache on a read-only mount can still be read.
         Ok(()) | Err(Errno::EROFS) => {}
         Err(error) => {
             let source = error.into();
@@ -73,9 +77,9 @@ pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     }
 }
 
-/// The standard says that a variable with a relative path is to be ignored.
+/// Relative paths in the variables are ignored, as the XDG base directory specification requires.
 fn choose(given: Option<&Path>, is_root: bool, xdg: Option<PathBuf>, home: Option<PathBuf>) -> Option<PathBuf> {
-    // An empty variable is none.
+    // An empty variable counts as unset.
     if let Some(given) = given.filter(|given| !given.as_os_str().is_empty()) {
         return Some(given.to_owned());
     }
@@ -87,29 +91,50 @@ fn choose(given: Option<&Path>, is_root: bool, xdg: Option<PathBuf>, home: Optio
     Some(base?.join("moulinette"))
 }
 
-/// Writes a file so that others see the old one or the whole new one. Only this user can read it.
+/// Replaces a file atomically. Only this user can read the new file.
 pub fn write_atomically(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let directory = path
         .parent()
-        .ok_or_else(|| io::Error::other("a file has a directory"))?;
+        .ok_or_else(|| io::Error::other("the path has no parent directory"))?;
     let mut file = NamedTempFile::new_in(directory)?;
     file.write_all(bytes)?;
     file.persist(path)?;
     Ok(())
 }
 
-/// The digest of a file's content.
+/// Atomically writes `text` with a checksum, for [`read_checked`].
+pub fn write_checked(path: &Path, text: &str) -> io::Result<()> {
+    write_atomically(path, format!("{}\n{text}", blake3::hash(text.as_bytes())).as_bytes())
+}
+
+/// Returns the text that [`write_checked`] wrote, or `None` if the file is missing or damaged.
+pub fn read_checked(path: &Path) -> Option<String> {
+    let contents = fs::read_to_string(path).ok()?;
+    let (checksum, text) = contents.split_once('\n')?;
+    (checksum == blake3::hash(text.as_bytes()).to_hex().as_str()).then(|| text.to_owned())
+}
+
+/// Returns the BLAKE3 digest of a file, in hexadecimal.
 pub fn digest(path: &Path) -> io::Result<String> {
     let mut hasher = blake3::Hasher::new();
     hasher.update_reader(File::open(path)?)?;
     Ok(hasher.finalize().to_hex().to_string())
 }
 
-/// Waits for the lock of a file, created if need be; it is held as long as the file is open.
+/// Locks a file, creating it if needed. The lock is held until the returned file is closed.
+///
+/// Waits for other holders, and fails if the current job is cancelled meanwhile.
 pub fn lock(path: &Path) -> io::Result<File> {
     let file = File::options().create(true).truncate(false).write(true).open(path)?;
-    file.lock()?;
-    Ok(file)
+    loop {
+        match file.try_lock() {
+            Ok(()) => return Ok(file),
+            Err(TryLockError::WouldBlock) if !scheduler::is_cancelled() => {
+                std::thread::sleep(Duration::from_millis(20))
+            }
+            Err(error) => return Err(error.into()),
+        }
+    }
 }
 
 #[cfg(test)]
@@ -119,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_given_place_wins_then_the_user_decides() {
+    fn an_explicit_directory_overrides_the_defaults() {
         let (xdg, home) = (Some(PathBuf::from("/xdg")), Some(PathBuf::from("/home/ada")));
         assert_eq!(
             choose(Some(Path::new("here")), true, xdg.clone(), home.clone()),

@@ -1,4 +1,4 @@
-//! The compiler: which one it is, and a place from which jobs can run it.
+//! Locates the Rust compiler and makes it accessible to sandboxed jobs.
 
 use std::ffi::OsStr;
 use std::io;
@@ -9,12 +9,12 @@ use nix::unistd::geteuid;
 
 use super::cache::closed_to_others;
 
-mod answers;
-mod farm;
+mod mirror;
+mod probe_cache;
 
-use answers::{Answers, Key};
+use probe_cache::{Key, ProbeCache};
 
-/// Where a linker is looked for: the search path that compile jobs get.
+/// The `PATH` of compile jobs, which is searched for the linker.
 pub const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 
 /// A Rust toolchain.
@@ -27,52 +27,50 @@ pub struct Toolchain {
     linker: Option<PathBuf>,
 }
 
-/// Why there is no usable toolchain.
+/// The reason why there is no usable toolchain.
 #[derive(Debug, thiserror::Error)]
 pub enum ToolchainError {
-    /// There is no rustc.
+    /// rustc cannot be started.
     #[error("cannot run `{rustc}`: {source}; install Rust with rustup, or set RUSTC to the compiler to use")]
     NoRustc {
-        /// What was run.
+        /// The program name or path.
         rustc: String,
-        /// Why it failed.
+        /// The underlying error.
         source: io::Error,
     },
-    /// It does not do what every rustc does.
+    /// The program does not behave like rustc.
     #[error("`{command}` did not answer as rustc does: {answer}")]
     NotRustc {
-        /// What was run.
+        /// The command line.
         command: String,
-        /// What it said.
+        /// The command's output.
         answer: String,
     },
     /// The toolchain cannot be made available to jobs.
     #[error("cannot prepare the toolchain for jobs in `{}`: {source}", .path.display())]
-    Farm {
-        /// Where.
+    Mirror {
+        /// The directory for toolchain mirrors.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         source: io::Error,
     },
 }
 
 impl Toolchain {
-    /// Finds the toolchain that `rustc` (a path, or a name looked up in PATH) belongs to.
+    /// Finds the toolchain of `rustc`, which is a path or a name in `PATH`.
     ///
-    /// What is used is the toolchain's own compiler, not rustup's proxy: the proxy takes 8 ms a call and needs the user's home.
-    /// The question is asked from the root directory, because rustup obeys a `rust-toolchain.toml` in the current one, which may be
-    /// a submission, and such a file can name any program as the compiler.
+    /// Jobs call the real compiler, because rustup's proxy adds 8 ms per call and needs the user's
+    /// home. The probe runs in `/`, so that a submission's `rust-toolchain.toml` has no effect.
     ///
-    /// When the grader runs as root and others cannot reach the toolchain (rustup puts it below root's home), what jobs need of it
-    /// is linked into the cache.
+    /// If the grader is root and other users cannot reach the toolchain, it is mirrored in `cache`.
     pub fn locate(rustc: &OsStr, cache: &Path) -> Result<Self, ToolchainError> {
-        let answers = Answers::new(cache);
-        let sysroot = answers.get(Key::of_command("sysroot", rustc), || {
+        let probes = ProbeCache::new(cache);
+        let sysroot = probes.get(Key::of_command("sysroot", rustc), || {
             ask(rustc, &["--print", "sysroot"])
         })?;
         let sysroot = PathBuf::from(sysroot.trim_end());
         let trusted = sysroot.join("bin/rustc");
-        let version = answers.get(Key::of_compiler("version", &trusted), || {
+        let version = probes.get(Key::of_compiler("version", &trusted), || {
             ask(trusted.as_os_str(), &["-vV"])
         })?;
         let Some(host) = version
@@ -86,9 +84,10 @@ impl Toolchain {
             });
         };
         let rustc = if geteuid().is_root() && closed_to_others(&trusted).is_some() {
-            let farms = cache.join("toolchain");
-            let farm = farm::prepare(&sysroot, &host, &version, &farms);
-            farm.map_err(|source| ToolchainError::Farm { path: farms, source })?
+            let mirrors = cache.join("toolchain");
+            let mirror = mirror::prepare(&sysroot, &host, &version, &mirrors);
+            mirror
+                .map_err(|source| ToolchainError::Mirror { path: mirrors, source })?
                 .join("bin/rustc")
         } else {
             trusted.clone()
@@ -102,38 +101,39 @@ impl Toolchain {
         })
     }
 
-    /// The compiler for jobs.
+    /// Returns the compiler for sandboxed jobs.
     pub fn rustc(&self) -> &Path {
         &self.rustc
     }
 
-    /// The directory of the compiler for jobs, with its libraries: all that a job needs of the toolchain.
+    /// Returns the sysroot that sandboxed jobs need to read.
     pub fn root(&self) -> &Path {
         self.rustc.ancestors().nth(2).unwrap_or(&self.rustc)
     }
 
-    /// The compiler where it was installed, for what is not a job.
+    /// Returns the compiler at its installed location, for use outside the sandbox.
     pub fn trusted_rustc(&self) -> &Path {
         &self.trusted
     }
 
-    /// What it says about itself, several lines: for keys and scorecards.
+    /// Returns the output of `rustc -vV`.
     pub fn version(&self) -> &str {
         &self.version
     }
 
-    /// The platform it runs on and compiles for.
+    /// Returns the host's target triple.
     pub fn host(&self) -> &str {
         &self.host
     }
 
-    /// The C compiler that rustc links with, if there is one.
+    /// Returns the C compiler that rustc links with, if one is installed.
     pub fn linker(&self) -> Option<&Path> {
         self.linker.as_deref()
     }
 }
 
 fn ask(rustc: &OsStr, arguments: &[&str]) -> Result<String, ToolchainError> {
+    tracing::debug!("running `{} {}`", rustc.display(), arguments.join(" "));
     let output = Command::new(rustc)
         .args(arguments)
         .current_dir("/")
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_compiler_and_an_impostor_are_told_apart() {
+    fn a_missing_compiler_and_another_program_give_different_errors() {
         let cache = tempfile::tempdir().unwrap();
         let locate = |rustc: &str| Toolchain::locate(OsStr::new(rustc), cache.path()).unwrap_err();
         assert!(matches!(locate("/no/such/rustc"), ToolchainError::NoRustc { .. }));

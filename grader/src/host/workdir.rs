@@ -1,46 +1,62 @@
-//! A temporary directory for one grading: what is built and where jobs run.
+//! Temporary directories in which submissions are built and run.
 
 use std::fs::{self, File};
 use std::io;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use nix::fcntl::OFlag;
 use nix::unistd::geteuid;
 
+use super::permissions;
+
 mod removal;
 
 pub use removal::remove_tree;
 
-/// What the names of working directories begin with.
+/// The prefix of working directory names.
 const PREFIX: &str = "moulinette-";
-/// Held locked by the grader that works in the directory.
+/// A file that stays locked while the directory is in use.
 const LOCK: &str = ".lock";
-/// Making or removing a working directory takes less.
-const LONGEST_CHANGE: Duration = Duration::from_secs(3600);
+/// A directory without a lock file is considered abandoned after this long.
+const STALE_AFTER: Duration = Duration::from_secs(3600);
 
-/// A directory that is removed when this is dropped, whatever jobs did in it.
+/// A directory that is removed on drop, whatever jobs left in it.
 ///
-/// Other users can pass through it but not list it: a job reaches the paths that it is given, and cannot find those of others,
-/// whose names are random.
+/// Its name is random, and other users can traverse it but not list it.
 #[derive(Debug)]
 pub struct Workdir {
     path: PathBuf,
-    /// Held for its lock: a working directory without one was left by a grader that was killed.
+    /// An unlocked working directory was left by a grader that was killed.
     _lock: File,
 }
 
+/// A working directory could not be created.
+#[derive(Debug, thiserror::Error)]
+#[error("cannot prepare a working directory below `{0}`: {1}; free some space or set TMPDIR")]
+pub struct WorkdirError(PathBuf, #[source] io::Error);
+
+impl From<WorkdirError> for io::Error {
+    fn from(error: WorkdirError) -> Self {
+        error.1
+    }
+}
+
 impl Workdir {
-    /// Creates a working directory in `parent`, and removes those that graders of this user left there when they were killed.
-    pub fn create(parent: &Path) -> io::Result<Self> {
+    /// Creates a working directory in `parent`, and removes this user's abandoned ones there.
+    pub fn create(parent: &Path) -> Result<Self, WorkdirError> {
+        Self::create_in(parent).map_err(|error| WorkdirError(parent.to_owned(), error))
+    }
+
+    fn create_in(parent: &Path) -> io::Result<Self> {
         let parent = parent.canonicalize()?;
         remove_stale(&parent);
         let directory = tempfile::Builder::new()
             .prefix(PREFIX)
             .permissions(fs::Permissions::from_mode(0o700))
             .tempdir_in(parent)?;
-        // It gets its name when it is locked: one that can be seen and is not locked is stale.
+        // Lock before renaming, or another grader could take the directory for abandoned.
         let unnamed = directory.path().join(".locking");
         let lock = File::create(&unnamed)?;
         lock.lock()?;
@@ -52,21 +68,19 @@ impl Workdir {
         })
     }
 
-    /// Where it is.
+    /// Returns the absolute path.
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Creates a directory in it for jobs.
-    pub fn scratch(&self, name: &str) -> io::Result<PathBuf> {
+    /// Creates a subdirectory for a job.
+    pub fn scratch(&self, name: &str) -> Result<PathBuf, WorkdirError> {
         let path = self.path.join(name);
-        fs::DirBuilder::new().mode(0o755).create(&path)?;
-        // Whatever the caller's umask takes away.
-        fs::set_permissions(&path, fs::Permissions::from_mode(0o755))?;
+        permissions::create_dir_all(&path).map_err(|error| WorkdirError(self.path.clone(), error))?;
         Ok(path)
     }
 
-    /// Removes it and says whether that worked; dropping it removes it as well, in silence.
+    /// Removes the directory. Unlike dropping it, this reports errors.
     pub fn close(self) -> io::Result<()> {
         remove_tree(&self.path)
     }
@@ -74,13 +88,14 @@ impl Workdir {
 
 impl Drop for Workdir {
     fn drop(&mut self) {
-        // What cannot be removed now is stale, and tried again by the next grader.
+        // If this fails, the next grader tries again.
         let _ = remove_tree(&self.path);
     }
 }
 
-/// Copies a program that a job made to where no job can change it: a file of ours in a directory of ours. The job may have put anything
-/// in its place, so no link is followed and nothing is waited for.
+/// Copies a program that a job built to a place where no job can modify it.
+///
+/// The job may have put a symlink or a FIFO there instead, so only a regular file is accepted.
 pub fn take_over(program: &Path, kept: &Path) -> io::Result<()> {
     let mut from = File::options()
         .read(true)
@@ -90,15 +105,14 @@ pub fn take_over(program: &Path, kept: &Path) -> io::Result<()> {
         return Err(io::Error::other("it is not a regular file"));
     }
     if let Some(folder) = kept.parent() {
-        fs::create_dir_all(folder)?;
-        fs::set_permissions(folder, fs::Permissions::from_mode(0o755))?;
+        permissions::create_dir_all(folder)?;
     }
     let mut to = File::create(kept)?;
     io::copy(&mut from, &mut to)?;
     to.set_permissions(fs::Permissions::from_mode(0o755))
 }
 
-/// Best effort: this is somebody else's rubbish.
+/// Removes abandoned working directories, ignoring errors.
 fn remove_stale(parent: &Path) {
     let Ok(entries) = fs::read_dir(parent) else { return };
     let ours = geteuid().as_raw();
@@ -109,10 +123,10 @@ fn remove_stale(parent: &Path) {
         let Ok(metadata) = entry.metadata() else { continue };
         let abandoned = match File::open(entry.path().join(LOCK)) {
             Ok(lock) => lock.try_lock().is_ok(),
-            // It is being made or removed, or somebody was killed doing that.
+            // A grader is creating or removing the directory, or was killed while doing so.
             Err(_) => metadata
                 .modified()
-                .is_ok_and(|time| time.elapsed().is_ok_and(|age| age > LONGEST_CHANGE)),
+                .is_ok_and(|time| time.elapsed().is_ok_and(|age| age > STALE_AFTER)),
         };
         if metadata.is_dir() && metadata.uid() == ours && abandoned {
             let _ = remove_tree(&entry.path());
@@ -149,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_killed_grader_left_is_removed_and_what_a_live_one_uses_is_not() {
+    fn only_abandoned_directories_are_removed() {
         let parent = tempfile::tempdir().unwrap();
         let live = Workdir::create(parent.path()).unwrap();
         let stale = parent.path().join("moulinette-stale");
@@ -162,7 +176,7 @@ mod tests {
         }
         File::open(&old)
             .unwrap()
-            .set_modified(std::time::SystemTime::now() - 2 * LONGEST_CHANGE)
+            .set_modified(std::time::SystemTime::now() - 2 * STALE_AFTER)
             .unwrap();
         let next = Workdir::create(parent.path()).unwrap();
         assert!(!stale.exists() && !old.exists());

@@ -1,100 +1,80 @@
-//! Remembers evidence: an exercise whose sources, checks, kit and settings are unchanged is not graded again.
+//! Caches run results, so that an unchanged exercise is not compiled and run again.
 //!
-//! Only evidence is kept, never marks: scoring is cheap, and an edited rubric must count at once. What could not be decided is not kept:
-//! the next run may decide it.
+//! Marks are never cached: scoring is cheap, and an edited rubric must apply at once. Inconclusive
+//! results are not cached either, because the next run may decide them.
 
-use std::fs;
+use std::fs::DirBuilder;
+use std::io;
+use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use serde::{Deserialize, Serialize};
+use fs_err as fs;
 
 use crate::host::cache;
 use crate::model::run_results::RunResults;
-use crate::submission::policy::EDITION;
 
-/// Earlier evidence below a cache directory.
+/// Run results stored in the cache directory, readable only by their owner.
 #[derive(Debug, Clone)]
 pub struct ResultCache {
     directory: PathBuf,
+    refresh: bool,
 }
 
-/// What evidence depends on; all of it is part of the key.
+/// A digest of everything that results depend on.
 #[derive(Debug, Clone, Copy)]
-pub struct Key<'a> {
-    /// The sources of the exercise as handed in.
-    pub sources: blake3::Hash,
-    /// The checks, the judge and the reference.
-    pub exercise: &'a str,
-    /// Toolchain, versions, runtimes.
-    pub kit: &'a str,
-    /// The seed of generated scripts.
-    pub seed: u64,
-    /// The sandbox layers in force, as text.
-    pub sandbox: &'a str,
-    /// Which checks were run, as text.
-    pub scope: &'a str,
-}
+pub struct Key(blake3::Hash);
 
-#[derive(Serialize, Deserialize)]
-struct Entry {
-    /// A digest of the evidence's text: a damaged file is as good as none.
-    digest: String,
-    evidence: String,
+impl Key {
+    /// Combines the digest of a submission's sources with the settings and the grader's version.
+    pub fn new(sources: blake3::Hash, settings: &[&str]) -> Self {
+        let mut hasher = blake3::Hasher::new();
+        hasher.update(sources.as_bytes());
+        for part in settings.iter().chain([&env!("MOULINETTE_SOURCES")]) {
+            hasher.update(blake3::hash(part.as_bytes()).as_bytes());
+        }
+        Self(hasher.finalize())
+    }
 }
 
 impl ResultCache {
-    /// The memory below a cache directory.
-    pub fn new(cache: &Path) -> Self {
+    /// Opens the results below `cache`. With `refresh`, entries are replaced but never read.
+    pub fn new(cache: &Path, refresh: bool) -> Self {
         Self {
-            directory: cache.join("evidence"),
+            directory: cache.join("results"),
+            refresh,
         }
     }
 
-    /// What is remembered under a key.
-    pub fn recall(&self, key: &Key<'_>) -> Option<RunResults> {
-        let text = fs::read(self.path(key)).ok()?;
-        let entry: Entry = serde_json::from_slice(&text).ok()?;
-        (entry.digest == blake3::hash(entry.evidence.as_bytes()).to_hex().as_str())
-            .then(|| serde_json::from_str(&entry.evidence).ok())
-            .flatten()
+    /// Returns the results for `key`. A damaged entry counts as missing.
+    pub fn get(&self, key: Key) -> Option<RunResults> {
+        if self.refresh {
+            return None;
+        }
+        serde_json::from_str(&cache::read_checked(&self.path(key))?).ok()
     }
 
-    /// Remembers evidence. It is only a memory: what cannot be kept is graded again next time.
-    pub fn keep(&self, key: &Key<'_>, evidence: &RunResults) {
-        if !evidence.is_decided() {
-            return;
-        }
-        let Ok(evidence) = serde_json::to_string(evidence) else {
-            return;
-        };
-        let entry = Entry {
-            digest: blake3::hash(evidence.as_bytes()).to_hex().to_string(),
-            evidence,
-        };
-        let Ok(text) = serde_json::to_vec(&entry) else { return };
+    /// Replaces the entry for `key`, or removes it if `results` are inconclusive.
+    /// Errors are only logged, since the cache may be read-only.
+    pub fn insert(&self, key: Key, results: &RunResults) {
         let path = self.path(key);
-        let made = path.parent().is_none_or(|parent| fs::create_dir_all(parent).is_ok());
-        if made {
-            let _ = cache::write_atomically(&path, &text);
+        let write = || -> io::Result<()> {
+            DirBuilder::new()
+                .recursive(true)
+                .mode(0o700)
+                .create(path.parent().unwrap_or(&self.directory))?;
+            cache::write_checked(&path, &serde_json::to_string(results)?)
+        };
+        if !results.is_decided()
+            || write()
+                .inspect_err(|error| tracing::debug!("cannot cache results: {error}"))
+                .is_err()
+        {
+            let _ = fs::remove_file(&path);
         }
     }
 
-    fn path(&self, key: &Key<'_>) -> PathBuf {
-        let mut hasher = blake3::Hasher::new();
-        hasher.update(key.sources.as_bytes());
-        for part in [
-            env!("MOULINETTE_SOURCES"),
-            key.exercise,
-            key.kit,
-            key.sandbox,
-            key.scope,
-        ] {
-            hasher.update(&(part.len() as u64).to_le_bytes());
-            hasher.update(part.as_bytes());
-        }
-        hasher.update(&key.seed.to_le_bytes());
-        hasher.update(&EDITION.to_le_bytes());
-        let name = hasher.finalize().to_hex();
-        self.directory.join(&name[..2]).join(format!("{name}.json"))
+    fn path(&self, key: Key) -> PathBuf {
+        let name = key.0.to_hex();
+        self.directory.join(&name[..2]).join(name.as_str())
     }
 }

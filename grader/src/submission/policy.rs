@@ -19,9 +19,6 @@ mod scanner;
 
 pub use rules::guide;
 
-/// Part of the result cache key. Increase it whenever the policy or the build changes its results.
-pub const EDITION: u32 = 2;
-
 /// Whether sources may be built.
 #[derive(Debug, Clone)]
 pub enum Admission {

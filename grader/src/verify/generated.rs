@@ -9,12 +9,14 @@ use std::process::{Command, Stdio};
 
 use serde::Deserialize;
 
-use super::trial::{self, VerifyCase};
+use super::case::{self, VerifyCase};
+use crate::build::context::Context;
 use crate::course::catalog::Package;
-use crate::examine::{ExamineError, Examiner, Scope};
+use crate::grade::Grader;
 use crate::model::ids::{CheckKind, ExerciseId};
 use crate::model::run_results::RunResults;
-use crate::run::result_cache::ResultCache;
+use crate::model::scope::Scope;
+use crate::run::RunError;
 use crate::submission::load::Sources;
 
 /// The share of mutants that must be caught, of those that compile and that mutants.toml does not explain as permitted.
@@ -49,7 +51,7 @@ pub enum GeneratedError {
     List(String),
     /// Examining failed.
     #[error(transparent)]
-    Examine(#[from] ExamineError),
+    Examine(#[from] RunError),
 }
 
 impl Generated {
@@ -94,30 +96,19 @@ impl fmt::Display for Generated {
 }
 
 /// Lists, examines and counts the generated mutants of one exercise.
-pub fn run(
-    examiner: &Examiner<'_>,
-    package: &Package,
-    memory: Option<&ResultCache>,
-    jobs: usize,
-) -> Result<Generated, GeneratedError> {
-    examiner
-        .kit
-        .prepare(
-            examiner.course,
-            &package.exercise,
-            examiner.toolchain,
-            examiner.observer,
-        )
-        .map_err(ExamineError::from)?;
-    let reference = crate::build::reference::sources(examiner, package);
-    let reasons = super::mutants::reasons(examiner.course, &package.exercise.id);
+pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, GeneratedError> {
+    Context::prepare(&grader.env, package, &grader.env.scheduler.queue())
+        .await
+        .map_err(RunError::from)?;
+    let reference = crate::build::reference::sources(&grader.env.course, package);
+    let reasons = super::mutants::reasons(&grader.env.course, &package.exercise.id);
     let functional: Vec<_> = package
         .checks
         .iter()
         .filter(|check| check.id.kind() != CheckKind::Budget)
         .map(|check| check.id.clone())
         .collect();
-    let listed = list(examiner, package)?;
+    let listed = list(grader, package)?;
     let mut trials = Vec::new();
     for mutant in &listed {
         let sources = mutate(&reference, package, mutant)?;
@@ -131,12 +122,12 @@ pub fn run(
         trials.push(VerifyCase {
             place: mutant.name.clone(),
             sources,
-            scope: Scope::UntilLost(functional.clone()),
+            scope: Scope::FailFast(functional.clone()),
             compiles: true,
             judge: Box::new(judge),
         });
     }
-    let outcomes = trial::run(examiner, package, &trials, memory, jobs)?;
+    let outcomes = case::run(grader, package, &trials).await?;
     let mut generated = Generated {
         exercise: package.exercise.id.clone(),
         caught: 0,
@@ -164,8 +155,8 @@ fn find_reason(reasons: &BTreeMap<String, String>, name: &str) -> Option<String>
         .map(|(_, reason)| reason.clone())
 }
 
-fn list(examiner: &Examiner<'_>, package: &Package) -> Result<Vec<Listed>, GeneratedError> {
-    let folder = examiner.kit.folder(examiner.course, &package.exercise.id);
+fn list(grader: &Grader, package: &Package) -> Result<Vec<Listed>, GeneratedError> {
+    let folder = grader.env.kit.folder(&grader.env.course, &package.exercise.id);
     let failed = |text: &dyn fmt::Display| GeneratedError::List(text.to_string());
     let output = Command::new("cargo")
         .args([

@@ -10,9 +10,11 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use super::outline::{Body, Outline};
-use crate::examine::VERSION;
 use crate::model::run_results::CompileError;
 use crate::submission::load::Sources;
+
+/// The environment variable that selects the version that a batch binary runs.
+pub(super) const VERSION: &str = "MOULINETTE_VERSION";
 
 /// A body that differs from the base's.
 #[derive(Debug, Clone, PartialEq, Eq)]

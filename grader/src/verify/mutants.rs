@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use super::trial::VerifyCase;
+use super::case::VerifyCase;
 use crate::course::Course;
 use crate::course::catalog::Package;
-use crate::examine::Scope;
 use crate::model::ids::{CheckId, CheckKind, ExerciseId};
 use crate::model::run_results::RunResults;
+use crate::model::scope::Scope;
 use crate::model::verdict::Verdict;
 use crate::submission::load::Sources;
 

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
-use super::trial::VerifyCase;
+use super::case::VerifyCase;
 use super::{differences, mark};
 use crate::course::catalog::Package;
 use crate::course::{Course, samples};
-use crate::examine::Scope;
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::rules::CourseRules;
 use crate::model::run_results::RunResults;
+use crate::model::scope::Scope;
 use crate::model::verdict::Verdict;
 use crate::run::checks::record;
 use crate::submission::load::Sources;

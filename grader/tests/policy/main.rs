@@ -78,7 +78,6 @@ impl Fixture {
             sandbox,
             directory: workdir.path(),
             limits: exercise.limits.compiling(),
-            parallel: false,
         };
         builder.submission(&admitted, &exercise.entry, BuildProfile::Checked)
     }

@@ -5,6 +5,7 @@ use std::io;
 use std::os::fd::AsFd;
 use std::os::unix::ffi::OsStrExt;
 use std::process::Command;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use nix::sys::signal::{Signal, kill};
@@ -34,6 +35,8 @@ pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> 
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let _context = runtime.enter();
     let (pipes, supervisor) = start(job, argv, lease)?;
+    job.supervisor_pid
+        .store(supervisor.as_raw().cast_unsigned(), Ordering::Relaxed);
     let received = runtime.block_on(pipes.communicate(job));
     if !matches!(received, Ok((_, Some(_)))) {
         // The supervisor is not reaped yet, so its process ID cannot have been reused.

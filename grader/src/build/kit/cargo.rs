@@ -15,7 +15,7 @@ use nix::unistd::Pid;
 
 use super::{ExerciseKit, KitError, Library, PROFILE, file_error};
 use crate::host::toolchain::Toolchain;
-use crate::host::{cache, signals};
+use crate::host::{cache, scheduler};
 use crate::model::ids::ExerciseId;
 use crate::progress::{Event, Observer};
 
@@ -170,10 +170,9 @@ impl Build<'_> {
 
     fn metadata(&self) -> Result<Metadata, KitError> {
         let filter = self.toolchain.host().to_owned();
-        let output = self
-            .cargo(&["metadata", "--format-version", "1", "--filter-platform", &filter])
-            .output()
-            .map_err(KitError::NoCargo)?;
+        let mut command = self.cargo(&["metadata", "--format-version", "1", "--filter-platform", &filter]);
+        tracing::debug!("running `{command:?}`");
+        let output = command.output().map_err(KitError::NoCargo)?;
         if !output.status.success() {
             return Err(self.failed(&output.stderr));
         }
@@ -200,9 +199,10 @@ impl Build<'_> {
             .arg(self.target)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
+        tracing::debug!("running `{command:?}`");
         let mut child = command.spawn().map_err(KitError::NoCargo)?;
         let process = Pid::from_raw(i32::try_from(child.id()).expect("process ids are small"));
-        let running = signals::on_signal(move || {
+        let running = scheduler::on_cancel(move || {
             // It may have ended by itself.
             let _ = kill(process, Signal::SIGTERM);
         });

@@ -14,7 +14,7 @@ use super::KitError;
 const TARGET: &str = "target";
 
 /// The directories of programs that are linked against cargo's output.
-const DEPENDENTS: [&str; 1] = ["twins"];
+const DEPENDENTS: [&str; 1] = ["baselines"];
 
 /// Removes damaged files and their hard links in cargo's target, so that cargo rebuilds them and
 /// their dependents.
@@ -111,7 +111,7 @@ mod tests {
             "ex00-1/Cargo.toml",
             "ex00-1.json",
             "target/kit/judge",
-            "twins/ex00/twin",
+            "baselines/ex00/twin",
         ]);
         remove_all(kit.path()).expect("all can be removed");
         assert_eq!(files(kit.path()), ["ex00-1/Cargo.toml"]);

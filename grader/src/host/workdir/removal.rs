@@ -1,4 +1,4 @@
-//! Removes trees that hostile programs made.
+//! Removes directory trees created by untrusted programs.
 
 use std::ffi::{CStr, CString};
 use std::io;
@@ -12,14 +12,14 @@ use nix::fcntl::{OFlag, open, openat, renameat};
 use nix::sys::stat::{FchmodatFlags, Mode, fchmod, fchmodat};
 use nix::unistd::{UnlinkatFlags, unlinkat};
 
-/// How many names are read before they are dealt with.
+/// The number of directory entries to read at a time.
 const BATCH: usize = 1024;
 
-/// Removes a directory and everything in it, following no links, in bounded memory and with a handful of open files.
+/// Removes a directory tree of any depth with bounded memory and file descriptors.
 ///
-/// The standard library's way holds a directory open for every level, so a tree that is deep enough stops it; and paths of such a
-/// tree are too long to be named. Here directories are emptied by moving those inside them up to the top, so that no more than two
-/// levels are ever looked at. A directory that its owner closed is opened again first. No process may be working in the tree.
+/// Nested directories are moved up to the top before they are emptied, so at most two levels are
+/// open at once. Symlinks are not followed, and missing permissions are restored. No process may be
+/// using the tree.
 pub fn remove_tree(path: &Path) -> io::Result<()> {
     let Some(name) = path.file_name() else {
         return Err(io::Error::other("the root directory is not removed"));
@@ -67,7 +67,7 @@ fn empty(top: BorrowedFd<'_>, name: &CStr, moved: &mut u64) -> nix::Result<()> {
     }
 }
 
-/// Removes a file, a link or an empty directory; false if it is a directory with something in it.
+/// Removes a file, a symlink or an empty directory. Returns false for a non-empty directory.
 fn remove_leaf(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<bool> {
     match unlinkat(parent, name, UnlinkatFlags::NoRemoveDir) {
         Ok(()) | Err(Errno::ENOENT) => return Ok(true),
@@ -82,20 +82,20 @@ fn remove_leaf(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<bool> {
 }
 
 fn move_up(from: BorrowedFd<'_>, name: &CStr, top: BorrowedFd<'_>, moved: &mut u64) -> nix::Result<()> {
-    // To move a directory is to change its `..`, which takes the right to write into it.
+    // Moving a directory changes its `..` entry, which requires write permission.
     reopen(from, name)?;
     loop {
         *moved += 1;
         let target = CString::new(format!("moved-{moved}")).map_err(|_| Errno::EINVAL)?;
         match renameat(from, name, top, target.as_c_str()) {
-            // The name exists: somebody thought of it before.
+            // The name is taken; try the next one.
             Err(Errno::ENOTEMPTY | Errno::EEXIST | Errno::ENOTDIR) => {}
             done => return done,
         }
     }
 }
 
-/// At most a batch of names.
+/// Returns up to one batch of entry names.
 fn list(directory: BorrowedFd<'_>) -> nix::Result<Vec<CString>> {
     let mut listing = Dir::openat(directory, c".", OFlag::O_DIRECTORY | OFlag::O_CLOEXEC, Mode::empty())?;
     let mut names = Vec::new();
@@ -111,7 +111,7 @@ fn list(directory: BorrowedFd<'_>) -> nix::Result<Vec<CString>> {
     Ok(names)
 }
 
-/// Opens a directory, never through a link, with the right to change it.
+/// Opens a directory without following symlinks, and makes it writable.
 fn open_directory(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<OwnedFd> {
     let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
     let directory = match openat(parent, name, flags, Mode::empty()) {
@@ -125,7 +125,8 @@ fn open_directory(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<OwnedFd> {
     Ok(directory)
 }
 
-/// Gives us a directory's permissions again. It is known not to be a link, and nobody is there to make it one.
+/// Restores the owner's permissions. The entry is known not to be a symlink, and no process is left
+/// that could replace it.
 fn reopen(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<()> {
     fchmodat(parent, name, Mode::S_IRWXU, FchmodatFlags::FollowSymlink)
 }

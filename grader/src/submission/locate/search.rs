@@ -148,7 +148,7 @@ impl Search {
         }
         let scratch = match &mut self.scratch {
             Some(scratch) => scratch,
-            empty => empty.insert(Workdir::create(&env::temp_dir()).map_err(LoadError::Extract)?),
+            empty => empty.insert(Workdir::create(&env::temp_dir()).map_err(|error| LoadError::Extract(error.into()))?),
         };
         let path = scratch.path().join(self.opened.to_string());
         fs::DirBuilder::new()

@@ -1,4 +1,4 @@
-//! A toolchain that other users can run, made of links to one that they cannot reach.
+//! Mirrors a private toolchain with hard links, so that other users can run it.
 
 use std::fs;
 use std::io;
@@ -8,50 +8,50 @@ use std::time::UNIX_EPOCH;
 
 use walkdir::WalkDir;
 
-use crate::host::cache;
+use crate::host::{cache, permissions};
 
-/// What the names of unfinished farms begin with.
+/// The name prefix of mirrors under construction.
 const UNFINISHED: &str = "unfinished-";
 
-/// A file of a farm.
+/// A file to mirror.
 struct Part {
-    /// Below the toolchain.
+    /// The path relative to the sysroot.
     name: PathBuf,
-    /// Where it really is.
+    /// The path with symlinks resolved.
     file: PathBuf,
     length: u64,
-    /// Nanoseconds.
+    /// The modification time in nanoseconds.
     modified: u128,
     executable: bool,
     readable: bool,
 }
 
-/// The farm of a toolchain, built if it is not there. A farm is addressed by what it links to, so a toolchain that was updated
-/// gets another; it appears whole, by a rename, under a lock that makes a second grader wait for the first.
-pub(super) fn prepare(sysroot: &Path, host: &str, version: &str, farms: &Path) -> io::Result<PathBuf> {
+/// Returns the mirror of a toolchain, creating it atomically if needed. An updated toolchain gets a
+/// new mirror.
+pub(super) fn prepare(sysroot: &Path, host: &str, version: &str, mirrors: &Path) -> io::Result<PathBuf> {
     let parts = parts(sysroot, host)?;
-    let farm = farms.join(key(version, &parts));
-    if farm.is_dir() {
-        return Ok(farm);
+    let mirror = mirrors.join(key(version, &parts));
+    if mirror.is_dir() {
+        return Ok(mirror);
     }
-    create(farms)?;
-    let _lock = cache::lock(&farms.join("lock"))?;
-    if farm.is_dir() {
-        return Ok(farm);
+    permissions::create_dir_all(mirrors)?;
+    let _lock = cache::lock(&mirrors.join("lock"))?;
+    if mirror.is_dir() {
+        return Ok(mirror);
     }
-    remove_unfinished(farms)?;
-    let building = tempfile::Builder::new().prefix(UNFINISHED).tempdir_in(farms)?;
+    remove_unfinished(mirrors)?;
+    let building = tempfile::Builder::new().prefix(UNFINISHED).tempdir_in(mirrors)?;
     for part in &parts {
         let target = building.path().join(&part.name);
-        create(target.parent().unwrap_or(building.path()))?;
+        permissions::create_dir_all(target.parent().unwrap_or(building.path()))?;
         link(part, &target)?;
     }
     open_to_others(building.path())?;
-    fs::rename(building.keep(), &farm)?;
-    Ok(farm)
+    fs::rename(building.keep(), &mirror)?;
+    Ok(mirror)
 }
 
-/// What compiling for the host needs: the compiler, its libraries, and the target's standard library and linkers.
+/// Lists the compiler, its libraries, and the host's standard library and linkers.
 fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
     let target = sysroot.join("lib/rustlib").join(host);
     let walks = [
@@ -101,7 +101,7 @@ fn key(version: &str, parts: &[Part]) -> String {
     hasher.finalize().to_hex()[..16].to_owned()
 }
 
-/// Links a file, or copies it: between file systems, or where its own permissions would keep others out.
+/// Hard-links a file, or copies it if it is on another file system or not world-readable.
 fn link(part: &Part, target: &Path) -> io::Result<()> {
     if part.readable && fs::hard_link(&part.file, target).is_ok() {
         return Ok(());
@@ -113,27 +113,13 @@ fn link(part: &Part, target: &Path) -> io::Result<()> {
     )
 }
 
-/// Creates a directory that others can enter, with those above it.
-fn create(directory: &Path) -> io::Result<()> {
-    if directory.is_dir() {
-        return Ok(());
-    }
-    if let Some(parent) = directory.parent() {
-        create(parent)?;
-    }
-    match fs::create_dir(directory) {
-        Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(error),
-        _ => open_to_others(directory),
-    }
-}
-
 fn open_to_others(directory: &Path) -> io::Result<()> {
     fs::set_permissions(directory, fs::Permissions::from_mode(0o755))
 }
 
-/// Removes what a grader that was killed left; the caller holds the lock, so nobody is building.
-fn remove_unfinished(farms: &Path) -> io::Result<()> {
-    for entry in fs::read_dir(farms)? {
+/// Removes mirrors left by a killed grader. The caller must hold the lock.
+fn remove_unfinished(mirrors: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(mirrors)? {
         let entry = entry?;
         if entry.file_name().to_string_lossy().starts_with(UNFINISHED) {
             fs::remove_dir_all(entry.path())?;
@@ -167,49 +153,49 @@ mod tests {
     }
 
     #[test]
-    fn a_farm_holds_what_compiling_needs_and_everybody_can_read_it() {
+    fn a_mirror_holds_what_compiling_needs_and_everybody_can_read_it() {
         let directory = tempfile::tempdir().unwrap();
         let sysroot = toolchain(directory.path());
-        let farm = prepare(&sysroot, "host", "1", &directory.path().join("farms")).unwrap();
-        assert_eq!(fs::read_to_string(farm.join("bin/rustc")).unwrap(), "bin/rustc");
+        let mirror = prepare(&sysroot, "host", "1", &directory.path().join("mirrors")).unwrap();
+        assert_eq!(fs::read_to_string(mirror.join("bin/rustc")).unwrap(), "bin/rustc");
         assert_eq!(
-            fs::read_to_string(farm.join("lib/libalias.so")).unwrap(),
+            fs::read_to_string(mirror.join("lib/libalias.so")).unwrap(),
             "lib/libdriver.so"
         );
-        assert!(farm.join("lib/rustlib/host/bin/gcc-ld/ld").is_file());
-        assert!(!farm.join("bin/cargo").exists());
-        for entry in WalkDir::new(&farm) {
+        assert!(mirror.join("lib/rustlib/host/bin/gcc-ld/ld").is_file());
+        assert!(!mirror.join("bin/cargo").exists());
+        for entry in WalkDir::new(&mirror) {
             let mode = entry.unwrap().metadata().unwrap().permissions().mode();
             assert_ne!(mode & 0o004, 0);
         }
     }
 
     #[test]
-    fn the_same_toolchain_gives_the_same_farm_and_another_gives_another() {
+    fn the_same_toolchain_gives_the_same_mirror_and_another_gives_another() {
         let directory = tempfile::tempdir().unwrap();
         let sysroot = toolchain(directory.path());
-        let farms = directory.path().join("farms");
-        let first = prepare(&sysroot, "host", "1", &farms).unwrap();
-        fs::create_dir(farms.join("unfinished-old")).unwrap();
-        assert_eq!(prepare(&sysroot, "host", "1", &farms).unwrap(), first);
+        let mirrors = directory.path().join("mirrors");
+        let first = prepare(&sysroot, "host", "1", &mirrors).unwrap();
+        fs::create_dir(mirrors.join("unfinished-old")).unwrap();
+        assert_eq!(prepare(&sysroot, "host", "1", &mirrors).unwrap(), first);
         fs::write(sysroot.join("bin/rustc"), "a newer compiler").unwrap();
-        assert_ne!(prepare(&sysroot, "host", "1", &farms).unwrap(), first);
-        assert!(!farms.join("unfinished-old").exists());
-        assert_ne!(prepare(&sysroot, "host", "2", &farms).unwrap(), first);
+        assert_ne!(prepare(&sysroot, "host", "1", &mirrors).unwrap(), first);
+        assert!(!mirrors.join("unfinished-old").exists());
+        assert_ne!(prepare(&sysroot, "host", "2", &mirrors).unwrap(), first);
     }
 
     #[test]
-    fn builders_at_once_agree() {
+    fn concurrent_callers_get_the_same_mirror() {
         let directory = tempfile::tempdir().unwrap();
         let sysroot = toolchain(directory.path());
-        let farms = directory.path().join("farms");
+        let mirrors = directory.path().join("mirrors");
         let made: Vec<PathBuf> = std::thread::scope(|scope| {
             let builders: Vec<_> = (0..8)
-                .map(|_| scope.spawn(|| prepare(&sysroot, "host", "1", &farms).unwrap()))
+                .map(|_| scope.spawn(|| prepare(&sysroot, "host", "1", &mirrors).unwrap()))
                 .collect();
             builders.into_iter().map(|builder| builder.join().unwrap()).collect()
         });
-        assert!(made.iter().all(|farm| *farm == made[0]));
-        assert_eq!(fs::read_dir(&farms).unwrap().count(), 2);
+        assert!(made.iter().all(|mirror| *mirror == made[0]));
+        assert_eq!(fs::read_dir(&mirrors).unwrap().count(), 2);
     }
 }

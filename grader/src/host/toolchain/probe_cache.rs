@@ -1,7 +1,7 @@
-//! What compilers said about themselves, remembered: asking takes two processes and as long as reading a course.
+//! Caches the output of `rustc --print sysroot` and `rustc -vV`, to shorten start-up.
 //!
-//! An answer is kept under everything that it depends on, so an updated, relinked or otherwise chosen toolchain is asked again.
-//! Where that is not known, as for a script that picks a compiler by rules of its own, nothing is remembered.
+//! The key covers everything that selects the compiler. When that is unknown, as with a wrapper
+//! script, nothing is cached.
 
 use std::env;
 use std::ffi::{OsStr, OsString};
@@ -12,52 +12,41 @@ use std::path::{Path, PathBuf};
 
 use crate::host::cache;
 
-/// Remembered answers, one file each.
-pub(super) struct Answers {
+/// Cached probe outputs, one file each.
+pub(super) struct ProbeCache {
     directory: PathBuf,
 }
 
-impl Answers {
-    /// Those in a cache.
+impl ProbeCache {
+    /// Opens the probe cache below `cache`.
     pub fn new(cache: &Path) -> Self {
         Self {
-            directory: cache.join("toolchain-answers"),
+            directory: cache.join("toolchain-probes"),
         }
     }
 
-    /// The answer that is remembered under a key, or the one that `ask` gives, which is then remembered.
+    /// Returns the output cached under `key`, or calls `ask` and caches its output.
     pub fn get<E>(&self, key: Option<Key>, ask: impl FnOnce() -> Result<String, E>) -> Result<String, E> {
         let Some(key) = key else { return ask() };
         let path = self.directory.join(key.0.finalize().to_hex().as_str());
-        if let Some(answer) = fs::read(&path).ok().and_then(unsealed) {
+        if let Some(answer) = cache::read_checked(&path) {
             return Ok(answer);
         }
         let answer = ask()?;
-        // It is only a memory: what cannot be kept is asked again.
+        // A failed write only means that the probe runs again next time.
         if fs::create_dir_all(&self.directory).is_ok() {
-            let _ = cache::write_atomically(&path, sealed(&answer).as_bytes());
+            let _ = cache::write_checked(&path, &answer);
         }
         Ok(answer)
     }
 }
 
-/// A digest, then the answer: a damaged file is as good as none.
-fn sealed(answer: &str) -> String {
-    format!("{}\n{answer}", blake3::hash(answer.as_bytes()).to_hex())
-}
-
-fn unsealed(bytes: Vec<u8>) -> Option<String> {
-    let text = String::from_utf8(bytes).ok()?;
-    let (digest, answer) = text.split_once('\n')?;
-    (digest == blake3::hash(answer.as_bytes()).to_hex().as_str()).then(|| answer.to_owned())
-}
-
-/// What an answer depends on.
+/// A digest of everything that a probe's output depends on.
 #[derive(Clone)]
 pub(super) struct Key(blake3::Hasher);
 
 impl Key {
-    /// A question to a compiler itself: its file decides.
+    /// Returns the key for a probe of a real compiler, which depends only on its file.
     pub fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
         let mut key = Self(blake3::Hasher::new());
         key.text(question.as_bytes());
@@ -66,8 +55,8 @@ impl Key {
         Some(key)
     }
 
-    /// A question to whatever the name `rustc` finds, asked from the root directory. Known are compilers, and rustup's proxy: its
-    /// choice depends on its variables, its settings and toolchains, and the files that pin one.
+    /// Returns the key for a probe of the command `rustc`, if that is a real compiler or rustup's
+    /// proxy. The proxy's choice depends on its environment, settings and override files.
     pub fn of_command(question: &str, rustc: &OsStr) -> Option<Self> {
         let path = find(rustc, &env::var_os("PATH")?)?;
         let real = path.canonicalize().ok()?;
@@ -94,14 +83,14 @@ impl Key {
             }
             return Some(key);
         }
-        // A compiler of its own has its libraries beside it, and is no script.
+        // A real compiler is a binary inside a sysroot.
         let sysroot = real.parent()?.parent()?;
         let mut start = [0; 2];
         fs::File::open(&real).ok()?.read_exact(&mut start).ok()?;
         (sysroot.join("lib/rustlib").is_dir() && start != *b"#!").then_some(key)
     }
 
-    /// A file by its name and all that changes when it is replaced, or its absence.
+    /// Adds a file's path and the metadata that changes when it is replaced.
     fn file(&mut self, path: &Path) {
         self.text(path.as_os_str().as_encoded_bytes());
         match fs::metadata(path) {
@@ -123,7 +112,7 @@ impl Key {
     }
 }
 
-/// The file that a command's name means; none for a relative path, which means different files in different directories.
+/// Resolves a command name. Returns `None` for a relative path, which is not a stable key.
 fn find(command: &OsStr, path: &OsStr) -> Option<PathBuf> {
     let command = Path::new(command);
     if command.components().count() > 1 {
@@ -142,18 +131,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_is_asked_for_once_until_the_compiler_changes() {
+    fn output_is_cached_until_the_compiler_changes() {
         let directory = tempfile::tempdir().unwrap();
         let compiler = directory.path().join("rustc");
         fs::write(&compiler, "1").unwrap();
-        let answers = Answers::new(directory.path());
+        let probes = ProbeCache::new(directory.path());
         let asked = Cell::new(0);
         let get = |question: &str| {
             let ask = || {
                 asked.set(asked.get() + 1);
                 Ok::<_, ()>(format!("{question}\nanswer {}", asked.get()))
             };
-            answers.get(Key::of_compiler(question, &compiler), ask).unwrap()
+            probes.get(Key::of_compiler(question, &compiler), ask).unwrap()
         };
         assert_eq!([get("a"), get("a")], ["a\nanswer 1", "a\nanswer 1"]);
         assert_eq!(get("b"), "b\nanswer 2");
@@ -162,21 +151,21 @@ mod tests {
     }
 
     #[test]
-    fn what_fails_or_is_damaged_is_asked_again() {
+    fn failed_and_damaged_probes_are_repeated() {
         let directory = tempfile::tempdir().unwrap();
-        let answers = Answers::new(directory.path());
+        let probes = ProbeCache::new(directory.path());
         let key = || Key::of_compiler("q", Path::new("/proc/self/exe"));
-        assert_eq!(answers.get(key(), || Err("no")), Err("no"));
-        assert_eq!(answers.get(key(), || Ok::<_, ()>("yes".into())), Ok("yes".into()));
-        assert_eq!(answers.get(key(), || Err("no")), Ok("yes".into()));
-        for entry in fs::read_dir(directory.path().join("toolchain-answers")).unwrap() {
+        assert_eq!(probes.get(key(), || Err("no")), Err("no"));
+        assert_eq!(probes.get(key(), || Ok::<_, ()>("yes".into())), Ok("yes".into()));
+        assert_eq!(probes.get(key(), || Err("no")), Ok("yes".into()));
+        for entry in fs::read_dir(directory.path().join("toolchain-probes")).unwrap() {
             fs::write(entry.unwrap().path(), "0\nforged").unwrap();
         }
-        assert_eq!(answers.get(key(), || Err("no")), Err("no"));
+        assert_eq!(probes.get(key(), || Err("no")), Err("no"));
     }
 
     #[test]
-    fn a_script_that_picks_a_compiler_is_always_asked() {
+    fn a_script_that_picks_a_compiler_is_never_cached() {
         let directory = tempfile::tempdir().unwrap();
         let script = directory.path().join("rustc");
         fs::write(&script, "#!/bin/sh").unwrap();

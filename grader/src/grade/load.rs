@@ -1,0 +1,57 @@
+//! The load stage: reads a submission and decides which exercises its scorecard lists.
+
+use std::sync::Arc;
+
+use jiff::Timestamp;
+
+use super::error::GradeError;
+use super::request::Request;
+use crate::course::catalog::Catalog;
+use crate::host::scheduler::{Queue, Stage};
+use crate::submission::load::{self, IntakeLimits, Submission};
+
+/// A submission in memory.
+#[derive(Debug)]
+pub struct Loaded {
+    /// The exercises to list on the scorecard.
+    pub catalog: Arc<Catalog>,
+    /// The submitted sources.
+    pub submission: Submission,
+}
+
+/// Reads the submission that `request` names.
+pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeError> {
+    let mut submission = load::read(
+        &request.path,
+        &catalog.exercises(),
+        &request.exercises,
+        &IntakeLimits::default(),
+    )?;
+    if submission.is_empty && request.reject_empty {
+        return Err(GradeError::Empty {
+            path: request.path.clone(),
+            reason: submission.notes.join("\n"),
+        });
+    }
+    let mut catalog = Arc::clone(catalog);
+    if catalog.rules.selected_assignment.is_none() {
+        if submission.is_single_exercise {
+            // The other exercises do not count as missing.
+            Arc::make_mut(&mut catalog)
+                .packages
+                .retain(|id, _| submission.exercises.contains_key(id));
+        } else if request.exercises.is_empty() {
+            let time = request.submitted_at.unwrap_or_else(Timestamp::now);
+            submission
+                .notes
+                .extend(Arc::make_mut(&mut catalog).retain_released(time)?);
+        }
+    }
+    Ok(Loaded { catalog, submission })
+}
+
+/// Runs [`load()`] without waiting for a slot, so that even a busy host reports by the deadline.
+pub(super) async fn in_job(catalog: &Arc<Catalog>, request: &Request, queue: &Queue) -> Result<Loaded, GradeError> {
+    let (catalog, request) = (Arc::clone(catalog), request.clone());
+    queue.run_now(Stage::Load, move || load(&catalog, &request)).await
+}

@@ -1,0 +1,51 @@
+//! A request to grade one submission.
+
+use std::path::PathBuf;
+use std::time::Instant;
+
+use jiff::Timestamp;
+use tokio_util::sync::CancellationToken;
+
+use crate::model::ids::ExerciseId;
+use crate::model::run_results::RunResults;
+
+/// A submission to grade, and when to stop.
+#[derive(Debug, Clone, Default)]
+pub struct Request {
+    /// The location of the submission.
+    pub path: PathBuf,
+    /// The exercises named by the user. A single one identifies a folder that has another name.
+    pub exercises: Vec<ExerciseId>,
+    /// The submission time, for the late policy.
+    pub submitted_at: Option<Timestamp>,
+    /// Whether a submission without any exercise is an error instead of a mark of 0.
+    pub reject_empty: bool,
+    /// Stops grading when cancelled.
+    pub cancel: CancellationToken,
+    /// Stops grading at this time.
+    pub deadline: Option<Instant>,
+}
+
+impl Request {
+    /// Awaits `work`, or drops it and returns [`RunResults::Unfinished`] if grading must stop.
+    pub(super) async fn until_stopped<E>(
+        &self,
+        work: impl Future<Output = Result<RunResults, E>>,
+    ) -> Result<RunResults, E> {
+        let deadline = async {
+            match self.deadline {
+                Some(deadline) => tokio::time::sleep_until(deadline.into()).await,
+                None => std::future::pending().await,
+            }
+        };
+        let reason = tokio::select! {
+            biased;
+            () = self.cancel.cancelled() => "grading was interrupted before this exercise finished; run the command again",
+            () = deadline => "the time limit for grading was reached; raise `--deadline` or grade fewer exercises",
+            results = work => return results,
+        };
+        Ok(RunResults::Unfinished {
+            reason: reason.to_owned(),
+        })
+    }
+}

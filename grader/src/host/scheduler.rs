@@ -1,0 +1,222 @@
+//! The scheduler: runs the blocking jobs of all submissions on one tokio runtime.
+//!
+//! Callers express concurrency with ordinary futures and submit blocking work to a [`Queue`].
+//!
+//! - A job starts once it has a slot. The host has one slot per CPU, shared by all graders.
+//! - Older queues go first, so exercises are finished one by one instead of all at the end.
+//! - A check whose processes are all asleep gives up its slot until they wake up.
+//! - Dropping the future of a job cancels the job and kills its processes.
+//!
+//! A job starts and reaps its processes on one thread. This is required: Linux sends the
+//! parent-death signal when the spawning *thread* exits.
+
+use std::collections::BTreeMap;
+use std::num::NonZero;
+use std::panic::resume_unwind;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
+use std::time::{Duration, Instant};
+
+use tokio::runtime::{Builder, Runtime};
+
+mod activity;
+mod current;
+mod dispatch;
+mod slots;
+#[cfg(test)]
+mod tests;
+
+use current::CurrentJob;
+pub use current::{ScheduledSandbox, is_cancelled, on_cancel};
+use dispatch::{Dispatcher, Slot};
+pub use slots::HostSlots;
+
+/// How long [`Scheduler::drain`] waits for cancelled jobs.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
+
+static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| {
+    Builder::new_multi_thread()
+        .worker_threads(1)
+        // proc-macro2 stores spans per thread; short-lived threads free them.
+        .thread_keep_alive(Duration::ZERO)
+        .enable_all()
+        .build()
+        .expect("failed to start the tokio runtime")
+});
+
+/// Runs a future to completion on the scheduler's runtime. Must not be called from async code.
+pub fn block_on<T>(future: impl Future<Output = T>) -> T {
+    RUNTIME.block_on(future)
+}
+
+/// Applies `work` to all items in parallel and returns the results in order.
+///
+/// Takes no slots: this is for short start-up work, which must not wait for other graders.
+pub fn parallel_map<T: Send + 'static, R: Send + 'static>(
+    items: Vec<T>,
+    work: impl Fn(T) -> R + Send + Sync + 'static,
+) -> Vec<R> {
+    let work = Arc::new(work);
+    let spawn = |item| {
+        let (work, (sender, receiver)) = (Arc::clone(&work), mpsc::channel());
+        RUNTIME.spawn_blocking(move || sender.send(work(item)));
+        receiver
+    };
+    let pending: Vec<_> = items.into_iter().map(spawn).collect();
+    pending
+        .iter()
+        .map(|result| result.recv().expect("a parallel job panicked"))
+        .collect()
+}
+
+/// Returns the number of CPUs that this process may use, given its affinity and cgroup quota.
+pub fn available_cpus() -> usize {
+    std::thread::available_parallelism().map_or(1, NonZero::get)
+}
+
+/// The kind of work that a job does.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Stage {
+    /// Reading a submission.
+    Load,
+    /// Applying the policy.
+    Policy,
+    /// Validating or building the kit.
+    Kit,
+    /// Compiling.
+    Build,
+    /// Running public and hidden checks. Only these jobs give up their slot while they sleep.
+    Checks,
+    /// Measuring performance budgets.
+    Budgets,
+    /// Confirming that known-good code works on this host.
+    Control,
+}
+
+impl Stage {
+    /// Returns the name used in progress messages and in the scorecard's `stages_ms`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Load => "load",
+            Self::Policy => "policy",
+            Self::Kit => "kit",
+            Self::Build => "build",
+            Self::Checks => "checks",
+            Self::Budgets => "budgets",
+            Self::Control => "control",
+        }
+    }
+}
+
+/// Limits how many jobs run at once. A process needs only one.
+#[derive(Debug)]
+pub struct Scheduler {
+    dispatcher: Arc<Dispatcher>,
+    queues: AtomicU64,
+}
+
+impl Scheduler {
+    /// Creates a scheduler that holds at most `jobs` slots at a time (default: one per CPU).
+    pub fn new(jobs: Option<usize>, slots: HostSlots) -> Self {
+        Self {
+            dispatcher: Dispatcher::new(jobs.unwrap_or_else(available_cpus).max(1), slots),
+            queues: AtomicU64::new(0),
+        }
+    }
+
+    /// Returns the maximum number of slots held at a time.
+    pub fn jobs(&self) -> usize {
+        self.dispatcher.jobs
+    }
+
+    /// Creates a queue with lower priority than all earlier ones.
+    pub fn queue(&self) -> Queue {
+        Queue {
+            dispatcher: Arc::clone(&self.dispatcher),
+            rank: self.queues.fetch_add(1, Ordering::Relaxed),
+            started: Arc::default(),
+            stages_ms: Arc::default(),
+        }
+    }
+
+    /// Waits until cancelled jobs have removed their processes and files. Call it before exiting.
+    pub async fn drain(&self) {
+        let started = Instant::now();
+        while self.dispatcher.has_running_jobs() && started.elapsed() < DRAIN_TIMEOUT {
+            tokio::time::sleep(Duration::from_millis(2)).await;
+        }
+    }
+}
+
+/// Jobs that share a priority and a time account, usually those of one exercise of one submission.
+#[derive(Debug, Clone)]
+pub struct Queue {
+    dispatcher: Arc<Dispatcher>,
+    rank: u64,
+    started: Arc<OnceLock<Instant>>,
+    stages_ms: Arc<Mutex<BTreeMap<&'static str, f64>>>,
+}
+
+impl Queue {
+    /// Waits for a slot, then runs `work` on a blocking thread.
+    pub async fn run<T: Send + 'static>(&self, stage: Stage, work: impl FnOnce() -> T + Send + 'static) -> T {
+        let slot = self.dispatcher.acquire(Some(self.rank)).await;
+        let job = CurrentJob::default();
+        tokio::select! {
+            biased;
+            result = self.execute(stage, job.clone(), work) => result,
+            never = self.hold(slot, stage, &job) => never,
+        }
+    }
+
+    /// Runs `work` at once, without a slot. For cargo, which schedules its own jobs, and for I/O.
+    pub async fn run_now<T: Send + 'static>(&self, stage: Stage, work: impl FnOnce() -> T + Send + 'static) -> T {
+        self.execute(stage, CurrentJob::default(), work).await
+    }
+
+    /// Returns the milliseconds since the first job started.
+    pub fn elapsed_ms(&self) -> f64 {
+        self.started
+            .get()
+            .map_or(0.0, |started| started.elapsed().as_secs_f64() * 1e3)
+    }
+
+    /// Returns the wall time of finished jobs in milliseconds, summed by stage.
+    pub fn stages_ms(&self) -> BTreeMap<&'static str, f64> {
+        lock(&self.stages_ms).clone()
+    }
+
+    async fn execute<T: Send + 'static>(
+        &self,
+        stage: Stage,
+        job: CurrentJob,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> T {
+        let _cancel_on_drop = job.cancel.clone().drop_guard();
+        let (running, started) = (self.dispatcher.count_running(), Instant::now());
+        self.started.get_or_init(|| started);
+        // `running` is dropped after the result, so `drain` also waits for an unused result's files.
+        let task = RUNTIME.spawn_blocking(move || (job.enter(work), running));
+        let (result, _running) = task.await.unwrap_or_else(|error| resume_unwind(error.into_panic()));
+        *lock(&self.stages_ms).entry(stage.name()).or_default() += started.elapsed().as_secs_f64() * 1e3;
+        result
+    }
+
+    /// Holds a slot whenever the job needs one. Never returns.
+    async fn hold<T>(&self, mut slot: Slot, stage: Stage, job: &CurrentJob) -> T {
+        if stage != Stage::Checks {
+            return std::future::pending().await;
+        }
+        loop {
+            activity::until_asleep(&job.supervisor_pid).await;
+            drop(slot);
+            activity::until_awake(&job.supervisor_pid).await;
+            // Pausing the job could change its verdict. It keeps running and gets the next slot.
+            slot = self.dispatcher.acquire(None).await;
+        }
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,38 @@
+//! Failures that prevent a mark.
+
+use super::judging::JudgeError;
+use crate::build::context::PrepareError;
+use crate::build::kit::KitError;
+use crate::host::workdir::WorkdirError;
+use crate::model::ids::ExerciseId;
+use sandbox::SandboxError;
+
+/// A fault of the host, the course or the grader. A submission's faults are verdicts instead.
+#[derive(Debug, thiserror::Error)]
+pub enum RunError {
+    /// The kit could not be built or read.
+    #[error(transparent)]
+    Kit(#[from] KitError),
+    /// A program could not be built.
+    #[error(transparent)]
+    Prepare(#[from] PrepareError),
+    /// A process could not be sandboxed.
+    #[error(transparent)]
+    Sandbox(#[from] SandboxError),
+    /// A judge failed.
+    #[error(transparent)]
+    Judge(#[from] JudgeError),
+    /// A working directory could not be created.
+    #[error(transparent)]
+    Workdir(#[from] WorkdirError),
+    /// The control program failed.
+    #[error(
+        "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `moulinette doctor`, or repeat the command with `-v`"
+    )]
+    Control {
+        /// The exercise whose kit and limits were used.
+        exercise: ExerciseId,
+        /// How the control program failed.
+        reason: String,
+    },
+}
