@@ -1,9 +1,11 @@
 //! The run stage: public checks, hidden checks and performance budgets of a compiled submission.
 
+use std::cell::OnceCell;
 use std::ffi::OsString;
 use std::sync::Arc;
 
 use futures_util::future::try_join_all;
+use judge::Hangs;
 
 use crate::build::context::Context;
 use crate::build::programs::{Executable, Programs};
@@ -15,17 +17,19 @@ use crate::model::run_results::{CheckRecord, RunResults};
 use crate::model::scope::Scope;
 use crate::model::verdict::Verdict;
 
-pub mod budgets;
 pub mod checks;
 pub mod control;
 mod error;
+mod hidden;
 mod judging;
+pub mod performance;
+mod public;
 pub mod result_cache;
 
-use budgets::Measuring;
 use checks::{Checking, record};
 pub use error::RunError;
 pub use judging::JudgeError;
+use performance::Measuring;
 
 /// With [`Scope::FailFast`], the number of checks to run before looking for a failure.
 const FAIL_FAST_BATCH: usize = 6;
@@ -52,7 +56,7 @@ pub async fn run_checks(
     let (budgets, functional): (Vec<_>, Vec<_>) = all
         .filter(|id| scope.contains(id))
         .partition(|id| id.kind() == CheckKind::Budget);
-    let mut checks = Vec::new();
+    let (mut checks, mut hangs) = (Vec::new(), Hangs::default());
     if let Some(runner) = &programs.runner {
         let size = if matches!(scope, Scope::FailFast(_)) {
             FAIL_FAST_BATCH
@@ -60,7 +64,7 @@ pub async fn run_checks(
             usize::MAX
         };
         for ids in functional.chunks(size) {
-            checks.extend(run_functional(context, runner, ids, options).await?);
+            checks.extend(run_functional(context, runner, ids, options, &mut hangs).await?);
             if checks.iter().any(|check| !check.verdict.earns()) {
                 break;
             }
@@ -71,7 +75,7 @@ pub async fn run_checks(
         Some(Err(message)) => checks.extend(budgets.into_iter().map(|id| record(id, Verdict::NotCompiled, &message))),
         Some(Ok(bench)) => checks.extend(
             context
-                .job(Stage::Budgets, move |context| measure(context, &bench, &budgets))
+                .job(Stage::Budgets, move |context| measure(context, &bench, &budgets, hangs))
                 .await?,
         ),
     }
@@ -87,23 +91,49 @@ async fn run_functional(
     runner: &Arc<Executable>,
     ids: &[CheckId],
     options: &RunOptions,
+    hangs: &mut Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
     let (public, hidden): (Vec<_>, Vec<_>) = ids.iter().cloned().partition(|id| id.kind() == CheckKind::Spec);
     let mut records = Vec::new();
     if !public.is_empty() {
-        let run = move |checking: &Checking<'_>| public.iter().map(|id| Ok(checking.spec(id.name())?)).collect();
-        records = check_job(context, runner, options, run).await?;
+        let known = *hangs;
+        (records, *hangs) = check_job(context, runner, options, move |context, checking| {
+            run_public(context, checking, &public, known)
+        })
+        .await?;
     }
+    let hangs = *hangs;
     let batches = split(&hidden, context.package.exercise.network)
         .into_iter()
         .map(|batch| {
-            check_job(context, runner, options, move |checking| {
-                Ok(checking.hidden(&batch.iter().map(CheckId::name).collect::<Vec<_>>())?)
+            check_job(context, runner, options, move |_, checking| {
+                Ok(checking.hidden(&batch.iter().map(CheckId::name).collect::<Vec<_>>(), hangs)?)
             })
         });
     records.extend(try_join_all(batches).await?.into_iter().flatten());
     records.sort_by_cached_key(|record| ids.iter().position(|id| *id == record.id));
     Ok(records)
+}
+
+/// Runs public checks in order, so that the limits of each depend only on the checks before it.
+fn run_public(
+    context: &Context,
+    checking: &Checking<'_>,
+    ids: &[CheckId],
+    mut hangs: Hangs,
+) -> Result<(Vec<CheckRecord>, Hangs), RunError> {
+    let built = OnceCell::new();
+    let reference = || {
+        let runner = built.get_or_init(|| reference::runner(context)).as_ref().ok()?;
+        runner.as_ref().map(|(program, _)| program)
+    };
+    let records = ids
+        .iter()
+        .map(|id| checking.public(id.name(), &mut hangs, &reference))
+        .collect::<Result<_, _>>()?;
+    // A reference that failed to build is a fault of the host or the course.
+    built.into_inner().transpose()?;
+    Ok((records, hangs))
 }
 
 /// Splits hidden checks into batches, each for one judge process.
@@ -121,38 +151,41 @@ fn split(ids: &[CheckId], network: Network) -> Vec<Vec<CheckId>> {
 }
 
 /// Runs `work` as one job with its own scratch directories.
-async fn check_job(
+async fn check_job<T: Send + 'static>(
     context: &Context,
     runner: &Arc<Executable>,
     options: &RunOptions,
-    work: impl FnOnce(&Checking<'_>) -> Result<Vec<CheckRecord>, RunError> + Send + 'static,
-) -> Result<Vec<CheckRecord>, RunError> {
+    work: impl FnOnce(&Context, &Checking<'_>) -> Result<T, RunError> + Send + 'static,
+) -> Result<T, RunError> {
     let (runner, options) = (Arc::clone(runner), options.clone());
     let job = move |context: &Context| {
         let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
-        work(&Checking {
-            program: &runner.program,
-            kit: &context.kit,
-            sandbox: context.sandbox(),
-            scratch: &workdir.scratch("run")?,
-            judge_scratch: &workdir.scratch("judge")?,
-            limits: exercise.limits.limits(),
-            network: exercise.network,
-            env: &options.env,
-            seed: options.seed,
-            shrinks: options.shrink,
-        })
+        work(
+            context,
+            &Checking {
+                program: &runner.program,
+                kit: &context.kit,
+                sandbox: context.sandbox(),
+                scratch: &workdir.scratch("run")?,
+                judge_scratch: &workdir.scratch("judge")?,
+                limits: exercise.limits.limits(),
+                network: exercise.network,
+                env: &options.env,
+                seed: options.seed,
+                shrinks: options.shrink,
+            },
+        )
     };
     context.job(Stage::Checks, job).await
 }
 
-fn measure(context: &Context, bench: &Executable, ids: &[CheckId]) -> Result<Vec<CheckRecord>, RunError> {
+fn measure(context: &Context, bench: &Executable, ids: &[CheckId], hangs: Hangs) -> Result<Vec<CheckRecord>, RunError> {
     let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
     let selected = |budget: &&Budget| ids.iter().any(|id| id.name() == budget.id);
     let budgets: Vec<_> = exercise.budgets.iter().filter(selected).cloned().collect();
     let measuring = Measuring {
         candidate: &bench.program,
-        twin: &reference::baseline(context)?,
+        baseline: &reference::baseline(context)?,
         judge: &context.kit.judge,
         sandbox: context.sandbox(),
         scratch: [
@@ -163,5 +196,5 @@ fn measure(context: &Context, bench: &Executable, ids: &[CheckId]) -> Result<Vec
         limits: exercise.limits.limits(),
         network: exercise.network,
     };
-    Ok(measuring.measure(&budgets)?)
+    Ok(measuring.measure(&budgets, hangs)?)
 }

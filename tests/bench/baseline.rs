@@ -1,9 +1,8 @@
-//! The other side: the same submission with the same checks as an ordinary cargo package, tested by `cargo test`.
+//! The point of comparison: the same submission and checks, run by `cargo test`.
 //!
-//! Public checks are one integration test, hidden checks another, with proptest in it: `judge::checks!` makes it a test that
-//! compares two worlds of the submission in this process, which costs what comparing with the reference would. Dependencies,
-//! the runner, the judge and the protocol included, are compiled before; the package itself is a fresh copy every time, as for
-//! one submission after another. Workloads are left out.
+//! Public and hidden checks are one integration test each. The hidden checks compare the submission
+//! with itself, which costs as much as comparing with the reference. Dependencies are prebuilt,
+//! while the package is copied afresh for each run. Workloads are omitted.
 
 use std::env;
 use std::fs;
@@ -13,20 +12,20 @@ use std::process::Command;
 use toml::{Table, Value};
 
 use crate::Result;
-use crate::clock::{self, Used};
+use crate::clock::{self, Usage};
 use crate::stage::{Stage, write};
 
 /// How cargo is set up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Profile {
-    /// As it comes.
+    /// Cargo's defaults.
     Default,
     /// Without incremental compilation and debug information.
     Tuned,
 }
 
 impl Profile {
-    /// Both.
+    /// All profiles.
     pub const ALL: [Self; 2] = [Self::Default, Self::Tuned];
 }
 
@@ -67,14 +66,14 @@ impl<'a> Baseline<'a> {
     }
 
     /// Copies the package anew and tests it.
-    pub fn run(&self, profile: Profile) -> Result<Used> {
+    pub fn run(&self, profile: Profile) -> Result<Usage> {
         let fresh = tempfile::Builder::new()
             .prefix("package-")
             .tempdir_in(&self.stage.work)?;
         self.copy(fresh.path())?;
         let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
         command.args(["test", "--offline"]).current_dir(fresh.path());
-        // What the cargo that runs this program was told is not for the one that is measured.
+        // Do not inherit settings from the cargo that started the benchmark.
         for (name, _) in env::vars_os() {
             let text = name.to_string_lossy();
             if (text.starts_with("CARGO_") && text != "CARGO_HOME")
@@ -99,7 +98,7 @@ impl<'a> Baseline<'a> {
         self.stage.work.join(format!("target-{profile:?}").to_lowercase())
     }
 
-    /// The lockfile of the last run: cargo need not resolve again.
+    /// Returns the path of the saved lockfile, which avoids resolving dependencies again.
     fn lockfile(&self) -> PathBuf {
         self.stage.work.join(format!("{}.lock", self.id))
     }
@@ -109,7 +108,7 @@ impl<'a> Baseline<'a> {
         stage.copy(&format!("tests/submissions/{id}/perfect/src"), &to.join("src"))?;
         stage.copy(&format!("exercises/{id}"), &to.join("checks"))?;
         write(&to.join("checks/workload.rs"), b"")?;
-        // Where code is generated, a package has the script that does it.
+        // Exercises with generated code need the reference's build script.
         let reference = format!("reference/{id}/");
         for (path, bytes) in stage.course.below(&reference) {
             let below = &path[reference.len()..];
@@ -128,7 +127,7 @@ impl<'a> Baseline<'a> {
     }
 }
 
-/// The protocol as a package of its own: nobody would compile it for every submission.
+/// Returns the protocol's manifest. It is a separate package so that it is compiled only once.
 fn protocol_manifest(id: &str, checks: &Table) -> Table {
     let mut package = Table::from_iter([("name".to_owned(), Value::from(format!("{id}-protocol")))]);
     package.insert("edition".into(), "2024".into());
@@ -150,7 +149,7 @@ fn protocol_manifest(id: &str, checks: &Table) -> Table {
     ])
 }
 
-/// The package of a submission with its checks: a workspace of its own, outside of that of its dependencies.
+/// Returns the manifest of a submission with its checks, as a separate workspace.
 fn package(stage: &Stage, id: &str, checks: &Table, versions: &Value) -> Result<Table> {
     let course = stage.course_copy();
     let path = |below: String| {
@@ -197,7 +196,7 @@ fn package(stage: &Stage, id: &str, checks: &Table, versions: &Value) -> Result<
         ("edition".to_owned(), "2024".into()),
     ]);
     package.insert("autotests".into(), false.into());
-    // The submission says itself where its library begins.
+    // The submission's manifest names its entry file.
     let library = stage.manifest(&format!("tests/submissions/{id}/perfect/Cargo.toml"))?;
     let library = library.get("lib").cloned().unwrap_or_else(|| Table::new().into());
     Ok(Table::from_iter([

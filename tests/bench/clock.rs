@@ -1,4 +1,4 @@
-//! Runs a command and says what it took, children included.
+//! Measures the time and memory of a command and its descendants.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,6 +9,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::signal::{Signal, kill};
 use nix::sys::time::TimeVal;
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::time::{ClockId, clock_gettime};
@@ -17,28 +18,34 @@ use nix::unistd::Pid;
 use crate::Result;
 use crate::trace::Split;
 
-/// How often a process's memory is looked at. The kernel keeps the largest value, so only the last moments can be missed.
-const LOOK: Duration = Duration::from_millis(10);
+/// The memory sampling interval. The kernel tracks the peak, so only the last interval is missed.
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
 
-/// What a command took.
+/// The resource usage of a command.
 #[derive(Debug, Clone, Default)]
-pub struct Used {
-    /// From start to end, seconds.
+pub struct Usage {
+    /// Elapsed time in seconds.
     pub wall: f64,
-    /// Cpu time of all its processes, seconds.
+    /// CPU time of all processes, in seconds.
     pub cpu: f64,
-    /// Cpu time of the first process alone, seconds.
+    /// CPU time of the root process, in seconds.
     pub own_cpu: f64,
     /// The largest resident size of the first process, MiB.
     pub own_memory: f64,
-    /// The largest sum of the resident sizes of all its processes, MiB. What they share is counted for each.
+    /// Peak total resident size in MiB. Shared pages count once per process.
     pub memory: f64,
-    /// Where the time went, if it was measured from within.
+    /// The time breakdown, for in-process measurements.
     pub split: Option<Split>,
 }
 
-/// Runs a command to its end and gives what it printed. A command that fails is an error.
-pub fn run(command: &mut Command) -> Result<(Used, Vec<u8>)> {
+/// Runs a command and returns its usage and standard output. Fails if the command fails.
+pub fn run(command: &mut Command) -> Result<(Usage, Vec<u8>)> {
+    run_within(command, None).map(|(used, output)| (used, output.unwrap_or_default()))
+}
+
+/// Like [`run`], but sends `SIGTERM` after `limit`, in which case there is no output.
+pub fn run_within(command: &mut Command, limit: Option<Duration>) -> Result<(Usage, Option<Vec<u8>>)> {
+    let mut stopped = false;
     let (mut stdout, mut stderr) = (tempfile::tempfile()?, tempfile::tempfile()?);
     command
         .stdin(Stdio::null())
@@ -52,20 +59,23 @@ pub fn run(command: &mut Command) -> Result<(Used, Vec<u8>)> {
     let (wall, own_cpu, (own_memory, memory)) = thread::scope(|scope| {
         let watch = scope.spawn(|| {
             let (mut largest, mut together) = (0.0_f64, 0.0_f64);
-            for look in 0_u32.. {
+            for sample in 0_u32.. {
                 if over.load(Ordering::Relaxed) {
                     break;
                 }
-                largest = largest.max(memory(pid, "VmHWM:"));
-                // A look at all processes takes a while itself.
-                if look % 8 == 0 {
-                    together = together.max(family(pid));
+                if !stopped && limit.is_some_and(|limit| started.elapsed() > limit) {
+                    stopped = kill(pid, Signal::SIGTERM).is_ok();
                 }
-                thread::park_timeout(LOOK);
+                largest = largest.max(memory(pid, "VmHWM:"));
+                // Scanning all processes is slow, so do it less often.
+                if sample % 8 == 0 {
+                    together = together.max(tree_memory(pid));
+                }
+                thread::park_timeout(SAMPLE_INTERVAL);
             }
             (largest, together)
         });
-        // It stays a zombie until it is waited for below, so that its clock can still be read.
+        // Do not reap the process yet: its CPU clock is read below.
         let ended = waitid(Id::Pid(pid), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT);
         let wall = started.elapsed();
         over.store(true, Ordering::Relaxed);
@@ -77,7 +87,7 @@ pub fn run(command: &mut Command) -> Result<(Used, Vec<u8>)> {
         ended.map(|_| (wall, own_cpu, largest))
     })?;
     let status = child.wait()?;
-    let used = Used {
+    let used = Usage {
         wall: wall.as_secs_f64(),
         cpu: children()? - before,
         own_cpu,
@@ -85,11 +95,14 @@ pub fn run(command: &mut Command) -> Result<(Used, Vec<u8>)> {
         memory,
         split: None,
     };
+    if stopped {
+        return Ok((used, None));
+    }
     let mut text = Vec::new();
     if status.success() {
         stdout.rewind()?;
         stdout.read_to_end(&mut text)?;
-        return Ok((used, text));
+        return Ok((used, Some(text)));
     }
     for file in [&mut stdout, &mut stderr] {
         file.rewind()?;
@@ -103,20 +116,20 @@ pub fn run(command: &mut Command) -> Result<(Used, Vec<u8>)> {
     .into())
 }
 
-/// The cpu time of all processes that were waited for, seconds.
+/// Returns the CPU time of all reaped children, in seconds.
 fn children() -> Result<f64> {
     let usage = getrusage(UsageWho::RUSAGE_CHILDREN)?;
     let seconds = |time: TimeVal| time.tv_sec() as f64 + time.tv_usec() as f64 / 1e6;
     Ok(seconds(usage.user_time()) + seconds(usage.system_time()))
 }
 
-/// The resident sizes of a process and all that descend from it, MiB.
-fn family(first: Pid) -> f64 {
+/// Returns the total resident size of a process tree, in MiB.
+fn tree_memory(first: Pid) -> f64 {
     let numbers = fs::read_dir("/proc").into_iter().flatten().flatten();
     let numbers = numbers.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
     let mut parents: BTreeMap<i32, i32> = BTreeMap::new();
     for number in numbers {
-        // The name, which may hold anything, stands in parentheses before the state and the parent.
+        // The state and parent follow the name, which may itself contain parentheses.
         let stat = fs::read_to_string(format!("/proc/{number}/stat")).unwrap_or_default();
         let rest = stat.rsplit_once(") ").map_or("", |(_, rest)| rest);
         if let Some(parent) = rest.split(' ').nth(1).and_then(|parent| parent.parse().ok()) {
@@ -137,7 +150,7 @@ fn family(first: Pid) -> f64 {
     ours.map(|number| memory(Pid::from_raw(*number), "VmRSS:")).sum()
 }
 
-/// A figure of a process's memory, MiB; nothing if it is gone.
+/// Returns a field of `/proc/PID/status` in MiB, or 0 if the process has exited.
 fn memory(pid: Pid, what: &str) -> f64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix(what));

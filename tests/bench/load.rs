@@ -1,5 +1,4 @@
-//! Whether verdicts depend on load: the samples of an exercise, graded on a machine with nothing else to do and then again and again
-//! with every core kept busy.
+//! Checks that verdicts do not depend on load, by grading samples with and without busy cores.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -11,27 +10,27 @@ use std::{fs, hint, thread};
 use clap::Args;
 use serde_json::Value;
 
-use crate::clock::{self, Used};
+use crate::clock::{self, Usage};
 use crate::{Result, busy, print_table};
 
 /// Words of memory that a thread writes through to wipe caches: 64 MiB.
 const WIPED: usize = 8 << 20;
 
-/// The verdict that says that nothing could be told.
-const UNDECIDED: &str = "inconclusive";
+/// The verdict of a measurement that is too close to its limit.
+const INCONCLUSIVE: &str = "inconclusive";
 
 #[derive(Args)]
 pub struct UnderLoad {
     /// Which exercises [default: all that have samples]
     #[arg(long = "exercise", value_name = "exNN")]
     exercises: Vec<String>,
-    /// How many gradings under load each exercise gets, its samples in turn
+    /// Gradings under load per exercise, cycling through its samples
     #[arg(long, default_value_t = 20)]
     runs: usize,
-    /// Threads that spin meanwhile, for each core: with two, what is graded gets a third of the machine; none on a machine that is busy anyway
+    /// Busy threads per core; use 0 if the machine is already loaded
     #[arg(long, default_value_t = 2)]
     spinners: usize,
-    /// Let those threads write through more memory than caches hold, so that what is graded finds its own gone
+    /// Make the busy threads evict the CPU caches
     #[arg(long)]
     wipe: bool,
     /// The moulinette program [default: the one beside this program]
@@ -39,19 +38,19 @@ pub struct UnderLoad {
     program: Option<PathBuf>,
 }
 
-/// One grading: each check's verdict, and what it took.
+/// The verdicts and duration of one grading.
 struct Graded {
     verdicts: BTreeMap<String, String>,
-    used: Used,
+    used: Usage,
 }
 
-/// What came of the gradings of one exercise.
+/// The results for one exercise.
 #[derive(Default)]
 struct Row {
     /// Verdicts that differ from the quiet ones, as `sample: check: quiet, loaded`.
     changed: Vec<String>,
-    /// Verdicts that could not be told under load.
-    undecided: usize,
+    /// Verdicts that became inconclusive under load.
+    inconclusive: usize,
     verdicts: usize,
     quiet: Vec<f64>,
     loaded: Vec<f64>,
@@ -91,7 +90,7 @@ impl UnderLoad {
                 row.loaded.len(),
                 row.verdicts,
                 row.changed.len(),
-                row.undecided,
+                row.inconclusive,
                 mean(&row.quiet),
                 mean(&row.loaded)
             );
@@ -131,8 +130,8 @@ impl Row {
         for (check, before) in quiet {
             let now = loaded.get(check).map_or("missing", String::as_str);
             self.verdicts += 1;
-            if now == UNDECIDED || before == UNDECIDED {
-                self.undecided += 1;
+            if now == INCONCLUSIVE || before == INCONCLUSIVE {
+                self.inconclusive += 1;
             } else if now != before {
                 self.changed
                     .push(format!("{sample}: {check}: {before}, under load {now}"));
@@ -148,8 +147,10 @@ fn grade(program: &Path, exercise: &str, submission: &Path) -> Result<Graded> {
         .args(["--format", "json", "--audience", "instructor"])
         .arg(submission);
     let (used, answer) = clock::run(&mut command)?;
-    let card: Value = serde_json::from_slice(&answer)?;
-    let checks = card["exercises"][0]["checks"].as_array().ok_or("a card has checks")?;
+    let scorecard: Value = serde_json::from_slice(&answer)?;
+    let checks = scorecard["exercises"][0]["checks"]
+        .as_array()
+        .ok_or("the scorecard has no checks")?;
     let text = |check: &Value, key: &str| check[key].as_str().unwrap_or_default().to_owned();
     let verdicts = checks.iter().map(|check| (text(check, "id"), text(check, "verdict")));
     Ok(Graded {

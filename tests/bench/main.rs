@@ -1,14 +1,15 @@
-//! Measures the speed of moulinette against what an ordinary cargo package would take, and its own costs.
+//! Benchmarks of the grader, mostly relative to `cargo test` on the same checks.
 //!
 //! ```text
 //! cargo run --release -p moulinette-tests --bin bench -- speed [--runs 5] [--exercise exNN]...
 //! cargo run --release -p moulinette-tests --bin bench -- whole [--runs 1]
 //! cargo run --release -p moulinette-tests --bin bench -- sandbox [--runs 60]
 //! cargo run --release -p moulinette-tests --bin bench -- load [--runs 20] [--exercise exNN]...
+//! cargo run --release -p moulinette-tests --bin bench -- hangs OTHER_PROGRAM OTHER_CACHE
 //! ```
 //!
-//! Everything is measured in one run, in turns, in an order that is reversed every round: a machine that is busy with other
-//! things changes the times, but hardly their ratios. Each figure is a median. The table at the end says which targets are met.
+//! Compared commands run alternately, so that background load has little effect on their ratio.
+//! Repeated measurements are reported as medians, next to their targets.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -18,6 +19,7 @@ use clap::{Args, Parser, Subcommand};
 
 mod baseline;
 mod clock;
+mod hangs;
 mod load;
 mod ours;
 mod sandbox;
@@ -27,12 +29,12 @@ mod trace;
 mod whole;
 
 use baseline::{Baseline, Profile};
-use clock::Used;
+use clock::Usage;
 use ours::Ours;
 use stage::Stage;
 use table::Figures;
 
-/// Whatever went wrong, as a sentence: this program has one user, who reads it.
+/// Errors are only printed, so they need no structure.
 type Result<T, E = Box<dyn std::error::Error>> = std::result::Result<T, E>;
 
 #[derive(Parser)]
@@ -44,28 +46,30 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Compare with `cargo test`, and say which targets of speed are met
+    /// Compare each exercise with `cargo test` and check the speed targets
     Speed(Speed),
-    /// The whole course in one submission, compared with `cargo test` of one exercise after the other
+    /// Compare grading the whole course with `cargo test` on every exercise
     Whole(whole::Whole),
-    /// What confinement costs a process
+    /// Measure the overhead of the sandbox per process
     Sandbox(sandbox::SandboxCost),
-    /// Whether verdicts depend on load: every sample graded quietly, then with all cores busy
+    /// Check that verdicts are the same on an idle and on a busy machine
     Load(load::UnderLoad),
-    /// One examination without a report, measured from within; started by `speed`
+    /// Compare the grading time of deadlocks and endless loops with another build
+    Hangs(hangs::Hangs),
+    /// Grade in-process and print a time breakdown (used by `speed`)
     #[command(hide = true)]
     Examine(ours::Examine),
 }
 
 #[derive(Args)]
 struct Speed {
-    /// How often each thing is measured, after one warm-up
+    /// Number of rounds after the warm-up
     #[arg(long, default_value_t = 5)]
     runs: usize,
-    /// Which exercises [default: all that have a submission `perfect`]
+    /// The exercises to measure [default: all with a `perfect` sample]
     #[arg(long = "exercise", value_name = "exNN")]
     exercises: Vec<String>,
-    /// Leave `verify` out: it takes the longest
+    /// Skip `verify`, the slowest measurement
     #[arg(long)]
     no_verify: bool,
 }
@@ -75,6 +79,7 @@ fn main() -> ExitCode {
         Command::Speed(speed) => measure(&speed),
         Command::Whole(whole) => whole.run(),
         Command::Sandbox(cost) => cost.run(),
+        Command::Hangs(hangs) => hangs.run(),
         Command::Load(cost) => cost.run(),
         Command::Examine(examine) => examine.run(),
     };
@@ -87,8 +92,8 @@ fn main() -> ExitCode {
     }
 }
 
-/// Where everything is written: not below the user's cache, which other users cannot enter, and not named as the grader's own temporary
-/// directories.
+/// Returns the working directory. It must be accessible to sandbox users, and its name must not
+/// match the grader's temporary directories.
 fn work() -> Result<PathBuf> {
     let work = env::temp_dir().join("bench-of-moulinette");
     fs::create_dir_all(&work)?;
@@ -125,14 +130,14 @@ fn measure(speed: &Speed) -> Result<()> {
     Ok(())
 }
 
-/// One thing that is measured; the number is the exercise's place.
+/// A command to measure. The number is an index into the exercises.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Task {
     /// `cargo test`.
     Cargo(usize, Profile),
     /// Public and hidden checks, without budgets.
     Functional(usize),
-    /// The same on one core, with a record of what ran when.
+    /// Public and hidden checks with one job slot, for the time breakdown.
     OneByOne(usize),
     /// `moulinette grade --no-cache`.
     Graded(usize),
@@ -160,7 +165,7 @@ fn tasks(exercises: usize) -> Vec<Task> {
         .collect()
 }
 
-fn run(task: Task, baselines: &[Baseline<'_>], ours: &Ours<'_>) -> Result<Used> {
+fn run(task: Task, baselines: &[Baseline<'_>], ours: &Ours<'_>) -> Result<Usage> {
     match task {
         Task::Cargo(at, profile) => baselines[at].run(profile),
         Task::Functional(at) => ours.functional(Some(at)),
@@ -173,7 +178,7 @@ fn run(task: Task, baselines: &[Baseline<'_>], ours: &Ours<'_>) -> Result<Used> 
     }
 }
 
-/// How busy the machine is.
+/// Returns the one-minute load average.
 fn busy() -> String {
     let text = fs::read_to_string("/proc/loadavg").unwrap_or_default();
     text.split(' ').next().unwrap_or("unknown").to_owned()

@@ -1,4 +1,4 @@
-//! Our side: the program as its users run it, and an examination without budgets, measured from within.
+//! Measures moulinette, both as a command and in-process.
 
 use std::env;
 use std::ffi::OsStr;
@@ -27,14 +27,14 @@ use moulinette::submission::load::{self, Intake, IntakeLimits, Submission};
 use sandbox::{ProcessSandbox, SandboxMode};
 
 use crate::Result;
-use crate::clock::{self, Used};
+use crate::clock::{self, Usage};
 use crate::stage::Stage;
 use crate::trace::{Split, Traced};
 
-/// How many exercises are examined at once where all are.
+/// The value of `--jobs`.
 const JOBS: &str = "2";
 
-/// The program and where it keeps things.
+/// The grader under test and its cache.
 pub struct Ours<'a> {
     stage: &'a Stage,
     program: PathBuf,
@@ -42,7 +42,7 @@ pub struct Ours<'a> {
 }
 
 impl<'a> Ours<'a> {
-    /// Builds the program, optimised, into the directory that this one was built into.
+    /// Builds the grader in release mode, in the benchmark's target directory.
     pub fn build(stage: &'a Stage) -> Result<Self> {
         let own = env::current_exe()?;
         let target = own
@@ -64,7 +64,7 @@ impl<'a> Ours<'a> {
         })
     }
 
-    /// Builds kit and twins, and fills the cache.
+    /// Builds the kit and the baselines, and fills the result cache.
     pub fn warm_up(&self) -> Result<()> {
         self.functional(None)?;
         self.graded(None)?;
@@ -73,21 +73,21 @@ impl<'a> Ours<'a> {
     }
 
     /// `moulinette --help`.
-    pub fn help(&self) -> Result<Used> {
+    pub fn help(&self) -> Result<Usage> {
         Ok(clock::run(Command::new(&self.program).arg("--help"))?.0)
     }
 
     /// `moulinette grade --no-cache` of one exercise, or of all, two at a time.
-    pub fn graded(&self, exercise: Option<usize>) -> Result<Used> {
+    pub fn graded(&self, exercise: Option<usize>) -> Result<Usage> {
         self.grade(&["--no-cache"], exercise)
     }
 
-    /// `moulinette grade` of all exercises, whose evidence is in the cache after the first time.
-    pub fn again(&self) -> Result<Used> {
+    /// Grades all exercises from the result cache.
+    pub fn again(&self) -> Result<Usage> {
         self.grade(&[], None)
     }
 
-    fn grade(&self, options: &[&str], exercise: Option<usize>) -> Result<Used> {
+    fn grade(&self, options: &[&str], exercise: Option<usize>) -> Result<Usage> {
         let mut command = self.program(&["grade", "--quiet", "--fail-under", "99"]);
         command
             .args(options)
@@ -97,17 +97,17 @@ impl<'a> Ours<'a> {
         Ok(clock::run(&mut command)?.0)
     }
 
-    /// Public and hidden checks alone, of one exercise or of all, two things at a time: an examination that this program does.
-    pub fn functional(&self, exercise: Option<usize>) -> Result<Used> {
+    /// Runs the public and hidden checks of one exercise, or of all.
+    pub fn functional(&self, exercise: Option<usize>) -> Result<Usage> {
         self.examine(exercise, JOBS)
     }
 
-    /// The same of one exercise on one core: what is left while no job runs is the grader itself.
-    pub fn one_by_one(&self, exercise: usize) -> Result<Used> {
+    /// Runs one exercise with one job slot, so that gaps between jobs are the grader's overhead.
+    pub fn one_by_one(&self, exercise: usize) -> Result<Usage> {
         self.examine(Some(exercise), "1")
     }
 
-    fn examine(&self, exercise: Option<usize>, jobs: &str) -> Result<Used> {
+    fn examine(&self, exercise: Option<usize>, jobs: &str) -> Result<Usage> {
         let mut command = Command::new(env::current_exe()?);
         command
             .arg("examine")
@@ -123,7 +123,7 @@ impl<'a> Ours<'a> {
     }
 
     /// `moulinette verify` of one exercise, without generated mutants.
-    pub fn verify(&self, exercise: &str) -> Result<Used> {
+    pub fn verify(&self, exercise: &str) -> Result<Usage> {
         Ok(clock::run(self.program(&["verify", "--quiet", "--no-cache"]).arg(exercise))?.0)
     }
 
@@ -141,19 +141,19 @@ impl<'a> Ours<'a> {
     }
 }
 
-/// The arguments of an examination from within.
+/// The arguments of an in-process measurement.
 #[derive(Debug, Args)]
 pub struct Examine {
-    /// The program, which is the jail.
+    /// The moulinette program, which starts sandboxed processes.
     #[arg(long)]
     program: PathBuf,
-    /// Where the kit is.
+    /// The cache directory.
     #[arg(long)]
     cache: PathBuf,
-    /// How many exercises at once.
+    /// The number of job slots.
     #[arg(long)]
     jobs: usize,
-    /// Which exercises.
+    /// The exercises to grade.
     #[arg(long = "exercise")]
     exercises: Vec<ExerciseId>,
     /// The submission.
@@ -161,7 +161,7 @@ pub struct Examine {
 }
 
 impl Examine {
-    /// Examines, and prints where the time went.
+    /// Runs the checks and prints the time breakdown as JSON.
     pub fn run(&self) -> Result<()> {
         let started = Instant::now();
         let course = Course::embedded();
@@ -213,7 +213,7 @@ impl Examine {
     }
 }
 
-/// Runs the public and hidden checks of one exercise. Anything but passes would make the time mean nothing.
+/// Runs the public and hidden checks of one exercise. Fails unless all pass.
 async fn functional(grader: &Grader, package: &Package, submission: &Submission) -> Result<()> {
     let id = &package.exercise.id;
     let Some(Intake::Received(sources)) = submission.exercises.get(id) else {
@@ -224,10 +224,10 @@ async fn functional(grader: &Grader, package: &Package, submission: &Submission)
         .iter()
         .map(|check| &check.id)
         .filter(|id| id.kind() != CheckKind::Budget);
-    let evidence = grader
+    let results = grader
         .check(package, sources.clone(), &Scope::Only(scope.cloned().collect()))
         .await?;
-    match evidence {
+    match results {
         RunResults::Examined { checks, .. } => match checks.iter().find(|check| check.verdict != Verdict::Passed) {
             None => Ok(()),
             Some(check) => Err(format!("{id}: {} {:?}: {}", check.id, check.verdict, check.detail).into()),

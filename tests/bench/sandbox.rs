@@ -1,4 +1,4 @@
-//! What confinement costs: one process started bare, supervised only, and with layers, by turns.
+//! Measures process startup without a sandbox, with supervision only, and with isolation layers.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -14,17 +14,17 @@ use sandbox::{Job, LayerName, ProcessSandbox, Profile, Sandbox, SandboxMode};
 
 use crate::{Result, busy, print_table};
 
-/// The program that is started: it does nothing.
+/// A program that exits immediately.
 const NOTHING: &str = "/bin/true";
-/// What is compiled: little.
+/// A minimal crate to compile.
 const SOURCE: &str = "pub fn answer() -> u32 { 42 }\n";
 
 #[derive(Args)]
 pub struct SandboxCost {
-    /// How often each thing is measured
+    /// Number of rounds
     #[arg(long, default_value_t = 60)]
     runs: usize,
-    /// The moulinette program, which is the jail [default: the one beside this program]
+    /// The moulinette program [default: the one beside this program]
     #[arg(long)]
     program: Option<PathBuf>,
 }

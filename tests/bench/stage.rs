@@ -1,4 +1,4 @@
-//! The directory that everything is measured in: the course as files, and one submission with all exercises.
+//! The benchmark's working directory: a copy of the course and a correct submission.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,16 +10,16 @@ use crate::Result;
 
 /// The course and a perfect submission, as files.
 pub struct Stage {
-    /// The course that the grader holds as well.
+    /// The course embedded in the grader.
     pub course: Course,
-    /// Below it everything is written.
+    /// The root of the working directory.
     pub work: PathBuf,
-    /// What is measured.
+    /// The IDs of the exercises to measure.
     pub exercises: Vec<String>,
 }
 
 impl Stage {
-    /// Writes what the program has embedded, so that both sides measure the same whatever is edited meanwhile.
+    /// Writes out the embedded course, so that edits to the checkout cannot affect a run.
     pub fn write(work: &Path, wanted: &[String]) -> Result<Self> {
         let course = Course::embedded().with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let perfect = |id: &str| {
@@ -79,7 +79,7 @@ impl Stage {
             .parse()?)
     }
 
-    /// What exercise.toml says about the crates that a submission may use.
+    /// Returns the crates that the exercise allows.
     pub fn allowed(&self, id: &str) -> Result<Vec<String>> {
         let manifest = self.manifest(&format!("exercises/{id}/exercise.toml"))?;
         let names = manifest
@@ -100,7 +100,7 @@ impl Stage {
     }
 }
 
-/// Writes a file unless it is there already: cargo would take it for changed.
+/// Writes a file only if its content differs, to avoid triggering a cargo rebuild.
 pub fn write(path: &Path, bytes: &[u8]) -> Result<()> {
     if fs::read(path).is_ok_and(|there| there == bytes) {
         return Ok(());

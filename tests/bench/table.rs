@@ -1,23 +1,23 @@
-//! What was measured, as a table, and which targets are met.
+//! Formats the measurements and compares them with their targets.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::thread;
 
 use crate::baseline::Profile;
-use crate::clock::Used;
+use crate::clock::Usage;
 use crate::trace::Split;
 use crate::{Task, busy};
 
-/// All measurements, by what was measured, in the order of the rounds.
+/// The measurements of each task, one per round.
 pub struct Figures<'a> {
     exercises: &'a [String],
-    used: BTreeMap<Task, Vec<Used>>,
+    used: BTreeMap<Task, Vec<Usage>>,
     /// `moulinette verify` of the first exercise.
-    pub verify: Option<Used>,
+    pub verify: Option<Usage>,
 }
 
-/// A target and what was measured, in the same unit.
+/// A target and the measured value, in the same unit.
 struct Target {
     what: String,
     most: f64,
@@ -26,7 +26,7 @@ struct Target {
 }
 
 impl<'a> Figures<'a> {
-    /// Nothing yet.
+    /// Creates an empty set of measurements.
     pub fn new(exercises: &'a [String]) -> Self {
         Self {
             exercises,
@@ -36,7 +36,7 @@ impl<'a> Figures<'a> {
     }
 
     /// Adds a measurement.
-    pub fn add(&mut self, task: Task, used: Used) {
+    pub fn add(&mut self, task: Task, used: Usage) {
         self.used.entry(task).or_default().push(used);
     }
 
@@ -97,20 +97,20 @@ impl<'a> Figures<'a> {
                 text,
                 "  {what:<58}<= {most:>7} {unit:<4}{measured:>9.3} {unit:<4} {verdict}"
             )
-            .expect("a string takes it");
+            .expect("writing to a String cannot fail");
         }
         text
     }
 
     /// `cargo test` of all exercises in one round.
-    fn sequential(&self, round: usize) -> Vec<&Used> {
+    fn sequential(&self, round: usize) -> Vec<&Usage> {
         (0..self.exercises.len())
             .map(|at| &self.used[&Task::Cargo(at, Profile::Default)][round])
             .collect()
     }
 
-    fn row<'b>(&self, text: &mut String, name: &str, task: Task, base: &impl Fn(usize) -> Vec<&'b Used>) {
-        let figure = |figure: fn(&Used) -> f64| self.median(task, figure);
+    fn row<'b>(&self, text: &mut String, name: &str, task: Task, base: &impl Fn(usize) -> Vec<&'b Usage>) {
+        let figure = |figure: fn(&Usage) -> f64| self.median(task, figure);
         writeln!(
             text,
             "{name:<34}{:>9.3}{:>8.3}{:>9.3}{:>8.3}{:>9.3}{:>12.1}",
@@ -121,18 +121,18 @@ impl<'a> Figures<'a> {
             figure(|used| used.own_cpu),
             figure(|used| used.own_memory),
         )
-        .expect("a string takes it");
+        .expect("writing to a String cannot fail");
     }
 
     fn splits(&self, text: &mut String) {
-        text.push_str("\nPublic and hidden checks from within, on one core, ms: wall (cpu); checks that run beside each other count each\n");
+        text.push_str("\nPublic and hidden checks with one job slot, in ms: wall (CPU); overlapping jobs are counted separately\n");
         for (at, id) in self.exercises.iter().enumerate() {
             let part = |part: fn(&Split) -> f64| {
                 1e3 * self.median(Task::OneByOne(at), |used| used.split.as_ref().map_or(0.0, part))
             };
             writeln!(
                 text,
-                "{id}  whole {:.0}: compile {:.0} ({:.0}), public {:.0} ({:.0}), judge {:.0} ({:.0}); none of these {:.0}, of which startup {:.0}, sandbox {:.0}; {:.0} jobs",
+                "{id}  whole {:.0}: compile {:.0} ({:.0}), public {:.0} ({:.0}), judge {:.0} ({:.0}); overhead {:.0}, of which startup {:.0}, sandbox {:.0}; {:.0} jobs",
                 part(|split| split.whole),
                 part(|split| split.compile.wall),
                 part(|split| split.compile.cpu),
@@ -145,7 +145,7 @@ impl<'a> Figures<'a> {
                 part(|split| split.sandbox),
                 part(|split| f64::from(split.compile.jobs + split.public.jobs + split.judge.jobs)) / 1e3,
             )
-            .expect("a string takes it");
+            .expect("writing to a String cannot fail");
         }
     }
 
@@ -162,19 +162,19 @@ impl<'a> Figures<'a> {
         for (at, id) in self.exercises.iter().enumerate() {
             let cargo = |round: usize| vec![&self.used[&Task::Cargo(at, Profile::Default)][round]];
             target(
-                format!("{id}: public and hidden checks, wall of `cargo test`"),
+                format!("{id}: public and hidden checks, wall vs `cargo test`"),
                 0.35,
                 self.ratio(Task::Functional(at), &cargo, |used| used.wall),
                 "",
             );
             target(
-                format!("{id}: public and hidden checks, cpu of `cargo test`"),
+                format!("{id}: public and hidden checks, CPU vs `cargo test`"),
                 0.25,
                 self.ratio(Task::Functional(at), &cargo, |used| used.cpu),
                 "",
             );
             target(
-                format!("{id}: graded with budgets, wall of `cargo test`"),
+                format!("{id}: graded with budgets, wall vs `cargo test`"),
                 0.7,
                 self.ratio(Task::Graded(at), &cargo, |used| used.wall),
                 "",
@@ -183,7 +183,7 @@ impl<'a> Figures<'a> {
                 used.split.as_ref().map_or(0.0, |split| split.overhead() / split.whole)
             });
             target(
-                format!("{id}: the grader itself, part of the wall time"),
+                format!("{id}: grader overhead as a share of wall time"),
                 0.1,
                 overhead,
                 "",
@@ -191,13 +191,13 @@ impl<'a> Figures<'a> {
         }
         let all = |round: usize| self.sequential(round);
         target(
-            "all: public and hidden checks, wall of all `cargo test`".into(),
+            "all: public and hidden checks, wall vs all `cargo test`".into(),
             0.25,
             self.ratio(Task::FunctionalTogether, &all, |used| used.wall),
             "",
         );
         target(
-            "all: graded with budgets, wall of all `cargo test`".into(),
+            "all: graded with budgets, wall vs all `cargo test`".into(),
             0.45,
             self.ratio(Task::GradedTogether, &all, |used| used.wall),
             "",
@@ -226,12 +226,12 @@ impl<'a> Figures<'a> {
         targets
     }
 
-    fn median(&self, task: Task, figure: impl Fn(&Used) -> f64) -> f64 {
+    fn median(&self, task: Task, figure: impl Fn(&Usage) -> f64) -> f64 {
         median(self.used[&task].iter().map(figure).collect())
     }
 
-    /// The median over the rounds of what a task took, as a part of what others took in the same round.
-    fn ratio<'b>(&self, task: Task, base: &impl Fn(usize) -> Vec<&'b Used>, figure: fn(&Used) -> f64) -> f64 {
+    /// Returns the median over all rounds of a task's cost divided by the cost of `base`.
+    fn ratio<'b>(&self, task: Task, base: &impl Fn(usize) -> Vec<&'b Usage>, figure: fn(&Usage) -> f64) -> f64 {
         let ratios = self.used[&task].iter().enumerate();
         median(
             ratios
@@ -241,7 +241,7 @@ impl<'a> Figures<'a> {
     }
 }
 
-/// The median; not a number if there are no values.
+/// Returns the median, or NaN if there are no values.
 pub fn median(mut values: Vec<f64>) -> f64 {
     values.sort_by(f64::total_cmp);
     match values.len() {

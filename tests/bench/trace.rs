@@ -1,4 +1,4 @@
-//! Where the time of an examination goes: a sandbox that keeps a record of what it ran.
+//! A sandbox wrapper that records the time spent in each kind of job.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use sandbox::{Job, Launcher, Layer, Outcome, Profile, Sandbox, SandboxError};
 use serde::{Deserialize, Serialize};
 
-/// Runs jobs in another sandbox and adds up what they took.
+/// Delegates to another sandbox and sums the job times.
 pub struct Traced<S> {
     inner: S,
     record: Mutex<Record>,
@@ -19,7 +19,7 @@ struct Record {
     runs: Vec<(Instant, Instant)>,
 }
 
-/// What the jobs of an examination took, seconds.
+/// The time breakdown of one grading, in seconds.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Split {
     /// Compilers, the linkers they started included.
@@ -28,36 +28,36 @@ pub struct Split {
     pub public: Share,
     /// Judges with the runners they talked to.
     pub judge: Share,
-    /// Starting, watching and ending the processes of jobs: the time that callers waited beyond what jobs took.
+    /// Overhead of starting, supervising and cleaning up jobs.
     pub sandbox: f64,
-    /// While at least one job ran: some checks run beside each other even on one core.
+    /// Time during which at least one job was running.
     pub busy: f64,
-    /// The examination as a whole.
+    /// Total elapsed time.
     pub whole: f64,
-    /// Until it could begin: course, catalogue, toolchain.
+    /// Time to load the course and locate the toolchain.
     pub startup: f64,
 }
 
 /// The jobs of one kind.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Share {
-    /// How many.
+    /// The number of jobs.
     pub jobs: u32,
-    /// From start to end, added up.
+    /// Total elapsed time.
     pub wall: f64,
-    /// Their cpu time.
+    /// Total CPU time.
     pub cpu: f64,
 }
 
 impl Split {
-    /// What is neither compiling nor running.
+    /// Returns the time spent neither compiling nor running checks.
     pub fn overhead(&self) -> f64 {
         self.whole - self.busy
     }
 }
 
 impl<S> Traced<S> {
-    /// Around another sandbox.
+    /// Wraps `inner`.
     pub fn new(inner: S) -> Self {
         Self {
             inner,
@@ -65,7 +65,7 @@ impl<S> Traced<S> {
         }
     }
 
-    /// What was recorded.
+    /// Returns the recorded times.
     pub fn split(&self) -> Split {
         let record = self.record();
         let mut runs = record.runs.clone();

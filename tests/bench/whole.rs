@@ -1,20 +1,20 @@
-//! The whole course: one perfect submission of every exercise, against `cargo test` of one exercise after the other.
+//! Compares grading the whole course with running `cargo test` on each exercise in turn.
 
 use clap::Args;
 
 use crate::baseline::{Baseline, Profile};
-use crate::clock::Used;
+use crate::clock::Usage;
 use crate::ours::Ours;
 use crate::{Result, busy, print_table, stage};
 
 #[derive(Args)]
 pub struct Whole {
-    /// How often each thing is measured, after one warm-up
+    /// Number of rounds after the warm-up
     #[arg(long, default_value_t = 1)]
     runs: usize,
 }
 
-/// One thing that is measured, the most that it may take, and what it took each time.
+/// A metric with its target and one value per round.
 struct Figure {
     what: &'static str,
     most: f64,
@@ -41,17 +41,17 @@ impl Whole {
             measured: Vec::new(),
         };
         let mut figures = [
-            figure("public and hidden checks, wall of all `cargo test`", 0.22, ""),
-            figure("graded with budgets, wall of all `cargo test`", 0.4, ""),
-            figure("memory of the grader and all that it starts", 2048.0, "MiB"),
+            figure("public and hidden checks, wall vs all `cargo test`", 0.22, ""),
+            figure("graded with budgets, wall vs all `cargo test`", 0.4, ""),
+            figure("memory of the grader and its child processes", 2048.0, "MiB"),
             figure("unchanged, from the cache", 0.5, "s"),
         ];
         let mut text = String::new();
         for round in 0..self.runs {
             eprintln!("round {} of {}, load {}", round + 1, self.runs, busy());
             let cargo = baselines.iter().map(|baseline| baseline.run(Profile::Default));
-            let cargo = cargo.collect::<Result<Vec<Used>>>()?;
-            let sum = |part: fn(&Used) -> f64| cargo.iter().map(part).sum::<f64>();
+            let cargo = cargo.collect::<Result<Vec<Usage>>>()?;
+            let sum = |part: fn(&Usage) -> f64| cargo.iter().map(part).sum::<f64>();
             let (wall, cpu) = (sum(|used| used.wall), sum(|used| used.cpu));
             let (functional, graded, again) = (ours.functional(None)?, ours.graded(None)?, ours.again()?);
             text += &format!(

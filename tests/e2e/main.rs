@@ -5,6 +5,7 @@ mod cli; // the command line: output, messages, exit status
 mod clock; // a machine whose date jumps
 mod faults; // machines that fail, and many graders at once
 mod generated; // code that a build script generates, and the loopback
+mod hangs; // deadlocks and endless loops
 mod host_faults; // a fault of the host is never a mark
 mod hostile; // attacks: contained, forging nothing, leaving nothing
 mod in_process; // a grader inside the test process

@@ -107,7 +107,7 @@ fn same_but_for_places(case: &Case<'_>) -> Result<(), Violation> {
     {
         Some(((at, _, _), _)) => Err(Violation::at(
             at,
-            "the answer differs from what the contract determines",
+            "the call returned a different value than expected",
         )),
         None => Ok(()),
     }

@@ -162,7 +162,7 @@ fn nothing_is_exported_of_no_tracer(case: &Case<'_, Script>) -> Result<(), Viola
             {
                 return Err(Violation::at(
                     at,
-                    "the answer differs from what the contract determines",
+                    "the call returned a different value than expected",
                 ));
             }
             _ => {}

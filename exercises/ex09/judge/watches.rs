@@ -61,7 +61,7 @@ pub fn same_events(case: &Case<'_, Script>) -> Result<(), Violation> {
         if !agree {
             return Err(Violation::at(
                 at,
-                "apart from their order, the events differ from what the contract determines",
+                "apart from their order, the events differ from the expected ones",
             ));
         }
     }

@@ -322,7 +322,7 @@ pub fn local_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdic
                 _ => seen == expected,
             };
             if !well {
-                return Err(Violation::at(at, "this differs from what the contract determines"));
+                return Err(Violation::at(at, "the call returned a different value than expected"));
             }
         }
         Ok(())

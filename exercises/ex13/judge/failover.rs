@@ -43,7 +43,7 @@ fn nothing_from_the_isolated(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             Response::get_isolated(_) | Response::set_isolated(_) => {}
             _ if *seen != expected[at] => {
-                let text = "the answer differs from what the contract determines";
+                let text = "the call returned a different value than expected";
                 return Err(Violation::at(at, text));
             }
             _ => {}

@@ -109,7 +109,7 @@ fn same_but_responses(case: &Case<'_, Script>) -> Result<(), Violation> {
     match case.steps().find(|(at, _, seen)| wrong(at, seen)) {
         Some((at, _, _)) => Err(Violation::at(
             at,
-            "the answer differs from what the contract determines",
+            "the call returned a different value than expected",
         )),
         None => Ok(()),
     }

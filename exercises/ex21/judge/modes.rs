@@ -101,7 +101,7 @@ pub fn same_if_enough(case: &Case<'_>) -> Result<(), Violation> {
     match steps.find(|(at, _, seen)| **seen != expected[*at]) {
         Some((at, _, _)) => Err(Violation::at(
             at,
-            "the answer differs from what the contract determines",
+            "the call returned a different value than expected",
         )),
         None => Ok(()),
     }

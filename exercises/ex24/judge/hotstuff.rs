@@ -136,7 +136,7 @@ pub fn same_about(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bo
     match steps.find(|(at, step, seen)| is_about(*at, step) && **seen != expected[*at]) {
         Some((at, ..)) => Err(Violation::at(
             at,
-            "the answer differs from what the contract determines",
+            "the call returned a different value than expected",
         )),
         None => Ok(()),
     }

@@ -1,13 +1,13 @@
-//! How often a verdict on time is wrong: grades submissions that are truly as fast as the reference, or truly three times as slow,
-//! against a limit of twice the reference, many times.
+//! Measures the error rate of time budgets. Repeatedly grades workloads that take 1 and 3 times the
+//! reference's time against a limit of 2.
 //!
 //! ```sh
 //! cargo run --release -p judge --example timing_experiment -- --runs 200 --load
 //! ```
 //!
-//! `--load` keeps the other cores busy, `--load-all` every core; with `--wipe` they write through more memory than caches hold, and
-//! throw out what others had there. `--batch-us N`, `--looks N`, `--warm-up-percent N`, `--warmings N` and `--two-cores` measure in
-//! worse ways, to show what each precaution is for. The program is its own runner: it starts itself again.
+//! `--load` keeps the other cores busy and `--load-all` every core; `--wipe` makes the load evict
+//! CPU caches. `--batch-us N`, `--looks N`, `--warm-up-percent N`, `--warmings N` and `--two-cores`
+//! weaken individual precautions. The program also acts as its own runner.
 
 use std::collections::BTreeMap;
 use std::hint::black_box;
@@ -18,7 +18,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use judge::timing::{Bench, Settings};
-use judge::wire::{Bound, Budget, Verdict};
+use judge::wire::{Bound, Budget, Status};
 use judge::{BenchError, Timeouts};
 
 /// How many times slower than the reference this process is.
@@ -29,7 +29,7 @@ fn factor() -> usize {
         .unwrap_or(1)
 }
 
-/// Compares two maps of `size` names, in time.
+/// Compares two maps of `size` names.
 fn compare(size: usize) -> runner::Work {
     let map = || {
         (0..size as u64)
@@ -48,7 +48,7 @@ fn compare(size: usize) -> runner::Work {
     })
 }
 
-/// Looks up points of a ring of `size` of them: caches miss, and another process takes them in between.
+/// Looks up points on a ring of `size` points. Sensitive to cache misses.
 fn lookup(size: usize) -> runner::Work {
     let ring: BTreeMap<u64, u64> = (0..size as u64)
         .map(|n| (n.wrapping_mul(0x9E37_79B9_7F4A_7C15), n))
@@ -95,9 +95,10 @@ fn main() -> ExitCode {
         ..Settings::default()
     };
     settings.batch = number("--batch-us").map_or(settings.batch, |us| Duration::from_micros(us.into()));
-    settings.looks = number("--looks").map_or(settings.looks, |looks| looks as usize);
+    settings.calibration_runs =
+        number("--looks").map_or(settings.calibration_runs, |calibration_runs| calibration_runs as usize);
     settings.warm_up = number("--warm-up-percent").map_or(settings.warm_up, |percent| f64::from(percent) / 100.0);
-    settings.warmings = number("--warmings").unwrap_or(settings.warmings);
+    settings.cold_retries = number("--warmings").unwrap_or(settings.cold_retries);
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let busy = if has("--load-all") {
         cores
@@ -111,8 +112,8 @@ fn main() -> ExitCode {
         for factor in [1, 3] {
             let mut tally = Tally::default();
             for _ in 0..runs {
-                if let Err(trouble) = grade(workload, size, factor, settings, &mut tally) {
-                    eprintln!("{trouble:?}");
+                if let Err(error) = grade(workload, size, factor, settings, &mut tally) {
+                    eprintln!("{error:?}");
                     return ExitCode::FAILURE;
                 }
             }
@@ -135,8 +136,8 @@ fn grade(workload: &str, size: u64, factor: u32, settings: Settings, tally: &mut
     tally.walls.push(started.elapsed());
     tally.ratios.extend(figures.map(|figures| figures.value));
     match verdict {
-        Verdict::Passed => tally.passed += 1,
-        Verdict::Failed => tally.failed += 1,
+        Status::Passed => tally.passed += 1,
+        Status::Failed => tally.failed += 1,
         _ => tally.open += 1,
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! What a student reads: the steps of a short script and where it goes wrong.
+//! A failing script, rendered for the student.
 
 use std::fmt;
 
@@ -8,17 +8,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::subject::Transcript;
 
-/// A text is cut after so many characters.
-const WIDEST: usize = 400;
-/// Lines shown; of a longer story the first ones are left out.
-const LONGEST: usize = 60;
+/// Longer texts are truncated.
+const MAX_CHARS: usize = 400;
+/// Longer counterexamples lose their first lines.
+const MAX_LINES: usize = 60;
 
 /// The shortest failing script that was found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counterexample {
-    /// Its steps.
+    /// One line per step.
     pub lines: Vec<Line>,
-    /// What is wrong at the last one.
+    /// A description of the failure.
     pub violation: String,
     /// How many scripts were run until one failed.
     pub found_after: u32,
@@ -27,15 +27,15 @@ pub struct Counterexample {
 /// One step.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Line {
-    /// The line of Rust that does it.
+    /// The step as Rust code.
     pub call: String,
-    /// What it answered.
+    /// The submission's response.
     pub actual: String,
-    /// What was expected, if that is known and differs.
+    /// The reference's response, if it is known and differs.
     pub expected: Option<String>,
 }
 
-/// What the reference answered, and from which step on a difference means something.
+/// The reference's answers, and the first step at which differences are shown.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Expectation<'a, V> {
     pub answers: &'a [Answer<V>],
@@ -43,8 +43,8 @@ pub(crate) struct Expectation<'a, V> {
 }
 
 impl Counterexample {
-    /// Tells a script and what came of it.
-    pub(crate) fn tell<L: Protocol>(
+    /// Renders a script and its transcript.
+    pub(crate) fn render<L: Protocol>(
         script: &[L::Step],
         transcript: &Transcript<L::Response>,
         expectation: Expectation<'_, L::Response>,
@@ -55,9 +55,10 @@ impl Counterexample {
         for (at, step) in script.iter().enumerate() {
             let actual = match transcript.answers.get(at) {
                 Some(answer) => show::<L>(answer),
-                None if at == transcript.answers.len() => {
-                    transcript.ending.map(|ending| ending.to_string()).unwrap_or_default()
-                }
+                None if at == transcript.answers.len() => transcript
+                    .termination
+                    .map(|termination| termination.to_string())
+                    .unwrap_or_default(),
                 None => break,
             };
             let expected = expectation
@@ -67,17 +68,17 @@ impl Counterexample {
                 .map(show::<L>);
             let expected = expected
                 .filter(|expected| *expected != actual)
-                .map(|expected| plain(&expected));
+                .map(|expected| sanitize(&expected));
             lines.push(Line {
-                call: plain(&step.to_string()),
-                actual: plain(&actual),
+                call: sanitize(&step.to_string()),
+                actual: sanitize(&actual),
                 expected,
             });
         }
-        if lines.len() > LONGEST {
-            let left_out = lines.len() - (LONGEST - 1);
+        if lines.len() > MAX_LINES {
+            let left_out = lines.len() - (MAX_LINES - 1);
             let note = Line {
-                call: format!("// {left_out} steps before these are left out"),
+                call: format!("// {left_out} earlier steps omitted"),
                 actual: String::new(),
                 expected: None,
             };
@@ -85,21 +86,21 @@ impl Counterexample {
         }
         Self {
             lines,
-            violation: plain(violation),
+            violation: sanitize(violation),
             found_after,
         }
     }
 
-    /// A story without steps.
-    pub(crate) fn untold(violation: &str) -> Self {
+    /// Creates a counterexample that has only a message.
+    pub(crate) fn without_steps(violation: &str) -> Self {
         Self {
             lines: Vec::new(),
-            violation: plain(violation),
+            violation: sanitize(violation),
             found_after: 0,
         }
     }
 
-    /// Equal for stories that tell the same, whichever check found them and when.
+    /// Returns a hash of the lines and the violation, for recognizing duplicates.
     #[must_use]
     pub fn digest(&self) -> String {
         let texts = self
@@ -109,7 +110,7 @@ impl Counterexample {
         let hash = texts
             .chain([Some(&self.violation)])
             .fold(0xcbf2_9ce4_8422_2325_u64, |hash, text| {
-                // FNV-1a; a byte that no text holds keeps neighbours apart.
+                // FNV-1a. The separator bytes cannot occur in UTF-8.
                 let bytes = text.map_or(&[0xfe][..], |text| text.as_bytes());
                 bytes.iter().chain(&[0xff]).fold(hash, |hash, byte| {
                     (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3)
@@ -121,17 +122,17 @@ impl Counterexample {
 
 fn show<L: Protocol>(answer: &Answer<L::Response>) -> String {
     match answer {
-        Answer::Saw(seen) => L::show(seen),
+        Answer::Returned(response) => L::show(response),
         Answer::Panicked(message) => format!("panicked: {message}"),
         Answer::Unavailable(message) => format!("unavailable: {message}"),
     }
 }
 
-/// Text that a terminal or a page can show: nothing that controls it or reorders it, bounded.
-pub(crate) fn plain(text: &str) -> String {
+/// Truncates untrusted text and escapes its control and invisible characters.
+pub(crate) fn sanitize(text: &str) -> String {
     let mut shown = String::new();
     for (at, c) in text.chars().enumerate() {
-        if at >= WIDEST {
+        if at >= MAX_CHARS {
             shown.push_str("...");
             break;
         }
@@ -144,7 +145,7 @@ pub(crate) fn plain(text: &str) -> String {
     shown
 }
 
-/// Marks of direction, joiners and the like, which make a line read as what it is not.
+/// Matches bidirectional marks, joiners and other characters that can disguise text.
 fn is_invisible(c: char) -> bool {
     matches!(c, '\u{ad}' | '\u{61c}' | '\u{180e}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
 }
@@ -167,29 +168,32 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_reaches_the_terminal_that_controls_it() {
-        assert_eq!(plain("a\u{1b}[31m\n\u{202e}é\0"), "a\\u{1b}[31m\\n\\u{202e}é\\u{0}");
-        assert_eq!(plain(&"é".repeat(1000)).chars().count(), WIDEST + 3);
+    fn control_characters_are_escaped() {
+        assert_eq!(sanitize("a\u{1b}[31m\n\u{202e}é\0"), "a\\u{1b}[31m\\n\\u{202e}é\\u{0}");
+        assert_eq!(sanitize(&"é".repeat(1000)).chars().count(), MAX_CHARS + 3);
     }
 
     #[test]
-    fn a_digest_tells_stories_apart_by_what_they_tell() {
+    fn the_digest_depends_only_on_content() {
         let line = |call: &str, expected: Option<&str>| Line {
             call: call.into(),
             actual: "1".into(),
             expected: expected.map(Into::into),
         };
-        let story = |lines, found_after| Counterexample {
+        let counterexample = |lines, found_after| Counterexample {
             lines,
             violation: "wrong".into(),
             found_after,
         };
-        let one = story(vec![line("a", None), line("b", Some("2"))], 7);
-        assert_eq!(one.digest(), story(one.lines.clone(), 9).digest());
-        assert_ne!(one.digest(), story(vec![line("a", None), line("b", None)], 7).digest());
+        let one = counterexample(vec![line("a", None), line("b", Some("2"))], 7);
+        assert_eq!(one.digest(), counterexample(one.lines.clone(), 9).digest());
         assert_ne!(
             one.digest(),
-            story(vec![line("ab", None), line("", Some("2"))], 7).digest()
+            counterexample(vec![line("a", None), line("b", None)], 7).digest()
+        );
+        assert_ne!(
+            one.digest(),
+            counterexample(vec![line("ab", None), line("", Some("2"))], 7).digest()
         );
     }
 }

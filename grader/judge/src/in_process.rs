@@ -1,19 +1,42 @@
 //! A subject in this process: the driver linked with the reference.
 
+use std::time::{Duration, Instant};
+
+use nix::time::{ClockId, clock_gettime};
 use runner::wire::Answer;
 use runner::{Driver, Protocol};
 
 use crate::subject::{Subject, Transcript};
+use crate::timeouts::Cost;
 
-/// Runs scripts on worlds of this process.
+/// Runs scripts in the judge's own process. For trusted code only.
 pub struct InProcess<L: Protocol> {
     make: Driver<L>,
 }
 
 impl<L: Protocol> InProcess<L> {
-    /// On worlds from `make`.
+    /// Creates a subject that calls `make` for a new driver per script.
     pub fn new(make: Driver<L>) -> Self {
         Self { make }
+    }
+
+    /// Runs `script` up to the step with index `step`, and returns the cost of that step.
+    pub(crate) fn time_step(&self, script: &[L::Step], step: usize) -> Cost {
+        let cpu = || {
+            clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID)
+                .map(Duration::from)
+                .unwrap_or_default()
+        };
+        let prefix = script.iter().take(step + 1).cloned().collect();
+        let (mut cost, mut start) = (Cost::default(), (cpu(), Instant::now()));
+        runner::perform::<L>(self.make, prefix, |_| {
+            cost = Cost {
+                cpu: cpu().saturating_sub(start.0),
+                wall: start.1.elapsed(),
+            };
+            start = (cpu(), Instant::now());
+        });
+        cost
     }
 }
 
@@ -24,7 +47,7 @@ impl<L: Protocol> Subject<L> for InProcess<L> {
             let gave_up = runner::perform::<L>(self.make, script.clone(), |answer| answers.push(answer));
             Transcript {
                 answers,
-                ending: None,
+                termination: None,
                 gave_up,
             }
         };

@@ -9,10 +9,10 @@ use std::time::Instant;
 
 use runner::{Driver, Protocol};
 
-use crate::counterexample::{Counterexample, plain};
+use crate::counterexample::{Counterexample, sanitize};
 use crate::in_process::InProcess;
+use crate::process::remote::Remote;
 use crate::property::{PropertyRunner, Verdict};
-use crate::remote::Remote;
 use crate::wire::{self, Event, Request};
 
 /// One hidden check, as [`checks!`](crate::checks) lists it.
@@ -24,7 +24,7 @@ pub struct Check<L: Protocol> {
 }
 
 impl<L: Protocol> Check<L> {
-    /// Its name.
+    /// Returns the last segment of the path.
     pub fn name(&self) -> &'static str {
         self.path.rsplit("::").next().unwrap_or(self.path).trim()
     }
@@ -32,12 +32,12 @@ impl<L: Protocol> Check<L> {
 
 /// The `main` of a judge program: reads a request, answers in events.
 pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
-    // A law that panics over a submission's answers is caught, and told; it need not be printed.
+    // Panics in properties are caught and reported in the verdict.
     panic::set_hook(Box::new(|_| {}));
     match answer(checks, reference) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            // The grader shows this when the judge did not come to an end.
+            // The grader includes this in its error message.
             let _ = writeln!(io::stderr(), "{error}");
             ExitCode::FAILURE
         }
@@ -52,22 +52,26 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
             checks: names,
             seed,
             shrinks,
-            patience,
+            timeouts,
+            hangs,
         } => {
-            let mut remote = Remote::new(launcher, patience);
+            let mut remote = Remote::new(launcher, timeouts, hangs, InProcess::new(reference));
             judge(checks, reference, &names, seed, shrinks, &mut remote, &mut events)?;
         }
         Request::Measure {
             candidate,
-            twin,
+            baseline,
             budgets,
-            patience,
-        } => crate::timing::measure(&candidate, &twin, &budgets, patience, &mut |event| events.say(event))?,
+            timeouts,
+            hangs,
+        } => crate::timing::measure(&candidate, &baseline, &budgets, timeouts, hangs, &mut |event| {
+            events.emit(event)
+        })?,
     }
-    events.say(&Event::Done)
+    events.emit(&Event::Done)
 }
 
-/// Reads what is asked for. It is compiled here, once for all judges.
+/// Reads the request. Not generic, so that it is compiled once for all judges.
 fn request() -> io::Result<Request> {
     serde_json::from_reader(io::stdin().lock()).map_err(io::Error::other)
 }
@@ -87,9 +91,9 @@ fn judge<L: Protocol>(
         let (started, cpu, starts) = (Instant::now(), remote.cpu(), remote.starts());
         let mut reference = InProcess::<L>::new(reference);
         let (verdict, runs) = {
-            let mut trial = PropertyRunner::new(&mut *remote, &mut reference, seed, name);
-            trial.shrinks(shrinks);
-            (run(check, &mut trial), trial.runs())
+            let mut runner = PropertyRunner::new(&mut *remote, &mut reference, seed, name);
+            runner.shrinks(shrinks);
+            (run(check, &mut runner), runner.runs())
         };
         if let Some(error) = remote.fault() {
             return Err(error);
@@ -97,12 +101,12 @@ fn judge<L: Protocol>(
         let wall_ms = started.elapsed().as_secs_f64() * 1e3;
         let cpu_ms = (remote.cpu() - cpu).as_secs_f64() * 1e3;
         let restarts = (remote.starts() - starts).saturating_sub(u32::from(starts == 0));
-        let (verdict, detail, story) = flatten(verdict);
-        events.say(&Event::Check {
+        let (verdict, detail, counterexample) = flatten(verdict);
+        events.emit(&Event::Check {
             name: name.clone(),
             verdict,
             detail,
-            story,
+            counterexample,
             runs,
             restarts,
             cpu_ms,
@@ -112,58 +116,62 @@ fn judge<L: Protocol>(
     Ok(())
 }
 
-/// Runs a check. One that panics says nothing about the submission.
-fn run<L: Protocol>(check: &Check<L>, trial: &mut PropertyRunner<'_, L>) -> Verdict {
-    panic::catch_unwind(AssertUnwindSafe(|| (check.run)(trial)))
-        .unwrap_or_else(|_| Verdict::Inconclusive(format!("the check `{}` is wrong: it panicked", check.name())))
+/// Runs a check. A panic is a bug in the check, so the verdict is inconclusive.
+fn run<L: Protocol>(check: &Check<L>, runner: &mut PropertyRunner<'_, L>) -> Verdict {
+    panic::catch_unwind(AssertUnwindSafe(|| (check.run)(runner)))
+        .unwrap_or_else(|_| Verdict::Inconclusive(format!("bug in the check `{}`: it panicked", check.name())))
 }
 
-fn flatten(verdict: Verdict) -> (wire::Verdict, String, Option<Counterexample>) {
-    let told = |verdict, story: Counterexample| (verdict, story.violation.clone(), Some(story));
+fn flatten(verdict: Verdict) -> (wire::Status, String, Option<Counterexample>) {
+    let told =
+        |verdict, counterexample: Counterexample| (verdict, counterexample.violation.clone(), Some(counterexample));
     match verdict {
-        Verdict::Passed => (wire::Verdict::Passed, String::new(), None),
-        Verdict::Failed(story) => told(wire::Verdict::Failed, story),
-        Verdict::Crashed(story) => told(wire::Verdict::Crashed, story),
-        Verdict::TimedOut(story) => told(wire::Verdict::TimedOut, story),
-        Verdict::OutOfMemory(story) => told(wire::Verdict::OutOfMemory, story),
-        Verdict::NotCompiled(message) => (wire::Verdict::NotCompiled, plain(&message), None),
-        Verdict::Inconclusive(message) => (wire::Verdict::Inconclusive, plain(&message), None),
+        Verdict::Passed => (wire::Status::Passed, String::new(), None),
+        Verdict::Failed(counterexample) => told(wire::Status::Failed, counterexample),
+        Verdict::Crashed(counterexample) => told(wire::Status::Crashed, counterexample),
+        Verdict::TimedOut(counterexample) => told(wire::Status::TimedOut, counterexample),
+        Verdict::OutOfMemory(counterexample) => told(wire::Status::OutOfMemory, counterexample),
+        Verdict::NotCompiled(message) => (wire::Status::NotCompiled, sanitize(&message), None),
+        Verdict::Inconclusive(message) => (wire::Status::Inconclusive, sanitize(&message), None),
     }
 }
 
-/// The way to who reads the events.
+/// The event stream to the grader.
 struct Events(File);
 
 impl Events {
-    /// Keeps standard output for events alone: the reference runs in this process, and one that prints, since that is its exercise,
-    /// must not print among them.
+    /// Reserves standard output for events. The reference runs in this process and may print, so
+    /// its output is redirected to `/dev/null`.
     fn take_standard_output() -> io::Result<Self> {
         let events = io::stdout().as_fd().try_clone_to_owned()?;
         nix::unistd::dup2_stdout(File::options().write(true).open("/dev/null")?)?;
         Ok(Self(File::from(events)))
     }
 
-    fn say(&mut self, event: &Event) -> io::Result<()> {
+    fn emit(&mut self, event: &Event) -> io::Result<()> {
         let mut line = serde_json::to_vec(event).map_err(io::Error::other)?;
         line.push(b'\n');
         self.0.write_all(&line)
     }
 }
 
-/// Judges the reference in this process, as a test.
+/// Runs the checks on the reference, for `cargo test`.
 ///
 /// # Panics
-/// If a check does not pass, with its story.
+///
+/// Panics with the counterexample if a check fails.
 pub fn test<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) {
     for check in checks {
         let (mut subject, mut reference) = (InProcess::<L>::new(reference), InProcess::<L>::new(reference));
         let verdict = (check.run)(&mut PropertyRunner::new(&mut subject, &mut reference, 0, check.name()));
-        let (verdict, detail, story) = flatten(verdict);
+        let (verdict, detail, counterexample) = flatten(verdict);
         assert!(
-            verdict == wire::Verdict::Passed,
+            verdict == wire::Status::Passed,
             "{} {verdict:?}: {detail}\n{}",
             check.name(),
-            story.map(|story| story.to_string()).unwrap_or_default()
+            counterexample
+                .map(|counterexample| counterexample.to_string())
+                .unwrap_or_default()
         );
     }
 }

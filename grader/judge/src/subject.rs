@@ -1,71 +1,73 @@
-//! What runs scripts.
+//! The interface to an implementation under test.
 
 use runner::Protocol;
 use runner::wire::Answer;
 
-/// Runs scripts, each in a fresh world.
+use crate::timeouts::Hang;
+
+/// An implementation under test. Each script runs on a new driver.
 pub trait Subject<L: Protocol> {
-    /// Runs scripts in order. The list is short only if its last transcript has an ending or gave up: what follows it was not run.
+    /// Runs a non-empty prefix of `scripts` in order and returns one transcript per script run.
     fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>>;
 
     /// Runs one script.
     fn run(&mut self, script: &[L::Step]) -> Transcript<L::Response> {
         self.run_all(&[script.to_vec()]).pop().unwrap_or(Transcript {
             answers: Vec::new(),
-            ending: Some(Termination::Garbled),
+            termination: Some(Termination::InvalidReply),
             gave_up: false,
         })
     }
 
-    /// Something begins that may take as long as a check may: a check, or the search for its shortest story.
+    /// Resets the cumulative time limit. Called before each check and before shrinking.
     fn begin(&mut self) {}
 }
 
-/// What came of a script: an answer for each step that was reached.
+/// The result of running one script.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Transcript<V> {
-    /// The answers, at most one a step.
+    /// One answer per completed step.
     pub answers: Vec<Answer<V>>,
     /// How the process ended during the step after the last answer, if it did.
-    pub ending: Option<Termination>,
-    /// Whether patience ran out: running it again costs a wait.
+    pub termination: Option<Termination>,
+    /// Whether the driver gave up polling, which makes the script slow to repeat.
     pub gave_up: bool,
 }
 
 /// How a runner ended in the middle of a script.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Termination {
-    /// It exited.
+    /// Exited with this status.
     Exited(i32),
-    /// A signal killed it.
+    /// Killed by this signal.
     Killed(i32),
-    /// It ran out of stack.
-    Overflowed,
-    /// It ran out of memory.
+    /// Overflowed its stack.
+    StackOverflow,
+    /// Exceeded the memory limit.
     OutOfMemory,
-    /// It ended before its first instruction.
+    /// Could not be loaded within the memory limit.
     Unstartable,
-    /// It gave no answer in time, and was killed.
-    Hung,
-    /// All scripts of a check together took too long, this one was the last, and the process was killed.
+    /// Deadlocked or exceeded a timeout.
+    Hung(Hang),
+    /// Exceeded the cumulative time limit of the check.
     TooSlow,
-    /// What it wrote is no answer, and it was killed.
-    Garbled,
+    /// Sent an invalid reply or closed its channel.
+    InvalidReply,
 }
 
 impl std::fmt::Display for Termination {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Exited(status) => write!(f, "the process exited with status {status}"),
-            Self::Killed(signal) => write!(f, "the process died of signal {signal}{}", name(*signal)),
-            Self::Overflowed => f.write_str("the stack overflowed: a recursion does not end, or goes too deep"),
+            Self::Killed(signal) => write!(f, "the process was killed by signal {signal}{}", name(*signal)),
+            Self::StackOverflow => f.write_str("stack overflow (look for endless or very deep recursion)"),
             Self::OutOfMemory => f.write_str("the process ran out of memory"),
             Self::Unstartable => f.write_str(
                 "the program cannot start: its statics or thread-locals are larger than the memory it may use",
             ),
-            Self::Hung => f.write_str("no answer in time"),
-            Self::TooSlow => f.write_str("the scripts of this check take too long together"),
-            Self::Garbled => f.write_str("what the process answered makes no sense, or is far too long"),
+            Self::Hung(hang) => write!(f, "{hang}"),
+            Self::TooSlow => f.write_str("the test cases of this check exceeded their total time limit"),
+            Self::InvalidReply => f.write_str("the process sent an invalid or oversized reply to the grader"),
         }
     }
 }

@@ -1,111 +1,63 @@
-//! Budgets, measured from outside: the cpu clocks of two processes around batches of the same work.
+//! Measures performance budgets by comparing the CPU clocks of the submission and the baseline.
 //!
-//! What could turn a verdict, and what is done about it:
+//! Sources of error and their countermeasures:
 //!
-//! - *Cold caches.* By turns, each process finds what the other left in the caches, and the price of that is the same for both: it
-//!   pulls their ratio towards 1, far enough to let a submission that is three times too slow pass as one that is not twice. So each
-//!   batch is long ([`Settings::batch`]), and begins with work that is not timed ([`Settings::warm_up`]).
-//! - *Caches that a neighbour wipes.* A batch in which memory still comes back is known by the next one of the same process, which is
-//!   cheaper ([`Warmth`]). Then batches get longer, until what comes back is a small part of them.
-//! - *A batch that was called long by mistake.* One look under load may find ten times the cost, and a batch chosen by it is a tenth
-//!   of what it should be. So the least of several looks counts, and a measurement whose batches turn out short begins again.
-//! - *Two processes on two cores*, one of them with a busy neighbour, for as long as the measurement lasts: no number of samples
-//!   shows it. So both run on the same core, by turns. They never run at the same time anyway.
-//! - *A machine that slows down.* Batches alternate A B B A.
-//! - *Chance.* The decision is on a distribution-free interval of the median; while the limit lies within it, more samples are
-//!   taken, up to an effort after which the budget stays open.
+//! - *Cold caches* add the same cost to both processes and bias the ratio towards 1. Batches are
+//!   long ([`Settings::batch`]) and start with untimed work ([`Settings::warm_up`]). They grow if
+//!   other processes evict the caches.
+//! - *Calibration under load* can overestimate the cost tenfold. The minimum of several runs is
+//!   used, and sampling restarts if batches turn out short.
+//! - *Unequal cores* cause a bias that sampling cannot reveal, so both processes share one core.
+//! - *Drift* cancels out because batches run in A B B A order.
+//! - *Noise* is handled by a distribution-free confidence interval of the median. Sampling
+//!   continues while it contains the limit; if effort runs out, the result is inconclusive.
 
 use std::io;
 use std::time::{Duration, Instant};
 
-use crate::affinity;
-use crate::bench::{Batch, BenchError, Side};
-use crate::remote::Timeouts;
-use crate::sampling::{Sampling, over, told};
-use crate::stats::{self, Interval};
-use crate::subject::Termination;
-use crate::warmth::Warmth;
-use crate::wire::{Bound, Budget, Event, Verdict};
+use crate::timeouts::{Hang, Hangs, Timeouts};
+use crate::wire::{Bound, Budget, Event, Status};
 
-pub use crate::sampling::Outcome;
+mod affinity;
+mod bench_process;
+mod cold_cache;
+mod sampling;
+mod settings;
+pub mod stats;
 
-/// What the limit of a time bounds.
-const TIMES: &str = "times the reference's cpu time";
+pub use bench_process::BenchError;
+use bench_process::{Batch, BenchProcess};
+use cold_cache::ColdCacheDetector;
+pub use sampling::Outcome;
+use sampling::{Sampling, measured, over_limit_message};
+pub use settings::Settings;
+use stats::Interval;
 
-/// How measurements are made.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Settings {
-    /// Cpu time of one batch of the reference, at least.
-    pub batch: Duration,
-    /// Iterations before each batch, as a share of it, in which the process gets its caches back; they are not timed.
-    pub warm_up: f64,
-    /// How often batches are made three times as long because caches were cold.
-    pub warmings: u32,
-    /// A batch of the submission is not made longer than this by a slow operation.
-    pub longest: Duration,
-    /// Looks at the cost of a batch before it is believed.
-    pub looks: usize,
-    /// Samples before the first decision.
-    pub fewest: usize,
-    /// Cpu time of a sample that is worth several short ones.
-    pub long: Duration,
-    /// Samples after which a budget stays open.
-    pub most: usize,
-    /// Cpu time of batches after which a budget stays open.
-    pub effort: Duration,
-    /// Whether both processes run on one core.
-    pub one_core: bool,
-}
+/// The unit of a time budget, for messages.
+const TIMES: &str = "times the reference's CPU time";
 
-impl Default for Settings {
-    fn default() -> Self {
-        Self {
-            batch: Duration::from_millis(1),
-            warm_up: 0.5,
-            warmings: 2,
-            longest: Duration::from_millis(40),
-            looks: 3,
-            fewest: 14,
-            long: Duration::from_millis(25),
-            most: 120,
-            effort: Duration::from_millis(1000),
-            one_core: true,
-        }
-    }
-}
-
-impl Settings {
-    /// Whether a look at the cost of a batch need not be confirmed: it is too short, or so long that no mistake makes it short.
-    fn is_settled(&self, length: Duration) -> bool {
-        length < self.batch || length > self.batch * 8
-    }
-
-    /// How long a batch is: the reference's time, or more if the submission is so slow that its own time is long enough.
-    fn length(&self, twin: Duration, candidate: Duration) -> Duration {
-        twin.max(candidate.mul_f64(self.batch.as_secs_f64() / self.longest.as_secs_f64()))
-    }
-}
-
-/// Measures budgets one after another, telling each.
+/// Measures the budgets in order and emits an event for each.
 pub(crate) fn measure(
     candidate: &[String],
-    twin: &[String],
+    baseline: &[String],
     budgets: &[Budget],
-    patience: Timeouts,
-    tell: &mut dyn FnMut(&Event) -> io::Result<()>,
+    timeouts: Timeouts,
+    hangs: Hangs,
+    emit: &mut dyn FnMut(&Event) -> io::Result<()>,
 ) -> io::Result<()> {
-    let mut bench = Bench::new(candidate, twin, patience, Settings::default());
+    let mut bench = Bench::new(candidate, baseline, timeouts, Settings::default());
+    bench.candidate.hangs = hangs;
     for budget in budgets {
         let (started, cpu) = (Instant::now(), bench.candidate.cpu());
         let (verdict, detail, figures) = match bench.measure(budget) {
             Ok(outcome) => outcome,
-            Err(BenchError::Ours(error)) => return Err(error),
-            Err(BenchError::Theirs(verdict, detail)) => (verdict, detail, None),
-            Err(BenchError::Spent { .. }) => (Verdict::TimedOut, Termination::Hung.to_string(), None),
+            Err(BenchError::Internal(error)) => return Err(error),
+            Err(BenchError::Submission(verdict, detail)) => (verdict, detail, None),
+            Err(BenchError::CpuLimit { .. }) => (Status::TimedOut, Hang::Busy.to_string(), None),
         };
         let cpu_ms = bench.candidate.cpu().saturating_sub(cpu).as_secs_f64() * 1e3;
         let wall_ms = started.elapsed().as_secs_f64() * 1e3;
-        tell(&Event::Budget {
+        emit(&Event::Budget {
             name: budget.id.clone(),
             verdict,
             detail,
@@ -117,23 +69,23 @@ pub(crate) fn measure(
     Ok(())
 }
 
-/// The two processes.
+/// The submission's and the baseline's workload processes.
 pub struct Bench {
-    candidate: Side,
-    twin: Side,
+    candidate: BenchProcess,
+    baseline: BenchProcess,
     settings: Settings,
 }
 
 impl Bench {
-    /// Processes that are started when they are needed.
-    pub fn new(candidate: &[String], twin: &[String], patience: Timeouts, settings: Settings) -> Self {
+    /// Creates a bench from two command lines. The processes start on first use.
+    pub fn new(candidate: &[String], baseline: &[String], timeouts: Timeouts, settings: Settings) -> Self {
         if settings.one_core {
-            // Processes started from here inherit it.
+            // Child processes inherit the affinity.
             affinity::stay_on_one_core();
         }
         Self {
-            candidate: Side::new(candidate, patience),
-            twin: Side::new(twin, patience),
+            candidate: BenchProcess::new(candidate, timeouts),
+            baseline: BenchProcess::new(baseline, timeouts),
             settings,
         }
     }
@@ -147,42 +99,49 @@ impl Bench {
         }
     }
 
-    /// Sets both sides up.
+    /// Sets up the workload in both processes.
     fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
-        self.twin.prepare(workload, size).map_err(BenchError::ours)?;
+        self.baseline.prepare(workload, size).map_err(BenchError::internal)?;
+        self.candidate.reference = self.baseline.peak;
         self.candidate.prepare(workload, size)
     }
 
-    /// Both sides do the same work, and must give the same numbers.
-    fn pair(&mut self, iterations: u64, twin_first: bool) -> Result<(Batch, Batch), BenchError> {
+    /// Runs one batch in each process and checks that their results agree.
+    fn pair(&mut self, iterations: u64, baseline_first: bool) -> Result<(Batch, Batch), BenchError> {
         let warm_up = self.settings.warm_up;
-        let (twin, candidate) = if twin_first {
-            let twin = self.twin.run_warm(iterations, warm_up).map_err(BenchError::ours)?;
-            (twin, self.candidate.run_warm(iterations, warm_up)?)
+        let (baseline, candidate) = if baseline_first {
+            let baseline = self
+                .baseline
+                .run_warm(iterations, warm_up)
+                .map_err(BenchError::internal)?;
+            self.candidate.reference = self.baseline.peak;
+            (baseline, self.candidate.run_warm(iterations, warm_up)?)
         } else {
             let candidate = self.candidate.run_warm(iterations, warm_up)?;
             (
-                self.twin.run_warm(iterations, warm_up).map_err(BenchError::ours)?,
+                self.baseline
+                    .run_warm(iterations, warm_up)
+                    .map_err(BenchError::internal)?,
                 candidate,
             )
         };
-        if twin.checksum == candidate.checksum {
-            return Ok((twin, candidate));
+        if baseline.checksum == candidate.checksum {
+            return Ok((baseline, candidate));
         }
-        let text = "the workload's results differ from the reference's; a budget counts for correct work only";
-        Err(BenchError::Theirs(Verdict::Failed, text.to_owned()))
+        let text = "performance was not measured because the code returned wrong results; fix its behaviour first";
+        Err(BenchError::Submission(Status::Failed, text.to_owned()))
     }
 
     fn time(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, BenchError> {
         self.prepare(workload, size)?;
         match self.ratio(limit) {
-            // Whether something so slow still answers in time depends on the machine. That it is over the limit does not.
-            Err(BenchError::Spent { cpu, iterations }) => {
-                let twin = self.twin.run(iterations).map_err(BenchError::ours)?;
-                if cpu > twin.cpu.mul_f64(limit) {
-                    Ok((Verdict::Failed, over(limit, TIMES), None))
+            // Whether very slow code times out depends on the host, so report it as over the limit.
+            Err(BenchError::CpuLimit { cpu, iterations }) => {
+                let baseline = self.baseline.run(iterations).map_err(BenchError::internal)?;
+                if cpu > baseline.cpu.mul_f64(limit) {
+                    Ok((Status::Failed, over_limit_message(limit, TIMES), None))
                 } else {
-                    Err(BenchError::Spent { cpu, iterations })
+                    Err(BenchError::CpuLimit { cpu, iterations })
                 }
             }
             done => done,
@@ -192,23 +151,24 @@ impl Bench {
     /// Samples the ratio of the submission's time to the reference's.
     fn ratio(&mut self, limit: f64) -> Result<Outcome, BenchError> {
         let mut sampling = Sampling::new(self.settings, limit, limit * 0.25, TIMES);
-        let (mut iterations, mut warmings) = (1, 0);
+        let (mut iterations, mut cold_retries) = (1, 0);
         loop {
             iterations = self.iterations(iterations)?;
-            let (mut batches, mut warmth) = (Vec::new(), Warmth::default());
+            let (mut batches, mut caches) = (Vec::new(), ColdCacheDetector::default());
             let mut is_cold = false;
-            while sampling.is_open() && !is_cold {
-                for twin_first in [true, false] {
-                    let (twin, candidate) = self.pair(iterations, twin_first)?;
-                    batches.push(self.settings.length(twin.cpu, candidate.cpu));
-                    warmth.add(twin_first, twin.cpu, candidate.cpu);
+            while sampling.needs_samples() && !is_cold {
+                for baseline_first in [true, false] {
+                    let (baseline, candidate) = self.pair(iterations, baseline_first)?;
+                    batches.push(self.settings.length(baseline.cpu, candidate.cpu));
+                    caches.add(baseline_first, baseline.cpu, candidate.cpu);
                     sampling.add(
-                        candidate.cpu.as_secs_f64() / twin.cpu.as_secs_f64().max(1e-9),
-                        twin.cpu + candidate.cpu,
+                        candidate.cpu.as_secs_f64() / baseline.cpu.as_secs_f64().max(1e-9),
+                        baseline.cpu + candidate.cpu,
                     );
                 }
-                is_cold =
-                    warmings < self.settings.warmings && batches.len() >= self.settings.fewest && warmth.is_cold();
+                is_cold = cold_retries < self.settings.cold_retries
+                    && batches.len() >= self.settings.min_samples
+                    && caches.is_cold();
             }
             batches.sort_unstable();
             let is_short = batches
@@ -217,73 +177,81 @@ impl Bench {
             if !(is_short || is_cold) || sampling.is_spent() {
                 return Ok(sampling.outcome());
             }
-            warmings += u32::from(is_cold);
+            cold_retries += u32::from(is_cold);
             iterations *= if is_cold { 3 } else { 2 };
-            sampling.forget();
+            sampling.restart();
         }
     }
 
-    /// How many iterations make a batch, and at least so many.
+    /// Calibrates the iterations per batch, starting from `least`.
     fn iterations(&mut self, least: u64) -> Result<u64, BenchError> {
-        let Settings { batch, looks, .. } = self.settings;
+        let Settings {
+            batch,
+            calibration_runs,
+            ..
+        } = self.settings;
         let mut iterations = least;
         loop {
-            let (mut twin, mut candidate) = (Duration::MAX, Duration::MAX);
-            for look in 0..looks.max(1) {
-                let (one, other) = self.pair(iterations, look % 2 == 0)?;
-                (twin, candidate) = (twin.min(one.cpu), candidate.min(other.cpu));
-                if self.settings.is_settled(self.settings.length(twin, candidate)) {
+            let (mut baseline, mut candidate) = (Duration::MAX, Duration::MAX);
+            for run in 0..calibration_runs.max(1) {
+                let (one, other) = self.pair(iterations, run % 2 == 0)?;
+                (baseline, candidate) = (baseline.min(one.cpu), candidate.min(other.cpu));
+                if self.settings.is_settled(self.settings.length(baseline, candidate)) {
                     break;
                 }
             }
-            let length = self.settings.length(twin, candidate);
+            let length = self.settings.length(baseline, candidate);
             if length >= batch {
                 return Ok(iterations);
             }
-            iterations = more(iterations, length, batch);
+            iterations = scale_iterations(iterations, length, batch);
         }
     }
 
     fn growth(&mut self, workload: &str, sizes: &[u64], limit: f64) -> Result<Outcome, BenchError> {
-        let mut places = Vec::new();
+        let mut processes = Vec::new();
         for size in sizes {
             self.prepare(workload, *size)?;
             self.pair(2, true)?;
-            // A process of its own for each size: they are set up once, and asked by turns.
-            let mut side = self.candidate.another();
-            side.prepare(workload, *size)?;
-            let iterations = self.lone_iterations(&mut side)?;
-            places.push((*size as f64, iterations, side));
+            // One process per size lets samples interleave without repeating the setup.
+            let mut process = self.candidate.another();
+            process.prepare(workload, *size)?;
+            let iterations = self.lone_iterations(&mut process)?;
+            processes.push((*size as f64, iterations, process));
         }
         let mut sampling = Sampling::new(
             self.settings,
             limit,
             0.2,
-            "as the exponent by which cost grows with size",
+            "for the exponent k, where time grows as size^k",
         );
-        while sampling.is_open() {
+        while sampling.needs_samples() {
             let (mut points, mut effort) = (Vec::new(), Duration::ZERO);
-            for (size, iterations, side) in &mut places {
-                let batch = side.run_warm(*iterations, self.settings.warm_up)?;
+            for (size, iterations, process) in &mut processes {
+                let batch = process.run_warm(*iterations, self.settings.warm_up)?;
                 effort += batch.cpu;
                 points.push((*size, batch.cpu.as_secs_f64() / *iterations as f64));
             }
             sampling.add(stats::log_log_slope(&points), effort);
         }
-        for (_, _, side) in places {
-            self.candidate.absorb(side);
+        for (_, _, process) in processes {
+            self.candidate.absorb(process);
         }
         Ok(sampling.outcome())
     }
 
-    /// How many iterations make a batch of a process alone.
-    fn lone_iterations(&self, side: &mut Side) -> Result<u64, BenchError> {
-        let Settings { batch, looks, .. } = self.settings;
+    /// Calibrates the iterations per batch without a baseline.
+    fn lone_iterations(&self, process: &mut BenchProcess) -> Result<u64, BenchError> {
+        let Settings {
+            batch,
+            calibration_runs,
+            ..
+        } = self.settings;
         let mut iterations = 1;
         loop {
             let mut least = Duration::MAX;
-            for _ in 0..looks.max(1) {
-                least = least.min(side.run_warm(iterations, self.settings.warm_up)?.cpu);
+            for _ in 0..calibration_runs.max(1) {
+                least = least.min(process.run_warm(iterations, self.settings.warm_up)?.cpu);
                 if self.settings.is_settled(least) {
                     break;
                 }
@@ -291,7 +259,7 @@ impl Bench {
             if least >= batch {
                 return Ok(iterations);
             }
-            iterations = more(iterations, least, batch);
+            iterations = scale_iterations(iterations, least, batch);
         }
     }
 
@@ -301,28 +269,24 @@ impl Bench {
         self.pair(2, true)?;
         let (_, batch) = self.pair(CALLS, true)?;
         let each = batch.allocations as f64 / CALLS as f64;
-        let verdict = if each <= limit {
-            Verdict::Passed
-        } else {
-            Verdict::Failed
-        };
+        let verdict = if each <= limit { Status::Passed } else { Status::Failed };
         let interval = Interval {
             median: each,
             low: each,
             high: each,
         };
-        Ok(told(
+        Ok(measured(
             verdict,
             interval,
             limit,
             CALLS as usize,
-            "allocations an operation",
+            "allocations per operation",
         ))
     }
 }
 
-/// Iterations that should make a batch, if so many cost so much. Not many more: the cost may grow faster.
-fn more(iterations: u64, cost: Duration, batch: Duration) -> u64 {
+/// Extrapolates the iterations needed to fill `batch`. Capped, since cost may be superlinear.
+fn scale_iterations(iterations: u64, cost: Duration, batch: Duration) -> u64 {
     let factor = 1.2 * batch.as_secs_f64() / cost.as_secs_f64().max(1e-7);
     (iterations as f64 * factor.clamp(1.5, 10.0)).ceil() as u64
 }

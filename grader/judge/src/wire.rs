@@ -1,14 +1,16 @@
-//! What the grader asks of a judge program and what it hears: one JSON document in, JSON lines out. Both sides are trusted.
+//! The protocol between the grader and a judge: one JSON request, answered by JSON lines. Both
+//! sides are trusted.
 
 use serde::{Deserialize, Serialize};
 
 use crate::counterexample::Counterexample;
+use crate::timeouts::{Hangs, Timeouts};
 
-/// What a judge program is asked, on its standard input.
+/// The request that a judge reads from standard input.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Request {
-    /// Judge hidden checks.
+    /// Run hidden checks.
     Check {
         /// The command line that starts a runner, its script channel on standard input and output.
         launcher: Vec<String>,
@@ -16,101 +18,105 @@ pub enum Request {
         checks: Vec<String>,
         /// The seed of generated scripts.
         seed: u64,
-        /// Whether failing scripts are shrunk, which takes most of the time of a check that fails. Verdicts do not depend on it.
+        /// Whether to shrink failing scripts. This affects speed but not verdicts.
         shrinks: bool,
-        /// How long to wait for an answer.
-        patience: crate::Timeouts,
+        /// The limits of one script.
+        timeouts: Timeouts,
+        /// The hangs confirmed by the public checks.
+        hangs: Hangs,
     },
     /// Measure budgets.
     Measure {
         /// Starts the submission's bench.
         candidate: Vec<String>,
         /// Starts the reference's bench, compiled with the same flags.
-        twin: Vec<String>,
+        baseline: Vec<String>,
         /// The budgets.
         budgets: Vec<Budget>,
-        /// How long to wait for an answer.
-        patience: crate::Timeouts,
+        /// The limits of one request to a bench.
+        timeouts: Timeouts,
+        /// The hangs confirmed by the public checks.
+        hangs: Hangs,
     },
 }
 
 /// One budget to measure.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Budget {
-    /// Its name.
+    /// The budget's ID.
     pub id: String,
     /// The workload.
     pub workload: String,
-    /// What is bounded.
+    /// The quantity and its limit.
     pub bound: Bound,
 }
 
-/// What a budget bounds.
+/// The quantity that a budget limits.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Bound {
-    /// Cpu time as a multiple of the reference's.
+    /// CPU time as a multiple of the reference's.
     Time {
-        /// At this size.
+        /// The workload size.
         size: u64,
         /// The largest ratio.
         limit: f64,
     },
     /// The exponent k of a cost that grows as size to the k.
     Growth {
-        /// Over these sizes, rising.
+        /// The workload sizes, in ascending order.
         sizes: Vec<u64>,
         /// The largest exponent.
         limit: f64,
     },
     /// Allocations of one operation.
     Allocations {
-        /// At this size.
+        /// The workload size.
         size: u64,
-        /// The most of them.
+        /// The largest mean number of allocations.
         limit: f64,
     },
 }
 
-/// What a judge program says, a line each.
+/// One line of a judge's output.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Event {
-    /// A check is judged.
+    /// The result of a hidden check.
     Check {
-        /// Its name.
+        /// The check's name.
         name: String,
         /// The verdict.
-        verdict: Verdict,
-        /// Why, one line.
+        verdict: Status,
+        /// A one-line explanation; empty if the check passed.
         detail: String,
-        /// The steps that show it.
-        story: Option<Counterexample>,
+        /// The failing script, if any.
+        counterexample: Option<Counterexample>,
         /// Scripts that the submission ran.
         runs: u32,
-        /// How many times a process of the submission had to be started again.
+        /// Number of runner restarts.
         restarts: u32,
-        /// Cpu time of the submission's processes, milliseconds.
+        /// CPU time of the submission, in milliseconds.
         cpu_ms: f64,
-        /// Time on the wall, milliseconds.
+        /// Elapsed time in milliseconds.
         wall_ms: f64,
     },
-    /// A budget is measured.
+    /// The result of a budget.
     Budget {
-        /// Its name.
+        /// The budget's ID.
         name: String,
         /// The verdict.
-        verdict: Verdict,
-        /// Why, one line.
+        verdict: Status,
+        /// A one-line explanation; empty if the budget passed.
         detail: String,
-        /// The figures, if it came to figures.
+        /// The measurement, if one was completed.
         figures: Option<Figures>,
-        /// Cpu time of the submission's process, milliseconds.
+        /// CPU time of the submission, in milliseconds.
         cpu_ms: f64,
-        /// Time on the wall, milliseconds.
+        /// Elapsed time in milliseconds.
         wall_ms: f64,
     },
-    /// Nothing follows.
+    /// Marks the end of the output.
     Done,
 }
 
@@ -123,26 +129,26 @@ pub struct Figures {
     pub low: f64,
     /// The upper end.
     pub high: f64,
-    /// How many samples.
+    /// The number of samples.
     pub samples: u32,
 }
 
 /// The outcome of a check or a budget.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
-    /// It holds.
+pub enum Status {
+    /// No violation was found.
     Passed,
-    /// It does not.
+    /// The submission gave a wrong result, panicked or exceeded the budget.
     Failed,
-    /// The submission did not answer in time.
+    /// The submission deadlocked or exceeded a time limit.
     TimedOut,
     /// The submission's process died.
     Crashed,
-    /// The submission took all memory.
+    /// The submission exceeded the memory limit.
     OutOfMemory,
-    /// The submission lacks what is needed.
+    /// A required item is missing or does not compile.
     NotCompiled,
-    /// It cannot be told.
+    /// The check is faulty, or the measurement is too close to the limit.
     Inconclusive,
 }

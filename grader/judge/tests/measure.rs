@@ -5,8 +5,8 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use judge::Timeouts;
-use judge::wire::{Bound, Budget, Event, Figures, Request, Verdict};
+use judge::wire::{Bound, Budget, Event, Figures, Request, Status};
+use judge::{Hang, Hangs, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 
@@ -15,17 +15,18 @@ fn launcher(part: &str) -> Vec<String> {
     ["sh", "-c", &script, TOY].map(str::to_owned).to_vec()
 }
 
-/// Measures one budget of a candidate against the twin.
-fn measure(part: &str, workload: &str, bound: Bound) -> (Verdict, String, Option<Figures>) {
+/// Measures one budget of a candidate against the baseline.
+fn measure(part: &str, workload: &str, bound: Bound) -> (Status, String, Option<Figures>) {
     let request = Request::Measure {
         candidate: launcher(part),
-        twin: launcher("twin"),
+        baseline: launcher("baseline"),
         budgets: vec![Budget {
             id: "budget".to_owned(),
             workload: workload.to_owned(),
             bound,
         }],
-        patience: Timeouts {
+        hangs: Hangs::default(),
+        timeouts: Timeouts {
             cpu_ms: 500,
             idle_ms: 2000,
         },
@@ -63,29 +64,29 @@ fn time(limit: f64) -> Bound {
 #[test]
 fn the_reference_is_as_fast_as_itself() {
     let (verdict, _, figures) = measure("same", "sum", time(2.0));
-    assert_eq!(verdict, Verdict::Passed, "{figures:?}");
+    assert_eq!(verdict, Status::Passed, "{figures:?}");
 }
 
 #[test]
 fn three_times_the_work_takes_three_times_the_time() {
     let (verdict, detail, figures) = measure("slower", "sum", time(2.0));
-    assert_eq!(verdict, Verdict::Failed, "{figures:?}");
-    assert_eq!(detail, "over the limit: at most 2 times the reference's cpu time");
-    assert_eq!(measure("slower", "sum", time(4.5)).0, Verdict::Passed);
+    assert_eq!(verdict, Status::Failed, "{figures:?}");
+    assert_eq!(detail, "over the limit: at most 2 times the reference's CPU time");
+    assert_eq!(measure("slower", "sum", time(4.5)).0, Status::Passed);
 }
 
 #[test]
-fn a_square_grows_faster_than_a_line() {
+fn quadratic_growth_exceeds_the_limit() {
     let growth = || Bound::Growth {
         sizes: vec![64, 256, 1024],
         limit: 1.5,
     };
-    assert_eq!(measure("same", "sum", growth()).0, Verdict::Passed);
+    assert_eq!(measure("same", "sum", growth()).0, Status::Passed);
     let (verdict, detail, figures) = measure("same", "pairs", growth());
-    assert_eq!(verdict, Verdict::Failed, "{figures:?}");
+    assert_eq!(verdict, Status::Failed, "{figures:?}");
     assert_eq!(
         detail,
-        "over the limit: at most 1.5 as the exponent by which cost grows with size"
+        "over the limit: at most 1.5 for the exponent k, where time grows as size^k"
     );
 }
 
@@ -93,31 +94,37 @@ fn a_square_grows_faster_than_a_line() {
 fn allocations_are_counted() {
     let allocations = |limit| Bound::Allocations { size: 16, limit };
     let (verdict, _, figures) = measure("same", "pairs", allocations(3.0));
-    assert_eq!((verdict, figures.unwrap().value), (Verdict::Passed, 3.0));
-    assert_eq!(measure("same", "pairs", allocations(2.0)).0, Verdict::Failed);
+    assert_eq!((verdict, figures.unwrap().value), (Status::Passed, 3.0));
+    assert_eq!(measure("same", "pairs", allocations(2.0)).0, Status::Failed);
 }
 
 #[test]
-fn wrong_work_has_no_time() {
+fn wrong_results_are_not_timed() {
     let (verdict, detail, figures) = measure("same", "wrong", time(2.0));
-    let text = "the workload's results differ from the reference's; a budget counts for correct work only";
-    assert_eq!((verdict, detail.as_str(), figures), (Verdict::Failed, text, None));
+    let text = "performance was not measured because the code returned wrong results; fix its behaviour first";
+    assert_eq!((verdict, detail.as_str(), figures), (Status::Failed, text, None));
 }
 
 #[test]
 fn work_that_does_not_end_is_over_any_limit_of_time() {
-    // As work that ends just in time: which of both it is depends on the machine.
+    // The result must be the same as for work that finishes just before the timeout.
     let (verdict, detail, _) = measure("same", "endless", time(2.0));
-    let text = "over the limit: at most 2 times the reference's cpu time";
-    assert_eq!((verdict, detail.as_str()), (Verdict::Failed, text));
+    let text = "over the limit: at most 2 times the reference's CPU time";
+    assert_eq!((verdict, detail.as_str()), (Status::Failed, text));
 }
 
 #[test]
-fn work_that_does_not_end_does_not_grow() {
+fn an_endless_growth_workload_times_out() {
     let growth = Bound::Growth {
         sizes: vec![64, 256],
         limit: 1.5,
     };
     let (verdict, detail, _) = measure("same", "endless", growth);
-    assert_eq!((verdict, detail.as_str()), (Verdict::TimedOut, "no answer in time"));
+    assert_eq!((verdict, detail), (Status::TimedOut, Hang::Busy.to_string()));
+}
+
+#[test]
+fn a_deadlocked_workload_is_reported_as_a_deadlock() {
+    let (verdict, detail, _) = measure("same", "deadlocked", time(2.0));
+    assert_eq!((verdict, detail), (Status::TimedOut, Hang::Deadlock.to_string()));
 }

@@ -1,26 +1,26 @@
-//! The judge program and a misbehaving runner, end to end: whatever the runner does, the verdict and the step are right.
+//! End-to-end tests of the judge against a misbehaving runner.
 
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use judge::Timeouts;
-use judge::wire::{Event, Request, Verdict};
+use judge::wire::{Event, Request, Status};
+use judge::{Hang, Hangs, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
-const PATIENCE: Timeouts = Timeouts {
+const TIMEOUTS: Timeouts = Timeouts {
     cpu_ms: 300,
     idle_ms: 600,
 };
 
-/// A command line that starts the toy as a runner with its channel where it belongs, after some more shell.
+/// Returns a command that runs the shell code `before`, then the toy runner.
 fn launcher(before: &str) -> Vec<String> {
     let script = format!("{before} exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null");
     ["sh", "-c", &script, TOY].map(str::to_owned).to_vec()
 }
 
-/// What the judge program says to a request.
+/// Runs the judge and returns its events.
 fn ask(request: &Request) -> Vec<Event> {
     let mut judge = Command::new(TOY)
         .stdin(Stdio::piped())
@@ -39,21 +39,22 @@ fn ask(request: &Request) -> Vec<Event> {
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
-/// The outcome of one check: verdict, detail, the lines of the story.
-fn check(name: &str, before: &str) -> (Verdict, String, Vec<String>) {
+/// Returns the status, message and counterexample lines of one check.
+fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
     let checks = vec![name.to_owned(), "sums".to_owned()];
     let events = ask(&Request::Check {
         launcher: launcher(before),
         checks,
         seed: 1,
         shrinks: true,
-        patience: PATIENCE,
+        hangs: Hangs::default(),
+        timeouts: TIMEOUTS,
     });
     let Ok([first, second, Event::Done]) = <[Event; 3]>::try_from(events) else {
         panic!("two checks were asked for")
     };
     let Event::Check {
-        verdict: Verdict::Passed,
+        verdict: Status::Passed,
         runs: 256,
         ..
     } = second
@@ -61,7 +62,10 @@ fn check(name: &str, before: &str) -> (Verdict, String, Vec<String>) {
         panic!("what follows is not harmed: {second:?}")
     };
     let Event::Check {
-        verdict, detail, story, ..
+        verdict,
+        detail,
+        counterexample,
+        ..
     } = first
     else {
         panic!("{first:?}")
@@ -73,38 +77,35 @@ fn check(name: &str, before: &str) -> (Verdict, String, Vec<String>) {
     (
         verdict,
         detail,
-        story
-            .map(|story| story.lines.into_iter().map(line).collect())
+        counterexample
+            .map(|counterexample| counterexample.lines.into_iter().map(line).collect())
             .unwrap_or_default(),
     )
 }
 
 #[track_caller]
-fn expect(name: &str, before: &str, verdict: Verdict, detail: &str, story: &[&str]) {
+fn expect(name: &str, before: &str, verdict: Status, detail: &str, counterexample: &[&str]) {
     let outcome = check(name, before);
-    let story: Vec<String> = story.iter().map(|line| (*line).to_owned()).collect();
-    assert_eq!(outcome, (verdict, detail.to_owned(), story));
+    let counterexample: Vec<String> = counterexample.iter().map(|line| (*line).to_owned()).collect();
+    assert_eq!(outcome, (verdict, detail.to_owned(), counterexample));
 }
 
 #[test]
-fn a_wrong_answer_is_told_in_the_fewest_steps() {
+fn a_wrong_answer_is_shrunk() {
     let lines = ["sum.add_carelessly(101) 100 not 101"];
     expect(
         "careless_sums",
         "",
-        Verdict::Failed,
-        "the answer differs from what the contract determines",
+        Status::Failed,
+        "the call returned a different value than expected",
         &lines,
     );
 }
 
 #[test]
-fn an_ending_stays_and_a_law_shows_no_expected_answers() {
+fn shrinking_keeps_the_suffix() {
     let (verdict, detail, lines) = check("no_sum_stays", "");
-    assert_eq!(
-        (verdict, detail.as_str()),
-        (Verdict::Failed, "adding 1 changes the sum")
-    );
+    assert_eq!((verdict, detail.as_str()), (Status::Failed, "adding 1 changes the sum"));
     assert_eq!(
         lines,
         [
@@ -116,25 +117,25 @@ fn an_ending_stays_and_a_law_shows_no_expected_answers() {
 }
 
 #[test]
-fn a_law_does_not_hold_for_want_of_anything_to_judge() {
+fn a_vacuous_pass_is_rejected() {
     let lines = ["sum.add_carelessly(100) 100", "sum.add_carelessly(1) 100"];
-    expect("sums_never_fall", "", Verdict::Failed, "no sum is above 100", &lines);
+    expect("sums_never_fall", "", Status::Failed, "no sum is above 100", &lines);
 }
 
 #[test]
-fn a_law_that_panics_over_wrong_answers_blames_the_submission() {
-    let (verdict, detail, _) = check("a_law_that_panics", "");
-    assert_eq!(verdict, Verdict::Failed);
-    assert!(detail.starts_with("these answers do not fit together: "), "{detail}");
+fn a_property_that_panics_on_wrong_answers_fails() {
+    let (verdict, detail, _) = check("a_property_that_panics", "");
+    assert_eq!(verdict, Status::Failed);
+    assert!(detail.starts_with("the returned values are inconsistent: "), "{detail}");
 }
 
 #[test]
-fn a_law_that_panics_over_right_answers_is_ours() {
+fn a_property_that_panics_on_the_reference_is_inconclusive() {
     expect(
-        "a_law_that_is_wrong",
+        "a_property_that_is_wrong",
         "",
-        Verdict::Inconclusive,
-        "the check is wrong: never right",
+        Status::Inconclusive,
+        "bug in the check: never right",
         &[],
     );
 }
@@ -144,51 +145,51 @@ fn a_missing_step_shows_what_the_compiler_said() {
     expect(
         "needs_forgotten",
         "",
-        Verdict::NotCompiled,
+        Status::NotCompiled,
         "no method named `forgotten` [E0599]",
         &[],
     );
 }
 
 #[test]
-fn a_panic_is_told_without_control_characters() {
+fn panic_messages_are_escaped() {
     let detail = "panicked: no \\u{1b}[31mred\\u{1b}[0m";
     expect(
         "panics",
         "",
-        Verdict::Failed,
+        Status::Failed,
         detail,
         &[&format!("sum.spoil(Panic); {detail} not ")],
     );
 }
 
 #[test]
-fn where_no_answer_is_the_right_one_none_is_expected() {
+fn expected_values_are_omitted_unless_compared() {
     let detail = "panicked: no \\u{1b}[31mred\\u{1b}[0m";
     let lines = [format!("sum.spoil(Panic); {detail}")];
-    expect("panics_freely", "", Verdict::Failed, detail, &[&lines[0]]);
+    expect("panics_freely", "", Status::Failed, detail, &[&lines[0]]);
 }
 
 #[test]
 fn a_long_message_is_cut() {
     let (verdict, detail, lines) = check("raves", "");
-    assert_eq!((verdict, lines.len()), (Verdict::Failed, 1));
+    assert_eq!((verdict, lines.len()), (Status::Failed, 1));
     assert!(detail.len() < 500 && detail.ends_with("..."), "{detail}");
 }
 
 #[test]
 fn a_panic_that_panics_is_only_a_panic() {
     let (verdict, _, lines) = check("panics_twice", "");
-    assert_eq!((verdict, lines.len()), (Verdict::Failed, 1));
+    assert_eq!((verdict, lines.len()), (Status::Failed, 1));
 }
 
 #[test]
-fn an_exit_is_no_success() {
+fn an_exit_is_a_crash() {
     let detail = "the process exited with status 0";
     expect(
         "exits",
         "",
-        Verdict::Crashed,
+        Status::Crashed,
         detail,
         &[&format!("sum.spoil(Exit); {detail} not ")],
     );
@@ -196,11 +197,11 @@ fn an_exit_is_no_success() {
 
 #[test]
 fn an_abort_is_a_crash_at_its_step() {
-    let detail = "the process died of signal 6 (abort)";
+    let detail = "the process was killed by signal 6 (abort)";
     expect(
         "aborts",
         "",
-        Verdict::Crashed,
+        Status::Crashed,
         detail,
         &[&format!("sum.spoil(Abort); {detail} not ")],
     );
@@ -208,11 +209,11 @@ fn an_abort_is_a_crash_at_its_step() {
 
 #[test]
 fn a_stack_overflow_is_called_by_its_name() {
-    let detail = "the stack overflowed: a recursion does not end, or goes too deep";
+    let detail = "stack overflow (look for endless or very deep recursion)";
     expect(
         "recurses",
         "",
-        Verdict::Crashed,
+        Status::Crashed,
         detail,
         &[&format!("sum.spoil(Recurse); {detail} not ")],
     );
@@ -224,48 +225,40 @@ fn memory_that_runs_out_is_exhaustion() {
     expect(
         "hoards",
         "ulimit -v 120000;",
-        Verdict::OutOfMemory,
+        Status::OutOfMemory,
         detail,
         &[&format!("sum.spoil(Hoard); {detail} not ")],
     );
 }
 
 #[test]
-fn an_endless_loop_is_found_by_its_cpu_time() {
-    expect(
-        "loops",
-        "",
-        Verdict::TimedOut,
-        "no answer in time",
-        &["sum.spoil(Loop); no answer in time not "],
-    );
+fn a_hang_is_classified_and_names_the_call() {
+    for (name, how, hang) in [
+        ("loops", "Loop", Hang::Busy),
+        ("dozes", "Doze", Hang::Idle),
+        ("sleeps", "Sleep", Hang::Deadlock),
+        ("locks_twice", "LockTwice", Hang::Deadlock),
+        ("misses_wake_up", "LostWakeUp", Hang::Deadlock),
+    ] {
+        let detail = format!("`sum.spoil({how})` did not return: {hang}");
+        expect(
+            name,
+            "",
+            Status::TimedOut,
+            &detail,
+            &[&format!("sum.spoil({how}); {hang} not ")],
+        );
+    }
 }
 
 #[test]
-fn a_sleep_is_found_by_waiting() {
-    expect(
-        "sleeps",
-        "",
-        Verdict::TimedOut,
-        "no answer in time",
-        &["sum.spoil(Sleep); no answer in time not "],
-    );
-}
-
-#[test]
-fn a_doze_that_uses_little_cpu_is_found_too() {
-    expect(
-        "dozes",
-        "",
-        Verdict::TimedOut,
-        "no answer in time",
-        &["sum.spoil(Doze); no answer in time not "],
-    );
+fn a_thread_that_is_woken_late_is_not_deadlocked() {
+    expect("wakes_late", "", Status::Passed, "", &[]);
 }
 
 #[test]
 fn junk_in_the_channel_is_a_crash() {
-    let detail = "what the process answered makes no sense, or is far too long";
+    let detail = "the process sent an invalid or oversized reply to the grader";
     for (name, how) in [
         ("writes_junk", "Junk"),
         ("writes_blanks", "Blank"),
@@ -274,7 +267,7 @@ fn junk_in_the_channel_is_a_crash() {
         expect(
             name,
             "",
-            Verdict::Crashed,
+            Status::Crashed,
             detail,
             &[&format!("sum.spoil({how}); {detail} not ")],
         );
@@ -282,19 +275,19 @@ fn junk_in_the_channel_is_a_crash() {
 }
 
 #[test]
-fn noise_and_things_left_behind_are_no_fault_and_do_not_stay() {
-    expect("makes_noise", "", Verdict::Passed, "", &[]);
+fn debug_prints_and_leaked_threads_do_not_fail_a_check() {
+    expect("makes_noise", "", Status::Passed, "", &[]);
 }
 
 #[test]
 fn threads_that_scripts_leave_behind_do_not_add_up() {
-    expect("lingers", "", Verdict::Passed, "", &[]);
+    expect("lingers", "", Status::Passed, "", &[]);
 }
 
 #[test]
 fn scripts_that_are_all_slow_take_too_long_together() {
-    let detail = "the scripts of this check take too long together";
-    expect("dawdles", "", Verdict::TimedOut, detail, &[]);
+    let detail = "the test cases of this check exceeded their total time limit";
+    expect("dawdles", "", Status::TimedOut, detail, &[]);
 }
 
 #[test]
@@ -304,39 +297,44 @@ fn equal_requests_have_equal_answers() {
 }
 
 #[test]
-fn a_script_that_need_not_be_told_is_not_shrunk() {
+fn shrinking_can_be_disabled() {
     let failed = [true, false].map(|shrinks| {
         let events = ask(&Request::Check {
             launcher: launcher(""),
             checks: vec!["careless_sums".to_owned()],
             seed: 1,
             shrinks,
-            patience: PATIENCE,
+            hangs: Hangs::default(),
+            timeouts: TIMEOUTS,
         });
         let [
             Event::Check {
-                verdict, runs, story, ..
+                verdict,
+                runs,
+                counterexample,
+                ..
             },
             Event::Done,
         ] = events.as_slice()
         else {
             panic!("one check was asked for")
         };
-        assert_eq!(*verdict, Verdict::Failed);
-        (*runs, story.as_ref().unwrap().lines.len())
+        assert_eq!(*verdict, Status::Failed);
+        (*runs, counterexample.as_ref().unwrap().lines.len())
     });
     let [(told_after, told), (found_after, found)] = failed;
     assert!(found_after < told_after && told < found, "{failed:?}");
 }
 
-/// A request that is answered with a complaint.
-fn complaint(launcher: Vec<String>, check: &str) -> String {
+/// Returns the error message of a request that makes the judge fail.
+fn judge_error(launcher: Vec<String>, check: &str) -> String {
     let request = Request::Check {
         launcher,
         checks: vec![check.to_owned()],
         seed: 1,
         shrinks: true,
-        patience: PATIENCE,
+        hangs: Hangs::default(),
+        timeouts: TIMEOUTS,
     };
     let mut judge = Command::new(TOY)
         .stdin(Stdio::piped())
@@ -356,15 +354,15 @@ fn complaint(launcher: Vec<String>, check: &str) -> String {
 }
 
 #[test]
-fn what_the_submission_has_no_part_in_is_a_fault_of_ours() {
-    assert_eq!(complaint(launcher(""), "nothing"), "there is no check `nothing`\n");
+fn host_failures_are_errors() {
+    assert_eq!(judge_error(launcher(""), "nothing"), "there is no check `nothing`\n");
     let missing = vec!["/does/not/exist".to_owned()];
-    assert!(complaint(missing, "sums").starts_with("cannot start `/does/not/exist`: "));
+    assert!(judge_error(missing, "sums").starts_with("cannot start `/does/not/exist`: "));
     let failing = ["sh", "-c", "echo 'no such jail' >&2; exit 125"]
         .map(str::to_owned)
         .to_vec();
-    let text = "the runner does not start: the process exited with status 125: no such jail\n";
-    assert_eq!(complaint(failing, "sums"), text);
+    let text = "the runner failed to start: the process exited with status 125: no such jail\n";
+    assert_eq!(judge_error(failing, "sums"), text);
 }
 
 #[test]
@@ -381,12 +379,13 @@ fn a_program_that_dies_before_its_first_instruction_is_a_crash() {
             checks: vec!["sums".to_owned()],
             seed: 1,
             shrinks: true,
-            patience: PATIENCE,
+            hangs: Hangs::default(),
+            timeouts: TIMEOUTS,
         });
         let [Event::Check { verdict, detail, .. }, Event::Done] = events.as_slice() else {
             panic!("one check was asked for")
         };
-        assert_eq!(*verdict, Verdict::Crashed);
+        assert_eq!(*verdict, Status::Crashed);
         assert!(detail.starts_with("the program cannot start"), "{detail}");
     }
 }

@@ -1,15 +1,15 @@
-//! Public checks in a process each: what the process says is believed only if it is one answer to the one question.
+//! Tests the reply and exit status of a runner that runs one public check.
 
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use runner::wire::{self, Hello, LONGEST, SpecOutcome, SpecReply};
+use runner::wire::{self, Hello, MAX_FRAME_BYTES, SpecOutcome, SpecReply};
 
 const NONCE: u64 = 0x1234_5678_9abc_def0;
 
-/// Runs one check: its outcome, if it told one, and the status that the process left with.
+/// Runs one check and returns its reply, if any, and its exit status.
 fn run(name: &str) -> (Option<SpecOutcome>, Option<i32>) {
     let mut child = Command::new("sh")
         .args([
@@ -27,9 +27,9 @@ fn run(name: &str) -> (Option<SpecOutcome>, Option<i32>) {
     wire::send(&mut hello, &Hello { nonce: NONCE }).unwrap();
     child.stdin.take().unwrap().write_all(&hello).unwrap();
     let output = child.wait_with_output().unwrap();
-    let mut said = output.stdout.as_slice();
-    let reply: Option<SpecReply> = wire::receive(&mut said, LONGEST).unwrap();
-    assert!(said.is_empty());
+    let mut bytes = output.stdout.as_slice();
+    let reply: Option<SpecReply> = wire::receive(&mut bytes, MAX_FRAME_BYTES).unwrap();
+    assert!(bytes.is_empty());
     let outcome = reply.map(|reply| {
         assert_eq!(reply.nonce, NONCE);
         reply.outcome
@@ -37,7 +37,7 @@ fn run(name: &str) -> (Option<SpecOutcome>, Option<i32>) {
     (outcome, output.status.code())
 }
 
-/// The status that says whether a check passed.
+/// Returns the expected exit status.
 fn status(passed: bool) -> Option<i32> {
     Some(wire::status(NONCE, passed))
 }
@@ -48,7 +48,7 @@ fn a_check_that_returns_has_passed() {
 }
 
 #[test]
-fn a_panic_is_told_with_its_place() {
+fn a_panic_is_reported_with_its_location() {
     let (Some(SpecOutcome::Failed { message, place }), left) = run("fails") else {
         panic!("it fails")
     };
@@ -58,13 +58,13 @@ fn a_panic_is_told_with_its_place() {
 }
 
 #[test]
-fn what_is_missing_is_told() {
+fn a_missing_item_is_reported() {
     let missing = SpecOutcome::Unavailable("no method named `forgotten` [E0599]".to_owned());
     assert_eq!(run("lacks_something"), (Some(missing), status(false)));
 }
 
 #[test]
-fn silence_is_no_pass() {
+fn an_early_exit_sends_no_reply() {
     assert_eq!(run("exits"), (None, Some(0)));
     assert_eq!(run("is_not_there"), (None, Some(3)));
 }
@@ -75,7 +75,7 @@ fn threads_left_running_end_with_the_check() {
 }
 
 #[test]
-fn no_status_says_by_chance_what_another_says() {
+fn pass_and_fail_statuses_differ() {
     for nonce in (0..1000_u64).map(|n| n.wrapping_mul(0x9e37_79b9_7f4a_7c15)) {
         let (passed, failed) = (wire::status(nonce, true), wire::status(nonce, false));
         assert!(passed != failed && (10..100).contains(&passed) && (10..100).contains(&failed));

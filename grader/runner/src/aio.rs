@@ -1,4 +1,4 @@
-//! Async code of a submission, run through one entry whose types are erased: nothing of the runtime is compiled per submission.
+//! Runs async code on tokio. Futures are type-erased so that the runtime is compiled only once.
 
 use std::fmt;
 use std::future::Future;
@@ -9,36 +9,37 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// A future without its type.
+/// A boxed future.
 pub type Boxed<'a, T = ()> = Pin<Box<dyn Future<Output = T> + 'a>>;
-/// One that may move between threads.
+/// A boxed future that is `Send`.
 pub type BoxedSend<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
-/// What kind of runtime.
+/// The configuration of a runtime.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Flavor {
-    /// One thread, the clock of the machine.
+    /// One thread and real time.
     CurrentThread,
-    /// One thread, time that stands still until nothing else can happen.
+    /// One thread and virtual time, which advances when all tasks are idle.
     Paused,
-    /// So many threads.
+    /// This many worker threads and real time.
     MultiThread(usize),
 }
 
-/// A tokio runtime, for a `Driver` to own. Tasks of one without threads of its own run only while something is blocked on.
+/// A tokio runtime for a driver. Without worker threads, tasks run only during `block_on`.
 pub struct Runtime {
-    /// Present until it is dropped.
+    /// `None` only during `drop`.
     inner: Option<tokio::runtime::Runtime>,
 }
 
-/// How long tasks that block may hold up the end of a runtime. They are left behind then.
-const FAREWELL: Duration = Duration::from_millis(200);
+/// Time after which shutdown abandons blocking tasks.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(200);
 
 impl Runtime {
-    /// Starts one.
+    /// Starts a runtime.
     ///
     /// # Panics
-    /// If the machine gives no thread or no descriptor.
+    ///
+    /// Panics if a thread or file descriptor cannot be created.
     #[must_use]
     pub fn new(flavor: Flavor) -> Self {
         let mut builder = match flavor {
@@ -69,12 +70,12 @@ impl Runtime {
         output.expect("a future that ended has an output")
     }
 
-    /// Lets time pass: at once if the clock is paused.
+    /// Sleeps for `time` while tasks run. Takes no real time if the clock is paused.
     pub fn advance(&self, time: Duration) {
         self.block_on(async { tokio::time::sleep(time).await });
     }
 
-    /// The one call of tokio's `block_on`, compiled here for all futures there are.
+    /// The only instantiation of tokio's `block_on`.
     fn drive(&self, future: Pin<&mut dyn Future<Output = ()>>) {
         self.inner().block_on(future);
     }
@@ -83,13 +84,14 @@ impl Runtime {
         self.inner.as_ref().expect("it is taken by drop alone")
     }
 
-    /// Runs programs at the same time, each a list of operations one after another, and tells when each operation was called and returned.
+    /// Runs sequences of operations concurrently and records their history.
     ///
-    /// Programs start together. The clock counts calls and returns of all of them: an operation that returned before another was called has the
-    /// smaller number.
+    /// The sequences start at a barrier. Times come from a shared logical clock that counts calls
+    /// and returns.
     ///
     /// # Panics
-    /// If an operation does.
+    ///
+    /// Panics if an operation panics.
     pub fn together<T: Send + 'static>(&self, programs: Vec<Vec<Operation<T>>>) -> Vec<Call<T>> {
         let clock = Arc::new(AtomicU64::new(0));
         let barrier = Arc::new(tokio::sync::Barrier::new(programs.len()));
@@ -133,7 +135,7 @@ impl Runtime {
 impl Drop for Runtime {
     fn drop(&mut self) {
         if let Some(runtime) = self.inner.take() {
-            runtime.shutdown_timeout(FAREWELL);
+            runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
         }
     }
 }
@@ -144,10 +146,10 @@ impl fmt::Debug for Runtime {
     }
 }
 
-/// A runtime for what of a submission is made or dropped while none of a `Driver` runs: a `Drop` that cleans up in a task is right, and
-/// must not fail because a driver keeps values between steps.
-pub(crate) fn home() -> tokio::runtime::EnterGuard<'static> {
-    static HOME: OnceLock<tokio::runtime::Runtime> = OnceLock::new();
+/// Enters a fallback runtime. Drivers create and drop values between steps, and a constructor or
+/// `Drop` that spawns a task must work there too.
+pub(crate) fn enter_fallback() -> tokio::runtime::EnterGuard<'static> {
+    static FALLBACK: OnceLock<tokio::runtime::Runtime> = OnceLock::new();
     let start = || {
         let mut builder = tokio::runtime::Builder::new_multi_thread();
         builder
@@ -156,18 +158,18 @@ pub(crate) fn home() -> tokio::runtime::EnterGuard<'static> {
             .build()
             .expect("a runtime starts")
     };
-    HOME.get_or_init(start).enter()
+    FALLBACK.get_or_init(start).enter()
 }
 
-/// One operation of a program, started when its turn comes.
+/// An operation for [`Runtime::together`].
 pub type Operation<T> = Box<dyn FnOnce() -> BoxedSend<T> + Send>;
 
-/// An operation that was run beside others.
+/// An operation recorded by [`Runtime::together`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Call<T> {
     /// The number of its program.
     pub program: usize,
-    /// What it returned.
+    /// The operation's result.
     pub value: T,
     /// When it was called.
     pub called: u64,
@@ -175,7 +177,7 @@ pub struct Call<T> {
     pub returned: u64,
 }
 
-/// Runs a future to its end on a runtime of its own, one thread.
+/// Runs a future to completion on a new single-threaded runtime.
 pub fn block_on<T>(future: impl Future<Output = T>) -> T {
     Runtime::new(Flavor::CurrentThread).block_on(future)
 }
@@ -223,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_dropped_between_steps_may_start_a_task() {
+    fn a_drop_between_steps_may_spawn_a_task() {
         struct Tidy(mpsc::Sender<()>);
         impl Drop for Tidy {
             fn drop(&mut self) {
@@ -231,7 +233,7 @@ mod tests {
                 tokio::spawn(async move { done.send(()) });
             }
         }
-        let _home = home();
+        let _fallback = enter_fallback();
         let (done, is_done) = mpsc::channel();
         let runtime = Runtime::new(Flavor::Paused);
         let tidy = runtime.block_on(async { Tidy(done) });

@@ -1,13 +1,13 @@
-//! Runs code of a submission so that a panic becomes data.
+//! Catches panics in submitted code.
 
 use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo, resume_unwind};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Panic messages are cut here; the trusted side cuts again.
-const LONGEST: usize = 4096;
+/// Panic messages are truncated to this length.
+const MAX_MESSAGE_BYTES: usize = 4096;
 
-/// What code that did not return left.
+/// The reason why a call did not return.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Caught {
     Panicked { message: String, place: String },
@@ -17,42 +17,43 @@ pub(crate) enum Caught {
 /// The private payload of [`unavailable`].
 struct Missing;
 
-/// What was last found to be missing. Kept apart from the payload, which a task or a thread may turn into another panic.
+/// The last reason passed to [`unavailable`]. A task or thread may replace the panic payload, so
+/// the reason is stored separately.
 static MISSING: Mutex<Option<String>> = Mutex::new(None);
 
 fn missing() -> MutexGuard<'static, Option<String>> {
     MISSING.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Ends the step: the submission lacks what it needs, for the compiler's reason given. Fits any return type.
+/// Aborts a step that does not compile with the submission. `reason` is the compiler's message.
 pub fn unavailable(reason: &str) -> ! {
-    *missing() = Some(bounded(reason));
+    *missing() = Some(truncate(reason));
     resume_unwind(Box::new(Missing))
 }
 
 thread_local! {
-    static LAST: RefCell<String> = const { RefCell::new(String::new()) };
+    static PANIC_LOCATION: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// Keeps the place of a panic, and says nothing.
-pub(crate) fn quiet_hook() {
+/// Installs a panic hook that records the location and prints nothing.
+pub(crate) fn install_panic_hook() {
     panic::set_hook(Box::new(|info: &PanicHookInfo<'_>| {
         let place = info
             .location()
             .map(|place| format!("{}:{}", place.file(), place.line()))
             .unwrap_or_default();
-        // A panic while the place of another is kept: the first one stands.
-        let _ = LAST.try_with(|last| last.try_borrow_mut().map(|mut last| *last = place));
+        // The hook must not panic if the thread-local is borrowed or destroyed.
+        let _ = PANIC_LOCATION.try_with(|last| last.try_borrow_mut().map(|mut last| *last = place));
     }));
 }
 
 /// Runs `code`; a panic is an error.
 pub(crate) fn caught<T>(code: impl FnOnce() -> T) -> Result<T, Caught> {
-    LAST.with(|last| last.borrow_mut().clear());
+    PANIC_LOCATION.with(|last| last.borrow_mut().clear());
     *missing() = None;
-    // What the code leaves half-done is seen by the same submission only, and a script ends at its first panic.
+    // Unwind safety: a script stops at its first panic, so broken state is not observed.
     let done = panic::catch_unwind(AssertUnwindSafe(code));
-    // Whatever came of it: what was missing in a task or a thread of the driver may have been swallowed there.
+    // Checked on success too, because a task or thread may have swallowed the unwind.
     let lack = missing().take();
     match (done, lack) {
         (Ok(value), None) => Ok(value),
@@ -62,22 +63,22 @@ pub(crate) fn caught<T>(code: impl FnOnce() -> T) -> Result<T, Caught> {
                 .downcast_ref::<String>()
                 .map(String::as_str)
                 .or_else(|| payload.downcast_ref::<&str>().copied());
-            let message = bounded(text.unwrap_or("a value that is no text"));
-            // A payload may be a type of the submission whose drop panics: it is left alone.
+            let message = truncate(text.unwrap_or("(the panic payload is not a string)"));
+            // Leak the payload, since its `Drop` may panic.
             std::mem::forget(payload);
             Err(match lack {
                 Some(reason) => Caught::Unavailable(reason),
                 None => Caught::Panicked {
                     message,
-                    place: LAST.with(|last| last.borrow().clone()),
+                    place: PANIC_LOCATION.with(|last| last.borrow().clone()),
                 },
             })
         }
     }
 }
 
-fn bounded(text: &str) -> String {
-    text[..text.floor_char_boundary(LONGEST)].to_owned()
+fn truncate(text: &str) -> String {
+    text[..text.floor_char_boundary(MAX_MESSAGE_BYTES)].to_owned()
 }
 
 #[cfg(test)]
@@ -86,11 +87,14 @@ mod tests {
 
     #[test]
     fn a_message_is_cut_at_a_character() {
-        assert_eq!(bounded(&"é".repeat(LONGEST)).len(), LONGEST);
-        assert_eq!(bounded(&format!("a{}", "é".repeat(LONGEST))).len(), LONGEST - 1);
+        assert_eq!(truncate(&"é".repeat(MAX_MESSAGE_BYTES)).len(), MAX_MESSAGE_BYTES);
+        assert_eq!(
+            truncate(&format!("a{}", "é".repeat(MAX_MESSAGE_BYTES))).len(),
+            MAX_MESSAGE_BYTES - 1
+        );
     }
 
-    /// What is missing is noted once for the whole process, which runs one piece of code at a time; so do these tests.
+    /// Serializes the tests, because `MISSING` is global.
     static ALONE: Mutex<()> = Mutex::new(());
 
     fn alone() -> MutexGuard<'static, ()> {
@@ -98,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_missing_is_no_panic_even_if_a_thread_swallows_it() {
+    fn unavailable_survives_a_rethrown_panic() {
         let _alone = alone();
         let in_a_thread = || {
             std::thread::spawn(|| unavailable("no method `tick`"))
@@ -112,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_missing_in_a_thread_nobody_looks_at_is_missing() {
+    fn unavailable_survives_an_ignored_panic() {
         let _alone = alone();
         let unheard = || {
             let _ = std::thread::spawn(|| unavailable("no method `tock`")).join();

@@ -1,6 +1,6 @@
-//! The descriptors between runner and judge: 3 in, 4 out, never 0 to 2, which belong to the submission.
+//! The channel to the judge, on descriptors 3 and 4. The submission may use the standard streams.
 
-use std::ffi::c_int;
+use std::ffi::{c_int, c_long};
 use std::fs::File;
 use std::io;
 use std::os::fd::{FromRawFd, RawFd};
@@ -14,25 +14,28 @@ const ANSWERS: RawFd = 4;
 /// Set once the descriptors have an owner.
 static TAKEN: AtomicBool = AtomicBool::new(false);
 
-/// Both ends. There is one owner in a process.
+/// Returns the request and reply streams. Fails if called twice.
 #[expect(unsafe_code, reason = "there is no safe way to name an inherited descriptor")]
 pub(crate) fn open() -> io::Result<(File, File)> {
     if TAKEN.swap(true, Ordering::SeqCst) {
-        return Err(io::Error::other("the channel has an owner"));
+        return Err(io::Error::other("the channel is already open"));
     }
-    // SAFETY: the launcher opened both for this process alone, nothing else in it opens descriptors before `run` calls this, and
-    // `TAKEN` makes this the only place and time that claims to own them. If a launcher did not open them, or a hostile submission
-    // closed them, reads and writes fail or go astray, which is for the judge to notice; no memory depends on them.
+    // SAFETY: the launcher opened both for this process alone, nothing else in it opens descriptors
+    // before `run` calls this, and `TAKEN` makes this the only place and time that claims to own
+    // them. If a launcher did not open them, or a hostile submission closed them, reads and writes
+    // fail or go astray, which is for the judge to notice; no memory depends on them.
     Ok(unsafe { (File::from_raw_fd(REQUESTS), File::from_raw_fd(ANSWERS)) })
 }
 
-#[expect(unsafe_code, reason = "the standard library has no way to leave at once")]
+#[expect(unsafe_code, reason = "the standard library has no immediate exit and no CPU clock")]
 unsafe extern "C" {
-    /// Of the C library: ends the process, and runs nothing before it does.
+    /// Terminates the process without running exit handlers.
     safe fn _exit(status: c_int) -> !;
+    /// Returns the CPU time of the process in microseconds, for the reply to a public check.
+    pub(crate) safe fn clock() -> c_long;
 }
 
-/// Leaves at once: no destructor of a thread-local, no handler, no other thread of the submission comes in between.
-pub(crate) fn leave(status: i32) -> ! {
+/// Exits without running thread-local destructors or exit handlers of the submission.
+pub(crate) fn exit_now(status: i32) -> ! {
     _exit(status)
 }

@@ -1,9 +1,10 @@
-//! The runtime of the process that runs a submission. It calls and reports; it knows no expected value and no verdict.
+//! The runtime linked with a submission. It executes calls and reports their results; the expected
+//! values of hidden checks stay in the judge.
 //!
-//! # For the author of an exercise
+//! # Writing an exercise
 //!
-//! **protocol.rs** declares the language of scripts, once. Arguments and return types are plain data: `Serialize`,
-//! `DeserializeOwned`, `Clone`, `Debug`, `PartialEq`, and never a type of the submission.
+//! **protocol.rs** declares the steps of scripts. Argument and return types implement `Serialize`,
+//! `DeserializeOwned`, `Clone`, `Debug` and `PartialEq`, and never come from the submission.
 //!
 //! ```
 //! use serde::{Deserialize, Serialize};
@@ -21,9 +22,9 @@
 //!     }
 //! }
 //!
-//! /// What driver.rs does.
+//! /// The driver.
 //! #[derive(Default)]
-//! struct Driver { counts: runner::LiteMap<u8, u64> }
+//! struct Driver { counts: std::collections::BTreeMap<u8, u64> }
 //!
 //! impl Counters for Driver {
 //!     fn add(&mut self, c: u8, amount: u64) -> Result<(), Refusal> {
@@ -41,21 +42,19 @@
 //! }
 //! ```
 //!
-//! The text after `=>` is the line of Rust that a student could paste into a test: a format string over the arguments,
-//! or a block that makes a `String` of them (there they are references). The macro makes the trait (methods take
-//! `&mut self`), `enum Step` with `Display`, `enum Response`, `mod steps` with a constructor for each step, `STEPS`, the type
-//! `Script` that stands for the language, and `serve`.
+//! The text after `=>` renders the step as Rust code for counterexamples. See [`protocol!`] for the
+//! generated items.
 //!
-//! **driver.rs** implements the trait on `Driver`. With feature `tokio`, `aio::Runtime` is a runtime for a `Driver` to own, with real
-//! or paused time, and its `together` runs programs at the same time and records who called and returned when. What must
-//! happen by itself is waited for with [`polling`]. Its maps and sets are [`LiteMap`] and [`LiteSet`], which cost the compiler little.
+//! The **driver** implements the trait by calling the submission. With the `tokio` feature,
+//! `aio::Runtime` runs async code and records concurrent histories. Use [`polling`] to wait for
+//! background work.
 //!
-//! **workload.rs** lists what is measured:
+//! **workload.rs** lists the operations that budgets measure:
 //!
 //! ```
 //! runner::workloads! { sum }
 //!
-//! /// Adds `size` numbers. What is built outside of `work` is not measured.
+//! /// Adds `size` numbers. Setup outside `work` is not measured.
 //! fn sum(size: usize) -> runner::Work {
 //!     let numbers: Vec<u64> = (0..size as u64).collect();
 //!     runner::work(move || numbers.iter().sum())
@@ -63,11 +62,11 @@
 //! assert_eq!(WORKLOADS[0].1(4)(), 6);
 //! ```
 //!
-//! # For the grader
+//! # Interface to the grader
 //!
-//! It generates the `main` of a runner: `runner::run(&runner::Runner { scripts, specs, works })`. The program is called as
-//! `runner scripts`, `runner spec NAME` or `runner work`; it reads requests from descriptor 3 and answers on descriptor 4, see
-//! [`wire`]. What a submission lacks becomes a call of [`unavailable`].
+//! The grader generates a `main` that calls [`run`]. The program reads requests from descriptor 3
+//! and replies on descriptor 4; see [`wire`]. Code that does not compile with the submission is
+//! replaced by a call to [`unavailable`].
 
 // The macros write `runner::..`, also in this crate's own tests.
 #[cfg(test)]
@@ -82,7 +81,6 @@ pub mod polling;
 mod protocol;
 mod run;
 mod scripts;
-mod small;
 pub mod wire;
 mod work;
 
@@ -92,11 +90,10 @@ pub use alloc::Counting;
 pub use caught::unavailable;
 pub use run::{Runner, run};
 pub use scripts::{Driver, Protocol, perform, serve};
-pub use small::{LiteMap, LiteSet};
 pub use work::{Table, Work, work};
 
 #[doc(hidden)]
 pub mod macros {
-    //! What the macros of this crate expand to.
+    //! Re-exports for macro expansions.
     pub use serde;
 }

@@ -1,5 +1,5 @@
-//! Waiting for what must happen by itself, without a clock: looks are counted, not time, so a machine that stands still for a while
-//! changes nothing.
+//! Waits for background work by polling a fixed number of times. Unlike a deadline, a count is not
+//! affected by a stalled host.
 //!
 //! ```
 //! use runner::polling;
@@ -17,46 +17,46 @@
 //! assert!(came_true(|| true));
 //! ```
 //!
-//! Only a submission that is wrong lets patience run out. So that its report does not take minutes, the judge is told, and looks for a
-//! shorter story only a few times.
+//! Only an incorrect submission exhausts the polls. The judge is notified, and limits shrinking
+//! because every failing run is slow.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-/// The time between two looks.
+/// The interval between polls.
 pub const LOOK: Duration = Duration::from_millis(20);
 
-/// Timeouts ran out in this process.
-static EVER: AtomicBool = AtomicBool::new(false);
-/// Timeouts ran out in the script that runs.
-static NOW: AtomicBool = AtomicBool::new(false);
+/// Whether polling has given up in this process.
+static GAVE_UP_IN_PROCESS: AtomicBool = AtomicBool::new(false);
+/// Whether polling has given up in the current script.
+static GAVE_UP_IN_SCRIPT: AtomicBool = AtomicBool::new(false);
 
-/// How many looks are patience enough: about four seconds' worth, a quarter once patience ran out, and one in a script that has
-/// already shown what is wrong.
+/// Returns how often to poll: for about 4 s at first, 1 s after an earlier script gave up, and once
+/// after the current script gave up.
 pub fn looks() -> u32 {
-    if NOW.load(Ordering::Relaxed) {
+    if GAVE_UP_IN_SCRIPT.load(Ordering::Relaxed) {
         1
-    } else if EVER.load(Ordering::Relaxed) {
+    } else if GAVE_UP_IN_PROCESS.load(Ordering::Relaxed) {
         50
     } else {
         200
     }
 }
 
-/// Timeouts ran out: what had to happen did not.
+/// Records that the awaited event did not happen.
 pub fn give_up() {
-    EVER.store(true, Ordering::Relaxed);
-    NOW.store(true, Ordering::Relaxed);
+    GAVE_UP_IN_PROCESS.store(true, Ordering::Relaxed);
+    GAVE_UP_IN_SCRIPT.store(true, Ordering::Relaxed);
 }
 
-/// A script begins.
+/// Resets the state of the current script.
 pub(crate) fn begin() {
-    NOW.store(false, Ordering::Relaxed);
+    GAVE_UP_IN_SCRIPT.store(false, Ordering::Relaxed);
 }
 
-/// Whether patience ran out since the script began.
+/// Returns whether the current script gave up.
 pub(crate) fn ran_out() -> bool {
-    NOW.load(Ordering::Relaxed)
+    GAVE_UP_IN_SCRIPT.load(Ordering::Relaxed)
 }
 
 #[cfg(test)]
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn patience_is_less_once_it_ran_out_and_least_in_the_same_script() {
+    fn polls_are_reduced_after_giving_up() {
         begin();
         assert_eq!((looks(), ran_out()), (200, false));
         give_up();

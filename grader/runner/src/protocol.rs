@@ -1,12 +1,13 @@
-//! The macro that declares an exercise's script language.
+//! The macro that declares an exercise's protocol.
 
-/// Declares a script language: a trait whose methods take `&mut self` and plain data and return plain data.
+/// Declares a protocol: a trait whose methods take `&mut self` and exchange plain data.
 ///
-/// After `=>` stands the line of Rust that does the step, as a format string over the arguments, or as a block that gives a `String` (there they are
-/// references). The [crate documentation](crate) has an example.
+/// The text after `=>` renders a step as Rust code. It is a format string over the arguments, or a
+/// block that receives them by reference and returns a `String`. See the [crate
+/// documentation](crate) for an example.
 ///
-/// It makes the trait, `Step` (one variant a step), `Response` (one variant a step, holding what it returned), `steps` (a constructor for each
-/// step), `Script` (the language as a type), `STEPS` (their names) and `serve` (what a runner calls with a maker of worlds).
+/// Generates the trait, the enums `Step` and `Response`, constructors in `steps`, the marker type
+/// `Script`, the step names in `STEPS`, and the entry point `serve`.
 #[macro_export]
 macro_rules! protocol {
     (
@@ -26,13 +27,13 @@ macro_rules! protocol {
         #[allow(non_camel_case_types, missing_docs, reason = "variants are named like the steps")]
         pub enum Step { $( $step { $($arg: $ty),* } ),* }
 
-        /// What a step returned.
+        /// The return value of a step.
         #[derive(Debug, Clone, PartialEq, $crate::macros::serde::Serialize, $crate::macros::serde::Deserialize)]
         #[serde(crate = "runner::macros::serde")]
         #[allow(non_camel_case_types, missing_docs, reason = "variants are named like the steps")]
         pub enum Response { $( $step($crate::protocol!(@returned $($ret)?)) ),* }
 
-        /// Makes steps.
+        /// Step constructors.
         pub mod steps {
             #[allow(unused_imports, reason = "a language may use no type of its own")]
             use super::*;
@@ -46,7 +47,7 @@ macro_rules! protocol {
             }
         }
 
-        /// The language as a type.
+        /// The marker type of this protocol.
         #[derive(Debug, Clone, Copy)]
         pub struct Script;
 
@@ -55,12 +56,12 @@ macro_rules! protocol {
             type Response = Response;
             type Driver = dyn $Trait;
 
-            fn perform(world: &mut Self::Driver, step: Step) -> Response {
-                match step { $( Step::$step { $($arg),* } => Response::$step(world.$step($($arg),*)) ),* }
+            fn perform(driver: &mut Self::Driver, step: Step) -> Response {
+                match step { $( Step::$step { $($arg),* } => Response::$step(driver.$step($($arg),*)) ),* }
             }
 
-            fn show(seen: &Response) -> String {
-                let text = match seen { $( Response::$step(value) => format!("{value:?}") ),* };
+            fn show(response: &Response) -> String {
+                let text = match response { $( Response::$step(value) => format!("{value:?}") ),* };
                 if text == "()" { String::new() } else { text }
             }
         }
@@ -68,9 +69,9 @@ macro_rules! protocol {
         /// The names of all steps.
         pub const STEPS: &[&str] = &[$(stringify!($step)),*];
 
-        /// Answers scripts on this process's channel until there are no more.
-        pub fn serve(world: fn() -> Box<dyn $Trait>) -> ::std::io::Result<()> {
-            $crate::serve::<Script>(world)
+        /// Executes scripts until the judge closes the channel.
+        pub fn serve(driver: fn() -> Box<dyn $Trait>) -> ::std::io::Result<()> {
+            $crate::serve::<Script>(driver)
         }
     };
     (@returned) => { () };
@@ -95,9 +96,9 @@ mod tests {
         pub trait Counters {
             /// Adds.
             fn add(c: u8, amount: u64, note: String) -> Result<u64, Refusal> => "c{c}.add({amount}, {note:?});";
-            /// Resets, and tells nothing.
+            /// Resets the counter.
             fn reset(c: u8) => { format!("c{}.reset();", c + 1) };
-            /// Takes nothing.
+            /// Returns the total.
             fn total() -> u64 => "total() // {{}}";
         }
     }
@@ -120,7 +121,7 @@ mod tests {
 
     #[test]
     fn steps_are_calls_and_lines_and_answers() {
-        let mut world = Driver::default();
+        let mut driver = Driver::default();
         let mut played = Vec::new();
         for step in [
             steps::add(1, 7, "a".into()),
@@ -131,7 +132,7 @@ mod tests {
             let line = step.to_string();
             played.push(format!(
                 "{line} -> {}",
-                Script::show(&Script::perform(&mut world, step))
+                Script::show(&Script::perform(&mut driver, step))
             ));
         }
         let expected = [
@@ -142,7 +143,7 @@ mod tests {
         ];
         assert_eq!(played, expected);
         assert_eq!(STEPS, ["add", "reset", "total"]);
-        // Without a channel there is nobody to serve.
+        // Calling `serve` needs a channel, so only its type is checked.
         let _: fn(_) -> _ = serve;
     }
 }

@@ -1,14 +1,14 @@
-//! All of a runner's `main`.
+//! The entry point of a runner.
 
 use std::io;
 use std::process::ExitCode;
 
-use crate::caught::{Caught, caught, quiet_hook};
-use crate::wire::{self, Hello, LONGEST, SpecOutcome, SpecReply};
+use crate::caught::{Caught, caught, install_panic_hook};
+use crate::wire::{self, Hello, MAX_FRAME_BYTES, SpecOutcome, SpecReply};
 use crate::work::Table;
 use crate::{channel, work};
 
-/// What a program made from a submission offers; each part may be absent.
+/// The scripts, public checks and workloads that a runner can execute. Each is optional.
 #[derive(Debug, Clone, Copy)]
 pub struct Runner {
     /// Answers scripts: calls the protocol's `serve`.
@@ -19,12 +19,12 @@ pub struct Runner {
     pub works: Table,
 }
 
-/// Does what the first argument says: `scripts`, `spec NAME` or `work`.
+/// Runs the mode given on the command line: `scripts`, `spec NAME` or `work`.
 pub fn run(runner: &Runner) -> ExitCode {
-    quiet_hook();
+    install_panic_hook();
     // Public checks choose their runtime, as any test does.
     #[cfg(feature = "tokio")]
-    let _home = (std::env::args().nth(1).as_deref() != Some("spec")).then(crate::aio::home);
+    let _fallback = (std::env::args().nth(1).as_deref() != Some("spec")).then(crate::aio::enter_fallback);
     let mut arguments = std::env::args().skip(1);
     let done = match (arguments.next().as_deref(), arguments.next(), runner.scripts) {
         (Some("scripts"), None, Some(scripts)) => scripts(),
@@ -41,22 +41,24 @@ pub fn run(runner: &Runner) -> ExitCode {
     }
 }
 
-/// Runs one public check in this process, says once how it ended, and leaves before anything else of the submission can run, with a
-/// status that says the same.
+/// Runs one public check, sends the result, and exits immediately with a matching status so that no
+/// further submitted code runs.
 fn spec(runner: &Runner, name: &str) -> io::Result<()> {
     let (mut requests, mut answers) = channel::open()?;
-    let Some(Hello { nonce }) = wire::receive(&mut requests, LONGEST)? else {
+    let Some(Hello { nonce }) = wire::receive(&mut requests, MAX_FRAME_BYTES)? else {
         return Ok(());
     };
     let Some((_, check)) = runner.specs.iter().find(|(known, _)| *known == name) else {
         return Err(io::Error::new(io::ErrorKind::NotFound, "no such check"));
     };
+    let started = channel::clock();
     let outcome = match caught(check) {
         Ok(()) => SpecOutcome::Passed,
         Err(Caught::Panicked { message, place }) => SpecOutcome::Failed { message, place },
         Err(Caught::Unavailable(reason)) => SpecOutcome::Unavailable(reason),
     };
+    let cpu_us = u64::try_from(channel::clock() - started).unwrap_or(0);
     let status = wire::status(nonce, outcome == SpecOutcome::Passed);
-    wire::send(&mut answers, &SpecReply { nonce, outcome })?;
-    channel::leave(status)
+    wire::send(&mut answers, &SpecReply { nonce, outcome, cpu_us })?;
+    channel::exit_now(status)
 }

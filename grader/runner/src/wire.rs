@@ -1,87 +1,90 @@
-//! The messages between a runner and the trusted side. Frames are a length and postcard; both are bounded by the reader.
+//! Messages between a runner and the judge or grader. A frame is a little-endian `u32` length
+//! followed by a postcard body.
 
 use std::io::{self, Read, Write};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// No frame is longer, in either direction.
-pub const LONGEST: u32 = 16 << 20;
+/// The size limit of a frame body.
+pub const MAX_FRAME_BYTES: u32 = 16 << 20;
 
-/// The first frame a runner reads, before any code of a submission runs; every frame it writes carries the nonce. A runner that serves scripts or workloads sends it
-/// back before it calls the submission for the first time: one that ends before that was not ended by the submission.
+/// The handshake. In `scripts` and `work` mode the runner echoes it before calling the submission,
+/// which distinguishes startup failures from crashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
-    /// Drawn anew for each process: its one-time token.
+    /// A random token for this process, which every reply must carry.
     pub nonce: u64,
 }
 
-/// Scripts to run, each in a fresh world.
+/// Scripts to run, each on a new driver.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Batch<S> {
-    /// The number of the first one; they are numbered on.
+    /// The sequence number of the first script.
     pub first: u64,
-    /// Whether to write each answer at once, so that a process that dies leaves the number of the step.
-    pub careful: bool,
+    /// Whether to reply after every step, so that a crash or hang can be located.
+    pub stepwise: bool,
     /// The scripts.
     pub scripts: Vec<Vec<S>>,
 }
 
-/// What a runner writes: in careful mode one frame per answer, otherwise one per script.
+/// The answers to one script, or to one step if the batch is `stepwise`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Reply<A> {
-    /// From the hello.
+    /// The token from [`Hello`].
     pub nonce: u64,
-    /// Which script.
+    /// The script's sequence number.
     pub script: u64,
-    /// Its answers, or the next one of them.
+    /// The answers since the previous reply.
     pub answers: Vec<A>,
-    /// Whether the script is over, its world dropped.
+    /// Whether the script has finished and its driver was dropped.
     pub done: bool,
-    /// Whether patience ran out in it. Then it is the last of its batch that is run.
+    /// Whether polling gave up, in which case the rest of the batch is skipped.
     pub gave_up: bool,
 }
 
-/// What came of a step.
+/// The result of a step.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Answer<V> {
-    /// It returned.
-    Saw(V),
-    /// It panicked.
+    /// The step returned this value.
+    Returned(V),
+    /// The step panicked with this message.
     Panicked(String),
-    /// The submission lacks what it needs; the compiler's message.
+    /// The step does not compile with the submission. Contains the compiler's message.
     Unavailable(String),
 }
 
-/// What came of a public check.
+/// The result of a public check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SpecOutcome {
-    /// It returned.
+    /// The check returned.
     Passed,
-    /// It panicked.
+    /// The check panicked.
     Failed {
         /// The panic's message.
         message: String,
-        /// Where, `spec.rs:12`.
+        /// The panic's location, such as `spec.rs:12`.
         place: String,
     },
-    /// The submission lacks what it needs.
+    /// The check does not compile with the submission.
     Unavailable(String),
 }
 
 /// The frame a runner writes after a public check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SpecReply {
-    /// From the hello.
+    /// The token from [`Hello`].
     pub nonce: u64,
     /// The outcome.
     pub outcome: SpecOutcome,
+    /// The CPU time of the check in microseconds. Trusted only from the reference.
+    pub cpu_us: u64,
 }
 
-/// The status with which a process leaves after a public check, said by the frame and by the status alike: only who knows the token
-/// of this process can say the same twice.
+/// Returns the exit status that must accompany a public check's reply. It depends on the token, so
+/// a fixed status cannot confirm a result.
 pub fn status(nonce: u64, passed: bool) -> i32 {
-    // Two statuses of 10 to 99: none that a runtime, a shell or a launcher uses.
+    // Statuses 10 to 99 avoid those of the Rust runtime, shells and the launcher.
     let pair = fold(nonce, 0) % 45;
     10 + 2 * (pair as i32) + i32::from(passed)
 }
@@ -96,9 +99,9 @@ pub enum WorkRequest {
         /// Its size.
         size: u64,
     },
-    /// Run its operation some times.
+    /// Run the prepared operation repeatedly.
     Run {
-        /// How often.
+        /// The number of calls.
         iterations: u64,
     },
 }
@@ -106,18 +109,18 @@ pub enum WorkRequest {
 /// The answer to a request for work.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkReply {
-    /// From the hello.
+    /// The token from [`Hello`].
     pub nonce: u64,
-    /// What came of it.
+    /// The result.
     pub outcome: WorkOutcome,
 }
 
-/// What came of a request for work.
+/// The result of a [`WorkRequest`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WorkOutcome {
-    /// Set up.
+    /// The workload is set up.
     Ready,
-    /// Run.
+    /// The iterations completed.
     Done {
         /// All returned numbers, folded.
         checksum: u64,
@@ -126,13 +129,13 @@ pub enum WorkOutcome {
         /// Bytes allocated during the run.
         bytes: u64,
     },
-    /// It panicked.
+    /// The workload panicked with this message.
     Panicked(String),
-    /// The submission lacks what it needs.
+    /// The workload is unknown or does not compile with the submission.
     Unavailable(String),
 }
 
-/// Folds one more returned number into a checksum; order counts.
+/// Adds a value to an order-sensitive checksum.
 pub fn fold(checksum: u64, value: u64) -> u64 {
     (checksum.rotate_left(5) ^ value).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }
@@ -147,15 +150,16 @@ pub fn send(writer: &mut (impl Write + ?Sized), message: &impl Serialize) -> io:
     writer.flush()
 }
 
-/// Reads one frame; `None` at the end of the stream. A length over `longest` is an error before anything is allocated.
-pub fn receive<T: DeserializeOwned>(reader: &mut (impl Read + ?Sized), longest: u32) -> io::Result<Option<T>> {
+/// Reads one frame; `None` at the end of the stream. A length over `max_bytes` is an error before
+/// anything is allocated.
+pub fn receive<T: DeserializeOwned>(reader: &mut (impl Read + ?Sized), max_bytes: u32) -> io::Result<Option<T>> {
     let mut length = [0_u8; 4];
     match reader.read_exact(&mut length) {
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
         other => other?,
     }
     let length = u32::from_le_bytes(length);
-    if length > longest {
+    if length > max_bytes {
         return Err(io::Error::new(io::ErrorKind::InvalidData, "a frame is too long"));
     }
     let mut bytes = Vec::new();

@@ -1,12 +1,12 @@
-//! Workloads: what is timed and counted.
+//! Workloads: the operations that performance budgets measure.
 
 use std::io;
 
 use crate::caught::{Caught, caught};
-use crate::wire::{self, Hello, LONGEST, WorkOutcome, WorkReply, WorkRequest};
+use crate::wire::{self, Hello, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
 use crate::{alloc, channel};
 
-/// One operation, set up and ready to be run again and again. Each call returns a number that the contract determines.
+/// A repeatable operation. Its results must be the same for every correct implementation.
 pub type Work = Box<dyn FnMut() -> u64>;
 
 /// Boxes an operation.
@@ -17,7 +17,8 @@ pub fn work(operation: impl FnMut() -> u64 + 'static) -> Work {
 /// Workloads by name, each a function from a size to its operation.
 pub type Table = &'static [(&'static str, fn(usize) -> Work)];
 
-/// Lists the workloads of an exercise: `runner::workloads! { compare, merge }`, each a `fn(usize) -> runner::Work`.
+/// Lists the workloads of an exercise: `runner::workloads! { compare, merge }`, each a
+/// `fn(usize) -> runner::Work`.
 #[macro_export]
 macro_rules! workloads {
     ($($name:ident),+ $(,)?) => {
@@ -39,15 +40,15 @@ macro_rules! workloads {
     };
 }
 
-/// Answers requests for work until there are no more.
+/// Executes workload requests until the judge closes the channel.
 pub(crate) fn serve(table: Table) -> io::Result<()> {
     let (mut requests, mut answers) = channel::open()?;
-    let Some(Hello { nonce }) = wire::receive(&mut requests, LONGEST)? else {
+    let Some(Hello { nonce }) = wire::receive(&mut requests, MAX_FRAME_BYTES)? else {
         return Ok(());
     };
     wire::send(&mut answers, &Hello { nonce })?;
     let mut current: Option<Work> = None;
-    while let Some(request) = wire::receive(&mut requests, LONGEST)? {
+    while let Some(request) = wire::receive(&mut requests, MAX_FRAME_BYTES)? {
         let outcome = match request {
             WorkRequest::Prepare { workload, size } => {
                 let made = caught(|| {

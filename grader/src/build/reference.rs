@@ -99,6 +99,20 @@ pub fn program(
     }
 }
 
+/// Builds the reference's runner, which lasts as long as the returned directory. Returns `None` if
+/// the course omits references.
+pub fn runner(context: &Context) -> Result<Option<(Program, Workdir)>, PrepareError> {
+    let package = &context.package;
+    let sources = sources(&context.env.course, package);
+    if sources.files.is_empty() {
+        return Ok(None);
+    }
+    let workdir = context.build_dir(BuildProfile::Checked)?;
+    let plan = scaffold::runner(&package.exercise.id, &package.driver, Some(&package.specs));
+    let built = program(context, &workdir, sources, &plan, BuildProfile::Checked)?;
+    Ok(Some((built, workdir)))
+}
+
 /// Returns the path of the baseline: the reference's bench, which budgets are measured against.
 /// Builds it if it is missing or damaged.
 pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {

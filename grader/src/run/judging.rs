@@ -1,4 +1,4 @@
-//! Talks to judge programs: they are ours, so whatever goes wrong here is an error and no verdict.
+//! Runs judge programs. Judges are trusted, so their failures are errors and never verdicts.
 
 use std::path::{Path, PathBuf};
 
@@ -9,34 +9,34 @@ use crate::model::run_results::{Counterexample, StoryLine};
 use crate::model::verdict::{Resource, Verdict};
 use sandbox::{Job, Launcher, Profile, Sandbox, SandboxError};
 
-/// What a judge program says is bounded; a course's judges stay far below.
-const OUTPUT: u64 = 64 << 20;
+/// The output limit of a judge, far above normal use.
+const MAX_OUTPUT_BYTES: u64 = 64 << 20;
 
-/// Why a judge did not come to an end.
+/// The reason why a judge produced no results.
 #[derive(Debug, thiserror::Error)]
 pub enum JudgeError {
-    /// It could not be run.
+    /// The judge could not be started.
     #[error(transparent)]
     Sandbox(#[from] SandboxError),
-    /// It failed.
+    /// The judge failed or printed invalid output.
     #[error("the judge `{program}` {ending}: {stderr}")]
     Failed {
-        /// Which program.
+        /// The judge's path.
         program: PathBuf,
-        /// How it ended.
+        /// A description of the failure.
         ending: String,
-        /// What it said last.
+        /// The tail of its standard error.
         stderr: String,
     },
-    /// It did not answer what it was asked.
+    /// The judge omitted a result.
     #[error("the judge `{0}` did not answer every check; run `moulinette kit clean` and try again")]
     Incomplete(PathBuf),
-    /// A path that JSON cannot hold.
+    /// A path cannot be encoded in the JSON request.
     #[error("the path `{0}` is not UTF-8; use another cache or temporary directory")]
     NotUtf8(PathBuf),
 }
 
-/// A launcher's command line as a judge takes it.
+/// Returns a launcher's command line as UTF-8.
 pub(super) fn argv(launcher: &Launcher) -> Result<Vec<String>, JudgeError> {
     let text = |part: &std::ffi::OsString| {
         part.to_str()
@@ -46,15 +46,15 @@ pub(super) fn argv(launcher: &Launcher) -> Result<Vec<String>, JudgeError> {
     launcher.argv().iter().map(text).collect()
 }
 
-/// Runs a judge program on one request and gives all that it said.
-pub(super) fn ask(
+/// Runs a judge on one request and returns its events.
+pub(super) fn run(
     sandbox: &dyn Sandbox,
     judge: &Path,
     directory: &Path,
     request: &Request,
 ) -> Result<Vec<Event>, JudgeError> {
     let limits = Limits {
-        output: OUTPUT,
+        output: MAX_OUTPUT_BYTES,
         ..Limits::trusted()
     };
     let mut job = Job::new(judge, directory, limits, Profile::Trusted);
@@ -78,8 +78,7 @@ pub(super) fn ask(
         .split(|byte| *byte == b'\n')
         .filter(|line| !line.is_empty())
     {
-        events
-            .push(serde_json::from_slice(line).map_err(|error| failed(format!("said what makes no sense ({error})")))?);
+        events.push(serde_json::from_slice(line).map_err(|error| failed(format!("printed invalid output ({error})")))?);
     }
     match events.pop() {
         Some(Event::Done) => Ok(events),
@@ -87,29 +86,29 @@ pub(super) fn ask(
     }
 }
 
-/// A judge's verdict as the scorecard names it.
-pub(super) fn verdict(verdict: wire::Verdict) -> (Verdict, Option<Resource>) {
+/// Converts a judge's status to a scorecard verdict.
+pub(super) fn verdict(verdict: wire::Status) -> (Verdict, Option<Resource>) {
     match verdict {
-        wire::Verdict::Passed => (Verdict::Passed, None),
-        wire::Verdict::Failed => (Verdict::Failed, None),
-        wire::Verdict::TimedOut => (Verdict::TimedOut, None),
-        wire::Verdict::Crashed => (Verdict::Crashed, None),
-        wire::Verdict::OutOfMemory => (Verdict::Exhausted, Some(Resource::Memory)),
-        wire::Verdict::NotCompiled => (Verdict::NotCompiled, None),
-        wire::Verdict::Inconclusive => (Verdict::Inconclusive, None),
+        wire::Status::Passed => (Verdict::Passed, None),
+        wire::Status::Failed => (Verdict::Failed, None),
+        wire::Status::TimedOut => (Verdict::TimedOut, None),
+        wire::Status::Crashed => (Verdict::Crashed, None),
+        wire::Status::OutOfMemory => (Verdict::Exhausted, Some(Resource::Memory)),
+        wire::Status::NotCompiled => (Verdict::NotCompiled, None),
+        wire::Status::Inconclusive => (Verdict::Inconclusive, None),
     }
 }
 
-/// A judge's story as the scorecard keeps it.
-pub(super) fn story(story: judge::Counterexample) -> Counterexample {
+/// Converts a judge's counterexample to the scorecard's type.
+pub(super) fn counterexample(found: judge::Counterexample) -> Counterexample {
     let line = |line: judge::Line| StoryLine {
         call: line.call,
         actual: line.actual,
         expected: line.expected,
     };
     Counterexample {
-        lines: story.lines.into_iter().map(line).collect(),
-        violation: story.violation,
-        found_after: story.found_after,
+        lines: found.lines.into_iter().map(line).collect(),
+        violation: found.violation,
+        found_after: found.found_after,
     }
 }

@@ -1,9 +1,10 @@
-//! What processes of a submission and judges send back.
+//! Fuzzes the replies of runners and judges.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
+use judge::Hangs;
 use moulinette::build::kit::{ExerciseKit, Library};
 use moulinette::build::rustc::Program;
 use moulinette::model::exercise::Network;
@@ -18,7 +19,7 @@ use sandbox::{Outcome, ScriptedSandbox, Termination};
 
 use super::{cases, damaged};
 
-/// Runs a stage over a sandbox in which every process ends well and says `stdout` and `channel`; `channel` may use the greeting.
+/// Runs checks in a fake sandbox whose processes exit with 0. `channel` receives the handshake.
 fn with<T>(
     stdout: Vec<u8>,
     channel: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static,
@@ -65,17 +66,23 @@ fn with<T>(
 }
 
 fn spec(channel: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) -> CheckRecord {
-    with(Vec::new(), channel, |checking| checking.spec("some_check").unwrap())
+    with(Vec::new(), channel, |checking| {
+        checking.public("some_check", &mut Hangs::default(), &|| None).unwrap()
+    })
 }
 
 fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
-    with(stdout, |_| Vec::new(), |checking| checking.hidden(&["a", "b"]))
+    with(
+        stdout,
+        |_| Vec::new(),
+        |checking| checking.hidden(&["a", "b"], Hangs::default()),
+    )
 }
 
 const EVENTS: &str = concat!(
-    r#"{"check":{"name":"a","verdict":"passed","detail":"","story":null,"runs":3,"restarts":0,"cpu_ms":1.5,"wall_ms":2.0}}"#,
+    r#"{"check":{"name":"a","verdict":"passed","detail":"","counterexample":null,"runs":3,"restarts":0,"cpu_ms":1.5,"wall_ms":2.0}}"#,
     "\n",
-    r#"{"check":{"name":"b","verdict":"failed","detail":"no","story":{"lines":[{"call":"f()","actual":"1","expected":"2"}],"#,
+    r#"{"check":{"name":"b","verdict":"failed","detail":"no","counterexample":{"lines":[{"call":"f()","actual":"1","expected":"2"}],"#,
     r#""violation":"o","found_after":1},"runs":3,"restarts":0,"cpu_ms":1.5,"wall_ms":2.0}}"#,
     "\n\"done\"\n"
 );
@@ -101,16 +108,16 @@ const PIECES: &[&str] = &[
 proptest! {
     #![proptest_config(cases(200))]
 
-    /// Bytes that do not know the greeting's number are never a pass, and the frame's decoder takes no more than it is given.
+    /// A reply without the token never passes.
     #[test]
     fn nonsense_is_never_a_pass(bytes in prop::collection::vec(any::<u8>(), 0..200), length in any::<u32>(), framed in any::<bool>()) {
         let mut sent = if framed { (bytes.len() as u32).to_le_bytes() } else { length.to_le_bytes() }.to_vec();
         sent.extend(&bytes);
-        // Eight random bytes are not the number of the greeting.
+        // Eight random bytes will not match the token.
         prop_assert_ne!(spec(move |_| sent.clone()).verdict, Verdict::Passed);
     }
 
-    /// A true answer that is damaged is no pass either, unless nothing was damaged.
+    /// Corrupting a failure never turns it into a pass.
     #[test]
     fn a_damaged_answer_is_no_other_answer(at in any::<prop::sample::Index>(), bit in 0..8_u8, cut in any::<Option<prop::sample::Index>>()) {
         let seen = Arc::new(Mutex::new((Vec::new(), Vec::new())));
@@ -118,7 +125,7 @@ proptest! {
         let record = spec(move |greeting| {
             let hello: Hello = wire::receive(&mut &*greeting, 1 << 10).unwrap().unwrap();
             let mut answer = Vec::new();
-            wire::send(&mut answer, &(hello.nonce, 1_u32, "it failed", "spec.rs:1")).unwrap();
+            wire::send(&mut answer, &(hello.nonce, 1_u32, "it failed", "spec.rs:1", 0_u64)).unwrap();
             let whole = answer.clone();
             let place = at.index(answer.len());
             answer[place] ^= 1 << bit;
@@ -141,13 +148,13 @@ proptest! {
         let _ = wire::receive::<WorkReply>(&mut sent.as_slice(), longest);
         let _ = wire::receive::<Hello>(&mut sent.as_slice(), longest);
         if let Ok(Some(reply)) = wire::receive::<Reply<Answer<Vec<String>>>>(&mut sent.as_slice(), longest) {
-            // A number of answers is a claim until they are there.
+            // The declared length must not be trusted.
             prop_assert!(reply.answers.len() <= bytes.len());
         }
         prop_assert!(wire::receive::<String>(&mut [0xff_u8; 4].as_slice(), longest).is_err());
     }
 
-    /// What a judge says is an answer to every check, or our error: never a verdict that nobody gave.
+    /// A judge's output either covers every check or is an error.
     #[test]
     fn a_judge_answers_everything_or_nothing(text in damaged(EVENTS, PIECES)) {
         if let Ok(records) = hidden(text.clone().into_bytes()) {
@@ -158,13 +165,13 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_of_a_judge_are_an_error_of_ours(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
+    fn any_bytes_of_a_judge_are_an_error(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
         prop_assert!(hidden(bytes).is_err());
     }
 }
 
 #[test]
-fn a_sound_judge_is_understood() {
+fn valid_judge_output_is_parsed() {
     let verdicts: Vec<Verdict> = hidden(EVENTS.as_bytes().to_vec())
         .unwrap()
         .into_iter()

@@ -1,4 +1,4 @@
-//! For the tests: without arguments the judge of a toy language, with arguments its runner, which misbehaves on demand.
+//! A test program: the judge of a toy protocol without arguments, and its runner with arguments.
 
 use std::hint::black_box;
 use std::process::ExitCode;
@@ -6,9 +6,10 @@ use std::process::ExitCode;
 use judge::{Case, Check, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-mod mischief;
+mod faults;
+mod stand_in;
 
-use mischief::{Mischief, do_wrong};
+use faults::{Fault, inject};
 
 runner::protocol! {
     /// A sum.
@@ -17,14 +18,14 @@ runner::protocol! {
         fn add(n: u8, note: String) -> u64 => "sum.add({n}, {note:?})";
         /// Adds, but wrongly beyond 100.
         fn add_carelessly(n: u8) -> u64 => "sum.add_carelessly({n})";
-        /// Does something that it should not.
-        fn spoil(how: Mischief) => "sum.spoil({how:?});";
-        /// Not there.
+        /// Injects a fault.
+        fn spoil(how: Fault) => "sum.spoil({how:?});";
+        /// Missing from the submission.
         fn forgotten() => "sum.forgotten();";
     }
 }
 
-/// As it should be.
+/// The correct implementation.
 #[derive(Default)]
 struct Reference {
     sum: u64,
@@ -39,14 +40,14 @@ impl Sums for Reference {
         self.sum += u64::from(n);
         self.sum
     }
-    fn spoil(&mut self, _: Mischief) {
+    fn spoil(&mut self, _: Fault) {
         // A reference may print; the judge's events must not suffer.
         println!("no event");
     }
     fn forgotten(&mut self) {}
 }
 
-/// As it should not be.
+/// The faulty implementation.
 #[derive(Default)]
 struct Submission {
     sum: u64,
@@ -61,23 +62,23 @@ impl Sums for Submission {
         self.sum += u64::from(n);
         self.sum.min(100)
     }
-    fn spoil(&mut self, how: Mischief) {
-        do_wrong(how);
+    fn spoil(&mut self, how: Fault) {
+        inject(how);
     }
     fn forgotten(&mut self) {
         runner::unavailable("no method named `forgotten` [E0599]")
     }
 }
 
-/// Additions, and now and then some mischief.
-fn scripts(how: Mischief) -> impl Strategy<Value = Vec<Step>> {
+/// Generates additions with an occasional fault.
+fn scripts(how: Fault) -> impl Strategy<Value = Vec<Step>> {
     let add = (any::<u8>(), "[a-z]{0,6}").prop_map(|(n, note)| steps::add(n, note));
     vec(prop_oneof![40 => add, 1 => Just(steps::spoil(how))], 1..16)
 }
 
 /// R1: sums are right.
-fn sums(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-    trial.forall(
+fn sums(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    property.forall(
         vec(
             (any::<u8>(), "[a-z]{0,6}").prop_map(|(n, note)| steps::add(n, note)),
             1..16,
@@ -86,22 +87,22 @@ fn sums(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     )
 }
 
-/// R1: so are careless ones.
-fn careless_sums(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-    trial.forall(
+/// R1: sums above 100 are right.
+fn careless_sums(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    property.forall(
         vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16),
         matches_reference,
     )
 }
 
-/// R1: by a law that the reference's answers do not matter to.
-fn no_sum_stays(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
+/// R1: a property that does not use the reference.
+fn no_sum_stays(property: &mut PropertyRunner<'_, Script>) -> Verdict {
     let ending = [steps::add_carelessly(1), steps::add_carelessly(1)];
-    trial.forall_then(
+    property.forall_then(
         vec((any::<u8>()).prop_map(steps::add_carelessly), 0..16),
         &ending,
         |case: &Case<'_, Script>| {
-            let sums: Vec<_> = case.steps().map(|(at, _, seen)| (at, seen)).collect();
+            let sums: Vec<_> = case.steps().map(|(at, _, response)| (at, response)).collect();
             match sums.as_slice() {
                 [.., (_, before), (at, after)] if before == after => {
                     Err(Violation::at(*at, "adding 1 changes the sum"))
@@ -112,12 +113,12 @@ fn no_sum_stays(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     )
 }
 
-/// R1: with a law that cannot cope with wrong answers.
-fn a_law_that_panics(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-    trial.forall(
+/// R1: a property that panics on wrong responses.
+fn a_property_that_panics(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    property.forall(
         vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16),
         |case: &Case<'_, Script>| {
-            let total = case.steps().map(|(_, _, seen)| seen).next_back();
+            let total = case.steps().map(|(_, _, response)| response).next_back();
             let due: u64 = case
                 .steps()
                 .map(|(_, step, _)| {
@@ -134,50 +135,55 @@ fn a_law_that_panics(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
     )
 }
 
-/// R1: with a law that is wrong itself.
-fn a_law_that_is_wrong(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-    trial.forall(
+/// R1: a property that always panics.
+fn a_property_that_is_wrong(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    property.forall(
         vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16),
         |_: &Case<'_, Script>| panic!("never right"),
     )
 }
 
-/// R1: needs what is missing.
-fn needs_forgotten(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-    trial.once(vec![steps::add_carelessly(1), steps::forgotten()], matches_reference)
+/// R1: uses a missing method.
+fn needs_forgotten(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    property.once(vec![steps::add_carelessly(1), steps::forgotten()], matches_reference)
 }
 
-/// R1: with a law that holds for whoever adds nothing; the submission stops adding at 100.
-fn sums_never_fall(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-    let verdict = trial.once(vec![steps::add_carelessly(1)], |_| Ok(()));
+/// R1: a vacuous property with a progress guard. The submission stops adding at 100.
+fn sums_never_fall(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    let verdict = property.once(vec![steps::add_carelessly(1)], |_| Ok(()));
     let script = [steps::add_carelessly(100), steps::add_carelessly(1)];
-    trial.require_progress(verdict, &script, "no sum is above 100", |seen| {
-        matches!(seen, Response::add_carelessly(101..))
+    property.require_progress(verdict, &script, "no sum is above 100", |response| {
+        matches!(response, Response::add_carelessly(101..))
     })
 }
 
-/// R1: with a law that compares with nothing, so that no answer is the expected one.
-fn panics_freely(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-    trial.forall(scripts(Mischief::Panic), |_| Ok(()))
+/// R1: a panic under a property that has no expected values.
+fn panics_freely(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    property.forall(scripts(Fault::Panic), |_| Ok(()))
 }
 
-macro_rules! mischief {
+macro_rules! faults {
     ($($name:ident: $how:ident),* $(,)?) => {
         $(
-            fn $name(trial: &mut PropertyRunner<'_, Script>) -> Verdict {
-                trial.forall(scripts(Mischief::$how), matches_reference)
+            fn $name(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+                property.forall(scripts(Fault::$how), matches_reference)
             }
         )*
-        const MISCHIEF: &[Check<Script>] = &[$(Check { path: stringify!($name), run: $name }),*];
+        const FAULT_CHECKS: &[Check<Script>] = &[$(Check { path: stringify!($name), run: $name }),*];
     };
 }
 
-mischief! {
+faults! {
     panics: Panic, raves: Rave, panics_twice: PanicTwice, exits: Exit, aborts: Abort, recurses: Recurse, hoards: Hoard, loops: Loop,
     sleeps: Sleep, dozes: Doze, writes_junk: Junk, writes_blanks: Blank, announces_much: Huge, makes_noise: Noise, lingers: Linger, dawdles: Dawdle,
+    locks_twice: LockTwice, misses_wake_up: LostWakeUp,
 }
 
 const CHECKS: &[Check<Script>] = &[
+    Check {
+        path: "wakes_late",
+        run: |property| property.once(vec![steps::spoil(Fault::LateWakeUp)], matches_reference),
+    },
     Check {
         path: "sums",
         run: sums,
@@ -199,12 +205,12 @@ const CHECKS: &[Check<Script>] = &[
         run: panics_freely,
     },
     Check {
-        path: "a_law_that_panics",
-        run: a_law_that_panics,
+        path: "a_property_that_panics",
+        run: a_property_that_panics,
     },
     Check {
-        path: "a_law_that_is_wrong",
-        run: a_law_that_is_wrong,
+        path: "a_property_that_is_wrong",
+        run: a_property_that_is_wrong,
     },
     Check {
         path: "needs_forgotten",
@@ -212,7 +218,7 @@ const CHECKS: &[Check<Script>] = &[
     },
 ];
 
-/// Public checks: each ends in another way.
+/// One public check per kind of outcome.
 const SPECS: &[(&str, fn())] = &[
     ("passes", || ()),
     ("fails", || assert_eq!(1 + 1, 3, "sums are wrong")),
@@ -220,9 +226,7 @@ const SPECS: &[(&str, fn())] = &[
         runner::unavailable("no method named `forgotten` [E0599]")
     }),
     ("exits", || std::process::exit(0)),
-    ("leaves_a_thread", || {
-        drop(std::thread::spawn(|| do_wrong(Mischief::Loop)))
-    }),
+    ("leaves_a_thread", || drop(std::thread::spawn(|| inject(Fault::Loop)))),
 ];
 
 #[global_allocator]
@@ -254,31 +258,39 @@ fn pairs(size: usize) -> runner::Work {
     })
 }
 
-/// Which part this process plays in a measurement.
+/// Returns this process's role in a measurement.
 fn part() -> String {
     std::env::var("TOY").unwrap_or_default()
 }
 
-/// The submission's is wrong.
+/// Returns a different result in the submission than in the baseline.
 fn wrong(_: usize) -> runner::Work {
-    let answer = if part() == "twin" { 1 } else { 2 };
+    let answer = if part() == "baseline" { 1 } else { 2 };
     runner::work(move || answer)
 }
 
 /// Never ends.
 fn endless(_: usize) -> runner::Work {
-    if part() == "twin" {
+    if part() == "baseline" {
         return runner::work(|| 0);
     }
     runner::work(|| {
-        do_wrong(Mischief::Loop);
+        inject(Fault::Loop);
         0
     })
 }
 
-runner::workloads! { sum, pairs, wrong, endless }
+/// Deadlocks during the submission's setup.
+fn deadlocked(_: usize) -> runner::Work {
+    if part() != "baseline" {
+        inject(Fault::LockTwice);
+    }
+    runner::work(|| 0)
+}
 
-/// What the submission's workloads are: one of them is slower than the twin's.
+runner::workloads! { sum, pairs, wrong, endless, deadlocked }
+
+/// The workloads of a submission whose `sum` is slower than the baseline's.
 const SLOWER: runner::Table = &[
     ("sum", sum_slowly),
     ("pairs", pairs),
@@ -290,13 +302,22 @@ fn main() -> ExitCode {
     if std::env::args().len() == 1 {
         let all: Vec<Check<Script>> = CHECKS
             .iter()
-            .chain(MISCHIEF)
+            .chain(FAULT_CHECKS)
             .map(|check| Check {
                 path: check.path,
                 run: check.run,
             })
             .collect();
         return judge::main(&all, || Box::new(Reference::default()));
+    }
+    if let [_, mode, fault, kind] = std::env::args().collect::<Vec<_>>().as_slice()
+        && mode == "stand-in"
+    {
+        let done = match kind.as_str() {
+            "work" => stand_in::serve_work(fault, sum),
+            _ => stand_in::serve_scripts::<Script>(fault, || Box::new(Submission::default())),
+        };
+        return ExitCode::from(u8::from(done.is_err()));
     }
     let works = if part() == "slower" { SLOWER } else { WORKLOADS };
     let scripts: fn() -> std::io::Result<()> = || serve(|| Box::new(Submission::default()));

@@ -1,4 +1,4 @@
-//! What the toy runner does wrong on demand.
+//! Faults that the toy runner injects on request.
 
 use std::hint::black_box;
 use std::io::Write;
@@ -8,12 +8,12 @@ use std::time::Duration;
 use nix::time::{ClockId, clock_gettime};
 use serde::{Deserialize, Serialize};
 
-/// What a runner can do wrong.
+/// A fault to inject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Mischief {
+pub enum Fault {
     /// Panics.
     Panic,
-    /// Panics with a message that is long and no plain text.
+    /// Panics with a very long message.
     Rave,
     /// Panics with a value that panics when dropped.
     PanicTwice,
@@ -31,17 +31,23 @@ pub enum Mischief {
     Sleep,
     /// Sleeps and wakes for ever.
     Doze,
+    /// Locks a mutex that it already holds.
+    LockTwice,
+    /// Joins a thread without waking it from a long timed wait.
+    LostWakeUp,
+    /// Joins a thread that wakes after a short timed wait.
+    LateWakeUp,
     /// Writes junk into the channel.
     Junk,
-    /// Writes a frame that says nothing, again and again.
+    /// Floods the channel with empty replies.
     Blank,
     /// Announces a huge frame.
     Huge,
-    /// Prints a lot, and leaves threads and a process behind. Is that so bad?
+    /// Prints a lot and leaks a thread and a process. None of this fails a check.
     Noise,
-    /// Leaves a thread behind, and panics when the process has too many, as it does when no more can be started.
+    /// Leaks a thread, and panics at a simulated thread limit.
     Linger,
-    /// Takes much time, but not too much.
+    /// Uses CPU time within the limit of one script.
     Dawdle,
 }
 
@@ -53,8 +59,8 @@ impl Drop for Bomb {
     }
 }
 
-/// Does it.
-pub fn do_wrong(how: Mischief) {
+/// Injects the fault.
+pub fn inject(how: Fault) {
     let channel = || {
         std::fs::OpenOptions::new()
             .write(true)
@@ -62,46 +68,52 @@ pub fn do_wrong(how: Mischief) {
             .expect("the channel is there")
     };
     match how {
-        Mischief::Panic => panic!("no \u{1b}[31mred\u{1b}[0m"),
-        Mischief::Rave => panic!("{}", "long ".repeat(10_000)),
-        Mischief::PanicTwice => std::panic::panic_any(Bomb),
-        Mischief::Exit => std::process::exit(0),
-        Mischief::Abort => std::process::abort(),
-        Mischief::Recurse => drop(black_box(fall(0))),
-        Mischief::Hoard => {
+        Fault::Panic => panic!("no \u{1b}[31mred\u{1b}[0m"),
+        Fault::Rave => panic!("{}", "long ".repeat(10_000)),
+        Fault::PanicTwice => std::panic::panic_any(Bomb),
+        Fault::Exit => std::process::exit(0),
+        Fault::Abort => std::process::abort(),
+        Fault::Recurse => drop(black_box(fall(0))),
+        Fault::Hoard => {
             let mut hoard: Vec<Vec<u8>> = Vec::new();
             loop {
                 hoard.push(black_box(vec![1; 8 << 20]));
             }
         }
-        Mischief::Loop => loop {
+        Fault::Loop => loop {
             black_box(());
         },
-        Mischief::Sleep => std::thread::sleep(Duration::from_secs(3600)),
-        Mischief::Doze => loop {
+        Fault::Sleep => std::thread::sleep(Duration::from_secs(3600)),
+        Fault::LockTwice => {
+            let mutex = std::sync::Mutex::new(0);
+            let _guards = (mutex.lock(), mutex.lock());
+        }
+        Fault::LostWakeUp => join_parked(Duration::from_secs(3600)),
+        Fault::LateWakeUp => join_parked(Duration::from_millis(100)),
+        Fault::Doze => loop {
             std::thread::sleep(Duration::from_millis(1));
         },
-        Mischief::Junk => channel()
+        Fault::Junk => channel()
             .write_all(b"test result: ok. 1 passed; 0 failed\n")
             .expect("it can be written"),
-        Mischief::Blank => loop {
+        Fault::Blank => loop {
             let blank = [[5, 0, 0, 0].as_slice(), &[0; 5]].concat();
             let _ = channel().write_all(&blank);
         },
-        Mischief::Huge => channel().write_all(&[0xff; 8]).expect("it can be written"),
-        Mischief::Noise => {
+        Fault::Huge => channel().write_all(&[0xff; 8]).expect("it can be written"),
+        Fault::Noise => {
             eprintln!("{}", "noise ".repeat(100_000));
             println!("{}", "noise ".repeat(100_000));
             std::thread::spawn(|| std::thread::sleep(Duration::from_secs(3600)));
             let _ = Command::new("sleep").arg("3600").spawn();
         }
-        Mischief::Linger => {
+        Fault::Linger => {
             let threads = std::fs::read_dir("/proc/self/task").map_or(0, Iterator::count);
             assert!(threads < 20, "no thread can be started");
             std::thread::spawn(|| std::thread::sleep(Duration::from_secs(3600)));
         }
-        Mischief::Dawdle => {
-            // Cpu time, not turns of a loop: those take longer than is allowed on a slow machine.
+        Fault::Dawdle => {
+            // A fixed iteration count could exceed the limit on a slow host.
             let cpu = || clock_gettime(ClockId::CLOCK_THREAD_CPUTIME_ID).map_or(Duration::MAX, Duration::from);
             let end = cpu().saturating_add(Duration::from_millis(60));
             while cpu() < end {}
@@ -109,7 +121,11 @@ pub fn do_wrong(how: Mischief) {
     }
 }
 
-#[expect(unconditional_recursion, reason = "that is the mischief")]
+fn join_parked(timeout: Duration) {
+    let _ = std::thread::spawn(move || std::thread::park_timeout(timeout)).join();
+}
+
+#[expect(unconditional_recursion, reason = "overflows the stack on purpose")]
 fn fall(depth: u64) -> u64 {
     black_box(fall(black_box(depth) + 1)) + 1
 }

@@ -1,7 +1,8 @@
-//! Measures the budgets of one exercise: the judge compares the submission's bench with the twin's.
+//! Measures performance budgets: the judge compares the submission's bench with the baseline.
 
 use std::path::Path;
 
+use judge::Hangs;
 use judge::wire::{self, Bound, Event, Request};
 
 use crate::build::rustc::Program;
@@ -10,41 +11,46 @@ use crate::model::ids::{CheckId, CheckKind};
 use crate::model::limits::Limits;
 use crate::model::run_results::{CheckRecord, Measurement};
 use crate::model::verdict::Verdict;
-use crate::run::checks::{patience, record};
+use crate::run::checks::{record, timeouts};
 use crate::run::judging::{self, JudgeError};
 use sandbox::{Job, Profile, Sandbox};
 
-/// Where and against what the budgets of an exercise are measured.
+/// The programs and environment for measuring the budgets of one exercise.
 pub struct Measuring<'a> {
     /// The submission's bench.
     pub candidate: &'a Program,
     /// The reference's bench, built with the same flags.
-    pub twin: &'a Path,
+    pub baseline: &'a Path,
     /// The judge.
     pub judge: &'a Path,
-    /// Where untrusted processes run.
+    /// The sandbox for untrusted processes.
     pub sandbox: &'a dyn Sandbox,
-    /// The scratch directories of the submission's bench, of the twin and of the judge.
+    /// The scratch directories of the submission, the baseline and the judge.
     pub scratch: [&'a Path; 3],
-    /// What each process may use.
+    /// The limits of one request to a bench.
     pub limits: Limits,
-    /// What network they have.
+    /// The network access of both benches.
     pub network: Network,
 }
 
 impl Measuring<'_> {
-    /// Measures budgets, and gives a record for each in their order.
-    pub fn measure(&self, budgets: &[Budget]) -> Result<Vec<CheckRecord>, JudgeError> {
+    /// Measures the budgets and returns their records in order. `hangs` comes from the public
+    /// checks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the judge or the baseline cannot run.
+    pub fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<CheckRecord>, JudgeError> {
         let lost = |budget: &Budget| self.candidate.lost("workload.rs", &budget.workload);
         let wanted: Vec<wire::Budget> = budgets
             .iter()
             .filter(|budget| lost(budget).is_none())
-            .map(ask)
+            .map(to_request)
             .collect();
         let mut measured = if wanted.is_empty() {
             Vec::new()
         } else {
-            self.ask(wanted)?
+            self.run_judge(wanted, hangs)?
         }
         .into_iter();
         budgets
@@ -63,7 +69,7 @@ impl Measuring<'_> {
             .collect()
     }
 
-    fn ask(&self, budgets: Vec<wire::Budget>) -> Result<Vec<CheckRecord>, JudgeError> {
+    fn run_judge(&self, budgets: Vec<wire::Budget>, hangs: Hangs) -> Result<Vec<CheckRecord>, JudgeError> {
         let mut limits = self.limits;
         limits.cpu *= 60;
         limits.wall = limits.cpu * 4;
@@ -73,19 +79,20 @@ impl Measuring<'_> {
             self.sandbox.launcher(&job)
         };
         let candidate = bench(&self.candidate.path, self.scratch[0])?;
-        let twin = bench(self.twin, self.scratch[1])?;
+        let baseline = bench(self.baseline, self.scratch[1])?;
         let request = Request::Measure {
             candidate: judging::argv(&candidate)?,
-            twin: judging::argv(&twin)?,
+            baseline: judging::argv(&baseline)?,
             budgets,
-            patience: patience(&self.limits),
+            timeouts: timeouts(&self.limits),
+            hangs,
         };
-        let events = judging::ask(self.sandbox, self.judge, self.scratch[2], &request)?;
-        Ok(events.into_iter().filter_map(taken).collect())
+        let events = judging::run(self.sandbox, self.judge, self.scratch[2], &request)?;
+        Ok(events.into_iter().filter_map(to_record).collect())
     }
 }
 
-fn ask(budget: &Budget) -> wire::Budget {
+fn to_request(budget: &Budget) -> wire::Budget {
     let size = budget.size.unwrap_or_default();
     let bound = match budget.kind {
         BudgetUnit::Time => Bound::Time {
@@ -108,7 +115,7 @@ fn ask(budget: &Budget) -> wire::Budget {
     }
 }
 
-fn taken(event: Event) -> Option<CheckRecord> {
+fn to_record(event: Event) -> Option<CheckRecord> {
     let Event::Budget {
         name,
         verdict,
@@ -139,7 +146,7 @@ fn taken(event: Event) -> Option<CheckRecord> {
     })
 }
 
-/// The judge knows figures; what they count and their limit are the exercise's.
+/// Adds the budget's unit and limit, which the judge does not report.
 fn with_limit(mut record: CheckRecord, budget: &Budget) -> CheckRecord {
     if let Some(measurement) = &mut record.measurement {
         measurement.limit = budget.limit;
@@ -148,7 +155,7 @@ fn with_limit(mut record: CheckRecord, budget: &Budget) -> CheckRecord {
     record
 }
 
-/// What the figures of a budget count.
+/// Returns the unit's name on the scorecard.
 fn unit(kind: BudgetUnit) -> &'static str {
     match kind {
         BudgetUnit::Time => "ratio",

@@ -1,6 +1,7 @@
-//! Scripts in which replicas hear of each other: directly, by messages that come late or twice, and in meetings.
+//! Strategies for scripts in which replicas exchange state.
 //!
-//! A replica has a slot of [`REPLICAS`]; a message is a copy of a state in a slot of [`MESSAGES`], where scripts write nothing.
+//! Replicas use the slots in [`REPLICAS`]. A message is a copy of a state in one of the
+//! [`MESSAGES`] slots, and may be delivered late or repeatedly.
 
 use std::ops::Range;
 
@@ -10,23 +11,23 @@ use runner::Protocol;
 
 use super::{Replicas, Slot};
 
-/// The replicas of most scripts: as many as the subtlest mistakes need.
+/// The default replica slots. Some bugs need three replicas to appear.
 pub const REPLICAS: Range<Slot> = 0..3;
 
-/// Copies, that is messages which are late or come twice. Scripts write nothing there.
+/// The slots of messages in flight. Scripts only copy into them.
 pub const MESSAGES: Range<Slot> = 50..53;
 
 impl<L: Protocol> Replicas<L>
 where
     L::Step: 'static,
 {
-    /// One replica hears of another.
+    /// Generates a merge of one replica into another.
     pub fn merging(self, replicas: Range<Slot>) -> impl Strategy<Value = L::Step> {
         let merge = self.merge;
         pairs(replicas).prop_map(move |(c, other)| merge(c, other))
     }
 
-    /// A message is written, or arrives, not for the first time perhaps.
+    /// Generates the sending or the (possibly repeated) delivery of a message.
     pub fn messages(self, replicas: Range<Slot>) -> impl Strategy<Value = L::Step> {
         let (copy, merge) = (self.copy, self.merge);
         (replicas, MESSAGES, any::<bool>()).prop_map(move |(c, message, is_sent)| {
@@ -35,7 +36,7 @@ where
         })
     }
 
-    /// Writes among merges and messages.
+    /// Mixes `writes` with merges and messages.
     pub fn among(
         self,
         replicas: Range<Slot>,
@@ -46,20 +47,20 @@ where
         prop_oneof![4 => writes, 3 => merging, 2 => self.messages(replicas)]
     }
 
-    /// Two replicas hear of each other, and both are looked at: where they disagree most often.
+    /// Generates a two-way merge followed by a read of both replicas.
     pub fn meeting(self, replicas: Range<Slot>, look: impl Fn(Slot) -> L::Step) -> impl Strategy<Value = Vec<L::Step>> {
         let merge = self.merge;
         pairs(replicas).prop_map(move |(c, other)| vec![merge(c, other), merge(other, c), look(c), look(other)])
     }
 }
 
-/// Two different slots.
+/// Generates two distinct slots.
 pub fn pairs(slots: Range<Slot>) -> impl Strategy<Value = (Slot, Slot)> {
     let (count, first) = (slots.end - slots.start, slots.start);
     (slots, 1..count).prop_map(move |(c, further)| (c, first + (c - first + further) % count))
 }
 
-/// A few steps of a kind.
+/// Generates 1 to 23 steps.
 pub fn some<S: Strategy>(step: S) -> impl Strategy<Value = Vec<S::Value>>
 where
     S::Value: Clone,
@@ -67,7 +68,7 @@ where
     vec(step, 1..24)
 }
 
-/// Meetings among a few steps of a kind.
+/// Generates steps mixed with occasional two-way merges.
 pub fn some_meetings<S: Strategy>(
     step: S,
     meeting: impl Strategy<Value = Vec<S::Value>>,
@@ -78,8 +79,8 @@ where
     vec(prop_oneof![5 => step.prop_map(|step| vec![step]), 1 => meeting], 1..24).prop_map(|steps| steps.concat())
 }
 
-/// Whether copies are made into the slots of messages only, and nothing is written there: shortening a script may have turned a replica into
-/// a message, and then the history is another one. `written` tells which slot a step writes to, and whether by copying.
+/// Returns whether copies target only message slots and writes target only replicas, which
+/// shrinking can break. `written` returns a step's target slot and whether the step is a copy.
 pub fn plays_by_the_rules<'s, T: 's>(
     written: impl Fn(&T) -> Option<(Slot, bool)>,
     steps: impl IntoIterator<Item = &'s T>,
@@ -98,18 +99,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_hears_of_itself() {
+    fn pairs_are_distinct() {
         let mut runner = TestRunner::deterministic();
-        let mut seen = std::collections::BTreeSet::new();
+        let mut response = std::collections::BTreeSet::new();
         for _ in 0..200 {
             let pair = pairs(2..5).new_tree(&mut runner).unwrap().current();
             assert!(
                 pair.0 != pair.1 && (2..5).contains(&pair.0) && (2..5).contains(&pair.1),
                 "{pair:?}"
             );
-            seen.insert(pair);
+            response.insert(pair);
         }
-        assert_eq!(seen.len(), 6);
+        assert_eq!(response.len(), 6);
     }
 
     #[test]

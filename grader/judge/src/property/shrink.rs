@@ -1,91 +1,101 @@
-//! Cuts a failing script down: behind the violation, then chunks of steps, then simpler arguments.
+//! Shrinks a failing script by truncating it, removing steps and simplifying arguments.
 //!
-//! Any part of a script is a script, so steps can be taken out without asking the strategy that made them. Effort is counted in runs, not in
-//! time: the same input gives the same story.
+//! Every subsequence of a script is valid, so the generating strategy is not needed. Effort is
+//! counted in runs rather than time, which keeps the result deterministic.
 
 use std::collections::{BTreeSet, HashSet};
 
 use runner::Protocol;
 use serde_json::Value;
 
-use crate::property::{Fault, Found, Law, PropertyRunner};
+use super::domain::{ArgumentDomain, field_of, item_of};
+use super::failure::{Failure, Fault};
 use crate::subject::Termination;
-use crate::vocabulary::{Vocabulary, field_of, item_of};
+use crate::timeouts::Hang;
 
-/// Runs spent on one story at most.
-const RUNS: u32 = 400;
-/// Runs spent at least, and for each script that the check runs: it runs few if each of them costs much.
-const FEWEST_RUNS: u32 = 64;
-const RUNS_EACH: u32 = 4;
-/// Runs spent when every failing run costs a process.
-const COSTLY_RUNS: u32 = 60;
-/// Runs spent when every failing run costs a wait.
+/// Upper bound on the runs per counterexample.
+const MAX_RUNS: u32 = 400;
+/// The allowance grows with the number of cases, because checks with few cases have slow scripts.
+const BASE_RUNS: u32 = 64;
+const RUNS_PER_CASE: u32 = 4;
+/// Allowance when each failing run restarts the process.
+const CRASH_RUNS: u32 = 60;
+/// Allowance when each failing run waits for a timeout.
 const WAITING_RUNS: u32 = 4;
 
-/// The shortest script found that still fails in the same way. The `ending` of the script stays, and arguments are made simpler as `others`,
-/// scripts of the same check, have them.
+/// Runs a script and returns its failure, if any.
+type Attempt<'a, L> = &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Option<Failure<L>>;
+
+/// Returns the smallest script found that fails in the same way. `suffix` is preserved, and
+/// arguments stay within the domain inferred from `samples`. `attempt` runs a candidate, and
+/// `cases` is the check's number of cases.
 pub(crate) fn shrink<L: Protocol>(
-    trial: &mut PropertyRunner<'_, L>,
-    found: Found<L>,
-    ending: &[L::Step],
-    law: Law<'_, L>,
-    others: &[Vec<L::Step>],
-) -> Found<L> {
+    attempt: Attempt<'_, L>,
+    found: Failure<L>,
+    suffix: &[L::Step],
+    cases: u32,
+    samples: &[Vec<L::Step>],
+) -> Failure<L> {
     let runs = match found.fault {
         Fault::Ended {
-            ending: Termination::Hung,
+            termination: Termination::Hung(_),
             ..
         } => WAITING_RUNS,
-        Fault::Ended { .. } => COSTLY_RUNS,
+        Fault::Ended { .. } => CRASH_RUNS,
         _ if found.transcript.gave_up => WAITING_RUNS,
-        _ => (FEWEST_RUNS + trial.wanted() * RUNS_EACH).min(RUNS),
+        _ => (BASE_RUNS + cases * RUNS_PER_CASE).min(MAX_RUNS),
     };
-    let mut vocabulary = Vocabulary::default();
-    let steps = others.iter().chain([&found.script]).flatten();
+    let mut domain = ArgumentDomain::default();
+    let steps = samples.iter().chain([&found.script]).flatten();
     steps
         .filter_map(|step| serde_json::to_value(step).ok())
-        .for_each(|step| vocabulary.learn(&step));
-    let mut shrinking = Shrinking {
-        trial,
+        .for_each(|step| domain.learn(&step));
+    let mut shrinker = Shrinker {
+        attempt,
         best: found,
-        ending,
-        law,
-        vocabulary,
+        suffix,
+        domain,
         runs,
         tried: HashSet::new(),
     };
-    shrinking.cut_behind_the_fault();
-    shrinking.keep_the_fault_alone();
-    shrinking.remove_chunks();
-    shrinking.simplify_arguments();
-    shrinking.remove_chunks();
-    shrinking.rename_numbers();
-    shrinking.best
+    shrinker.truncate_after_fault();
+    shrinker.try_failing_step_alone();
+    shrinker.remove_chunks();
+    shrinker.simplify_arguments();
+    shrinker.remove_chunks();
+    shrinker.rename_numbers();
+    shrinker.best
 }
 
-struct Shrinking<'s, 't, L: Protocol> {
-    trial: &'s mut PropertyRunner<'t, L>,
-    best: Found<L>,
-    ending: &'s [L::Step],
-    law: Law<'s, L>,
-    vocabulary: Vocabulary,
+struct Shrinker<'s, L: Protocol> {
+    attempt: Attempt<'s, L>,
+    best: Failure<L>,
+    suffix: &'s [L::Step],
+    domain: ArgumentDomain,
     runs: u32,
-    /// Scripts that were tried, as bytes.
+    /// The serialized candidates tried so far.
     tried: HashSet<Vec<u8>>,
 }
 
-impl<L: Protocol> Shrinking<'_, '_, L> {
-    /// Takes a candidate if it still fails in the same way.
+impl<L: Protocol> Shrinker<'_, L> {
+    /// Runs a candidate and keeps it if it fails in the same way.
     fn accept(&mut self, candidate: &[L::Step]) -> bool {
         let is_new = postcard::to_stdvec(candidate).is_ok_and(|bytes| self.tried.insert(bytes));
         if self.runs == 0 || !is_new {
             return false;
         }
         self.runs -= 1;
-        match self.trial.attempt(candidate, self.law) {
-            Some(found) if is_alike(&found.fault, &self.best.fault) => {
+        match (self.attempt)(candidate) {
+            Some(found) if is_same_kind(&found.fault, &self.best.fault) => {
+                // Each reproduction of a timeout costs a whole time limit, so stop after the first.
+                if matches!(
+                    found.transcript.termination,
+                    Some(Termination::Hung(Hang::Busy | Hang::Idle))
+                ) {
+                    self.runs = 0;
+                }
                 self.best = found;
-                self.cut_quietly();
+                self.drop_unreached_steps();
                 true
             }
             _ => false,
@@ -96,38 +106,38 @@ impl<L: Protocol> Shrinking<'_, '_, L> {
         match &self.best.fault {
             Fault::Violation(violation) => violation.step,
             Fault::Panicked { step, .. } | Fault::Ended { step, .. } => *step,
-            Fault::Missing(_) | Fault::Ours(_) => self.best.script.len(),
+            Fault::Missing(_) | Fault::Internal(_) => self.best.script.len(),
         }
     }
 
-    /// The part that may change: all but the ending.
+    /// Returns the number of steps before the fixed suffix.
     fn body(&self) -> usize {
-        self.best.script.len().saturating_sub(self.ending.len())
+        self.best.script.len().saturating_sub(self.suffix.len())
     }
 
-    /// Steps behind the fault prove nothing. The cut script is run: a law that looks at the whole may need them after all.
-    fn cut_behind_the_fault(&mut self) {
-        self.cut_quietly();
+    /// Drops the steps after the failure. Needs a run, since the property may depend on them.
+    fn truncate_after_fault(&mut self) {
+        self.drop_unreached_steps();
         let keep = self.step_of_fault() + 1;
-        if self.ending.is_empty() && keep < self.best.script.len() {
+        if self.suffix.is_empty() && keep < self.best.script.len() {
             let candidate = self.best.script[..keep].to_vec();
             self.accept(&candidate);
         }
     }
 
-    /// As above without a run, when a step ended the script: those behind it were never reached.
-    fn cut_quietly(&mut self) {
-        if self.ending.is_empty() && matches!(self.best.fault, Fault::Panicked { .. } | Fault::Ended { .. }) {
+    /// Drops steps that were never reached, which needs no run.
+    fn drop_unreached_steps(&mut self) {
+        if self.suffix.is_empty() && matches!(self.best.fault, Fault::Panicked { .. } | Fault::Ended { .. }) {
             let keep = self.step_of_fault() + 1;
             self.best.script.truncate(keep);
         }
     }
 
-    /// Many steps go wrong whatever came before.
-    fn keep_the_fault_alone(&mut self) {
+    /// Tries the failing step alone, since many failures do not depend on earlier steps.
+    fn try_failing_step_alone(&mut self) {
         let at = self.step_of_fault();
         if at < self.body() && self.body() > 1 {
-            let candidate = [&self.best.script[at..=at], self.ending].concat();
+            let candidate = [&self.best.script[at..=at], self.suffix].concat();
             self.accept(&candidate);
         }
     }
@@ -155,9 +165,9 @@ impl<L: Protocol> Shrinking<'_, '_, L> {
             let Ok(value) = serde_json::to_value(&self.best.script[at]) else {
                 return;
             };
-            let steps = simpler(&self.vocabulary, "", &value)
+            let steps = simpler(&self.domain, "", &value)
                 .into_iter()
-                .filter(|value| self.vocabulary.allows(value))
+                .filter(|value| self.domain.allows(value))
                 .filter_map(|value| serde_json::from_value::<L::Step>(value).ok())
                 .collect::<Vec<_>>();
             let improved = steps.into_iter().any(|step| {
@@ -171,7 +181,7 @@ impl<L: Protocol> Shrinking<'_, '_, L> {
         }
     }
 
-    /// Slots count from 0 and leave no gap, if the script fails with such numbers too.
+    /// Renumbers integers consecutively from 0 where the script still fails.
     fn rename_numbers(&mut self) {
         let Ok(mut values) = serde_json::to_value(&self.best.script) else {
             return;
@@ -185,35 +195,35 @@ impl<L: Protocol> Shrinking<'_, '_, L> {
             let mut renamed = values.clone();
             replace(&mut renamed, number, small);
             let mut steps = renamed.as_array().into_iter().flatten().take(self.body());
-            if !steps.all(|step| self.vocabulary.allows(step)) {
+            if !steps.all(|step| self.domain.allows(step)) {
                 continue;
             }
             let Ok(candidate) = serde_json::from_value::<Vec<L::Step>>(renamed.clone()) else {
                 continue;
             };
-            if candidate.ends_with(self.ending) && self.accept(&candidate) {
+            if candidate.ends_with(self.suffix) && self.accept(&candidate) {
                 values = renamed;
             }
         }
     }
 }
 
-/// Whether two faults are of one kind. A shorter script that fails in another way tells of another mistake.
-fn is_alike(one: &Fault, other: &Fault) -> bool {
+/// Returns whether two faults are of the same kind. A different kind suggests a different bug.
+fn is_same_kind(one: &Fault, other: &Fault) -> bool {
     match (one, other) {
         (Fault::Violation(_), Fault::Violation(_)) | (Fault::Panicked { .. }, Fault::Panicked { .. }) => true,
-        (Fault::Ended { ending: one, .. }, Fault::Ended { ending: other, .. }) => one == other,
+        (Fault::Ended { termination: one, .. }, Fault::Ended { termination: other, .. }) => one == other,
         _ => false,
     }
 }
 
-/// Values that say less than this one, simplest first. Whether they make sense is for the step's type and for the vocabulary to say.
-fn simpler(known: &Vocabulary, place: &str, value: &Value) -> Vec<Value> {
+/// Returns simplifications of `value`, simplest first. The caller filters out invalid ones.
+fn simpler(known: &ArgumentDomain, path: &str, value: &Value) -> Vec<Value> {
     match value {
         Value::Number(number) => match (number.as_u64(), number.as_f64()) {
             (Some(number), _) => {
                 let mut numbers: Vec<u64> = smaller(number)
-                    .filter_map(|wanted| known.number(place, wanted))
+                    .filter_map(|wanted| known.number(path, wanted))
                     .filter(|other| *other < number)
                     .collect();
                 numbers.dedup();
@@ -234,7 +244,7 @@ fn simpler(known: &Vocabulary, place: &str, value: &Value) -> Vec<Value> {
             let shorter = smaller(text.chars().count() as u64).filter(|length| *length > 0);
             shorter.map(|length| Value::from(part(length as usize))).collect()
         }
-        Value::Array(items) => simpler_lists(known, &item_of(place), items),
+        Value::Array(items) => simpler_lists(known, &item_of(path), items),
         Value::Object(fields) => {
             let simpler_field = |(name, field): (&String, &Value)| {
                 let changed = |value| {
@@ -242,7 +252,7 @@ fn simpler(known: &Vocabulary, place: &str, value: &Value) -> Vec<Value> {
                     fields.insert(name.clone(), value);
                     Value::Object(fields)
                 };
-                let simpler = simpler(known, &field_of(place, name), field);
+                let simpler = simpler(known, &field_of(path, name), field);
                 simpler.into_iter().map(changed).collect::<Vec<_>>()
             };
             fields.iter().flat_map(simpler_field).collect()
@@ -252,14 +262,14 @@ fn simpler(known: &Vocabulary, place: &str, value: &Value) -> Vec<Value> {
     }
 }
 
-/// Numbers below this one, least first, ever closer to it: what is just large enough is found by halving, not by counting down.
+/// Yields ascending numbers below `number`, halving the gap each time as in a binary search.
 fn smaller(number: u64) -> impl Iterator<Item = u64> {
     let gaps = std::iter::successors(Some(number / 2), |gap| Some(gap / 2)).take_while(|gap| *gap > 0);
     let closer = gaps.map(move |gap| number - gap).filter(|other| *other > 1);
     [0, 1].into_iter().filter(move |other| *other < number).chain(closer)
 }
 
-fn simpler_lists(known: &Vocabulary, place: &str, items: &[Value]) -> Vec<Value> {
+fn simpler_lists(known: &ArgumentDomain, path: &str, items: &[Value]) -> Vec<Value> {
     let mut lists = Vec::new();
     if items.len() > 1 {
         lists.push(Vec::new());
@@ -270,7 +280,7 @@ fn simpler_lists(known: &Vocabulary, place: &str, items: &[Value]) -> Vec<Value>
         lists.push([&items[..at], &items[at + 1..]].concat());
     }
     for (at, item) in items.iter().enumerate() {
-        lists.extend(simpler(known, place, item).into_iter().map(|item| {
+        lists.extend(simpler(known, path, item).into_iter().map(|item| {
             let mut changed = items.to_vec();
             changed[at] = item;
             changed
@@ -279,7 +289,7 @@ fn simpler_lists(known: &Vocabulary, place: &str, items: &[Value]) -> Vec<Value>
     lists.into_iter().map(Value::Array).collect()
 }
 
-/// The natural numbers in a value.
+/// Adds the unsigned integers in `value` to `numbers`.
 fn collect(value: &Value, numbers: &mut BTreeSet<u64>) {
     match value {
         Value::Number(number) => numbers.extend(number.as_u64()),

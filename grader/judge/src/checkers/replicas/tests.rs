@@ -1,4 +1,4 @@
-//! The laws over a small language of sets, whose states merge rightly and wrongly.
+//! Tests the checkers on sets with correct and incorrect merge functions.
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -15,12 +15,12 @@ runner::protocol! {
         fn copy(c: u8, copy: u8) => "let mut c{copy} = c{c}.clone();";
         /// Merges.
         fn merge(c: u8, other: u8) => "c{c}.merge(&c{other});";
-        /// Looks.
+        /// Reads the set.
         fn numbers(c: u8) -> Vec<u8> => "c{c}.numbers()";
     }
 }
 
-/// How a state takes in another one.
+/// A merge function.
 type Join = fn(&mut Vec<u8>, &[u8]);
 
 struct Driver {
@@ -60,14 +60,14 @@ fn add_up(numbers: &mut Vec<u8>, others: &[u8]) {
     *numbers = vec![sum];
 }
 
-/// Keeps its own of two that are equally large.
+/// Keeps the local set on a tie.
 fn keep_the_larger(numbers: &mut Vec<u8>, others: &[u8]) {
     if numbers.len() < others.len() {
         *numbers = others.to_vec();
     }
 }
 
-/// Something new pushes out something old, where there is much of it.
+/// Evicts an element when the set grows large.
 fn forget_one(numbers: &mut Vec<u8>, others: &[u8]) {
     let before = numbers.clone();
     union(numbers, others);
@@ -76,7 +76,7 @@ fn forget_one(numbers: &mut Vec<u8>, others: &[u8]) {
     }
 }
 
-fn world(join: Join) -> Box<dyn Sets> {
+fn driver(join: Join) -> Box<dyn Sets> {
     let slots = BTreeMap::new();
     Box::new(Driver { slots, join })
 }
@@ -91,45 +91,45 @@ fn writes(slots: u8) -> impl Strategy<Value = Vec<Step>> {
     vec((0..slots, 0..5_u8).prop_map(|(c, number)| steps::put(c, number)), 0..8)
 }
 
-/// What the two checks say of a way to merge: nothing, or what is wrong.
+/// Returns the violations found by `laws` and `converges`.
 fn judged(make: runner::Driver<Script>) -> [Option<String>; 2] {
     let said = |check: fn(&mut PropertyRunner<'_, Script>) -> Verdict| {
         let (mut subject, mut reference) = (InProcess::new(make), InProcess::new(make));
-        let mut trial = PropertyRunner::new(&mut subject, &mut reference, 7, "replicas");
-        match check(&mut trial) {
+        let mut runner = PropertyRunner::new(&mut subject, &mut reference, 7, "replicas");
+        match check(&mut runner) {
             Verdict::Passed => None,
-            Verdict::Failed(story) => Some(story.violation),
+            Verdict::Failed(counterexample) => Some(counterexample.violation),
             other => panic!("{other:?}"),
         }
     };
     [
-        said(|trial| laws(trial, &REPLICAS, writes(3))),
-        said(|trial| converges(trial, &REPLICAS, writes)),
+        said(|runner| laws(runner, &REPLICAS, writes(3))),
+        said(|runner| converges(runner, &REPLICAS, writes)),
     ]
 }
 
 #[test]
 fn a_union_obeys_all_laws() {
-    assert_eq!(judged(|| world(union)), [None, None]);
+    assert_eq!(judged(|| driver(union)), [None, None]);
 }
 
 #[test]
-fn the_last_state_that_arrives_is_no_merge() {
-    let [law, converged] = judged(|| world(|numbers, others| *numbers = others.to_vec()));
-    assert!(law.is_some_and(|says| says.contains("commutative")));
+fn overwriting_is_not_a_valid_merge() {
+    let [property, converged] = judged(|| driver(|numbers, others| *numbers = others.to_vec()));
+    assert!(property.is_some_and(|says| says.contains("commutative")));
     assert!(converged.is_some());
 }
 
 #[test]
 fn adding_up_counts_twice() {
-    let [law, _] = judged(|| world(add_up));
-    assert!(law.is_some_and(|says| says.contains("idempotent")));
+    let [property, _] = judged(|| driver(add_up));
+    assert!(property.is_some_and(|says| says.contains("idempotent")));
 }
 
 #[test]
-fn subtler_ways_to_merge_are_seen_through() {
-    assert!(judged(|| world(keep_the_larger))[0].is_some());
-    assert!(judged(|| world(forget_one))[0].is_some());
+fn subtle_merge_bugs_are_detected() {
+    assert!(judged(|| driver(keep_the_larger))[0].is_some());
+    assert!(judged(|| driver(forget_one))[0].is_some());
 }
 
 #[test]

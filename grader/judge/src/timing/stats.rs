@@ -1,6 +1,6 @@
 //! Statistics of measurements: pure functions on slices.
 
-/// How sure a decision must be: the normal quantile of about one wrong one in a thousand on each side.
+/// The normal quantile of confidence intervals: an error rate below 0.1 % on each side.
 pub const Z: f64 = 3.3;
 
 /// A median with a confidence interval.
@@ -14,9 +14,8 @@ pub struct Interval {
     pub high: f64,
 }
 
-/// The median of some samples with a confidence interval from order statistics: no assumption on the distribution.
-///
-/// Gives nothing for fewer samples than an interval at quantile `z` needs (`z * z` of them).
+/// Returns the median with a distribution-free confidence interval from order statistics, or `None`
+/// for fewer than `z * z` samples.
 pub fn median_interval(samples: &[f64], z: f64) -> Option<Interval> {
     let mut sorted: Vec<f64> = samples.iter().copied().filter(|sample| sample.is_finite()).collect();
     sorted.sort_by(f64::total_cmp);
@@ -36,15 +35,15 @@ pub fn median_interval(samples: &[f64], z: f64) -> Option<Interval> {
     })
 }
 
-/// One sample in so many may be an accident of the machine, at either end.
-pub const ODD: usize = 7;
+/// One in this many samples is trimmed from each end as an outlier.
+pub const OUTLIER_RATIO: usize = 7;
 
-/// The median of some samples with the range that they lie in, if there are any. Of seven and more, the odd ones at both ends do not count.
+/// Returns the median and the trimmed range, or `None` if there are no finite samples.
 pub fn range(samples: &[f64]) -> Option<Interval> {
     let mut sorted: Vec<f64> = samples.iter().copied().filter(|sample| sample.is_finite()).collect();
     sorted.sort_by(f64::total_cmp);
-    let odd = sorted.len() / ODD;
-    let usual = &sorted[odd..sorted.len() - odd];
+    let outliers = sorted.len() / OUTLIER_RATIO;
+    let usual = &sorted[outliers..sorted.len() - outliers];
     let (low, high) = (*usual.first()?, *usual.last()?);
     Some(Interval {
         median: median(&sorted),

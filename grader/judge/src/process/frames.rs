@@ -1,24 +1,25 @@
-//! Frames as they come in, for a reader that must not wait and trusts nothing.
+//! An incremental decoder for length-prefixed frames from an untrusted process.
 
 use std::io;
 
 use serde::de::DeserializeOwned;
 
-/// No answer is longer. What is read of it takes a multiple of that in memory: an empty text is one byte on the wire and 24 here.
-pub(crate) const LONGEST: u32 = 1 << 20;
+/// Frame size limit. Decoding multiplies the size: an empty string takes 1 byte on the wire and 24
+/// in memory.
+pub(crate) const MAX_FRAME_BYTES: u32 = 1 << 20;
 
-/// Bytes read and not yet taken.
+/// A buffer of received bytes.
 #[derive(Debug, Default)]
 pub(crate) struct Frames {
     bytes: Vec<u8>,
-    /// Where the first frame that was not yet taken begins.
+    /// Offset of the first undecoded frame.
     start: usize,
-    /// Bytes of all frames that were taken.
+    /// Total size of the decoded frames.
     taken: u64,
 }
 
 impl Frames {
-    /// Adds what was read.
+    /// Appends received bytes.
     pub(crate) fn push(&mut self, bytes: &[u8]) {
         if self.start > 0 {
             self.bytes.drain(..self.start);
@@ -27,35 +28,36 @@ impl Frames {
         self.bytes.extend_from_slice(bytes);
     }
 
-    /// The next message, if it is complete. An error if it can never be one.
+    /// Decodes the next message, or returns `None` if it is incomplete. Fails on an invalid frame.
     pub(crate) fn next<T: DeserializeOwned>(&mut self) -> io::Result<Option<T>> {
         let rest = &self.bytes[self.start..];
         let Some((length, rest)) = rest.split_first_chunk::<4>() else {
             return Ok(None);
         };
         let length = u32::from_le_bytes(*length);
-        if length > LONGEST {
-            return Err(nonsense("a frame is too long"));
+        if length > MAX_FRAME_BYTES {
+            return Err(invalid_data("a frame is too long"));
         }
         let Some(body) = rest.get(..length as usize) else {
             return Ok(None);
         };
-        let (message, surplus) = postcard::take_from_bytes(body).map_err(|_| nonsense("a frame is no message"))?;
+        let (message, surplus) =
+            postcard::take_from_bytes(body).map_err(|_| invalid_data("a frame cannot be decoded"))?;
         if !surplus.is_empty() {
-            return Err(nonsense("a frame has bytes too many"));
+            return Err(invalid_data("a frame has trailing bytes"));
         }
         self.start += 4 + length as usize;
         self.taken += u64::from(length);
         Ok(Some(message))
     }
 
-    /// Bytes of all messages so far.
+    /// Returns the total size in bytes of the decoded messages.
     pub(crate) fn taken(&self) -> u64 {
         self.taken
     }
 }
 
-fn nonsense(message: &str) -> io::Error {
+fn invalid_data(message: &str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, message)
 }
 
@@ -99,7 +101,7 @@ mod tests {
     proptest::proptest! {
         #![proptest_config(proptest::prelude::ProptestConfig { failure_persistence: None, ..Default::default() })]
 
-        /// Any bytes, in any pieces: no panic, no message from less than its bytes, and the same messages as in one piece.
+        /// Decoding never panics and does not depend on how the input is split.
         #[test]
         fn any_bytes_in_any_pieces_are_the_same_messages(
             bytes in proptest::collection::vec(0..8_u8, 0..200), pieces in proptest::collection::vec(1..9_usize, 1..60)
@@ -113,7 +115,7 @@ mod tests {
             };
             let (mut whole, mut once) = (Frames::default(), Vec::new());
             whole.push(&bytes);
-            let sound = drain(&mut whole, &mut once);
+            let valid = drain(&mut whole, &mut once);
             let (mut frames, mut got, mut rest, mut going) = (Frames::default(), Vec::new(), bytes.as_slice(), true);
             for piece in pieces.into_iter().cycle() {
                 if rest.is_empty() || !going {
@@ -124,7 +126,7 @@ mod tests {
                 rest = later;
                 going = drain(&mut frames, &mut got);
             }
-            proptest::prop_assert_eq!((&got, going), (&once, sound));
+            proptest::prop_assert_eq!((&got, going), (&once, valid));
             proptest::prop_assert!(once.iter().map(|message| 4 + message.len()).sum::<usize>() <= bytes.len());
         }
     }

@@ -1,12 +1,12 @@
-//! Cores.
+//! CPU pinning.
 
 use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
 use nix::unistd::Pid;
 
-/// Keeps this process, and all that it starts from now on, on the core on which it happens to be. Judges that measure at the same
-/// time are likely to be on different ones.
+/// Pins this process and its future children to the current core. Concurrent judges are likely to
+/// be on different cores.
 ///
-/// If that is not allowed, measurements are less exact and decisions take longer.
+/// Failure is ignored: measurements are then noisier and need more samples.
 pub(crate) fn stay_on_one_core() {
     let mut one = CpuSet::new();
     if sched_getcpu().is_ok_and(|core| one.set(core).is_ok()) {

@@ -1,29 +1,30 @@
-//! Linearizability of recorded concurrent histories.
+//! Checks recorded concurrent histories for linearizability.
 //!
-//! The search of Wing and Gong ("Testing and Verifying Concurrent Objects", 1993) with the memory of Lowe ("Testing for linearizability", 2017):
-//! an operation may take effect next if it was called before every operation that is still open returned; a set of done operations with the state
-//! they lead to is looked at once. (The crate `stateright` has a tester too, without that memory, beside a web server.)
+//! Uses the search of Wing and Gong ("Testing and Verifying Concurrent Objects", 1993) with the
+//! memoization of Lowe ("Testing for linearizability", 2017). An operation may take effect next if
+//! it was called before any pending operation returned. Each pair of a state and a set of completed
+//! operations is visited once.
 
 use std::collections::HashSet;
 use std::hash::Hash;
 
-/// What an object does when operations come one after another.
+/// The sequential specification of an object.
 pub trait Sequential: Clone + Eq + Hash {
     /// An operation with its arguments.
     type Operation;
-    /// What it returned.
+    /// The result of an operation.
     type Returned;
 
-    /// Whether the operation may return this now; if so, the state after it.
+    /// Returns the next state, or `None` if the operation cannot return this result now.
     fn step(&self, operation: &Self::Operation, returned: &Self::Returned) -> Option<Self>;
 }
 
-/// An operation of a history. The clock counts calls and returns: what returned before another was called has the smaller number.
+/// One operation of a history. Times come from a logical clock that counts calls and returns.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recorded<O, R> {
     /// The operation.
     pub operation: O,
-    /// What it returned.
+    /// The operation's result.
     pub returned: R,
     /// When it was called.
     pub called_at: u64,
@@ -31,18 +32,21 @@ pub struct Recorded<O, R> {
     pub returned_at: u64,
 }
 
-/// The histories that are searched are short; a set of operations is a word.
+/// Maximum number of operations in a history, so that a set of them fits in a `u64`.
 pub const LONGEST: usize = 64;
 
-/// States that are looked at. An order that exists is found long before; without this, forged times could keep a judge busy.
-const EFFORT: usize = 1 << 17;
+/// Bounds the search on forged timestamps. Valid histories need far fewer states.
+const MAX_STATES: usize = 1 << 17;
 
-/// Whether some order of the operations that respects the clock explains what each returned.
+/// Searches for a sequential order that respects real-time order and explains every result.
 ///
-/// On failure gives the longest explained order that was found, as positions in the history.
+/// # Errors
+///
+/// Returns the longest valid prefix found, as indices into `history`.
 ///
 /// # Panics
-/// If the history has more than [`LONGEST`] operations.
+///
+/// Panics if the history has more than [`LONGEST`] operations.
 pub fn linearizable<S: Sequential>(
     initial: S,
     history: &[Recorded<S::Operation, S::Returned>],
@@ -52,13 +56,13 @@ pub fn linearizable<S: Sequential>(
         "a history of {} operations is too long to search",
         history.len()
     );
-    // What returned first often took effect first.
+    // Return order is a good first guess for the linearization order.
     let mut by_return: Vec<usize> = (0..history.len()).collect();
     by_return.sort_by_key(|at| history[*at].returned_at);
     let mut search = Search {
         history,
         by_return,
-        seen: HashSet::new(),
+        visited: HashSet::new(),
         order: Vec::new(),
         longest: Vec::new(),
     };
@@ -72,13 +76,13 @@ pub fn linearizable<S: Sequential>(
 struct Search<'h, S: Sequential> {
     history: &'h [Recorded<S::Operation, S::Returned>],
     by_return: Vec<usize>,
-    seen: HashSet<(u64, S)>,
+    visited: HashSet<(u64, S)>,
     order: Vec<usize>,
     longest: Vec<usize>,
 }
 
 impl<S: Sequential> Search<'_, S> {
-    /// Whether what is not yet done can follow a state.
+    /// Returns whether the operations outside the bit set `done` can be linearized from `state`.
     fn explain(&mut self, done: u64, state: &S) -> bool {
         if self.order.len() > self.longest.len() {
             self.longest.clone_from(&self.order);
@@ -91,7 +95,7 @@ impl<S: Sequential> Search<'_, S> {
             .collect();
         let Some(first) = open.first() else { return true };
         let first_return = self.history[*first].returned_at;
-        // What was called after another returned cannot come before it.
+        // An operation cannot precede one that returned before it was called.
         for at in open
             .into_iter()
             .filter(|at| self.history[*at].called_at <= first_return)
@@ -101,7 +105,7 @@ impl<S: Sequential> Search<'_, S> {
                 continue;
             };
             let done = done | (1 << at);
-            if self.seen.len() < EFFORT && self.seen.insert((done, after.clone())) {
+            if self.visited.len() < MAX_STATES && self.visited.insert((done, after.clone())) {
                 self.order.push(at);
                 if self.explain(done, &after) {
                     return true;
@@ -117,7 +121,7 @@ impl<S: Sequential> Search<'_, S> {
 mod tests {
     use super::*;
 
-    /// A register: `Some` writes, `None` reads what is returned.
+    /// A register: `Some` is a write and `None` is a read.
     impl Sequential for u8 {
         type Operation = Option<u8>;
         type Returned = u8;
@@ -184,7 +188,7 @@ mod tests {
         assert!(linearizable(0_u8, &history).is_err());
     }
 
-    /// Tries every order there is.
+    /// Tries every permutation.
     fn by_force(state: u8, left: &[Recorded<Option<u8>, u8>]) -> bool {
         left.is_empty()
             || (0..left.len()).any(|at| {

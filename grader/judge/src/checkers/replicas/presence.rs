@@ -1,9 +1,9 @@
-//! Observed-remove sets, judged without looking at a tag: who had heard of which insertions determines every answer.
+//! A model of observed-remove sets, based on causal history rather than tags.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Knowledge, Slot};
-use crate::case::Violation;
+use crate::property::Violation;
 
 /// The insertions and removals of a script, by step.
 #[derive(Debug, Default)]
@@ -14,29 +14,29 @@ pub struct Presence {
 }
 
 impl Presence {
-    /// A replica inserts a value, which it may have.
+    /// Records an insertion by replica `c` at step `at`.
     pub fn insert(&mut self, at: usize, c: Slot, value: &str) {
         self.knowledge.write(c, at);
         self.insertions.insert(at, value.to_owned());
     }
 
-    /// A replica removes what it has heard of a value, if anything.
+    /// Records a removal of the insertions of `value` known to replica `c`.
     pub fn remove(&mut self, at: usize, c: Slot, value: &str) {
         self.knowledge.write(c, at);
         self.removals.insert(at, value.to_owned());
     }
 
-    /// A replica takes in another state.
+    /// Records a merge.
     pub fn merge(&mut self, into: Slot, from: Slot) {
         self.knowledge.merge(into, from);
     }
 
-    /// A state is copied.
+    /// Records a copy.
     pub fn copy(&mut self, from: Slot, to: Slot) {
         self.knowledge.copy(from, to);
     }
 
-    /// The values with an insertion that a set has heard of, and no removal of it.
+    /// Returns the values that replica `c` must contain.
     pub fn values(&self, c: Slot) -> BTreeSet<&str> {
         let heard = self.knowledge.heard_by(c);
         let is_removed = |insertion: usize, value: &str| {
@@ -54,29 +54,29 @@ impl Presence {
             .collect()
     }
 
-    /// Objects to an answer about one value.
+    /// Checks the answer to a membership query.
     pub fn contains(&self, at: usize, c: Slot, value: &str, answer: bool) -> Result<(), Violation> {
         let is_there = self.values(c).contains(value);
         if is_there == answer {
             return Ok(());
         }
         let text = if is_there {
-            format!("this set has heard of an insertion of {value:?} that no removal had seen: {value:?} is there")
+            format!("this set has received an insertion of {value:?} that no removal had seen: {value:?} is there")
         } else {
             format!(
-                "every insertion of {value:?} that this set has heard of was seen by a removal: {value:?} is not there"
+                "every insertion of {value:?} that this set has received was seen by a removal: {value:?} is not there"
             )
         };
         Err(Violation::at(at, text))
     }
 
-    /// Objects to an answer about all values, unless it is right about those that are there.
+    /// Checks a query of the whole set. `is_right` receives the expected values.
     pub fn all(&self, at: usize, c: Slot, is_right: impl FnOnce(&BTreeSet<&str>) -> bool) -> Result<(), Violation> {
         let there = self.values(c);
         if is_right(&there) {
             return Ok(());
         }
-        let text = format!("by the insertions and removals that this set has heard of, its values are {there:?}");
+        let text = format!("by the insertions and removals that this set has received, its values are {there:?}");
         Err(Violation::at(at, text))
     }
 }

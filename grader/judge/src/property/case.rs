@@ -1,4 +1,4 @@
-//! A script and what a subject answered, as a law sees it.
+//! The input and the error type of a property.
 
 use std::cell::{Cell, OnceCell, RefCell};
 
@@ -7,29 +7,29 @@ use runner::wire::Answer;
 
 use crate::subject::Transcript;
 
-/// Has the reference run a script.
+/// Runs a script on the reference.
 pub(crate) type Ask<'a, L> = &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Transcript<<L as Protocol>::Response>;
 
-/// A script whose every step returned.
+/// A script and the responses to it. Every step has returned.
 pub struct Case<'a, L: Protocol> {
     script: &'a [L::Step],
-    seen: Vec<&'a L::Response>,
+    response: Vec<&'a L::Response>,
     reference: RefCell<Ask<'a, L>>,
     expected: OnceCell<Vec<L::Response>>,
     asked: Cell<bool>,
 }
 
-/// Why a script shows that a submission is wrong.
+/// A violation of a property.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Violation {
-    /// The number of the step where it shows.
+    /// The zero-based index of the offending step.
     pub step: usize,
-    /// What is wrong there.
+    /// The message for the student.
     pub text: String,
 }
 
 impl Violation {
-    /// Something is wrong at a step.
+    /// Creates a violation at the zero-based index `step`.
     pub fn at(step: usize, text: impl Into<String>) -> Self {
         Self {
             step,
@@ -39,41 +39,42 @@ impl Violation {
 }
 
 impl<'a, L: Protocol> Case<'a, L> {
-    /// A case of a transcript in which every step returned.
+    /// Creates a case from a transcript in which every step returned.
     pub(crate) fn new(script: &'a [L::Step], transcript: &'a Transcript<L::Response>, reference: Ask<'a, L>) -> Self {
         let returned = |answer: &'a Answer<L::Response>| match answer {
-            Answer::Saw(seen) => Some(seen),
+            Answer::Returned(response) => Some(response),
             Answer::Panicked(_) | Answer::Unavailable(_) => None,
         };
-        let seen = transcript.answers.iter().filter_map(returned).collect();
+        let response = transcript.answers.iter().filter_map(returned).collect();
         Self {
             script,
-            seen,
+            response,
             reference: RefCell::new(reference),
             expected: OnceCell::new(),
             asked: Cell::new(false),
         }
     }
 
-    /// The steps in order: the number from 0, the step, what was seen.
+    /// Iterates over `(index, step, response)`.
     pub fn steps(&self) -> impl DoubleEndedIterator<Item = (usize, &'a L::Step, &'a L::Response)> + use<'_, 'a, L> {
         self.script
             .iter()
-            .zip(&self.seen)
+            .zip(&self.response)
             .enumerate()
-            .map(|(at, (step, seen))| (at, step, *seen))
+            .map(|(at, (step, response))| (at, step, *response))
     }
 
-    /// What the reference sees on the same script; asked only when called.
+    /// Returns the reference's responses to the same script, computed on first use.
     ///
     /// # Panics
-    /// If the reference does not answer every step: the judge is wrong then, not the submission.
+    ///
+    /// Panics if the reference fails a step, which is a bug in the exercise.
     pub fn expected(&self) -> &[L::Response] {
         self.asked.set(true);
         self.expected.get_or_init(|| {
             let transcript = (self.reference.borrow_mut())(self.script);
             let answers = transcript.answers.into_iter().map(|answer| match answer {
-                Answer::Saw(seen) => seen,
+                Answer::Returned(response) => response,
                 Answer::Panicked(message) => panic!("the reference panicked: {message}"),
                 Answer::Unavailable(message) => panic!("the reference lacks a step: {message}"),
             });
@@ -81,24 +82,21 @@ impl<'a, L: Protocol> Case<'a, L> {
         })
     }
 
-    /// Whether the law compared with the reference.
+    /// Returns whether [`Self::expected`] was called.
     pub(crate) fn compared(&self) -> bool {
         self.asked.get()
     }
 }
 
-/// The law of most checks: each step returns what the reference returns.
+/// The property that each step returns the same value as in the reference.
 pub fn matches_reference<L: Protocol>(case: &Case<'_, L>) -> Result<(), Violation> {
     let expected = case.expected();
-    // Numbers that are no numbers differ from themselves, but not in how they are written down.
-    let differ = |seen: &L::Response, other: &L::Response| {
-        seen != other && postcard::to_stdvec(seen) != postcard::to_stdvec(other)
+    // NaN differs from itself, so compare the encodings too.
+    let differ = |response: &L::Response, other: &L::Response| {
+        response != other && postcard::to_stdvec(response) != postcard::to_stdvec(other)
     };
-    match case.steps().find(|(at, _, seen)| differ(seen, &expected[*at])) {
-        Some((at, _, _)) => Err(Violation::at(
-            at,
-            "the answer differs from what the contract determines",
-        )),
+    match case.steps().find(|(at, _, response)| differ(response, &expected[*at])) {
+        Some((at, _, _)) => Err(Violation::at(at, "the call returned a different value than expected")),
         None => Ok(()),
     }
 }

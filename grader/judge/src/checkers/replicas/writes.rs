@@ -1,40 +1,40 @@
-//! Last-writer-wins, judged without knowing what time it is: which writes each replica has heard of, and whether one order
-//! of all writes explains what is read.
+//! A model of last-writer-wins maps without timestamps. It checks that one total order of the
+//! writes, consistent with causality, explains all reads.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Knowledge, Slot};
-use crate::case::Violation;
+use crate::property::Violation;
 
 /// A write of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Write {
-    /// Of a value that no other write has.
+    /// A write of a unique value.
     Value(u32),
-    /// Of nothing.
+    /// A removal of an existing value.
     Removal,
-    /// Of nothing where there may have been nothing: it need not count as a write.
+    /// A removal of a possibly absent key, which an implementation may ignore.
     PerhapsRemoval,
 }
 
-/// The writes of a script, by step, and what its answers have said so far.
+/// The writes of a script by step, and the order that reads have revealed so far.
 #[derive(Debug, Default)]
 pub struct Writes {
     knowledge: Knowledge,
     writes: BTreeMap<usize, (String, Write)>,
-    /// For each write, some that come before it: those that its writer knew, and those over which it was seen to win.
+    /// For each write, its causal predecessors and the writes that it was observed to override.
     after: BTreeMap<usize, BTreeSet<usize>>,
 }
 
 impl Writes {
-    /// A replica writes a value under a key. Whether no other write has this value: answers could not be told apart.
+    /// Records a write. Returns `false` if `value` was used before, which makes reads ambiguous.
     pub fn value(&mut self, at: usize, c: Slot, key: &str, value: u32) -> bool {
         let is_new = self.writes.values().all(|(_, write)| *write != Write::Value(value));
         self.write(at, c, key, Write::Value(value));
         is_new
     }
 
-    /// A replica removes a key.
+    /// Records a removal.
     pub fn removal(&mut self, at: usize, c: Slot, key: &str) {
         let latest = self.knowledge.latest(&self.heard(c, key));
         let has_value = !latest.is_empty() && latest.iter().all(|write| self.is_value(write));
@@ -52,17 +52,17 @@ impl Writes {
         self.writes.insert(at, (key.to_owned(), write));
     }
 
-    /// A replica takes in another state.
+    /// Records a merge.
     pub fn merge(&mut self, into: Slot, from: Slot) {
         self.knowledge.merge(into, from);
     }
 
-    /// A state is copied.
+    /// Records a copy.
     pub fn copy(&mut self, from: Slot, to: Slot) {
         self.knowledge.copy(from, to);
     }
 
-    /// What a replica reads under a key: the value of one of the latest writes that it has heard of, always the same one.
+    /// Checks that a read returns a causally maximal write, consistent with earlier reads.
     pub fn read(&mut self, at: usize, c: Slot, key: &str, shown: Option<u32>) -> Result<(), Violation> {
         let heard = self.heard(c, key);
         let latest = self.knowledge.latest(&heard);
@@ -70,27 +70,25 @@ impl Writes {
             Some(value) => {
                 let writer = heard.iter().find(|write| self.writes[*write].1 == Write::Value(value));
                 let Some(&writer) = writer else {
-                    let text = format!("this replica has heard of no write of {value} here");
+                    let text = format!("this replica has received no write of {value} here");
                     return Err(Violation::at(at, text));
                 };
                 if !latest.contains(&writer) {
-                    let text = format!(
-                        "{value} was overwritten by somebody who had seen it, and this replica has heard of that"
-                    );
+                    let text = format!("{value} was overwritten by a later write that this replica has received");
                     return Err(Violation::at(at, text));
                 }
                 writer
             }
             None if heard.is_empty() => return Ok(()),
             None if latest.iter().all(|write| self.is_value(write)) => {
-                let text = "this replica has heard of a value here, and of no removal that could have won over it";
+                let text = "this replica has received a value here, and of no removal that could have won over it";
                 return Err(Violation::at(at, text));
             }
             None => {
                 let mut removals = heard.iter().filter(|write| !self.is_value(write));
                 match (removals.next(), removals.next()) {
                     (Some(&only), None) if self.writes[&only].1 == Write::Removal => only,
-                    // Which of them won cannot be seen.
+                    // The read does not reveal which removal won.
                     _ => return Ok(()),
                 }
             }
@@ -100,8 +98,7 @@ impl Writes {
             .filter(|write| *write != winner && self.writes[write].1 != Write::PerhapsRemoval);
         for loser in losers {
             if self.comes_after(loser, winner) {
-                let text =
-                    "other answers say that another write wins over this one: who has heard of both must read the same";
+                let text = "an earlier read chose a different winner: replicas that received both writes must agree";
                 return Err(Violation::at(at, text));
             }
             self.after.entry(winner).or_default().insert(loser);
@@ -113,7 +110,7 @@ impl Writes {
         matches!(self.writes[write].1, Write::Value(_))
     }
 
-    /// The writes of a key that a replica has heard of.
+    /// Returns the writes of `key` known to replica `c`.
     fn heard(&self, c: Slot, key: &str) -> BTreeSet<usize> {
         let mut heard = self.knowledge.heard_by(c);
         heard.retain(|write| self.writes[write].0 == key);
@@ -140,7 +137,7 @@ impl Writes {
 mod tests {
     use super::*;
 
-    /// Two replicas that have written concurrently, and heard of each other.
+    /// Returns two replicas that wrote concurrently and then merged.
     fn two_writes() -> Writes {
         let mut writes = Writes::default();
         assert!(writes.value(0, 0, "x", 10) && writes.value(1, 1, "x", 11));
@@ -162,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_writer_had_seen_has_lost() {
+    fn a_write_overrides_its_predecessors() {
         let mut writes = two_writes();
         writes.value(2, 0, "x", 12);
         assert_eq!(writes.read(3, 0, "x", Some(12)), Ok(()));
@@ -170,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_may_not_go_round_in_a_circle() {
+    fn cyclic_write_orders_are_rejected() {
         let mut writes = Writes::default();
         for c in 0..3 {
             writes.value(usize::from(c), c, "x", u32::from(c));

@@ -1,0 +1,4 @@
+//! Correctness checkers shared by several exercises.
+
+pub mod history;
+pub mod replicas;

@@ -1,0 +1,168 @@
+//! Monitors another process for deadlocks and timeouts, independently of the host's load.
+//!
+//! On a loaded host a process may wait for a CPU longer than it runs. Only the time that it spends
+//! running or sleeping counts against it.
+
+use std::fs;
+use std::time::{Duration, Instant};
+
+use nix::time::{ClockId, clock_getcpuclockid, clock_gettime};
+use nix::unistd::Pid;
+
+use super::deadlock::Detector;
+use crate::timeouts::{Hang, Timeouts};
+
+/// The interval at which [`Wait::poll`] should be called.
+pub const POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// The most that one poll adds to the waiting time, in case the monitor itself was stalled.
+const MAX_POLL_GAP: Duration = Duration::from_millis(40);
+
+/// Reads the CPU clock and thread states of a process that has not been reaped.
+#[derive(Debug, Clone, Copy)]
+pub struct Monitor {
+    pid: u32,
+    clock: Option<ClockId>,
+    spawned: Instant,
+}
+
+impl Monitor {
+    /// Monitors the process `pid`, which started no earlier than `spawned`.
+    pub fn new(pid: u32, spawned: Instant) -> Self {
+        let clock = clock_getcpuclockid(Pid::from_raw(pid.cast_signed())).ok();
+        Self { pid, clock, spawned }
+    }
+
+    /// Returns the CPU time used by all threads.
+    pub(crate) fn cpu(&self) -> Duration {
+        let now = self.clock.and_then(|clock| clock_gettime(clock).ok());
+        now.map(Duration::from).unwrap_or_default()
+    }
+
+    /// Returns the number of threads.
+    pub(crate) fn threads(self) -> usize {
+        fs::read_dir(format!("/proc/{}/task", self.pid)).map_or(0, Iterator::count)
+    }
+
+    /// Starts a wait that ends at `timeouts`. A timer that expires within the `full` limits rules
+    /// out a deadlock, even if `timeouts` are reduced.
+    pub fn wait(self, timeouts: Timeouts, full: Timeouts) -> Wait {
+        Wait {
+            monitor: self,
+            timeouts,
+            horizon: Duration::from_millis(full.idle_ms),
+            detector: Detector::new(self.pid),
+            start: None,
+            waited: Duration::ZERO,
+            polled: Instant::now(),
+            cpu: Duration::ZERO,
+        }
+    }
+
+    /// Returns whether any thread is running or waiting for a CPU.
+    fn is_runnable(&self) -> bool {
+        let Ok(tasks) = fs::read_dir(format!("/proc/{}/task", self.pid)) else {
+            return false;
+        };
+        tasks.filter_map(Result::ok).any(|task| {
+            let stat = fs::read_to_string(task.path().join("stat")).unwrap_or_default();
+            // The state follows the thread name, which may itself contain parentheses.
+            stat.rsplit(')')
+                .next()
+                .is_some_and(|rest| rest.trim_start().starts_with('R'))
+        })
+    }
+}
+
+/// The state of a wait for one reply.
+#[derive(Debug)]
+pub struct Wait {
+    monitor: Monitor,
+    timeouts: Timeouts,
+    horizon: Duration,
+    detector: Detector,
+    /// The CPU time at the first poll. Prompt replies need no poll at all.
+    start: Option<Duration>,
+    waited: Duration,
+    polled: Instant,
+    cpu: Duration,
+}
+
+impl Wait {
+    /// Returns the time that the process has spent running or sleeping during this wait.
+    pub(crate) fn waited(&self) -> Duration {
+        self.waited
+    }
+
+    /// Returns whether a poll interval has passed.
+    pub(crate) fn is_due(&self) -> bool {
+        self.polled.elapsed() >= POLL_INTERVAL
+    }
+
+    /// Inspects the process and returns how it hangs, if it does.
+    pub fn poll(&mut self) -> Option<Hang> {
+        let cpu = self.monitor.cpu();
+        let ran = cpu.saturating_sub(self.cpu);
+        let passed = self.polled.elapsed().min(MAX_POLL_GAP);
+        (self.cpu, self.polled) = (cpu, Instant::now());
+        let Some(start) = self.start else {
+            self.start = Some(cpu);
+            return None;
+        };
+        let runnable = self.monitor.is_runnable();
+        self.waited += if runnable { ran.min(passed) } else { passed };
+        if !runnable
+            && ran.is_zero()
+            && self
+                .detector
+                .is_deadlocked(self.horizon, self.monitor.spawned.elapsed())
+        {
+            Some(Hang::Deadlock)
+        } else if cpu.saturating_sub(start) > Duration::from_millis(self.timeouts.cpu_ms) {
+            Some(Hang::Busy)
+        } else {
+            (self.waited > Duration::from_millis(self.timeouts.idle_ms)).then_some(Hang::Idle)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::{Command, Stdio};
+
+    use super::*;
+
+    /// Runs a shell script until it exits or hangs.
+    fn monitor(script: &str, idle_ms: u64) -> Option<Hang> {
+        let (timeouts, spawned) = (Timeouts { cpu_ms: 100, idle_ms }, Instant::now());
+        let mut child = Command::new("sh")
+            .args(["-c", script])
+            .stdin(Stdio::piped())
+            .spawn()
+            .unwrap();
+        let (mut wait, mut hang) = (Monitor::new(child.id(), spawned).wait(timeouts, timeouts), None);
+        while hang.is_none() && child.try_wait().unwrap().is_none() {
+            std::thread::sleep(POLL_INTERVAL);
+            hang = wait.poll();
+        }
+        child.kill().unwrap();
+        child.wait().unwrap();
+        hang
+    }
+
+    #[test]
+    fn a_sleep_is_a_deadlock_only_if_it_outlasts_the_limit() {
+        assert_eq!(monitor("exec sleep 1", 60_000), None);
+        assert_eq!(monitor("exec sleep 3600", 60_000), Some(Hang::Deadlock));
+    }
+
+    #[test]
+    fn waiting_for_input_or_being_stopped_is_not_a_deadlock() {
+        assert_eq!(monitor("read line", 300), Some(Hang::Idle));
+        assert_eq!(monitor("kill -STOP $$", 300), Some(Hang::Idle));
+    }
+
+    #[test]
+    fn a_loop_exceeds_the_cpu_limit() {
+        assert_eq!(monitor("while :; do :; done", 600_000), Some(Hang::Busy));
+    }
+}

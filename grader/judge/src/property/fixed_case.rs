@@ -1,0 +1,37 @@
+//! Fixed test cases, and a guard against vacuous passes.
+
+use proptest::strategy::Just;
+use runner::Protocol;
+
+use super::case::{Case, Violation};
+use super::search::{PropertyRunner, Verdict};
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Runs one script without shrinking it.
+    pub fn scene(&mut self, script: &[L::Step], property: impl Fn(&Case<'_, L>) -> Result<(), Violation>) -> Verdict {
+        self.cases(1).forall_then(Just(Vec::new()), script, property)
+    }
+
+    /// Fails a passing `verdict` if the submission makes no progress. Safety properties hold
+    /// trivially for an implementation that does nothing.
+    ///
+    /// At least one response to `script` must satisfy `happens`; otherwise the check fails with the
+    /// message `text`.
+    pub fn require_progress(
+        &mut self,
+        verdict: Verdict,
+        script: &[L::Step],
+        text: &str,
+        happens: impl Fn(&L::Response) -> bool,
+    ) -> Verdict {
+        if verdict != Verdict::Passed {
+            return verdict;
+        }
+        self.scene(script, |case| {
+            if case.steps().any(|(_, _, response)| happens(response)) {
+                return Ok(());
+            }
+            Err(Violation::at(script.len().saturating_sub(1), text))
+        })
+    }
+}

@@ -1,0 +1,374 @@
+//! Property-based testing: generates scripts, evaluates a property and reports a verdict.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use proptest::strategy::{Just, Strategy, ValueTree};
+use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use runner::Protocol;
+use runner::wire::Answer;
+use serde::{Deserialize, Serialize};
+
+use super::case::{Case, Violation};
+use super::failure::{Failure, Fault};
+use super::shrink;
+use crate::counterexample::{Counterexample, Expectation};
+use crate::subject::{Subject, Termination, Transcript};
+use crate::timeouts::Hang;
+
+/// Scripts per request. Batching saves context switches; larger batches gain little.
+const BATCH: usize = 32;
+
+/// Number of scripts generated to infer the argument domain for shrinking.
+const DOMAIN_SAMPLES: u32 = 256;
+
+/// Default number of scripts per check.
+pub(crate) const CASES: u32 = 256;
+
+/// The result of a hidden check.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Verdict {
+    /// Every script satisfied the property.
+    Passed,
+    /// A script violated the property or panicked.
+    Failed(Counterexample),
+    /// A script terminated the process.
+    Crashed(Counterexample),
+    /// A script deadlocked or exceeded a time limit.
+    TimedOut(Counterexample),
+    /// A script exceeded the memory limit.
+    OutOfMemory(Counterexample),
+    /// A required item is missing. Contains the compiler's message.
+    NotCompiled(String),
+    /// The check itself is faulty. Contains the reason.
+    Inconclusive(String),
+}
+
+/// A predicate over a script and its responses.
+pub(crate) type Property<'l, L> = &'l dyn Fn(&Case<'_, L>) -> Result<(), Violation>;
+
+/// Runs the scripts of one check on a subject and on the reference.
+pub struct PropertyRunner<'a, L: Protocol> {
+    subject: &'a mut dyn Subject<L>,
+    reference: &'a mut dyn Subject<L>,
+    seed: [u8; 32],
+    cases: u32,
+    tries: u32,
+    runs: u32,
+    shrinks: bool,
+}
+
+impl<'a, L: Protocol> PropertyRunner<'a, L> {
+    /// Creates a runner whose scripts depend only on `seed` and the name of the check.
+    pub(crate) fn new(
+        subject: &'a mut dyn Subject<L>,
+        reference: &'a mut dyn Subject<L>,
+        seed: u64,
+        check: &str,
+    ) -> Self {
+        let mut bytes = [0_u8; 32];
+        bytes[..8].copy_from_slice(&seed.to_le_bytes());
+        for (at, byte) in check.bytes().enumerate() {
+            let slot = &mut bytes[8 + at % 24];
+            *slot = slot.rotate_left(3) ^ byte;
+        }
+        subject.begin();
+        Self {
+            subject,
+            reference,
+            seed: bytes,
+            cases: CASES,
+            tries: 1,
+            runs: 0,
+            shrinks: true,
+        }
+    }
+
+    /// Sets whether failing scripts are shrunk.
+    pub(crate) fn shrinks(&mut self, shrinks: bool) {
+        self.shrinks = shrinks;
+    }
+
+    /// Sets the number of scripts to generate. The default is 256.
+    pub fn cases(&mut self, cases: u32) -> &mut Self {
+        self.cases = cases;
+        self
+    }
+
+    /// Sets how often each script runs, also during shrinking. Use this for concurrent scripts,
+    /// whose responses vary between runs.
+    pub fn tries(&mut self, tries: u32) -> &mut Self {
+        self.tries = tries.max(1);
+        self
+    }
+
+    /// Returns the number of scripts that the subject has run.
+    pub fn runs(&self) -> u32 {
+        self.runs
+    }
+
+    /// Runs generated scripts until one violates the property.
+    pub fn forall(
+        &mut self,
+        scripts: impl Strategy<Value = Vec<L::Step>>,
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.forall_then(scripts, &[], property)
+    }
+
+    /// Like [`Self::forall`], but appends `suffix` to each script and keeps it during shrinking.
+    /// Liveness properties need this.
+    pub fn forall_then(
+        &mut self,
+        scripts: impl Strategy<Value = Vec<L::Step>>,
+        suffix: &[L::Step],
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        // Keep the generic part small: it is compiled once per check.
+        let make = |runner: &mut TestRunner| {
+            let tree = scripts
+                .new_tree(runner)
+                .expect("a strategy of scripts rejects few values");
+            tree.current()
+        };
+        self.generate(&make, suffix, &property)
+    }
+
+    fn generate(
+        &mut self,
+        make: &dyn Fn(&mut TestRunner) -> Vec<L::Step>,
+        suffix: &[L::Step],
+        property: Property<'_, L>,
+    ) -> Verdict {
+        let seed = self.seed;
+        let begin = || {
+            let config = Config {
+                failure_persistence: None,
+                ..Config::default()
+            };
+            TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &seed))
+        };
+        let mut runner = begin();
+        let mut next = || [make(&mut runner).as_slice(), suffix].concat();
+        let samples = || {
+            let mut runner = begin();
+            (0..DOMAIN_SAMPLES).map(|_| make(&mut runner)).collect()
+        };
+        self.search(&mut next, suffix, property, &samples)
+    }
+
+    /// Runs each of `scripts`, for exhaustive checks.
+    pub fn every(
+        &mut self,
+        scripts: Vec<Vec<L::Step>>,
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.cases = scripts.len() as u32;
+        let mut next = scripts.iter().cloned();
+        let samples = || scripts.clone();
+        self.search(&mut || next.next().unwrap_or_default(), &[], &property, &samples)
+    }
+
+    /// Runs one script.
+    pub fn once(&mut self, script: Vec<L::Step>, property: impl Fn(&Case<'_, L>) -> Result<(), Violation>) -> Verdict {
+        self.cases(1).forall(Just(script), property)
+    }
+
+    fn search(
+        &mut self,
+        next: &mut dyn FnMut() -> Vec<L::Step>,
+        suffix: &[L::Step],
+        property: Property<'_, L>,
+        samples: &dyn Fn() -> Vec<Vec<L::Step>>,
+    ) -> Verdict {
+        let (mut made, tries) = (0, self.tries as usize);
+        while made < self.cases {
+            let count = BATCH.div_ceil(tries).min((self.cases - made) as usize);
+            let batch: Vec<Vec<L::Step>> = (0..count).flat_map(|_| vec![next(); tries]).collect();
+            let mut ran = 0;
+            while ran < batch.len() {
+                let transcripts = self.subject.run_all(&batch[ran..]);
+                self.runs += transcripts.len() as u32;
+                if transcripts.is_empty() {
+                    return Verdict::Inconclusive("no script was run".to_owned());
+                }
+                let last = ran + transcripts.len();
+                for (at, transcript) in (ran..).zip(transcripts) {
+                    if let Some(found) = self.find_failure(batch[at].clone(), transcript, property) {
+                        let after = made + (at / tries) as u32 + 1;
+                        return self.conclude(found, suffix, property, after, samples);
+                    }
+                }
+                ran = last;
+            }
+            made += count as u32;
+        }
+        Verdict::Passed
+    }
+
+    /// Runs one script up to `tries` times and returns the first failure.
+    pub(crate) fn attempt(&mut self, script: &[L::Step], property: Property<'_, L>) -> Option<Failure<L>> {
+        (0..self.tries).find_map(|_| {
+            self.runs += 1;
+            let transcript = self.subject.run(script);
+            self.find_failure(script.to_vec(), transcript, property)
+        })
+    }
+
+    fn find_failure(
+        &mut self,
+        script: Vec<L::Step>,
+        transcript: Transcript<L::Response>,
+        property: Property<'_, L>,
+    ) -> Option<Failure<L>> {
+        let stopped = transcript
+            .answers
+            .iter()
+            .enumerate()
+            .find_map(|(step, answer)| match answer {
+                Answer::Returned(_) => None,
+                Answer::Panicked(message) => Some(Fault::Panicked {
+                    step,
+                    message: message.clone(),
+                }),
+                Answer::Unavailable(message) => Some(Fault::Missing(message.clone())),
+            });
+        let last = script.len().saturating_sub(1);
+        let ended = transcript.termination.map(|termination| Fault::Ended {
+            step: transcript.answers.len().min(last),
+            termination,
+        });
+        if let Some(fault) = stopped.or(ended) {
+            return Some(Failure {
+                script,
+                transcript,
+                fault,
+                compared: false,
+            });
+        }
+        let (violation, compared) = self.evaluate(&script, &transcript, property);
+        let fault = match violation {
+            Ok(Ok(())) => return None,
+            Ok(Err(violation)) => Fault::Violation(violation),
+            Err(message) => self.attribute_panic(&script, property, message),
+        };
+        Some(Failure {
+            script,
+            transcript,
+            fault,
+            compared,
+        })
+    }
+
+    /// Returns the property's result or panic message, and whether it used the reference.
+    fn evaluate(
+        &mut self,
+        script: &[L::Step],
+        transcript: &Transcript<L::Response>,
+        property: Property<'_, L>,
+    ) -> (Result<Result<(), Violation>, String>, bool) {
+        let mut reference = |script: &[L::Step]| self.reference.run(script);
+        let case = Case::new(script, transcript, &mut reference);
+        let result = catch_unwind(AssertUnwindSafe(|| property(&case))).map_err(|payload| {
+            let text = payload
+                .downcast_ref::<String>()
+                .map(String::as_str)
+                .or_else(|| payload.downcast_ref::<&str>().copied());
+            text.unwrap_or("it panicked").to_owned()
+        });
+        (result, case.compared())
+    }
+
+    /// Attributes a panic in a property. The check is faulty if it also panics on the reference.
+    fn attribute_panic(&mut self, script: &[L::Step], property: Property<'_, L>, message: String) -> Fault {
+        let transcript = self.reference.run(script);
+        let is_whole = transcript
+            .answers
+            .iter()
+            .all(|answer| matches!(answer, Answer::Returned(_)));
+        if is_whole && self.evaluate(script, &transcript, property).0.is_ok() {
+            let text = format!("the returned values are inconsistent: {message}");
+            return Fault::Violation(Violation::at(script.len().saturating_sub(1), text));
+        }
+        Fault::Internal(format!("bug in the check: {message}"))
+    }
+
+    fn conclude(
+        &mut self,
+        found: Failure<L>,
+        suffix: &[L::Step],
+        property: Property<'_, L>,
+        after: u32,
+        samples: &dyn Fn() -> Vec<Vec<L::Step>>,
+    ) -> Verdict {
+        match &found.fault {
+            Fault::Missing(message) => return Verdict::NotCompiled(message.clone()),
+            Fault::Internal(message) => return Verdict::Inconclusive(message.clone()),
+            Fault::Ended {
+                termination: Termination::TooSlow,
+                ..
+            } => {
+                // The script at which time ran out varies between runs, so it is not reported.
+                return Verdict::TimedOut(Counterexample::without_steps(&Termination::TooSlow.to_string()));
+            }
+            _ => {}
+        }
+        let found = if self.shrinks {
+            self.subject.begin();
+            let cases = self.cases;
+            shrink::shrink(
+                &mut |script| self.attempt(script, property),
+                found,
+                suffix,
+                cases,
+                &samples(),
+            )
+        } else {
+            found
+        };
+        let (text, from) = match &found.fault {
+            Fault::Violation(violation) => (violation.text.clone(), found.compared.then_some(0)),
+            Fault::Panicked { step, message } => (format!("panicked: {message}"), Some(*step)),
+            Fault::Ended {
+                step,
+                termination: Termination::Hung(hang),
+            } if *step < found.script.len() => (describe_hang(*hang, &found.script[*step].to_string()), Some(*step)),
+            Fault::Ended { step, termination } => (termination.to_string(), Some(*step)),
+            Fault::Missing(message) | Fault::Internal(message) => (message.clone(), None),
+        };
+        // Unless the property compares with the reference, other responses may be valid too.
+        let known = from
+            .map(|from| (from, self.reference.run(&found.script)))
+            .filter(|(_, reference)| found.compared || self.evaluate(&found.script, reference, property).1);
+        let counterexample = Counterexample::render::<L>(
+            &found.script,
+            &found.transcript,
+            Expectation {
+                answers: known.as_ref().map_or(&[], |(_, reference)| &reference.answers),
+                from: known.as_ref().map_or(0, |(from, _)| *from),
+            },
+            &text,
+            after,
+        );
+        match found.fault {
+            Fault::Ended {
+                termination: Termination::Hung(_),
+                ..
+            } => Verdict::TimedOut(counterexample),
+            Fault::Ended {
+                termination: Termination::OutOfMemory,
+                ..
+            } => Verdict::OutOfMemory(counterexample),
+            Fault::Ended { .. } => Verdict::Crashed(counterexample),
+            _ => Verdict::Failed(counterexample),
+        }
+    }
+}
+
+/// Returns the message for a call that hung. Long calls are abbreviated to leave room for the
+/// cause.
+fn describe_hang(hang: Hang, call: &str) -> String {
+    let call = call.trim_end_matches(';');
+    let (shown, rest) = call.split_at(call.floor_char_boundary(120));
+    let ellipsis = if rest.is_empty() { "" } else { "..." };
+    format!("`{shown}{ellipsis}` did not return: {hang}")
+}

@@ -1,0 +1,141 @@
+//! Time limits, and how they shrink once a submission is known to hang.
+//!
+//! An endless loop cannot be told from slow code, so the first one gets the full limit. If the
+//! reference does the same work in a small fraction of that limit, the hang is *confirmed*. Later
+//! calls then get a generous multiple of the reference's time instead of the full limit. Every
+//! check still runs, and work that is expensive for the reference keeps the full limit.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+/// A reduced CPU limit is at least this multiple of the reference's CPU time.
+const CPU_FACTOR: u32 = 100;
+/// A reduced CPU limit is at least the full limit divided by this.
+const CPU_DIVISOR: u64 = 40;
+/// Shorter limits would be sensitive to page faults and similar noise.
+const MIN_CPU_MS: u64 = 50;
+/// A reduced waiting limit is [`MIN_IDLE_MS`] plus this multiple of the reference's elapsed time.
+const IDLE_FACTOR: u32 = 4;
+const MIN_IDLE_MS: u64 = 1000;
+
+/// The limits of one script, public check or workload request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Timeouts {
+    /// CPU time of all threads, in milliseconds.
+    pub cpu_ms: u64,
+    /// Elapsed time in milliseconds, excluding time spent waiting for a free CPU.
+    pub idle_ms: u64,
+}
+
+impl Default for Timeouts {
+    fn default() -> Self {
+        Self {
+            cpu_ms: 2000,
+            idle_ms: 5000,
+        }
+    }
+}
+
+/// The way in which a call failed to return.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Hang {
+    /// Every thread is blocked, and no timer expires within the time limit.
+    Deadlock,
+    /// The CPU limit was exceeded.
+    Busy,
+    /// The waiting limit was exceeded.
+    Idle,
+}
+
+impl fmt::Display for Hang {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Deadlock => {
+                "deadlock: every thread is blocked (look for a lock taken twice, a lost wake-up or a very long sleep)"
+            }
+            Self::Busy => "CPU time limit exceeded (look for an endless loop or very slow code)",
+            Self::Idle => "timed out while waiting (look for a deadlock or a condition that never becomes true)",
+        })
+    }
+}
+
+/// The time that the reference needs for some work.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Cost {
+    /// CPU time of all threads.
+    pub cpu: Duration,
+    /// Elapsed time.
+    pub wall: Duration,
+}
+
+/// The kinds of hang confirmed in a submission. Deadlocks are detected directly and need no entry.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hangs {
+    busy: bool,
+    idle: bool,
+}
+
+impl Hangs {
+    /// Returns whether any hang is confirmed.
+    pub fn any(self) -> bool {
+        self.busy || self.idle
+    }
+
+    /// Records a timeout. Exceeding the CPU limit confirms a hang only if the work is cheap for the
+    /// reference; otherwise the submission may just be slow.
+    pub fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
+        match hang {
+            Hang::Deadlock => {}
+            Hang::Busy => self.busy |= millis(reference.cpu * CPU_FACTOR) <= full.cpu_ms / 4,
+            Hang::Idle => self.idle = true,
+        }
+    }
+
+    /// Returns the limits for work of the given cost. They never exceed `full`.
+    pub fn timeouts(self, full: Timeouts, reference: Cost) -> Timeouts {
+        let mut limits = full;
+        if self.busy {
+            let floor = (full.cpu_ms / CPU_DIVISOR).max(MIN_CPU_MS);
+            limits.cpu_ms = millis(reference.cpu * CPU_FACTOR).max(floor).min(full.cpu_ms);
+        }
+        if self.idle {
+            // Running time counts as waiting time too, so leave room for it.
+            let needed = millis(reference.wall * IDLE_FACTOR + reference.cpu * CPU_FACTOR);
+            limits.idle_ms = (MIN_IDLE_MS + needed).min(full.idle_ms);
+        }
+        limits
+    }
+}
+
+fn millis(time: Duration) -> u64 {
+    time.as_millis() as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn cost(cpu_ms: u64) -> Cost {
+        let cpu = Duration::from_millis(cpu_ms);
+        Cost { cpu, wall: cpu }
+    }
+
+    #[test]
+    fn an_endless_loop_reduces_only_the_cpu_limit_of_cheap_work() {
+        let (mut hangs, full) = (Hangs::default(), Timeouts::default());
+        hangs.record(Hang::Busy, full, cost(0));
+        assert_eq!(hangs.timeouts(full, cost(0)), Timeouts { cpu_ms: 50, ..full });
+        assert_eq!(hangs.timeouts(full, cost(3)).cpu_ms, 300);
+        assert_eq!(hangs.timeouts(full, cost(30)), full);
+    }
+
+    #[test]
+    fn slow_code_and_deadlocks_reduce_no_limit() {
+        let (mut hangs, full) = (Hangs::default(), Timeouts::default());
+        hangs.record(Hang::Busy, full, cost(30));
+        hangs.record(Hang::Deadlock, full, cost(0));
+        assert_eq!(hangs.timeouts(full, cost(0)), full);
+    }
+}

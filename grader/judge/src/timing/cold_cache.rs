@@ -1,0 +1,91 @@
+//! Detects batches that were timed with cold CPU caches.
+//!
+//! In A B B A order each process runs two batches in a row. If the second is faster, the first was
+//! still refilling the caches. That biases the ratio towards 1: lookups that are 3 times slower
+//! measure 1.8 times slower while another process evicts the shared cache.
+
+use std::time::Duration;
+
+/// Batches of one process.
+#[derive(Default)]
+struct Rows {
+    /// Batches that followed the other process.
+    first: Vec<Duration>,
+    /// Batches that followed the same process.
+    second: Vec<Duration>,
+}
+
+/// Batches of both processes.
+#[derive(Default)]
+pub(crate) struct ColdCacheDetector {
+    baseline: Rows,
+    candidate: Rows,
+}
+
+impl ColdCacheDetector {
+    /// Tolerated speedup of the second batch: up to 0.05 is normal, 0.1 to 0.35 means eviction.
+    const GAIN: f64 = 0.1;
+
+    /// Records a pair. The order alternates, so the process that ran first also ran last before.
+    pub(crate) fn add(&mut self, baseline_first: bool, baseline: Duration, candidate: Duration) {
+        if baseline_first {
+            self.baseline.second.push(baseline);
+            self.candidate.first.push(candidate);
+        } else {
+            self.candidate.second.push(candidate);
+            self.baseline.first.push(baseline);
+        }
+    }
+
+    /// Whether either process was timed with cold caches.
+    pub(crate) fn is_cold(&self) -> bool {
+        self.baseline.is_cold() || self.candidate.is_cold()
+    }
+}
+
+impl Rows {
+    fn is_cold(&self) -> bool {
+        match (median(&self.first), median(&self.second)) {
+            (Some(first), Some(second)) => second < first.mul_f64(1.0 - ColdCacheDetector::GAIN),
+            _ => false,
+        }
+    }
+}
+
+fn median(batches: &[Duration]) -> Option<Duration> {
+    let mut sorted = batches.to_vec();
+    sorted.sort_unstable();
+    sorted.get(sorted.len() / 2).copied()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each entry has the baseline's first and second batch, then the candidate's, in milliseconds.
+    fn is_cold(pairs: &[[u64; 4]]) -> bool {
+        let mut caches = ColdCacheDetector::default();
+        let ms = Duration::from_millis;
+        for [baseline_first, baseline_second, first, second] in pairs {
+            caches.add(true, ms(*baseline_second), ms(*first));
+            caches.add(false, ms(*baseline_first), ms(*second));
+        }
+        caches.is_cold()
+    }
+
+    #[test]
+    fn a_second_batch_that_is_cheaper_shows_cold_caches_on_either_side() {
+        assert!(is_cold(&[[100, 80, 300, 300]; 7]));
+        assert!(is_cold(&[[100, 100, 300, 240]; 7]));
+        assert!(!is_cold(&[[100, 97, 300, 290]; 7]));
+        assert!(!is_cold(&[[100, 120, 300, 330]; 7]));
+        assert!(!is_cold(&[]));
+    }
+
+    #[test]
+    fn outliers_are_ignored() {
+        let mut pairs = [[100, 100, 300, 300]; 7];
+        pairs[..3].fill([900, 100, 900, 300]);
+        assert!(!is_cold(&pairs));
+    }
+}

@@ -1,0 +1,224 @@
+//! A sequential test of whether a measured quantity is within its limit.
+
+use std::time::Duration;
+
+use super::settings::Settings;
+use super::stats::{self, Interval, Z};
+use crate::wire::{Figures, Status};
+
+/// A budget's status, message and measurement, if any.
+pub type Outcome = (Status, String, Option<Figures>);
+
+/// Number of samples that suffices if they are long, hence less noisy, and far from the limit.
+const MIN_LONG_SAMPLES: usize = 5;
+
+/// The samples of one budget.
+pub(crate) struct Sampling {
+    settings: Settings,
+    samples: Vec<f64>,
+    effort: Duration,
+    limit: f64,
+    /// Distance from the limit required when there are too few samples for an interval.
+    margin: f64,
+    /// The unit, for messages.
+    unit: &'static str,
+}
+
+impl Sampling {
+    /// Creates an empty sample set.
+    pub(crate) fn new(settings: Settings, limit: f64, margin: f64, unit: &'static str) -> Self {
+        Self {
+            settings,
+            samples: Vec::new(),
+            effort: Duration::ZERO,
+            limit,
+            margin,
+            unit,
+        }
+    }
+
+    /// Adds a sample and the CPU time that it took.
+    pub(crate) fn add(&mut self, sample: f64, effort: Duration) {
+        self.samples.push(sample);
+        self.effort += effort;
+    }
+
+    /// Discards the samples but keeps the effort spent.
+    pub(crate) fn restart(&mut self) {
+        self.samples.clear();
+    }
+
+    /// Returns whether the time or sample allowance is used up.
+    pub(crate) fn is_spent(&self) -> bool {
+        // Allow extra time if the samples disagree and are too few for an interval.
+        let is_ambiguous = self.samples.len() < self.settings.min_samples && self.decide_by_range().is_none();
+        let effort = self.settings.effort * if is_ambiguous { 2 } else { 1 };
+        self.effort >= effort || self.samples.len() >= self.settings.max_samples
+    }
+
+    /// Returns whether more samples are needed.
+    pub(crate) fn needs_samples(&self) -> bool {
+        !self.is_spent() && self.decided().is_none()
+    }
+
+    /// The interval, if there are enough samples for one.
+    fn interval(&self) -> Option<Interval> {
+        (self.samples.len() >= self.settings.min_samples)
+            .then(|| stats::median_interval(&self.samples, Z))
+            .flatten()
+    }
+
+    fn decided(&self) -> Option<(Status, Interval)> {
+        let Some(interval) = self.interval() else {
+            let long = self.settings.long * u32::try_from(self.samples.len()).unwrap_or(u32::MAX);
+            return (self.samples.len() >= MIN_LONG_SAMPLES && self.effort >= long)
+                .then(|| self.decide_by_range())
+                .flatten();
+        };
+        Some((decide(interval, self.limit)?, interval))
+    }
+
+    /// Decides from the range of the samples if it is at least `margin` from the limit.
+    fn decide_by_range(&self) -> Option<(Status, Interval)> {
+        let interval = stats::range(&self.samples)?;
+        let widened = Interval {
+            low: interval.low - self.margin,
+            high: interval.high + self.margin,
+            ..interval
+        };
+        Some((decide(widened, self.limit)?, interval))
+    }
+
+    /// Returns the result for the samples so far.
+    pub(crate) fn outcome(&self) -> Outcome {
+        if let Some((verdict, interval)) = self.decided() {
+            return measured(verdict, interval, self.limit, self.samples.len(), self.unit);
+        }
+        if let Some(interval) = self.interval() {
+            return measured(
+                Status::Inconclusive,
+                interval,
+                self.limit,
+                self.samples.len(),
+                self.unit,
+            );
+        }
+        // The operation is too slow to collect enough samples for an interval.
+        let Some(interval) = stats::range(&self.samples).filter(|_| self.samples.len() >= 2) else {
+            return (Status::Inconclusive, "too few samples".to_owned(), None);
+        };
+        let (verdict, interval) = self.decide_by_range().unwrap_or((Status::Inconclusive, interval));
+        measured(verdict, interval, self.limit, self.samples.len(), self.unit)
+    }
+}
+
+/// A decision, once the interval lies wholly on one side of the limit.
+fn decide(interval: Interval, limit: f64) -> Option<Status> {
+    if interval.high < limit {
+        Some(Status::Passed)
+    } else if interval.low > limit {
+        Some(Status::Failed)
+    } else {
+        None
+    }
+}
+
+/// Returns the failure message. It omits the measured value so that it is deterministic.
+pub(crate) fn over_limit_message(limit: f64, unit: &str) -> String {
+    format!("over the limit: at most {limit} {unit}")
+}
+
+/// Builds the outcome of a completed measurement.
+pub(crate) fn measured(verdict: Status, interval: Interval, limit: f64, samples: usize, unit: &str) -> Outcome {
+    let detail = match verdict {
+        Status::Passed => String::new(),
+        Status::Failed => over_limit_message(limit, unit),
+        _ => format!("too close to the limit to tell: at most {limit} {unit}"),
+    };
+    let figures = Figures {
+        value: interval.median,
+        low: interval.low,
+        high: interval.high,
+        samples: samples as u32,
+    };
+    (verdict, detail, Some(figures))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sampling(samples: &[f64], each: Duration) -> Sampling {
+        let mut sampling = Sampling::new(Settings::default(), 2.0, 0.5, "times");
+        for sample in samples {
+            sampling.add(*sample, each);
+        }
+        sampling
+    }
+
+    const QUICK: Duration = Duration::from_millis(1);
+
+    #[test]
+    fn a_few_long_samples_decide_early_if_they_lie_far_from_the_limit() {
+        let long = Duration::from_millis(30);
+        assert!(sampling(&[9.0; 4], long).needs_samples());
+        assert!(!sampling(&[9.0; 5], long).needs_samples());
+        assert_eq!(sampling(&[9.0; 5], long).outcome().0, Status::Failed);
+        assert!(sampling(&[9.0; 5], QUICK).needs_samples());
+        assert!(sampling(&[9.0, 9.0, 2.4, 9.0, 9.0], long).needs_samples());
+    }
+
+    #[test]
+    fn few_samples_decide_nothing_while_there_is_time() {
+        assert!(sampling(&[1.0; 13], QUICK).needs_samples());
+        assert!(!sampling(&[1.0; 14], QUICK).needs_samples());
+        assert_eq!(sampling(&[1.0; 14], QUICK).outcome().0, Status::Passed);
+        assert_eq!(sampling(&[3.0; 14], QUICK).outcome().0, Status::Failed);
+    }
+
+    #[test]
+    fn samples_on_both_sides_ask_for_more_and_end_open() {
+        let mixed: Vec<f64> = (0..120).map(|at| if at % 2 == 0 { 1.9 } else { 2.1 }).collect();
+        assert!(sampling(&mixed[..40], QUICK).needs_samples());
+        let (verdict, detail, figures) = sampling(&mixed, QUICK).outcome();
+        assert_eq!(
+            (verdict, detail.as_str()),
+            (Status::Inconclusive, "too close to the limit to tell: at most 2 times")
+        );
+        assert_eq!(figures.map(|figures| figures.samples), Some(120));
+    }
+
+    #[test]
+    fn outliers_do_not_change_the_result() {
+        let mut samples = vec![1.0; 40];
+        samples[..8].fill(9.0);
+        assert_eq!(sampling(&samples, QUICK).outcome().0, Status::Passed);
+    }
+
+    #[test]
+    fn one_outlier_among_slow_samples_is_trimmed() {
+        let slow = Duration::from_millis(130);
+        assert!(sampling(&[9.0, 2.2, 9.0, 9.0, 9.0], slow).needs_samples());
+        assert_eq!(
+            sampling(&[9.0, 2.2, 9.0, 9.0, 9.0, 9.0, 9.0], slow).outcome().0,
+            Status::Failed
+        );
+        assert_eq!(
+            sampling(&[9.0, 2.2, 9.0, 2.2, 9.0, 9.0, 9.0], slow).outcome().0,
+            Status::Inconclusive
+        );
+    }
+
+    #[test]
+    fn a_few_slow_samples_decide_if_they_lie_far_from_the_limit() {
+        let slow = Duration::from_millis(400);
+        assert!(!sampling(&[9.0, 8.0, 9.5], slow).needs_samples());
+        assert_eq!(sampling(&[9.0, 8.0, 9.5], slow).outcome().0, Status::Failed);
+        assert_eq!(sampling(&[2.4, 2.6, 2.6], slow).outcome().0, Status::Inconclusive);
+        assert_eq!(sampling(&[1.0, 1.1, 1.2], slow).outcome().0, Status::Passed);
+        assert_eq!(
+            sampling(&[9.0], Duration::from_secs(2)).outcome().0,
+            Status::Inconclusive
+        );
+    }
+}

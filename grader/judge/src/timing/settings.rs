@@ -1,0 +1,57 @@
+//! Batch sizes and sampling effort.
+
+use std::time::Duration;
+
+/// Parameters of a measurement.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Settings {
+    /// Minimum CPU time of one baseline batch.
+    pub batch: Duration,
+    /// Untimed iterations before each batch, as a fraction of the batch.
+    pub warm_up: f64,
+    /// How often the batch size may triple because of cold caches.
+    pub cold_retries: u32,
+    /// Batches stop growing once the submission needs this long for one.
+    pub longest: Duration,
+    /// Runs used to calibrate the batch size.
+    pub calibration_runs: usize,
+    /// Samples before the first decision.
+    pub min_samples: usize,
+    /// Mean CPU time per sample above which fewer samples suffice.
+    pub long: Duration,
+    /// Samples after which the result is inconclusive.
+    pub max_samples: usize,
+    /// Total CPU time after which the result is inconclusive.
+    pub effort: Duration,
+    /// Whether both processes run on one core.
+    pub one_core: bool,
+}
+
+impl Default for Settings {
+    fn default() -> Self {
+        Self {
+            batch: Duration::from_millis(1),
+            warm_up: 0.5,
+            cold_retries: 2,
+            longest: Duration::from_millis(40),
+            calibration_runs: 3,
+            min_samples: 14,
+            long: Duration::from_millis(25),
+            max_samples: 120,
+            effort: Duration::from_millis(1000),
+            one_core: true,
+        }
+    }
+}
+
+impl Settings {
+    /// Returns whether a batch is clearly too short or long enough, and needs no further run.
+    pub(super) fn is_settled(&self, length: Duration) -> bool {
+        length < self.batch || length > self.batch * 8
+    }
+
+    /// Returns the baseline's time or the submission's scaled time, whichever is greater.
+    pub(super) fn length(&self, baseline: Duration, candidate: Duration) -> Duration {
+        baseline.max(candidate.mul_f64(self.batch.as_secs_f64() / self.longest.as_secs_f64()))
+    }
+}

@@ -1,0 +1,66 @@
+//! Runs hidden checks through the exercise's judge.
+
+use judge::Hangs;
+use judge::wire::{Event, Request};
+
+use super::checks::{Checking, record, timeouts};
+use super::judging::{self, JudgeError};
+use crate::model::ids::{CheckId, CheckKind};
+use crate::model::run_results::CheckRecord;
+
+impl Checking<'_> {
+    /// Runs hidden checks in one judge process and returns their records in order. `hangs` comes
+    /// from the public checks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the judge cannot run or does not report every check.
+    pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<CheckRecord>, JudgeError> {
+        if names.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut limits = self.limits;
+        // The judge enforces the limits per script, and one runner executes thousands of scripts.
+        limits.cpu *= 60;
+        limits.wall = limits.cpu * 4;
+        let mut job = self.job(&[]);
+        job.limits = limits;
+        let launcher = self.sandbox.launcher(&job)?;
+        let request = Request::Check {
+            launcher: judging::argv(&launcher)?,
+            checks: names.iter().map(|name| (*name).to_owned()).collect(),
+            seed: self.seed,
+            shrinks: self.shrinks,
+            timeouts: timeouts(&self.limits),
+            hangs,
+        };
+        let mut records = Vec::new();
+        for event in judging::run(self.sandbox, &self.kit.judge, self.judge_scratch, &request)? {
+            if let Event::Check {
+                name,
+                verdict,
+                detail,
+                counterexample,
+                cpu_ms,
+                wall_ms,
+                ..
+            } = event
+            {
+                let (verdict, resource) = judging::verdict(verdict);
+                let record = record(CheckId::new(CheckKind::Hidden, name), verdict, &detail);
+                records.push(CheckRecord {
+                    resource,
+                    story: counterexample.map(judging::counterexample),
+                    wall_ms,
+                    cpu_ms,
+                    ..record
+                });
+            }
+        }
+        let expected = names.iter().map(|name| CheckId::new(CheckKind::Hidden, *name));
+        if !records.iter().map(|record| record.id.clone()).eq(expected) {
+            return Err(JudgeError::Incomplete(self.kit.judge.clone()));
+        }
+        Ok(records)
+    }
+}
