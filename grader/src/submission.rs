@@ -10,4 +10,4 @@ pub mod manifest;
 pub mod policy;
 pub mod rewrite;
 pub mod sources;
-mod tokens;
+pub(crate) mod tokens;

@@ -6,10 +6,10 @@
 //! lines. Nothing else becomes visible, so a forgotten `pub` is still an error.
 
 use std::collections::BTreeMap;
-use std::thread;
 
 use crate::course::source_edit::{Patch, instead, patch};
 use crate::model::shim::Shim;
+use crate::submission::tokens::with_lexer;
 
 mod index;
 
@@ -37,9 +37,7 @@ pub fn apply<T, E>(
     if shims.is_empty() {
         return Ok(None);
     }
-    // proc-macro2 stores spans per thread; a short-lived thread frees them.
-    let planned = thread::scope(|scope| scope.spawn(|| plan(shims, files)).join());
-    let edits = planned.unwrap_or_else(|panic| std::panic::resume_unwind(panic));
+    let edits = with_lexer(|| plan(shims, files));
     let mut attempt = |edits: &[Edit<'_>]| match edits {
         [] => Ok(None),
         _ => compile(edited(files, edits)),

@@ -254,12 +254,15 @@ fn package(
         let problems = problems.into_iter().map(|problem| unparsed(course, problem));
         problems.collect::<Vec<_>>()
     };
-    let exercise = config::exercise(
+    let mut exercise = config::exercise(
         &course.label(&path("exercise.toml")),
         &file("exercise.toml")?,
         id,
         crates,
     )?;
+    if let Some(text) = course.text(&path("shims.rs")) {
+        exercise.shims = discovery::shims(&path("shims.rs"), &text).map_err(|problem| unparsed(vec![problem]))?;
+    }
     let specs = discovery::discover(&path("spec.rs"), &file("spec.rs")?).map_err(unparsed)?;
     let module = |file: &str| course.text(file).map(Cow::into_owned);
     let hidden = discovery::hidden_checks(&path("judge.rs"), &file("judge.rs")?, &module).map_err(unparsed)?;

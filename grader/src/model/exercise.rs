@@ -50,6 +50,9 @@ pub struct Exercise {
     /// The performance checks.
     #[serde(default, rename = "budget")]
     pub budgets: Vec<Budget>,
+    /// The contents of shims.rs, if the exercise has one.
+    #[serde(skip)]
+    pub shims: Vec<super::shim::Shim>,
 }
 
 /// The builds in which submissions and the reference are optimised.

@@ -90,6 +90,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         limits: ProcessLimits::default(),
         requirements: vec![requirement],
         budgets: Vec::new(),
+        shims: Vec::new(),
     };
     Subject {
         exercise,

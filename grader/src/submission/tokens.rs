@@ -5,7 +5,7 @@ use std::thread;
 use proc_macro2::{Delimiter, Spacing, Span, TokenStream, TokenTree};
 
 /// Runs `work` on a short-lived thread: proc-macro2 keeps every lexed text until its thread ends.
-pub(super) fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
+pub(crate) fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
     thread::scope(|scope| match thread::Builder::new().spawn_scoped(scope, &work) {
         Ok(lexer) => lexer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
         Err(_) => work(),

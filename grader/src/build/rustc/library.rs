@@ -8,6 +8,7 @@ use sandbox::{Job, Outcome, Termination};
 
 use super::{BuildError, BuildProfile, Builder, causes, errors, flag, write};
 use crate::build::diagnostics::{self, Message};
+use crate::build::shims;
 use crate::model::run_results::CompileError;
 use crate::model::verdict::Finding;
 use crate::submission::cfg::Cfg;
@@ -82,12 +83,39 @@ impl Builder<'_> {
         let path = self.out(profile).join(format!("lib{}.{extension}", self.exercise));
         if outcome.ending == Termination::Exited(0) && path.is_file() {
             findings.extend(diagnostics::findings(&messages, &root));
+            self.rebuild_with_shims(admitted, &root, &entry, profile)?;
             return Ok(Compiled::Library { path, findings });
         }
         self.check_host(&outcome)?;
         let mut all = causes::find(admitted, &self.kit.allowed, self.toolchain.host(), &messages);
         all.extend(errors(&messages, &outcome, &root, &entry));
         Ok(Compiled::Rejected(all))
+    }
+
+    /// Replaces the library with one that has the [`shims`] which the submission lacks, if any.
+    ///
+    /// A failed attempt writes no library, so the previous one stays in place.
+    fn rebuild_with_shims(
+        &self,
+        admitted: &Admitted,
+        root: &Path,
+        entry: &str,
+        profile: BuildProfile,
+    ) -> Result<(), BuildError> {
+        let compile = |files| {
+            let sources = Sources {
+                files,
+                ..admitted.sources().clone()
+            };
+            write_sources(root, &sources)?;
+            let job = self.library_job(admitted.manifest(), root, entry, profile);
+            let (outcome, _) = self.run_lowering_lints(job, &sources)?;
+            if outcome.ending == Termination::Exited(0) {
+                return Ok(Some(()));
+            }
+            self.check_host(&outcome).map(|()| None)
+        };
+        shims::apply(&admitted.exercise().shims, &admitted.sources().files, compile).map(drop)
     }
 
     fn library_job(&self, manifest: &Manifest, root: &Path, entry: &str, profile: BuildProfile) -> Job {

@@ -130,6 +130,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
             requirement("R4", "`merge` coûte un temps linéaire.", &["5.4.4.k"]),
         ],
         budgets: Vec::new(),
+        shims: Vec::new(),
     }
 }
 
