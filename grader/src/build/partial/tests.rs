@@ -120,7 +120,7 @@ fn the_driver_and_its_protocol_impl_are_kept() {
     assert_eq!(editor.apply(std::slice::from_ref(&signature)), Progress::Edited);
     assert_eq!(
         editor.lost().keys().collect::<Vec<_>>(),
-        ["Steps::s", "Driver::a", "Driver::b"]
+        ["Driver::a", "Driver::b", "Steps::s"]
     );
     let signature = error_at(&editor, "&mut self", "E0053");
     assert_eq!(

@@ -102,7 +102,7 @@ fn build(dir: &Path, submission: &str) -> Built {
         let messages = rustc(
             dir,
             "runner/main.rs",
-            "runner",
+            "checks",
             "bin",
             &["demo", "demo_protocol", "runner"],
         );
@@ -261,7 +261,7 @@ fn taking_out_everything_compiles() {
     let messages = rustc(
         dir.path(),
         "runner/main.rs",
-        "runner",
+        "checks",
         "bin",
         &["demo", "demo_protocol", "runner"],
     );
