@@ -3,8 +3,6 @@
 use std::ffi::OsString;
 use std::fmt::Debug;
 
-use tokio_util::sync::CancellationToken;
-
 use crate::error::SandboxError;
 use crate::job::Job;
 use crate::layer::Layer;
@@ -73,34 +71,5 @@ impl Launcher {
     /// Returns the runner's user ID, if it differs from the grader's.
     pub fn uid(&self) -> Option<u32> {
         self.uid
-    }
-}
-
-/// A sandbox whose jobs are all cancelled by one token.
-pub struct Cancellable<'a> {
-    /// The sandbox that runs the jobs.
-    pub sandbox: &'a dyn Sandbox,
-    /// Replaces [`Job::cancel`] in every job.
-    pub token: CancellationToken,
-}
-
-impl Sandbox for Cancellable<'_> {
-    fn run(&self, job: &Job) -> Result<Outcome, SandboxError> {
-        self.sandbox.run(&Job {
-            cancel: self.token.clone(),
-            ..job.clone()
-        })
-    }
-
-    fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {
-        self.sandbox.launcher(job)
-    }
-
-    fn layers(&self) -> &[Layer] {
-        self.sandbox.layers()
-    }
-
-    fn has_loopback(&self) -> bool {
-        self.sandbox.has_loopback()
     }
 }

@@ -28,7 +28,7 @@ mod scripted;
 
 pub use config::{Limits, Network, Profile, Resource, SandboxMode};
 pub use error::SandboxError;
-pub use interface::{Cancellable, Launcher, Sandbox};
+pub use interface::{Launcher, Sandbox};
 pub use job::{Job, Watchdog};
 pub use layer::{Layer, LayerName, LayerState, PRIVATE_LOOPBACK, Without};
 #[cfg(target_os = "linux")]

@@ -3,8 +3,7 @@
 use std::time::Duration;
 use std::{fs, thread};
 
-use sandbox::{Cancellable, Profile, Sandbox, SandboxError, Termination, Watchdog};
-use tokio_util::sync::CancellationToken;
+use sandbox::{Profile, Sandbox, SandboxError, Termination, Watchdog};
 
 use crate::support::{full, sandbox, scratch, shell, sleepers, unique_duration, within};
 
@@ -27,12 +26,9 @@ fn cancelling_kills_a_running_job() {
 #[test]
 fn a_cancelled_job_does_not_start() {
     let dir = scratch();
-    let sandbox = Cancellable {
-        sandbox: &sandbox(),
-        token: CancellationToken::new(),
-    };
-    sandbox.token.cancel();
-    let result = sandbox.run(&shell(dir.path(), ": > started"));
+    let job = shell(dir.path(), ": > started");
+    job.cancel.cancel();
+    let result = sandbox().run(&job);
     assert!(matches!(result, Err(SandboxError::Interrupted)), "{result:?}");
     assert!(!dir.path().join("started").exists());
 }
