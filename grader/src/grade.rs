@@ -137,8 +137,10 @@ impl Grader {
     /// Returns the key under which the results for `sources` are cached.
     pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
         let settings = format!(
-            "{scope:?} {:?} {:?}",
+            "{scope:?} {:?} {:?} {:?}",
             self.options,
+            // A result from the host's loopback must not reach a scorecard that does not record it.
+            self.unsupported(package),
             isolation::active_layers(&self.env.sandbox)
         );
         Key::new(sources.digest(), &[&package.key, self.env.kit.key(), &settings])
