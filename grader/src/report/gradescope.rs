@@ -3,6 +3,8 @@
 //! Gradescope discards results without a score. An incomplete grading therefore reports the points
 //! earned so far, and adds a hidden test, which alerts the staff and hides the total from students.
 
+use std::cmp::Reverse;
+
 use serde::Serialize;
 
 use crate::model::points::Points;
@@ -35,29 +37,8 @@ struct Test {
 
 /// Renders the results, scaled so that the tests' maximum scores add up to `max_score`.
 pub fn render(card: &Scorecard, max_score: Points) -> String {
-    let total_weight: f64 = card.exercises.iter().map(|exercise| exercise.weight.number()).sum();
-    let scale = max_score.number() / total_weight.max(f64::EPSILON);
-    let possible: Vec<f64> = card
-        .exercises
-        .iter()
-        .map(|exercise| exercise.weight.number() * scale)
-        .collect();
-    let possible = apportion(&possible, max_score);
-    let exercises = card.exercises.iter().zip(possible);
-    let earned: Vec<f64> = exercises
-        .clone()
-        .map(|(exercise, max)| max.number() * exercise.percentage.number() / 100.0)
-        .collect();
-    let score = Points::rounded(card.mark.map_or_else(
-        || earned.iter().sum(),
-        |mark| mark.number() * max_score.number() / 100.0,
-    ));
-    let scores = apportion(&earned, score);
-    let mut tests: Vec<Test> = exercises
-        .zip(scores)
-        .map(|((exercise, max), score)| test(card, exercise, score, max))
-        .collect();
-
+    let mut tests = weighted_tests(card, max_score);
+    let score = tests.iter().map(|test| test.score).sum();
     let mut lines = vec![view::headline(card)];
     lines.extend(view::notices(card));
     if card.incomplete {
@@ -88,28 +69,29 @@ pub fn render(card: &Scorecard, max_score: Points) -> String {
     })
 }
 
-/// Rounds `shares` to hundredths that add up to `total`, by the largest remainder method.
-fn apportion(shares: &[f64], total: Points) -> Vec<Points> {
-    let mut rounded: Vec<Points> = shares.iter().map(|share| Points::rounded(*share)).collect();
-    let sum: Points = rounded.iter().copied().sum();
-    let step = Points::from_hundredths(1);
-    for _ in 0..sum.hundredths().abs_diff(total.hundredths()) {
-        let remainder = |index: &usize| shares[*index] - rounded[*index].number();
-        let order = |a: &usize, b: &usize| remainder(a).total_cmp(&remainder(b));
-        let indices = (0..shares.len()).filter(|index| shares[*index] > 0.0);
-        let index = if sum < total {
-            indices.max_by(order)
-        } else {
-            indices.filter(|index| rounded[*index] >= step).min_by(order)
-        };
-        let Some(index) = index else { break };
-        rounded[index] = if sum < total {
-            rounded[index].plus(step)
-        } else {
-            rounded[index].less(step)
-        };
+/// Returns one test per exercise, worth its weighted share of `max_score`.
+///
+/// Rounding the running totals keeps both sums exact. Starting with the best exercises gives each
+/// perfect one exactly its maximum.
+fn weighted_tests(card: &Scorecard, max_score: Points) -> Vec<Test> {
+    let total_weight: f64 = card.exercises.iter().map(|exercise| exercise.weight.number()).sum();
+    let scale = |sum: f64| Points::rounded(sum / total_weight.max(f64::EPSILON) * (max_score.number() / 100.0));
+    let mut exercises: Vec<&ExerciseScore> = card.exercises.iter().collect();
+    exercises.sort_by_key(|exercise| (exercise.percentage != Points::FULL, Reverse(exercise.percentage)));
+    let (mut earned, mut possible, mut tests) = (0.0, 0.0, Vec::new());
+    for exercise in exercises {
+        let before = (scale(earned), scale(possible));
+        earned += exercise.weight.number() * exercise.percentage.number();
+        possible += exercise.weight.number() * 100.0;
+        tests.push(test(
+            card,
+            exercise,
+            scale(earned).less(before.0),
+            scale(possible).less(before.1),
+        ));
     }
-    rounded
+    tests.sort_by(|a, b| a.name.cmp(&b.name));
+    tests
 }
 
 fn test(card: &Scorecard, exercise: &ExerciseScore, score: Points, max_score: Points) -> Test {

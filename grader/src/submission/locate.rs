@@ -180,8 +180,9 @@ fn rank(folder: &Folder) -> impl Ord + use<> {
     let is_unnamed = folder.depth > 0 && (parts.is_empty() || quality == Some(Match::Inferred));
     let is_spare = identify::is_spare_copy(&folder.name);
     (
-        folder.contents,
+        folder.contents == Contents::Empty,
         is_spare,
+        folder.contents,
         folder.archived,
         is_unnamed,
         parts.len().max(1),
