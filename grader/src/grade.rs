@@ -19,7 +19,7 @@ use crate::progress::Event;
 use crate::run::control::Control;
 use crate::run::result_cache::{Key, ResultCache};
 use crate::run::{self, RunError, RunOptions};
-use crate::submission::load::{Intake, Sources};
+use crate::submission::load::{LoadOutcome, Sources};
 use crate::submission::policy::{self, Admission, Admitted};
 
 mod error;
@@ -56,8 +56,8 @@ impl Grader {
         let Loaded { catalog, submission } = load::in_job(catalog, request, &summary.queue).await?;
 
         let exercises = slowest_first(&catalog).into_iter().map(|package| {
-            let intake = submission.exercises.get(&package.exercise.id);
-            self.cached_or(package, intake, request, move |sources, queue| async move {
+            let outcome = submission.exercises.get(&package.exercise.id);
+            self.cached_or(package, outcome, request, move |sources, queue| async move {
                 // 2. Policy: refuse sources that must not be built.
                 let admitted = match self.admit(package, sources, &queue).await {
                     Ok(admitted) => admitted,
@@ -150,7 +150,7 @@ impl Grader {
     async fn cached_or<'a, F: Future<Output = Result<RunResults, RunError>>>(
         &self,
         package: &'a Package,
-        intake: Option<&Intake>,
+        outcome: Option<&LoadOutcome>,
         request: &Request,
         stages: impl FnOnce(Sources, Queue) -> F,
     ) -> Result<Graded<'a>, RunError> {
@@ -163,9 +163,9 @@ impl Grader {
             wall_ms: queue.elapsed_ms(),
             stages_ms: queue.stages_ms(),
         };
-        let sources = match intake {
-            Some(Intake::Received(sources)) => sources,
-            Some(Intake::Malformed(findings)) => {
+        let sources = match outcome {
+            Some(LoadOutcome::Received(sources)) => sources,
+            Some(LoadOutcome::Malformed(findings)) => {
                 return Ok(graded(
                     RunResults::Refused {
                         findings: findings.clone(),

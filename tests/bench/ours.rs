@@ -23,7 +23,7 @@ use moulinette::model::verdict::Verdict;
 use moulinette::progress::Silent;
 use moulinette::run::RunOptions;
 use moulinette::run::control::Control;
-use moulinette::submission::load::{self, Intake, IntakeLimits, Submission};
+use moulinette::submission::load::{self, LoadLimits, LoadOutcome, Submission};
 use sandbox::{ProcessSandbox, SandboxMode};
 
 use crate::Result;
@@ -170,7 +170,7 @@ impl Examine {
             &self.submission,
             &catalog.exercises(),
             &self.exercises,
-            &IntakeLimits::default(),
+            &LoadLimits::default(),
         )?;
         let toolchain = Toolchain::locate(OsStr::new("rustc"), &self.cache)?;
         let kit = Kit::locate(&self.cache, &course, &toolchain);
@@ -216,7 +216,7 @@ impl Examine {
 /// Runs the public and hidden checks of one exercise. Fails unless all pass.
 async fn functional(grader: &Grader, package: &Package, submission: &Submission) -> Result<()> {
     let id = &package.exercise.id;
-    let Some(Intake::Received(sources)) = submission.exercises.get(id) else {
+    let Some(LoadOutcome::Received(sources)) = submission.exercises.get(id) else {
         return Err(format!("{id} is not in the submission").into());
     };
     let scope = package

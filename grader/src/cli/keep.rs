@@ -7,7 +7,7 @@ use super::CliError;
 use crate::course::Course;
 use crate::course::catalog::Catalog;
 use crate::model::exercise::Exercise;
-use crate::submission::load::{Intake, Sources, Submission};
+use crate::submission::load::{LoadOutcome, Sources, Submission};
 use crate::submission::manifest::Manifest;
 
 /// First line of the workspace manifest. It marks the directory as safe to overwrite.
@@ -36,8 +36,8 @@ pub(super) fn packages(
         .and_then(|workspace| workspace.get("dependencies")?.as_table().cloned())
         .unwrap_or_default();
     let mut members = Vec::new();
-    for (id, intake) in &submission.exercises {
-        let (Intake::Received(sources), Some(package)) = (intake, catalog.packages.get(id)) else {
+    for (id, outcome) in &submission.exercises {
+        let (LoadOutcome::Received(sources), Some(package)) = (outcome, catalog.packages.get(id)) else {
             continue;
         };
         members.push(id.to_string());

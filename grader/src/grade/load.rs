@@ -8,7 +8,7 @@ use super::error::GradeError;
 use super::request::Request;
 use crate::course::catalog::Catalog;
 use crate::host::scheduler::{Queue, Stage};
-use crate::submission::load::{self, IntakeLimits, Submission};
+use crate::submission::load::{self, LoadLimits, Submission};
 
 /// A submission in memory.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
         &request.path,
         &catalog.exercises(),
         &request.exercises,
-        &IntakeLimits::default(),
+        &LoadLimits::default(),
     )?;
     if submission.is_empty && request.reject_empty {
         return Err(GradeError::Empty {

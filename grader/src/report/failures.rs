@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use crate::model::ids::CheckKind;
 use crate::model::scorecard::{CheckScore, ExerciseScore, RequirementScore, State};
 use crate::model::verdict::{Resource, Verdict};
 
@@ -34,7 +35,8 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
 }
 
 /// Returns the failures in the order in which to fix them: those that affect the most checks
-/// first, then those with the shortest counterexample. Inconclusive checks come last.
+/// first, then those with the shortest counterexample. Budgets, which need correct results, and
+/// inconclusive checks come last.
 pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let mut failures = group(exercise);
     failures.sort_by_key(|failure| {
@@ -43,6 +45,7 @@ pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
         (
             failure.is_inconclusive(),
             check.verdict == Verdict::NotRun,
+            check.id.kind() == CheckKind::Budget,
             Reverse(failure.checks.len()),
             steps,
         )

@@ -14,13 +14,13 @@ mod read;
 
 pub use super::locate::LoadError;
 pub use super::sources::Sources;
-pub use read::{Intake, IntakeLimits};
+pub use read::{LoadLimits, LoadOutcome};
 
 /// The exercises that one student submitted.
 #[derive(Debug, Clone, Default)]
 pub struct Submission {
     /// The files of each exercise that was found.
-    pub exercises: BTreeMap<ExerciseId, Intake>,
+    pub exercises: BTreeMap<ExerciseId, LoadOutcome>,
     /// The folder of each exercise within the upload; empty if the upload is the exercise itself.
     pub folders: BTreeMap<ExerciseId, String>,
     /// Whether the upload contains no exercise at all, selected or not. `notes` gives the reason.
@@ -44,7 +44,7 @@ pub fn read(
     path: &Path,
     course: &BTreeMap<ExerciseId, Exercise>,
     wanted: &[ExerciseId],
-    limits: &IntakeLimits,
+    limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
     let ids: Vec<ExerciseId> = course.keys().cloned().collect();
     let layout = locate::locate(path, &ids, wanted)?;
@@ -52,7 +52,7 @@ pub fn read(
     for (id, candidates) in &layout.exercises {
         let loaded = match candidates.as_slice() {
             [folder] => read::exercise(&folder.path, &course[id], limits),
-            several => Intake::Malformed(vec![ambiguous(id, several)]),
+            several => LoadOutcome::Malformed(vec![ambiguous(id, several)]),
         };
         exercises.insert(id.clone(), loaded);
         folders.insert(id.clone(), candidates[0].name.clone());

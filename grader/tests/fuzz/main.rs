@@ -5,7 +5,7 @@
 
 mod channel;
 mod compiler;
-mod intake;
+mod load;
 mod policy;
 mod toml_files;
 

@@ -10,7 +10,7 @@ use moulinette::build::rustc::{BuildError, BuildProfile, Builder, Compiled};
 use moulinette::host::toolchain::Toolchain;
 use moulinette::host::workdir::Workdir;
 use moulinette::model::exercise::Exercise;
-use moulinette::submission::load::{self, Intake, IntakeLimits};
+use moulinette::submission::load::{self, LoadLimits, LoadOutcome};
 use moulinette::submission::policy::{Admission, scan};
 use sandbox::{ProcessSandbox, Sandbox, SandboxMode};
 use tempfile::TempDir;
@@ -47,8 +47,8 @@ impl Fixture {
                     allowed_lints = ['non_camel_case_types']";
         let exercise: Exercise = toml::from_str(text).unwrap();
         let course = BTreeMap::from([(exercise.id.clone(), exercise.clone())]);
-        let mut loaded = load::read(submission.path(), &course, &[], &IntakeLimits::default()).unwrap();
-        let Some(Intake::Received(sources)) = loaded.exercises.remove(&exercise.id) else {
+        let mut loaded = load::read(submission.path(), &course, &[], &LoadLimits::default()).unwrap();
+        let Some(LoadOutcome::Received(sources)) = loaded.exercises.remove(&exercise.id) else {
             panic!("not loaded")
         };
         let Admission::Admitted(admitted) = scan(sources, &exercise) else {

@@ -12,6 +12,8 @@ fn every_command_explains_itself() {
     let commands: &[&[&str]] = &[
         &[],
         &["grade"],
+        &["explain"],
+        &["report"],
         &["verify"],
         &["list"],
         &["show"],

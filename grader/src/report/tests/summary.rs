@@ -42,6 +42,15 @@ fn one_panic_is_one_failure_across_public_and_hidden_checks() {
 }
 
 #[test]
+fn a_wrong_result_comes_before_the_budgets_that_it_fails() {
+    let mut card = student();
+    for check in &mut card.exercises[1].checks[6..] {
+        (check.verdict, check.detail) = (Verdict::Failed, "wrong result".to_owned());
+    }
+    assert!(render(&card, Format::Terminal).contains("ex01: hidden/threads failed"));
+}
+
+#[test]
 fn explain_everything() {
     assert_snapshot!(explain(&student(), None, None, &Options::default()).unwrap());
 }

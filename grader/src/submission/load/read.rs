@@ -19,7 +19,7 @@ use crate::submission::sources::{Sources, note, words};
 
 /// The result of reading one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Intake {
+pub enum LoadOutcome {
     /// The files were read.
     Received(Sources),
     /// The exercise cannot be graded, for these reasons.
@@ -28,7 +28,7 @@ pub enum Intake {
 
 /// Limits on the files loaded for one exercise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct IntakeLimits {
+pub struct LoadLimits {
     /// Number of files.
     pub files: usize,
     /// Size of one file, in bytes.
@@ -39,7 +39,7 @@ pub struct IntakeLimits {
     pub depth: usize,
 }
 
-impl Default for IntakeLimits {
+impl Default for LoadLimits {
     fn default() -> Self {
         Self {
             files: 200,
@@ -57,10 +57,10 @@ const MAX_ENTRIES: usize = 50_000;
 const WORKSPACE_LEVELS: usize = 3;
 
 /// Reads the manifest of one exercise and the files that its library may need.
-pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &IntakeLimits) -> Intake {
+pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) -> LoadOutcome {
     if folder.is_symlink() {
         let message = "the exercise folder is a symbolic link; submit the folder itself";
-        return Intake::Malformed(vec![note("symlink", "", message)]);
+        return LoadOutcome::Malformed(vec![note("symlink", "", message)]);
     }
     let mut reader = Reader {
         folder: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()),
@@ -84,16 +84,16 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &IntakeLimits
         }
     }
     let Some(entry) = manifest.entry(&reader.sources, &exercise.entry) else {
-        return Intake::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]);
+        return LoadOutcome::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]);
     };
     reader.load_named_files(&entry);
-    Intake::Received(reader.sources)
+    LoadOutcome::Received(reader.sources)
 }
 
 struct Reader<'a> {
     /// Canonical path of the exercise folder.
     folder: PathBuf,
-    limits: &'a IntakeLimits,
+    limits: &'a LoadLimits,
     sources: Sources,
     /// Words of the loaded files. Any of them may be a module name.
     words: HashSet<String>,
@@ -179,7 +179,7 @@ impl Reader<'_> {
     }
 
     fn try_load(&mut self, path: &str) -> io::Result<()> {
-        let IntakeLimits {
+        let LoadLimits {
             files,
             file_bytes,
             total_bytes,

@@ -26,7 +26,7 @@ fn write(root: &TempDir, path: &str, bytes: &[u8]) {
 }
 
 fn read_all(root: &TempDir) -> Submission {
-    read(root.path(), &course(), &[], &IntakeLimits::default()).expect("a directory")
+    read(root.path(), &course(), &[], &LoadLimits::default()).expect("a directory")
 }
 
 fn id(text: &str) -> ExerciseId {
@@ -43,7 +43,7 @@ fn folders_are_found_in_any_spelling_and_others_are_listed() {
         write(&root, others, b"");
     }
     let submission = read_all(&root);
-    assert!(matches!(submission.exercises[&id("ex00")], Intake::Received(_)));
+    assert!(matches!(submission.exercises[&id("ex00")], LoadOutcome::Received(_)));
     assert_eq!(submission.ignored, ["ex77", "notes"]);
 }
 
@@ -53,7 +53,7 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
     write(&root, "ex00_a/src/lib.rs", b"");
     write(&root, "ex00_b/src/lib.rs", b"");
     let submission = read_all(&root);
-    let Intake::Malformed(findings) = &submission.exercises[&id("ex00")] else {
+    let LoadOutcome::Malformed(findings) = &submission.exercises[&id("ex00")] else {
         panic!("ambiguous")
     };
     assert!(
@@ -67,10 +67,10 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
 fn a_folder_of_one_exercise_is_a_submission_of_it() {
     let root = TempDir::new().expect("a directory");
     write(&root, "src/lib.rs", b"pub fn f() {}\n");
-    let submission = read(root.path(), &course(), &[id("ex01")], &IntakeLimits::default()).expect("read");
+    let submission = read(root.path(), &course(), &[id("ex01")], &LoadLimits::default()).expect("read");
     assert_eq!(submission.exercises.keys().collect::<Vec<_>>(), [&id("ex01")]);
     let named = TempDir::new().expect("a directory");
     write(&named, "ex00/src/lib.rs", b"");
-    let inside = read(&named.path().join("ex00"), &course(), &[], &IntakeLimits::default()).expect("read");
+    let inside = read(&named.path().join("ex00"), &course(), &[], &LoadLimits::default()).expect("read");
     assert_eq!(inside.exercises.keys().collect::<Vec<_>>(), [&id("ex00")]);
 }

@@ -18,9 +18,9 @@ fn tree(files: &[(&str, &[u8])]) -> TempDir {
 }
 
 fn load(folder: &Path) -> Result<Sources, String> {
-    match exercise(folder, &fixtures::exercise(), &IntakeLimits::default()) {
-        Intake::Received(sources) => Ok(sources),
-        Intake::Malformed(findings) => Err(findings[0].message.clone()),
+    match exercise(folder, &fixtures::exercise(), &LoadLimits::default()) {
+        LoadOutcome::Received(sources) => Ok(sources),
+        LoadOutcome::Malformed(findings) => Err(findings[0].message.clone()),
     }
 }
 

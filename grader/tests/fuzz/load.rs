@@ -1,4 +1,4 @@
-//! Intake over directories of any content.
+//! Loading over directories of any content.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -9,7 +9,7 @@ use std::path::{Component, Path};
 
 use moulinette::model::exercise::Exercise;
 use moulinette::model::ids::ExerciseId;
-use moulinette::submission::load::{Intake, IntakeLimits, Submission, read};
+use moulinette::submission::load::{LoadLimits, LoadOutcome, Submission, read};
 use proptest::prelude::*;
 use tempfile::TempDir;
 
@@ -103,14 +103,14 @@ fn course() -> BTreeMap<ExerciseId, Exercise> {
         .into()
 }
 
-fn read_all(root: &Path, limits: &IntakeLimits) -> Submission {
+fn read_all(root: &Path, limits: &LoadLimits) -> Submission {
     read(root, &course(), &[], limits).unwrap()
 }
 
-fn sensible(submission: &Submission, limits: &IntakeLimits) -> Result<(), TestCaseError> {
-    for intake in submission.exercises.values() {
-        match intake {
-            Intake::Received(sources) => {
+fn sensible(submission: &Submission, limits: &LoadLimits) -> Result<(), TestCaseError> {
+    for outcome in submission.exercises.values() {
+        match outcome {
+            LoadOutcome::Received(sources) => {
                 prop_assert!(sources.files.contains_key("src/lib.rs"));
                 prop_assert!(sources.files.len() <= limits.files);
                 let bytes: usize = sources.files.values().map(String::len).sum();
@@ -123,7 +123,7 @@ fn sensible(submission: &Submission, limits: &IntakeLimits) -> Result<(), TestCa
                 }
                 prop_assert!(sources.findings.len() <= 200, "{}", sources.findings.len());
             }
-            Intake::Malformed(findings) => prop_assert!(!findings.is_empty() && findings.len() <= 200),
+            LoadOutcome::Malformed(findings) => prop_assert!(!findings.is_empty() && findings.len() <= 200),
         }
     }
     prop_assert!(submission.ignored.len() <= 200);
@@ -137,8 +137,8 @@ proptest! {
     fn any_directory_is_read(things in tree()) {
         let root = TempDir::new().unwrap();
         plant(root.path(), &things);
-        let limits = IntakeLimits { files: 4, file_bytes: 50, total_bytes: 120, depth: 3 };
-        for limits in [IntakeLimits::default(), limits] {
+        let limits = LoadLimits { files: 4, file_bytes: 50, total_bytes: 120, depth: 3 };
+        for limits in [LoadLimits::default(), limits] {
             let submission = read_all(root.path(), &limits);
             sensible(&submission, &limits)?;
             // Reading changes nothing and depends on nothing else.
@@ -157,11 +157,7 @@ fn a_crowd_of_files_is_bounded() {
         fs::write(src.join(format!("note{number}.txt")), "").unwrap();
         fs::write(root.path().join(format!("stray{number}")), "").unwrap();
     }
-    sensible(
-        &read_all(root.path(), &IntakeLimits::default()),
-        &IntakeLimits::default(),
-    )
-    .unwrap();
+    sensible(&read_all(root.path(), &LoadLimits::default()), &LoadLimits::default()).unwrap();
 }
 
 #[test]
@@ -173,8 +169,8 @@ fn a_crowd_of_links_and_folders_is_bounded() {
         symlink("lib.rs", src.join(format!("link{number}.rs"))).unwrap();
         fs::create_dir(root.path().join(format!("ex01_{number}"))).unwrap();
     }
-    let submission = read_all(root.path(), &IntakeLimits::default());
-    sensible(&submission, &IntakeLimits::default()).unwrap();
+    let submission = read_all(root.path(), &LoadLimits::default());
+    sensible(&submission, &LoadLimits::default()).unwrap();
     let shown = format!("{:?}", submission.exercises);
     assert!(shown.len() < 100_000, "{}", shown.len());
 }
