@@ -94,7 +94,7 @@ pub fn locate(upload: &Path, course: &[ExerciseId], wanted: &[ExerciseId]) -> Re
     }
     layout.is_single_exercise = wanted.is_empty() && named.is_some() && layout.exercises.keys().eq(&named);
     if layout.is_empty {
-        let example = graded.first().map_or("ex00", ExerciseId::as_str);
+        let example = graded.first().map_or("exNN", ExerciseId::as_str);
         layout.notes.push(format!(
             "no exercise was found in the submission: put each exercise in a folder named after it, as in `{example}/src/`"
         ));
