@@ -93,7 +93,7 @@ fn without_namespaces_a_network_exercise_is_left_out_unless_the_host_loopback_is
     let card = grade(&["--format", "json", "--allow-host-loopback"]).expect(0).json();
     assert_eq!(card["sandbox"]["host_loopback"], true);
     assert_eq!(card["exercises"][1]["state"], "examined");
-    for format in ["terminal", "json", "markdown", "junit", "html", "gradescope"] {
+    for format in ["terminal", "json", "markdown", "junit", "github", "html", "gradescope"] {
         let text = grade(&["--format", format]).expect(70).stdout;
         for part in ["ex00", "ex09", "--allow-host-loopback"] {
             assert!(text.contains(part), "{format} lacks {part}: {text}");
