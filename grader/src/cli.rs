@@ -18,6 +18,7 @@ mod catalog;
 mod doctor;
 mod gate;
 mod grade;
+mod handout;
 mod init;
 mod keep;
 mod kit;
@@ -62,7 +63,7 @@ impl Exit {
 /// Exit status: 0 success, 1 the mark is below --fail-under or `verify` found problems, 2 invalid
 /// arguments, 3 invalid course or rubric, 70 grading failed or was stopped and no mark was given.
 #[derive(Debug, Parser)]
-#[command(name = "moulinette", version, max_term_width = 110)]
+#[command(name = "moulinette", version = handout::version(), max_term_width = 110)]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -153,6 +154,8 @@ enum Command {
         #[command(subcommand)]
         action: kit::KitAction,
     },
+    /// Write a copy of the grader and the course without solutions, for students and CI
+    Handout(handout::HandoutArgs),
     /// Convert sample submissions between patches and crates
     Sample {
         #[command(subcommand)]
@@ -282,6 +285,7 @@ pub fn main() -> ExitCode {
         Command::Policy => output::print(&crate::submission::policy::guide()).map(|()| Exit::Done),
         Command::Init { dir, exercises } => init::run(&dir, &exercises, &common),
         Command::Kit { action } => kit::run(&action, &common),
+        Command::Handout(args) => handout::run(&args, &common),
         Command::Sample { action } => sample::run(&action, &common),
         Command::Schema { kind } => output::print(&crate::schema::schema(kind)).map(|()| Exit::Done),
         Command::Doctor => doctor::run(&common),

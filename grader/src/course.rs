@@ -6,6 +6,7 @@ pub mod diagnostic;
 pub mod discovery;
 pub mod embedded;
 mod files;
+pub mod handout;
 mod parts;
 pub mod samples;
 pub(crate) mod source_edit;

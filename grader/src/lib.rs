@@ -8,6 +8,7 @@ pub mod build;
 pub mod cli;
 pub mod course;
 pub mod grade;
+pub mod handout;
 pub mod host;
 pub mod model;
 pub mod progress;

@@ -123,10 +123,7 @@ fn run_public(
     mut hangs: Hangs,
 ) -> Result<(Vec<CheckRecord>, Hangs), RunError> {
     let built = OnceCell::new();
-    let reference = || {
-        let runner = built.get_or_init(|| reference::runner(context)).as_ref().ok()?;
-        runner.as_ref().map(|(program, _)| program)
-    };
+    let reference = || built.get_or_init(|| reference::runner(context)).as_ref().ok()?.as_ref();
     let records = ids
         .iter()
         .map(|id| checking.public(id.name(), &mut hangs, &reference))

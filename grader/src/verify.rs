@@ -1,7 +1,6 @@
-//! Proves a course sound: references, templates, mutants and samples get what they must.
+//! Checks that references, templates, mutants and samples get their expected results.
 //!
-//! Verification uses the same stages as grading. What it finds is a list of complaints, each naming a file and what to do; a course without
-//! complaints is sound.
+//! Verification uses the same stages as grading. A course is valid if it finds no problems.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -34,34 +33,34 @@ mod starter;
 
 use case::{Outcome, VerifyCase};
 
-/// Something that must change before a course is sound.
+/// A fault in the course.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Complaint {
+pub struct Problem {
     /// The exercise.
     pub exercise: ExerciseId,
     /// The file or folder, relative to the course.
-    pub place: String,
-    /// What is wrong and what to do.
+    pub location: String,
+    /// The fault and its remedy.
     pub message: String,
 }
 
-impl fmt::Display for Complaint {
+impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.place, self.message)
+        write!(f, "{}: {}", self.location, self.message)
     }
 }
 
-/// What verifying one exercise came to.
+/// The result of verifying one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Proof {
-    /// What is wrong.
-    pub complaints: Vec<Complaint>,
-    /// Curated mutants: how many there are, how many were seen by what they name.
+pub struct Verification {
+    /// The faults found.
+    pub problems: Vec<Problem>,
+    /// The number of curated mutants that were run, and of those that were caught.
     pub mutants: (usize, usize),
-    /// Samples: how many there are, how many got their verdicts.
+    /// The number of samples that were run, and of those that got their expected verdicts.
     pub samples: (usize, usize),
-    /// Of how many a memory knew what came of them.
-    pub known: usize,
+    /// The number of cases whose results came from the cache.
+    pub cached: usize,
 }
 
 /// Verifies one exercise, with one in `share` of its curated mutants and samples.
@@ -70,82 +69,86 @@ pub async fn exercise(
     package: &Package,
     rules: &CourseRules,
     share: usize,
-) -> Result<Proof, RunError> {
-    let mut proof = Proof {
-        complaints: files::complaints(&grader.env.course, package),
-        ..Proof::default()
+) -> Result<Verification, RunError> {
+    let mut verification = Verification {
+        problems: files::problems(&grader.env.course, package),
+        ..Verification::default()
     };
-    let complain = |place: &str, message: String| Complaint {
+    let report = |location: &str, message: String| Problem {
         exercise: package.exercise.id.clone(),
-        place: place.to_owned(),
+        location: location.to_owned(),
         message,
     };
     if let Some(reason) = grader.unsupported(package) {
-        let place = format!("exercises/{}", package.exercise.id);
-        proof
-            .complaints
-            .push(complain(&place, format!("nothing was proved: {reason}")));
-        return Ok(proof);
+        let location = format!("exercises/{}", package.exercise.id);
+        verification
+            .problems
+            .push(report(&location, format!("cannot be verified: {reason}")));
+        return Ok(verification);
     }
-    let mut trials = vec![reference(grader, package, rules)];
-    trials.extend(template(grader, package));
-    let fixed = trials.len();
-    match mutants::trials(
+    let mut cases = vec![reference(grader, package, rules)];
+    cases.extend(template(grader, package));
+    let fixed = cases.len();
+    match mutants::cases(
         &grader.env.course,
         package,
         &crate::build::reference::sources(&grader.env.course, package),
     ) {
-        Ok(more) => trials.extend(one_in(share, more, &package.key)),
-        Err(problems) => proof
-            .complaints
-            .extend(problems.into_iter().map(|(place, message)| complain(&place, message))),
+        Ok(more) => cases.extend(one_in(share, more, &package.key)),
+        Err(problems) => verification.problems.extend(
+            problems
+                .into_iter()
+                .map(|(location, message)| report(&location, message)),
+        ),
     }
-    let curated = trials.len() - fixed;
-    match samples::trials(&grader.env.course, package, rules) {
-        Ok(more) => trials.extend(one_in(share, more, &package.key)),
-        Err(problems) => proof
-            .complaints
-            .extend(problems.into_iter().map(|(place, message)| complain(&place, message))),
+    let curated = cases.len() - fixed;
+    match samples::cases(&grader.env.course, package, rules) {
+        Ok(more) => cases.extend(one_in(share, more, &package.key)),
+        Err(problems) => verification.problems.extend(
+            problems
+                .into_iter()
+                .map(|(location, message)| report(&location, message)),
+        ),
     }
-    let outcomes = case::run(grader, package, &trials).await?;
-    let seen = |range: &[Outcome]| range.iter().filter(|outcome| outcome.found.is_empty()).count();
-    proof.mutants = (curated, seen(&outcomes[fixed..fixed + curated]));
-    proof.samples = (trials.len() - fixed - curated, seen(&outcomes[fixed + curated..]));
-    proof.known = outcomes.iter().filter(|outcome| outcome.cached).count();
-    for (trial, Outcome { found, .. }) in trials.iter().zip(outcomes) {
-        proof
-            .complaints
-            .extend(found.into_iter().map(|message| complain(&trial.place, message)));
+    let outcomes = case::run(grader, package, &cases).await?;
+    let count_valid = |range: &[Outcome]| range.iter().filter(|outcome| outcome.found.is_empty()).count();
+    verification.mutants = (curated, count_valid(&outcomes[fixed..fixed + curated]));
+    verification.samples = (cases.len() - fixed - curated, count_valid(&outcomes[fixed + curated..]));
+    verification.cached = outcomes.iter().filter(|outcome| outcome.cached).count();
+    for (case, Outcome { found, .. }) in cases.iter().zip(outcomes) {
+        verification
+            .problems
+            .extend(found.into_iter().map(|message| report(&case.location, message)));
     }
-    Ok(proof)
+    Ok(verification)
 }
 
-/// One in so many, beginning with one that the exercise's key decides: an exercise that did not change keeps its trials, and a change brings
-/// others.
+/// Selects one in `share` items. The offset depends on the exercise's `key`, so the selection is
+/// stable until the exercise changes.
 fn one_in<T>(share: usize, all: Vec<T>, key: &str) -> impl Iterator<Item = T> {
     let first = key.bytes().map(usize::from).sum::<usize>() % share.min(all.len()).max(1);
     all.into_iter().skip(first).step_by(share)
 }
 
-/// The reference earns everything.
+/// Returns the case that the reference gets full marks.
 fn reference<'p>(grader: &Grader, package: &'p Package, rules: &'p CourseRules) -> VerifyCase<'p> {
-    let judge = |evidence: &RunResults| {
+    let judge = |results: &RunResults| {
         let wanted = package
             .checks
             .iter()
             .map(|check| (check.id.clone(), Verdict::Passed))
             .collect();
-        let mut found = differences(evidence, &wanted, "the reference must pass everything");
-        let mark = mark(package, rules, evidence);
+        let mut found = differences(results, &wanted, "the reference must pass everything");
+        let mark = mark(package, rules, results);
         if mark < 100.0 {
             found.push(format!(
-                "the reference gets {mark} points; it must get all: look at its findings, and at the rubric"
+                "the reference gets {mark} points; it must get 100, so check its findings and the rubric"
             ));
         }
         found
     };
     VerifyCase {
-        place: format!("reference/{}", package.exercise.id),
+        location: format!("reference/{}", package.exercise.id),
         sources: crate::build::reference::sources(&grader.env.course, package),
         scope: Scope::All,
         compiles: true,
@@ -153,24 +156,25 @@ fn reference<'p>(grader: &Grader, package: &'p Package, rules: &'p CourseRules) 
     }
 }
 
-/// The template compiles and earns next to nothing.
+/// Returns the case that the template compiles and passes at most a tenth of the checks.
 fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>> {
     let root = format!("templates/{}/", package.exercise.id);
     let sources = samples::sources(&grader.env.course, &root);
     if sources.files.is_empty() {
         return None;
     }
-    let judge = move |evidence: &RunResults| match evidence {
+    let judge = move |results: &RunResults| match results {
         RunResults::Examined { checks, .. } => {
             let passed: Vec<_> = checks
                 .iter()
                 .filter(|check| check.verdict.earns())
                 .map(|check| check.id.to_string())
                 .collect();
-            // What needs no work (a derived trait, a constant) may pass; a template that passes more has a solution in it, or a check that cannot fail.
+            // A few checks need no work, such as those of a derived trait. More passes mean that
+            // the template contains a solution, or that a check cannot fail.
             if passed.len() * 10 > checks.len() {
                 vec![format!(
-                    "the template passes {}: {}; leave the work to the student, or make the checks bite",
+                    "the template passes {}: {}; leave the work to the student, or strengthen the checks",
                     passed.len(),
                     passed.join(", ")
                 )]
@@ -190,7 +194,7 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
         RunResults::Unfinished { reason } => vec![reason.clone()],
     };
     Some(VerifyCase {
-        place: root,
+        location: root,
         sources,
         scope: Scope::Unmeasured,
         compiles: true,
@@ -198,14 +202,14 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
     })
 }
 
-/// The percentage that some evidence of an exercise is worth.
-pub(crate) fn mark(package: &Package, rules: &CourseRules, evidence: &RunResults) -> f64 {
+/// Returns the percentage that `results` earn.
+pub(crate) fn mark(package: &Package, rules: &CourseRules, results: &RunResults) -> f64 {
     let result = ExerciseResult {
         exercise: &package.exercise,
         rubric: &package.rubric,
         checks: &package.checks,
         folder: String::new(),
-        evidence: evidence.clone(),
+        evidence: results.clone(),
         digests: ExerciseDigests::default(),
         wall_ms: 0.0,
         cached: false,
@@ -223,16 +227,17 @@ pub(crate) fn mark(package: &Package, rules: &CourseRules, evidence: &RunResults
         jobs: 1,
         stages_ms: BTreeMap::new(),
     };
-    let card = score::score(&[result], rules, &session);
-    card.exercises
+    let scorecard = score::score(&[result], rules, &session);
+    scorecard
+        .exercises
         .first()
         .map_or(0.0, |exercise| exercise.percentage.number())
 }
 
-/// Where the verdicts of some evidence differ from what was expected.
-pub(crate) fn differences(evidence: &RunResults, wanted: &BTreeMap<CheckId, Verdict>, rule: &str) -> Vec<String> {
-    let RunResults::Examined { checks, .. } = evidence else {
-        return match evidence {
+/// Describes each verdict that differs from `wanted`. Messages begin with `rule`.
+pub(crate) fn differences(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>, rule: &str) -> Vec<String> {
+    let RunResults::Examined { checks, .. } = results else {
+        return match results {
             RunResults::Unbuildable { errors, .. } => {
                 if wanted.values().all(|verdict| *verdict == Verdict::NotCompiled) {
                     return Vec::new();
@@ -272,7 +277,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn everything_has_its_turn() {
+    fn different_keys_together_select_every_item() {
         let tried = |share, key| one_in(share, (0..10).collect(), key).collect::<Vec<_>>();
         assert_eq!(tried(1, "any"), (0..10).collect::<Vec<_>>());
         let mut turns = [tried(4, "a"), tried(4, "b"), tried(4, "c"), tried(4, "d")].concat();

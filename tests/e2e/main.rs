@@ -6,6 +6,7 @@ mod clock; // a machine whose date jumps
 mod course_text; // solutions with the API of the course text
 mod faults; // machines that fail, and many graders at once
 mod generated; // code that a build script generates, and the loopback
+mod handout;
 mod hangs; // deadlocks and endless loops
 mod host_faults; // a fault of the host is never a mark
 mod hostile; // attacks: contained, forging nothing, leaving nothing

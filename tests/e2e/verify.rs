@@ -1,4 +1,4 @@
-//! Proving a course again after a change: only what changed is tried.
+//! `verify` reuses the results of unchanged cases.
 
 use std::fs;
 use std::process;
@@ -6,7 +6,7 @@ use std::process;
 use crate::hostile::course;
 use crate::support::moulinette;
 
-/// Merging that adds the counters; `note` makes it a mutant that nobody has tried.
+/// Returns a mutant whose merge adds the counters. `note` makes its source unique.
 fn mutant(note: &str) -> String {
     format!(
         r#"
@@ -22,12 +22,13 @@ caught_by = ["hidden/merge_takes_the_maximum_then_ticks"]
 }
 
 #[test]
-fn what_is_unchanged_is_not_tried_again() {
+fn unchanged_cases_come_from_the_cache() {
     let course = course::made(false);
     let mutants = course.path().join("exercises/ex00/mutants.toml");
     let verify = || {
         let arguments = ["verify", "--quiet", "ex00", "--course"].map(AsRef::as_ref);
         let answer = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
+        assert!(answer.contains("no samples were checked"), "{answer}");
         answer.lines().next().unwrap_or_default().to_owned()
     };
     let six: String = (0..6).map(|note| mutant(&note.to_string())).collect();
@@ -36,10 +37,10 @@ fn what_is_unchanged_is_not_tried_again() {
     let again = verify();
     // The reference, the template and the mutants; the course has no samples.
     assert!(again.contains("6/6 mutants caught"), "{again}");
-    assert!(again.ends_with("8 unchanged since they were tried"), "{again}");
+    assert!(again.ends_with("8 results from the cache"), "{again}");
 
     fs::write(&mutants, six + &mutant(&process::id().to_string())).expect("written");
     let more = verify();
     assert!(more.contains("7/7 mutants caught"), "{more}");
-    assert!(more.ends_with("8 unchanged since they were tried"), "{more}");
+    assert!(more.ends_with("8 results from the cache"), "{more}");
 }

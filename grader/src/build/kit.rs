@@ -28,6 +28,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::course::Course;
 use crate::course::catalog::exercise_key;
+use crate::course::handout::Damaged;
 use crate::host::cache;
 use crate::host::toolchain::Toolchain;
 use crate::model::exercise::Exercise;
@@ -35,6 +36,8 @@ use crate::model::ids::ExerciseId;
 use crate::progress::{Event, Observer};
 
 mod cargo;
+mod prune;
+pub mod published;
 mod repair;
 mod versions;
 mod workspace;
@@ -54,7 +57,7 @@ pub struct Kit {
 /// The compiled files of one exercise. Paths are absolute.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExerciseKit {
-    /// The judge program.
+    /// The judge program. A public-only handout does not have the file.
     pub judge: PathBuf,
     /// The protocol crate, `ex00_protocol`.
     pub protocol: Library,
@@ -68,6 +71,10 @@ pub struct ExerciseKit {
     /// are compiled with it as `OUT_DIR`.
     #[serde(default)]
     pub generated: Option<PathBuf>,
+    /// The reference's bench, if it is prebuilt. Otherwise `build::reference` builds it on demand.
+    pub baseline: Option<PathBuf>,
+    /// The reference's runner, if it is prebuilt.
+    pub reference_runner: Option<PathBuf>,
     /// Every file that grading uses, with its digest at build time.
     pub digests: BTreeMap<PathBuf, String>,
 }
@@ -88,6 +95,9 @@ pub struct Library {
 /// A failure to provide a kit. It is never the submission's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum KitError {
+    /// The kit belongs to a damaged handout.
+    #[error(transparent)]
+    Handout(#[from] Damaged),
     /// An I/O error whose message includes the path.
     #[error(transparent)]
     Io(#[from] io::Error),
@@ -143,6 +153,25 @@ pub(crate) fn file_error(action: &'static str, path: &Path) -> impl FnOnce(io::E
 }
 
 impl ExerciseKit {
+    /// Applies `map` to every path.
+    #[must_use]
+    pub fn map_paths(mut self, map: impl Fn(&Path) -> PathBuf) -> Self {
+        let libraries = self.allowed.iter_mut().chain([&mut self.protocol, &mut self.runner]);
+        let optional = [&mut self.generated, &mut self.baseline, &mut self.reference_runner];
+        let paths = libraries
+            .map(|library| &mut library.path)
+            .chain(optional.into_iter().flatten());
+        for path in paths.chain([&mut self.judge, &mut self.dependencies]) {
+            *path = map(path);
+        }
+        self.digests = self
+            .digests
+            .into_iter()
+            .map(|(path, digest)| (map(&path), digest))
+            .collect();
+        self
+    }
+
     /// Returns the files that are missing or have changed since they were built.
     pub fn damaged(&self) -> Vec<PathBuf> {
         let changed =
@@ -158,6 +187,13 @@ impl ExerciseKit {
 impl Kit {
     /// Locates the kit of `course` and `toolchain` in `cache`, without building anything.
     pub fn locate(cache: &Path, course: &Course, toolchain: &Toolchain) -> Self {
+        if let Some(handout) = course.handout() {
+            let directory = cache.join(format!("kit/handout-{:.16}", handout.digest));
+            return Self {
+                directory,
+                key: handout.manifest.kit_key.clone(),
+            };
+        }
         let mut hasher = blake3::Hasher::new();
         hasher.update(toolchain.version().as_bytes());
         hasher.update(PROFILE.as_bytes());
@@ -182,6 +218,9 @@ impl Kit {
 
     /// Returns the exercise's files if they have all been built. Does not check their digests.
     pub fn find(&self, course: &Course, exercise: &ExerciseId) -> Option<ExerciseKit> {
+        if let Some(handout) = course.handout() {
+            return published::read(handout, exercise, &handout.root).ok();
+        }
         let text = fs::read_to_string(self.stamp(course, exercise)).ok()?;
         let kit: ExerciseKit = serde_json::from_str(&text).ok()?;
         let files = [&kit.judge, &kit.protocol.path, &kit.runner.path]
@@ -202,6 +241,9 @@ impl Kit {
         toolchain: &Toolchain,
         observer: &dyn Observer,
     ) -> Result<ExerciseKit, KitError> {
+        if let Some(handout) = course.handout() {
+            return published::prepare(handout, &exercise.id, &self.directory);
+        }
         let found = || self.find(course, &exercise.id);
         if let Some(kit) = found().filter(|kit| kit.damaged().is_empty()) {
             return Ok(kit);

@@ -1,18 +1,21 @@
 //! Compiles known-good code, such as the reference solution, the same way as a submission.
 
+use std::collections::BTreeMap;
 use std::fs::Permissions;
 use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use fs_err as fs;
 
-use super::context::{Context, PrepareError};
+use super::context::{Context, Environment, PrepareError};
 use super::kit::file_error;
 use super::rustc::{BuildError, BuildProfile, Compiled, Program};
 use super::scaffold::{self, Scaffold};
 use crate::course::Course;
 use crate::course::catalog::Package;
+use crate::host::scheduler::Stage;
 use crate::host::workdir::Workdir;
 use crate::host::{cache, permissions};
 use crate::submission::load::Sources;
@@ -99,27 +102,42 @@ pub fn program(
     }
 }
 
-/// Builds the reference's runner, which lasts as long as the returned directory. Returns `None` if
-/// the course omits references.
-pub fn runner(context: &Context) -> Result<Option<(Program, Workdir)>, PrepareError> {
+/// Returns the reference's runner, and builds it if needed. A public-only handout has none.
+pub fn runner(context: &Context) -> Result<Option<Program>, PrepareError> {
     let package = &context.package;
-    let sources = sources(&context.env.course, package);
-    if sources.files.is_empty() {
-        return Ok(None);
+    let mut path = context.kit.reference_runner.clone();
+    if path.is_none() && context.env.course.handout().is_none() {
+        let plan = scaffold::runner(&package.exercise.id, &package.driver, Some(&package.specs));
+        path = Some(build_once(context, &plan, BuildProfile::Checked)?);
     }
-    let workdir = context.build_dir(BuildProfile::Checked)?;
-    let plan = scaffold::runner(&package.exercise.id, &package.driver, Some(&package.specs));
-    let built = program(context, &workdir, sources, &plan, BuildProfile::Checked)?;
-    Ok(Some((built, workdir)))
+    Ok(path.map(|path| Program {
+        path,
+        lost: BTreeMap::new(),
+    }))
 }
 
 /// Returns the path of the baseline: the reference's bench, which budgets are measured against.
 /// Builds it if it is missing or damaged.
 pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {
+    if let Some(prebuilt) = &context.kit.baseline {
+        return Ok(prebuilt.clone());
+    }
+    let package = &context.package;
+    let plan = scaffold::bench(&package.exercise.id, package.workload.as_deref().unwrap_or_default());
+    build_once(context, &plan, BuildProfile::of_budgets(&package.exercise))
+}
+
+/// Builds `plan` against the reference and stores it in the kit, unless an intact copy is there.
+fn build_once(context: &Context, plan: &Scaffold, profile: BuildProfile) -> Result<PathBuf, PrepareError> {
     let (package, kit) = (&context.package, &context.env.kit);
-    let (id, profile) = (&package.exercise.id, BuildProfile::of_budgets(&package.exercise));
+    let (id, main) = (&package.exercise.id, blake3::hash(plan.main.as_bytes()).to_hex());
     let directory = kit.directory().join("baselines");
-    let path = directory.join(format!("{id}-{}-{}-{}", package.key, kit.key(), profile.key()));
+    let path = directory.join(format!(
+        "{id}-{}-{}-{}-{main:.8}",
+        package.key,
+        kit.key(),
+        profile.key()
+    ));
     if is_intact(&path) {
         return Ok(path);
     }
@@ -127,8 +145,7 @@ pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {
     let _lock = cache::lock(&path.with_extension("lock")).map_err(file_error("lock", &path))?;
     if !is_intact(&path) {
         let workdir = context.build_dir(profile)?;
-        let plan = scaffold::bench(id, package.workload.as_deref().unwrap_or_default());
-        let built = program(context, &workdir, sources(&context.env.course, package), &plan, profile)?;
+        let built = program(context, &workdir, sources(&context.env.course, package), plan, profile)?;
         install(&built.path, &path).map_err(file_error("write", &path))?;
     }
     Ok(path)
@@ -145,4 +162,20 @@ fn install(built: &Path, path: &Path) -> io::Result<()> {
     fs::set_permissions(&staged, Permissions::from_mode(0o755))?;
     fs::rename(&staged, path)?;
     cache::write_atomically(&path.with_extension("digest"), cache::digest(built)?.as_bytes())
+}
+
+/// Builds everything for an exercise that does not depend on a submission. The kit of the returned
+/// context includes the reference's programs.
+pub async fn prebuild(env: &Arc<Environment>, package: &Package) -> Result<Context, PrepareError> {
+    let build = |context: &Context| {
+        let mut built = context.clone();
+        let kit = Arc::make_mut(&mut built.kit);
+        kit.reference_runner = runner(context)?.map(|program| program.path);
+        if context.package.workload.is_some() {
+            kit.baseline = Some(baseline(context)?);
+        }
+        Ok(built)
+    };
+    let context = Context::prepare(env, package, &env.scheduler.queue()).await?;
+    context.job(Stage::Kit, build).await
 }

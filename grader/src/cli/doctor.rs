@@ -35,7 +35,10 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     if machine.toolchain.rustc() != machine.toolchain.trusted_rustc() {
         text += &format!("            for jobs: {}\n", machine.toolchain.rustc().display());
     }
-    let cargo = kit::cargo_version();
+    let cargo = match course.handout() {
+        Some(_) => Ok("not needed for grading".to_owned()),
+        None => kit::cargo_version(),
+    };
     text += &match &cargo {
         Ok(version) => format!("cargo       {version}\n"),
         Err(error) => format!("cargo       missing: {error}\n"),
@@ -53,6 +56,10 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
         course.entries("exercises").len(),
         kit.key()
     );
+    text += &format!("program     {}\n", super::handout::version());
+    if let Some(handout) = course.handout() {
+        text += &format!("handout     intact at {}\n", handout.root.display());
+    }
     let test = test_sandbox(&machine);
     text += &describe_sandbox(&machine.sandbox, test.as_ref().err().map(AsRef::as_ref));
     output::print(&text)?;

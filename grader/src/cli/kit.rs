@@ -1,73 +1,143 @@
-//! `moulinette kit`: what is compiled once.
+//! `moulinette kit`: builds, lists and removes the precompiled parts of the course.
 
-use std::fs;
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
 
-use clap::Subcommand;
-
-use super::{CliError, Common, Exit, output, selection, session};
-use crate::build::context::Context;
-use crate::model::ids::ExerciseId;
-use crate::run::RunOptions;
+use clap::{Args, Subcommand};
+use fs_err as fs;
+use futures_util::future::try_join_all;
 use sandbox::SandboxMode;
+use walkdir::WalkDir;
 
-/// What to do with the kit.
+use super::session::{self, Machine};
+use super::{CliError, Common, Exit, output, selection};
+use crate::build::context::{Context, Environment};
+use crate::build::reference;
+use crate::course::Course;
+use crate::course::catalog::{Catalog, exercise_key};
+use crate::host::cache;
+use crate::model::ids::ExerciseId;
+use crate::run::result_cache::ResultCache;
+use crate::run::{RunError, RunOptions};
+
+/// The subcommands of `moulinette kit`.
 #[derive(Debug, Subcommand)]
 pub enum KitAction {
-    /// Build it now, so that grading needs no network
+    /// Build crates, judges and baselines now, so that grading compiles only submissions
     Build {
-        /// For which exercises [default: all]
+        /// The exercises to build [default: all]
         exercises: Vec<ExerciseId>,
     },
-    /// Say what is built
+    /// List the exercises that are built
     Status,
-    /// Remove all kits; the next grading builds what it needs
+    /// Remove old results, and the kits of other toolchains and other versions of the course
+    Prune(PruneArgs),
+    /// Remove all kits; the next grading rebuilds the parts that it needs
     Clean,
+}
+
+/// The arguments of `moulinette kit prune`.
+#[derive(Debug, Args)]
+pub struct PruneArgs {
+    /// Keep the cached results of the last N days
+    #[arg(long, value_name = "N", default_value_t = 30)]
+    keep_days: u16,
+    /// List the paths without removing them
+    #[arg(long)]
+    dry_run: bool,
 }
 
 /// Runs `moulinette kit`.
 pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
-    let machine = session::Machine::new(common, SandboxMode::Auto)?;
-    let kit = machine.kit(&course);
-    match action {
+    let machine = || Machine::new(common, SandboxMode::Auto);
+    let failed = |error: io::Error| CliError::Failed(error.to_string());
+    let text = match action {
         KitAction::Build { exercises } => {
             let catalog = selection::catalog(&course, exercises, common)?;
-            let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
-            let queue = grader.env.scheduler.queue();
-            for package in catalog.packages.values() {
-                session::run_interruptible(&grader, Context::prepare(&grader.env, package, &queue))??;
-            }
-            output::print(&format!(
+            let (env, built) = build(course, &catalog, common)?;
+            let directory = env
+                .course
+                .handout()
+                .map_or(env.kit.directory(), |handout| &handout.root);
+            format!(
                 "the kit of {} exercises is complete: {}",
-                catalog.packages.len(),
-                kit.directory().display()
-            ))?;
+                built.len(),
+                directory.display()
+            )
         }
         KitAction::Status => {
-            let selected = selection::exercises(&course, &[], common)?;
-            let mut text = format!("kit {}\ndirectory {}\n", kit.key(), kit.directory().display());
-            for name in course.entries("exercises") {
-                let Ok(id) = name.parse::<ExerciseId>() else { continue };
-                if !selected.is_empty() && !selected.contains(&id) {
-                    continue;
-                }
-                let state = if kit.find(&course, &id).is_some() {
-                    "complete"
-                } else {
-                    "not built"
-                };
-                text += &format!("{id}  {state}\n");
+            let kit = machine()?.kit(&course);
+            let directory = course.handout().map_or(kit.directory(), |handout| &handout.root);
+            let mut text = format!("kit {}\ndirectory {}\n", kit.key(), directory.display());
+            for id in selection::catalog(&course, &[], common)?.packages.keys() {
+                text += &format!("{id}  {}\n", kit.find(&course, id).map_or("not built", |_| "complete"));
             }
-            output::print(&text)?;
+            text
         }
+        KitAction::Prune(args) => prune(args, &machine()?, &course, &Catalog::read(&course, &[])?).map_err(failed)?,
         KitAction::Clean => {
-            let all = machine.cache.join("kit");
+            let all = machine()?.cache.join("kit");
             if all.exists() {
-                fs::remove_dir_all(&all)
-                    .map_err(|error| CliError::Failed(format!("cannot remove `{}`: {error}", all.display())))?;
+                fs::remove_dir_all(&all).map_err(failed)?;
             }
-            output::print(&format!("removed `{}`", all.display()))?;
+            format!("removed `{}`", all.display())
+        }
+    };
+    output::print(&text)?;
+    Ok(Exit::Done)
+}
+
+/// Builds everything for the exercises of `catalog` that does not depend on a submission.
+pub(super) fn build(
+    course: Course,
+    catalog: &Catalog,
+    common: &Common,
+) -> Result<(Arc<Environment>, Vec<Context>), CliError> {
+    let grader =
+        Machine::new(common, SandboxMode::Auto)?.into_grader(course, common, None, RunOptions::default(), false);
+    let builds = catalog
+        .packages
+        .values()
+        .map(|package| reference::prebuild(&grader.env, package));
+    let built = session::run_interruptible(&grader, try_join_all(builds))?.map_err(RunError::from)?;
+    Ok((Arc::clone(&grader.env), built))
+}
+
+/// Removes unused files from the cache, and returns the text to print.
+fn prune(args: &PruneArgs, machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<String> {
+    let kit = machine.kit(course);
+    // Wait for running builds, whose intermediate files would count as unused.
+    let directories = kit.directories().into_iter().filter(|_| !args.dry_run);
+    let _locks = directories
+        .map(|directory| cache::lock(&directory.join("lock")))
+        .collect::<io::Result<Vec<_>>>()?;
+    // The two keys differ if extensions are switched off.
+    let keys = catalog
+        .packages
+        .iter()
+        .flat_map(|(id, package)| [exercise_key(course, id), package.key.clone()]);
+    let mut unused = kit.unused(&keys.collect::<Vec<_>>());
+    let mirrors = WalkDir::new(machine.cache.join("toolchain")).min_depth(1).max_depth(1);
+    let mirrors = mirrors.into_iter().flatten().map(walkdir::DirEntry::into_path);
+    unused.extend(mirrors.filter(|path| path.is_dir() && !machine.toolchain.rustc().starts_with(path)));
+    let results =
+        ResultCache::new(&machine.cache, false).older_than(Duration::from_hours(24 * u64::from(args.keep_days)));
+    let mut text = String::new();
+    for path in unused.iter().chain(&results) {
+        if args.dry_run {
+            text += &format!("{}\n", path.display());
+        } else if path.is_dir() {
+            fs::remove_dir_all(path)?;
+        } else {
+            fs::remove_file(path)?;
         }
     }
-    Ok(Exit::Done)
+    let verb = if args.dry_run { "would remove" } else { "removed" };
+    Ok(format!(
+        "{text}{verb} {} unused kit entries and {} cached results",
+        unused.len(),
+        results.len()
+    ))
 }

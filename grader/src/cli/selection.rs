@@ -46,6 +46,11 @@ pub(super) fn exercises(course: &Course, named: &[ExerciseId], common: &Common) 
         )));
     };
     if let Some(id) = assignment.exercises.iter().find(is_unknown) {
+        if course.handout().is_some() {
+            return Err(CliError::Usage(format!(
+                "this handout lacks {id} of assignment `{name}`; download that assignment's handout"
+            )));
+        }
         return Err(CliError::Invalid(format!(
             "assignment `{name}` lists the unknown exercise {id}; correct `{file}`"
         )));

@@ -1,29 +1,46 @@
 //! Set-up shared by the commands: the course, its catalog, the host and the grader.
 
 use std::env;
-use std::ffi::OsString;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use super::{CliError, Common, progress};
 use crate::build::context::Environment;
 use crate::build::kit::Kit;
-use crate::course::Course;
+use crate::course::handout::{Damaged, Handout};
+use crate::course::{Course, embedded};
 use crate::grade::Grader;
 use crate::host::cache;
 use crate::host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
 use crate::host::signals;
-use crate::host::toolchain::Toolchain;
+use crate::host::toolchain::{Toolchain, pinned};
 use crate::run::RunOptions;
 use crate::run::control::Control;
 use crate::run::result_cache::ResultCache;
 use sandbox::{ProcessSandbox, SandboxMode};
 
+impl From<Damaged> for CliError {
+    fn from(error: Damaged) -> Self {
+        Self::Failed(error.to_string())
+    }
+}
+
+/// Returns the handout that this program is part of, unless `--course` overrides it.
+fn handout(common: &Common) -> Result<Option<Arc<Handout>>, Damaged> {
+    static HANDOUT: LazyLock<Result<Arc<Handout>, Damaged>> = LazyLock::new(|| {
+        let program = env::current_exe().unwrap_or_default();
+        Handout::open(program.ancestors().nth(2).unwrap_or(&program)).map(Arc::new)
+    });
+    (common.course.is_none() && !embedded::is_present())
+        .then(|| HANDOUT.clone())
+        .transpose()
+}
+
 /// Loads the course that the options select.
 pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     let course = match &common.course {
         Some(directory) => Course::read(directory).map_err(|error| CliError::Usage(error.to_string()))?,
-        None => Course::embedded(),
+        None => handout(common)?.map_or_else(|| Ok(Course::embedded()), Course::from_handout)?,
     };
     match &common.rubrics {
         Some(directory) if !directory.is_dir() => Err(CliError::Usage(format!(
@@ -51,8 +68,15 @@ impl Machine {
     pub fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
         let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
         let cache = cache::root(common.cache_dir.as_deref()).map_err(|error| failed(&error))?;
-        let rustc = env::var_os("RUSTC").unwrap_or_else(|| OsString::from("rustc"));
-        let toolchain = Toolchain::locate(&rustc, &cache).map_err(|error| failed(&error))?;
+        let rustc = env::var_os("RUSTC");
+        let toolchain = match handout(common)? {
+            Some(handout) => {
+                handout.verify(&cache)?;
+                pinned::locate(&handout.manifest.toolchain, rustc.as_deref(), &cache)
+            }
+            None => Toolchain::locate(rustc.as_deref().unwrap_or("rustc".as_ref()), &cache),
+        };
+        let toolchain = toolchain.map_err(|error| failed(&error))?;
         let executable = env::current_exe()
             .map_err(|error| CliError::Failed(format!("cannot find this program's own file: {error}")))?;
         let without = common.sandbox_without.iter().copied().collect();

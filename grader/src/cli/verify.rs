@@ -1,4 +1,4 @@
-//! `moulinette verify`: is the course sound?
+//! `moulinette verify`: checks that the course is valid.
 
 use clap::Args;
 
@@ -13,25 +13,28 @@ use sandbox::SandboxMode;
 /// The arguments of `moulinette verify`.
 #[derive(Debug, Args)]
 pub struct VerifyArgs {
-    /// Which exercises [default: all]
+    /// The exercises to verify [default: all]
     exercises: Vec<ExerciseId>,
     /// Also grade generated mutants of the references (needs the cargo-mutants program)
     #[arg(long)]
     mutants: bool,
-    /// Try one in N of the mutants and samples, others whenever an exercise changes: for gates that must end in time
+    /// Run one in N mutants and samples, to speed up CI. The selection changes when the exercise does
     #[arg(long, value_name = "N", default_value_t = 1, hide_default_value = true, value_parser = clap::value_parser!(u16).range(1..))]
     one_in: u16,
-    /// Try everything anew, also what is unchanged since it was tried
+    /// Ignore cached results
     #[arg(long)]
     no_cache: bool,
-    /// How many submissions to examine at once [default: the number of cores]
+    /// The number of parallel jobs [default: the number of cores]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     jobs: Option<u16>,
 }
 
-/// Verifies exercises one after another and prints what is wrong with each.
+/// Verifies exercises one after another and prints their problems.
 pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> {
     let course = super::sample::course_with_samples(common)?;
+    if course.handout().is_some() {
+        return Err(super::handout::needs_solutions("verify"));
+    }
     let selected = selection::exercises(&course, &args.exercises, common)?;
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
     let machine = session::Machine::new(common, SandboxMode::Auto)?;
@@ -39,44 +42,45 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     let share = usize::from(args.one_in);
     if share > 1 {
         output::print(&format!(
-            "one in {share} mutants and samples of each exercise; without `--one-in` all of them"
+            "running one in {share} mutants and samples; omit `--one-in` to run all"
         ))?;
     }
-    let mut sound = true;
+    let mut valid = true;
     for (id, package) in &catalog.packages {
-        let proof = session::run_interruptible(&grader, verify::exercise(&grader, package, &catalog.rules, share))??;
-        let ((mutants, caught), (samples, right)) = (proof.mutants, proof.samples);
-        let state = if proof.complaints.is_empty() {
-            "sound"
+        let verification =
+            session::run_interruptible(&grader, verify::exercise(&grader, package, &catalog.rules, share))??;
+        let ((mutants, caught), (samples, right)) = (verification.mutants, verification.samples);
+        let state = if verification.problems.is_empty() {
+            "valid"
         } else {
-            "NOT SOUND"
+            "NOT VALID"
         };
-        let known = match proof.known {
+        let cached = match verification.cached {
             0 => String::new(),
-            known => format!("; {known} unchanged since they were tried"),
+            cached => format!("; {cached} results from the cache"),
         };
         output::print(&format!(
-            "{id} {state}: {caught}/{mutants} mutants caught, {right}/{samples} samples as expected, {} checks{known}",
+            "{id} {state}: {caught}/{mutants} mutants caught, {right}/{samples} samples as expected, {} checks{cached}",
             package.checks.len()
         ))?;
-        for complaint in &proof.complaints {
-            output::print(&format!("  {complaint}"))?;
+        for problem in &verification.problems {
+            output::print(&format!("  {problem}"))?;
         }
-        sound &= proof.complaints.is_empty();
+        valid &= verification.problems.is_empty();
         if args.mutants {
             let generated = session::run_interruptible(&grader, verify::generated::run(&grader, package))?
                 .map_err(|error| CliError::Failed(error.to_string()))?;
-            sound &= generated.is_enough();
+            valid &= generated.is_enough();
             output::print(&generated.to_string())?;
         }
     }
     if selected.is_empty() {
         let coverage = Coverage::of(&catalog);
-        sound &= coverage.complaints.is_empty();
+        valid &= coverage.problems.is_empty();
         output::print(&coverage.to_string())?;
     }
     if !grader.env.course.has_samples() {
         output::print(&format!("no samples were checked: {}", super::sample::NO_SAMPLES))?;
     }
-    Ok(if sound { Exit::Done } else { Exit::Below })
+    Ok(if valid { Exit::Done } else { Exit::Below })
 }

@@ -130,9 +130,12 @@ impl Catalog {
 
 /// Reads `course.toml` and `concepts.toml`.
 pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
+    let known = course.handout().map_or_else(
+        || course.entries("exercises"),
+        |handout| handout.manifest.course_exercises.clone(),
+    );
     let (rules, concepts) = ("rubrics/course.toml", "rubrics/concepts.toml");
-    let rules =
-        text(course, rules).and_then(|text| config::course(&course.label(rules), &text, &course.entries("exercises")));
+    let rules = text(course, rules).and_then(|text| config::course(&course.label(rules), &text, &known));
     let concepts = text(course, concepts).and_then(|text| config::concepts(&course.label(concepts), &text));
     match (rules, concepts) {
         (Ok(rules), Ok(concepts)) => Ok(CourseRules { concepts, ..rules }),
@@ -265,7 +268,12 @@ fn package(
     }
     let specs = discovery::discover(&path("spec.rs"), &file("spec.rs")?).map_err(unparsed)?;
     let module = |file: &str| course.text(file).map(Cow::into_owned);
-    let hidden = discovery::hidden_checks(&path("judge.rs"), &file("judge.rs")?, &module).map_err(unparsed)?;
+    let published = course.handout().and_then(|handout| handout.manifest.exercises.get(id));
+    let hidden = if published.is_some() {
+        Vec::new()
+    } else {
+        discovery::hidden_checks(&path("judge.rs"), &file("judge.rs")?, &module).map_err(unparsed)?
+    };
     let info = |kind, name: &str, header: &discovery::Header| CheckInfo {
         id: CheckId::new(kind, name),
         requirements: header.requirements.clone(),
@@ -286,6 +294,14 @@ fn package(
         requirements: vec![budget.requirement.clone()],
         summary: String::new(),
     }));
+    // A handout has no judge sources, so its manifest lists the checks.
+    if let Some(published) = published {
+        checks.clone_from(&published.checks);
+        let is_listed = |id: CheckId| checks.iter().any(|check| check.id == id);
+        exercise
+            .budgets
+            .retain(|budget| is_listed(CheckId::new(CheckKind::Budget, &budget.id)));
+    }
     let rubric_path = format!("rubrics/{id}.toml");
     let rubric_text = text(course, &rubric_path)?;
     let rubric = config::rubric(&course.label(&rubric_path), &rubric_text, id, &checks, &rules.penalties)?;
@@ -312,7 +328,7 @@ fn package(
         specs,
         driver,
         workload,
-        key: exercise_key(course, id),
+        key: published.map_or_else(|| exercise_key(course, id), |published| published.key.clone()),
         rubric,
         rubric_digest: blake3::hash(rubric_text.as_bytes()).to_hex()[..32].to_owned(),
     })

@@ -4,10 +4,12 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use walkdir::WalkDir;
 
 use super::embedded;
+use super::handout::{Damaged, Handout};
 use super::parts::{PARTS, is_ignored};
 
 /// The folder of a checkout that holds the sample submissions.
@@ -34,6 +36,8 @@ pub enum Origin {
     Embedded,
     /// A directory.
     Directory(PathBuf),
+    /// A handout, which has only the public files.
+    Handout(Arc<Handout>),
 }
 
 /// A failure to read a course.
@@ -87,6 +91,25 @@ impl Course {
         Ok(Self::new(files, Origin::Directory(root.to_owned())))
     }
 
+    /// Reads the public part of a course from a handout.
+    pub fn from_handout(handout: Arc<Handout>) -> Result<Self, Damaged> {
+        let mut files = Tree::new();
+        for path in handout.paths() {
+            if let Some(name) = path.strip_prefix("course/") {
+                files.insert(name.to_owned(), handout.read(path)?.into());
+            }
+        }
+        Ok(Self::new(files, Origin::Handout(handout)))
+    }
+
+    /// Returns the handout that the course was read from, if any.
+    pub fn handout(&self) -> Option<&Handout> {
+        match &self.origin {
+            Origin::Handout(handout) => Some(handout),
+            Origin::Embedded | Origin::Directory(_) => None,
+        }
+    }
+
     /// Adds the sample submissions that the checkout at `root` has for the course's exercises.
     pub fn with_samples(mut self, root: &Path) -> Result<Self, CourseError> {
         for exercise in self.entries("exercises") {
@@ -128,7 +151,7 @@ impl Course {
         match (self.replaced.get(path), &self.origin) {
             (Some(source), _) => source.display().to_string(),
             (None, Origin::Directory(root)) => root.join(path).display().to_string(),
-            (None, Origin::Embedded) => path.to_owned(),
+            (None, Origin::Embedded | Origin::Handout(_)) => path.to_owned(),
         }
     }
 

@@ -77,6 +77,11 @@ impl<'a> Summary<'a> {
             .iter()
             .map(|result| result.digests.submission.as_str())
             .collect();
+        let notice = self
+            .env
+            .course
+            .handout()
+            .and_then(|handout| handout.manifest.options.notice());
         let session = Session {
             digests: Digests {
                 submission: shorten(blake3::hash(digests.as_bytes())),
@@ -93,7 +98,12 @@ impl<'a> Summary<'a> {
             seed: self.seed,
             sandbox: isolation::report(&self.env.sandbox, self.env.sandbox_mode),
             submitted_at: self.request.submitted_at,
-            notes: submission.notes.clone(),
+            notes: submission
+                .notes
+                .iter()
+                .cloned()
+                .chain(notice.map(str::to_owned))
+                .collect(),
             ignored: submission.ignored.clone(),
             started_at: self.started_at,
             wall_ms: self.queue.elapsed_ms(),

@@ -10,6 +10,7 @@ use nix::unistd::geteuid;
 use super::cache::closed_to_others;
 
 mod mirror;
+pub mod pinned;
 mod probe_cache;
 
 use probe_cache::{Key, ProbeCache};
@@ -30,6 +31,18 @@ pub struct Toolchain {
 /// The reason why there is no usable toolchain.
 #[derive(Debug, thiserror::Error)]
 pub enum ToolchainError {
+    /// The compiler that a handout requires is not available.
+    #[error(
+        "this handout needs {required}, but found {found}; run `rustup toolchain install {release}` and unset RUSTC, or set RUSTC to that compiler"
+    )]
+    Mismatch {
+        /// The required version and platform.
+        required: String,
+        /// The name of the required release in rustup.
+        release: String,
+        /// The version and platform that were found.
+        found: String,
+    },
     /// rustc cannot be started.
     #[error("cannot run `{rustc}`: {source}; install Rust with rustup, or set RUSTC to the compiler to use")]
     NoRustc {

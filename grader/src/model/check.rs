@@ -1,9 +1,11 @@
 //! Static information about a check.
 
+use serde::{Deserialize, Serialize};
+
 use super::ids::CheckId;
 
 /// A check as declared in the exercise's files.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckInfo {
     /// The check ID.
     pub id: CheckId,

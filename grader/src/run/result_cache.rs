@@ -7,8 +7,10 @@ use std::fs::DirBuilder;
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use fs_err as fs;
+use walkdir::WalkDir;
 
 use crate::host::cache;
 use crate::model::run_results::RunResults;
@@ -71,6 +73,16 @@ impl ResultCache {
         {
             let _ = fs::remove_file(&path);
         }
+    }
+
+    /// Returns the files of the entries that were written at least `age` ago.
+    pub fn older_than(&self, age: Duration) -> Vec<PathBuf> {
+        let age_of = |path: &Path| fs::metadata(path).ok()?.modified().ok()?.elapsed().ok();
+        let entries = WalkDir::new(&self.directory).min_depth(2).into_iter().flatten();
+        entries
+            .map(walkdir::DirEntry::into_path)
+            .filter(|path| age_of(path) >= Some(age))
+            .collect()
     }
 
     fn path(&self, key: Key) -> PathBuf {

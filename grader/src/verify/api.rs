@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_no_check_mentions_is_told() {
+    fn unused_public_names_are_reported() {
         let reference = "pub struct Clock { pub at: u64, own: u64 } impl Clock { pub fn tick(&mut self) {} fn hidden(&self) {} } pub enum Order { Before }";
         let checks = ["Clock::tick(); Order::Before".to_owned()];
         assert_eq!(

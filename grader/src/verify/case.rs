@@ -22,7 +22,7 @@ pub(super) type Expectation<'p> = Box<dyn Fn(&RunResults) -> Vec<String> + Send 
 /// Sources to grade, and the results that they must get.
 pub(super) struct VerifyCase<'p> {
     /// The location of the case in the course, for diagnostics.
-    pub place: String,
+    pub location: String,
     pub sources: Sources,
     /// The checks to run.
     pub scope: Scope,

@@ -14,9 +14,9 @@ pub struct Coverage {
     /// The number of concepts.
     pub total: usize,
     /// The code, title and reason of each concept that is marked `unchecked`.
-    pub excused: Vec<(String, String, String)>,
+    pub unchecked: Vec<(String, String, String)>,
     /// The problems found.
-    pub complaints: Vec<String>,
+    pub problems: Vec<String>,
 }
 
 impl Coverage {
@@ -35,25 +35,25 @@ impl Coverage {
         let mut coverage = Self {
             checked: 0,
             total: concepts.len(),
-            excused: Vec::new(),
-            complaints: Vec::new(),
+            unchecked: Vec::new(),
+            problems: Vec::new(),
         };
         for (code, concept) in concepts {
             match (named.contains(code.as_str()), &concept.unchecked) {
                 (true, None) => coverage.checked += 1,
                 (false, Some(reason)) => {
-                    let excused = (code.clone(), concept.title.clone(), reason.clone());
-                    coverage.excused.push(excused);
+                    let unchecked = (code.clone(), concept.title.clone(), reason.clone());
+                    coverage.unchecked.push(unchecked);
                 }
-                (true, Some(_)) => coverage.complain(code, "has checks and a reason why it has none; drop the reason"),
-                (false, None) => coverage.complain(
+                (true, Some(_)) => coverage.report(code, "is marked `unchecked` but has checks; remove `unchecked`"),
+                (false, None) => coverage.report(
                     code,
-                    "is in no requirement of an exercise; check it, or say under `unchecked` why no program can",
+                    "is not covered by any requirement; add one, or give a reason under `unchecked`",
                 ),
             }
         }
         for code in named.iter().filter(|code| !concepts.contains_key(**code)) {
-            coverage.complain(
+            coverage.report(
                 code,
                 "is in a requirement, but not in this file; add it, or correct the code in exercise.toml",
             );
@@ -61,20 +61,19 @@ impl Coverage {
         coverage
     }
 
-    fn complain(&mut self, code: &str, message: &str) {
-        self.complaints
-            .push(format!("rubrics/concepts.toml: `{code}` {message}"));
+    fn report(&mut self, code: &str, message: &str) {
+        self.problems.push(format!("rubrics/concepts.toml: `{code}` {message}"));
     }
 }
 
 impl fmt::Display for Coverage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "concepts: {} of {} have checks", self.checked, self.total)?;
-        for (code, title, reason) in &self.excused {
+        for (code, title, reason) in &self.unchecked {
             write!(f, "\n  {code} {title}: {reason}")?;
         }
-        for complaint in &self.complaints {
-            write!(f, "\n  {complaint}")?;
+        for problem in &self.problems {
+            write!(f, "\n  {problem}")?;
         }
         Ok(())
     }
@@ -102,9 +101,9 @@ mod tests {
         ]);
         let coverage = Coverage::between(&concepts, &BTreeSet::from(["5.4.1.a", "5.4.1.d", "5.4.9.z"]));
         assert_eq!((coverage.checked, coverage.total), (1, 4));
-        assert_eq!(coverage.excused.len(), 1);
+        assert_eq!(coverage.unchecked.len(), 1);
         let about: Vec<&str> = coverage
-            .complaints
+            .problems
             .iter()
             .filter_map(|text| text.split('`').nth(1))
             .collect();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::Complaint;
+use super::Problem;
 use crate::course::Course;
 use crate::course::catalog::Package;
 use crate::course::{discovery, samples, statement};
@@ -22,7 +22,7 @@ const REQUIRED: &[&str] = &[
 ];
 
 /// The other files and folders that an exercise may have.
-const OPTIONAL: &[&str] = &["driver", "judge", "notes.md", "shims.rs"];
+const OPTIONAL: &[&str] = &["driver", "judge", "notes.md", "protocol", "shims.rs"];
 
 /// The samples that every exercise has.
 const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compile"];
@@ -53,38 +53,38 @@ pub fn check_layout(course: &Course, package: &Package) -> Vec<(String, &'static
 }
 
 /// Returns the problems in the files of an exercise.
-pub(super) fn complaints(course: &Course, package: &Package) -> Vec<Complaint> {
+pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
     let mut found = Vec::new();
-    let mut complain = |place: String, message: String| {
-        found.push(Complaint {
+    let mut report = |location: String, message: String| {
+        found.push(Problem {
             exercise: package.exercise.id.clone(),
-            place,
+            location,
             message,
         })
     };
     for (path, message) in check_layout(course, package) {
-        complain(path, message.to_owned());
+        report(path, message.to_owned());
     }
     let manifest = format!("templates/{}/Cargo.toml", package.exercise.id);
     if let Some(text) = course.text(&manifest) {
         for message in super::starter::check(course, &package.exercise, &text) {
-            complain(manifest.clone(), message);
+            report(manifest.clone(), message);
         }
     }
     let path = format!("exercises/{}/statement.md", package.exercise.id);
     if let Some(text) = course.text(&path) {
         for message in statement::validate(&text, &package.exercise.requirements) {
-            complain(path.clone(), message);
+            report(path.clone(), message);
         }
     }
-    requirements(package, &mut complain);
-    steps(course, package, &mut complain);
-    items(course, package, &mut complain);
+    requirements(package, &mut report);
+    steps(course, package, &mut report);
+    items(course, package, &mut report);
     found
 }
 
 /// Checks that every check names existing requirements and that every requirement has a check.
-fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
+fn requirements(package: &Package, report: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
     let known: BTreeSet<&str> = package
         .exercise
@@ -96,13 +96,13 @@ fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
     let mut seen = BTreeSet::new();
     for check in &package.checks {
         if !seen.insert(&check.id) {
-            complain(
+            report(
                 format!("exercises/{id}"),
-                format!("the check `{}` stands twice; rename one", check.id),
+                format!("the check `{}` is defined twice; rename one", check.id),
             );
         }
         if check.requirements.is_empty() {
-            complain(
+            report(
                 format!("exercises/{id}"),
                 format!(
                     "`{}` names no requirement; begin its doc comment with one, as in `/// R3: ...`",
@@ -112,10 +112,10 @@ fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
         }
         for requirement in &check.requirements {
             if !known.contains(requirement.as_str()) {
-                complain(
+                report(
                     format!("exercises/{id}"),
                     format!(
-                        "`{}` is for `{requirement}`, which exercise.toml does not have",
+                        "`{}` refers to `{requirement}`, which exercise.toml does not have",
                         check.id
                     ),
                 );
@@ -124,9 +124,9 @@ fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
         }
     }
     for requirement in known.difference(&checked) {
-        complain(
+        report(
             format!("exercises/{id}/exercise.toml"),
-            format!("no check is for `{requirement}`; write one, or drop the requirement"),
+            format!("no check covers `{requirement}`; write one, or drop the requirement"),
         );
     }
     for requirement in package
@@ -135,7 +135,7 @@ fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
         .iter()
         .filter(|requirement| requirement.concepts.is_empty())
     {
-        complain(
+        report(
             format!("exercises/{id}/exercise.toml"),
             format!("`{}` names no concept of the course", requirement.id),
         );
@@ -143,13 +143,13 @@ fn requirements(package: &Package, complain: &mut impl FnMut(String, String)) {
 }
 
 /// Checks that the judge uses every step of the protocol.
-fn steps(course: &Course, package: &Package, complain: &mut impl FnMut(String, String)) {
+fn steps(course: &Course, package: &Package, report: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
-    let place = format!("exercises/{id}/protocol.rs");
-    let Some(text) = course.text(&place) else { return };
-    let names = match discovery::language_steps(&place, &text) {
+    let location = format!("exercises/{id}/protocol.rs");
+    let Some(text) = course.text(&location) else { return };
+    let names = match discovery::language_steps(&location, &text) {
         Ok(names) => names,
-        Err(problem) => return complain(place, problem.message),
+        Err(problem) => return report(location, problem.message),
     };
     let judges: Vec<_> = course
         .below(&format!("exercises/{id}"))
@@ -162,8 +162,8 @@ fn steps(course: &Course, package: &Package, complain: &mut impl FnMut(String, S
                 .any(|word| word == name)
         };
         if !judges.iter().any(mentioned) {
-            complain(
-                place.clone(),
+            report(
+                location.clone(),
                 format!("no judge uses the step `{name}`; use it in a check, or drop it"),
             );
         }
@@ -174,13 +174,13 @@ fn steps(course: &Course, package: &Package, complain: &mut impl FnMut(String, S
         .filter(|check| check.id.kind() == CheckKind::Hidden)
         .count();
     if hidden == 0 {
-        complain(format!("exercises/{id}/judge.rs"), "has no hidden check".to_owned());
+        report(format!("exercises/{id}/judge.rs"), "has no hidden check".to_owned());
     }
 }
 
 /// Checks that every public item of the reference is used by a public check, the driver or a
 /// workload.
-fn items(course: &Course, package: &Package, complain: &mut impl FnMut(String, String)) {
+fn items(course: &Course, package: &Package, report: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
     let below = |folder: &str| -> Vec<String> {
         let rust = course.below(folder).filter(|(path, _)| path.ends_with(".rs"));
@@ -192,9 +192,7 @@ fn items(course: &Course, package: &Package, complain: &mut impl FnMut(String, S
     checks.push(package.specs.text.clone());
     checks.extend(package.workload.clone());
     for name in super::api::unused(reference.iter().map(String::as_str), &checks) {
-        let message = format!(
-            "no public check, step or workload uses `{name}` of the contract; use it in one, or make it private"
-        );
-        complain(format!("reference/{id}"), message);
+        let message = format!("no public check, step or workload uses `{name}`; use it in one, or make it private");
+        report(format!("reference/{id}"), message);
     }
 }

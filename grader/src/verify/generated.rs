@@ -1,7 +1,7 @@
-//! Generated mutants of a reference: how many of those that compile are caught.
+//! Measures how many generated mutants of a reference the checks catch.
 //!
-//! The cargo-mutants program makes the list and the diffs; each is examined as a submission against the unmutated reference. Budgets are left
-//! out: what is slower is not wrong.
+//! cargo-mutants supplies the diffs, and each mutant is graded as a submission. Budgets are
+//! skipped, because a slower mutant is not incorrect.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -19,19 +19,19 @@ use crate::model::scope::Scope;
 use crate::run::RunError;
 use crate::submission::load::Sources;
 
-/// The share of mutants that must be caught, of those that compile and that mutants.toml does not explain as permitted.
-const ENOUGH: f64 = 0.9;
+/// The share of mutants that must be caught, not counting unviable ones and allowed survivors.
+const MIN_CAUGHT_SHARE: f64 = 0.9;
 
-/// What came of the generated mutants of one exercise.
+/// The results for the generated mutants of one exercise.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Generated {
-    /// Whose reference.
+    /// The exercise.
     pub exercise: ExerciseId,
-    /// Mutants that some check sees.
+    /// The number of mutants that fail a check.
     pub caught: usize,
-    /// Mutants that do not compile: they say nothing.
+    /// The number of mutants that do not compile.
     pub unviable: usize,
-    /// Mutants that no check sees, and why that is right where mutants.toml says so.
+    /// The mutants that pass every check, each with its reason if mutants.toml allows it.
     pub survivors: Vec<(String, Option<String>)>,
 }
 
@@ -43,23 +43,22 @@ struct Listed {
     diff: String,
 }
 
-/// Why generated mutants could not be examined.
+/// A failure to grade the generated mutants.
 #[derive(Debug, thiserror::Error)]
 pub enum GeneratedError {
     /// The program is missing or failed.
     #[error("cannot list mutants with cargo-mutants: {0}; install it with `cargo install --locked cargo-mutants`")]
     List(String),
-    /// Examining failed.
+    /// Grading failed.
     #[error(transparent)]
     Examine(#[from] RunError),
 }
 
 impl Generated {
-    /// Whether enough of them are caught. A survivor that does what the statement permits is no mistake to be caught: it counts only if
-    /// nobody has said why it may survive.
+    /// Returns whether enough mutants were caught. Allowed survivors do not count.
     pub fn is_enough(&self) -> bool {
         let wrong = self.caught + self.survivors.len() - self.permitted();
-        wrong == 0 || self.caught as f64 >= ENOUGH * wrong as f64
+        wrong == 0 || self.caught as f64 >= MIN_CAUGHT_SHARE * wrong as f64
     }
 
     fn permitted(&self) -> usize {
@@ -95,7 +94,7 @@ impl fmt::Display for Generated {
     }
 }
 
-/// Lists, examines and counts the generated mutants of one exercise.
+/// Lists and grades the generated mutants of one exercise.
 pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, GeneratedError> {
     Context::prepare(&grader.env, package, &grader.env.scheduler.queue())
         .await
@@ -109,25 +108,25 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
         .map(|check| check.id.clone())
         .collect();
     let listed = list(grader, package)?;
-    let mut trials = Vec::new();
+    let mut cases = Vec::new();
     for mutant in &listed {
         let sources = mutate(&reference, package, mutant)?;
-        let judge = |evidence: &RunResults| match evidence {
+        let judge = |results: &RunResults| match results {
             RunResults::Examined { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
                 vec!["survives".to_owned()]
             }
             RunResults::Unbuildable { .. } => vec!["unviable".to_owned()],
             _ => Vec::new(),
         };
-        trials.push(VerifyCase {
-            place: mutant.name.clone(),
+        cases.push(VerifyCase {
+            location: mutant.name.clone(),
             sources,
             scope: Scope::FailFast(functional.clone()),
             compiles: true,
             judge: Box::new(judge),
         });
     }
-    let outcomes = case::run(grader, package, &trials).await?;
+    let outcomes = case::run(grader, package, &cases).await?;
     let mut generated = Generated {
         exercise: package.exercise.id.clone(),
         caught: 0,
@@ -147,7 +146,7 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
     Ok(generated)
 }
 
-/// A reason is given for a mutant without its place in the file, which moves.
+/// Matches by suffix, because a mutant's name begins with a line number, which changes.
 fn find_reason(reasons: &BTreeMap<String, String>, name: &str) -> Option<String> {
     reasons
         .iter()
@@ -187,7 +186,7 @@ fn mutate(reference: &Sources, package: &Package, mutant: &Listed) -> Result<Sou
         .files
         .get(file)
         .ok_or_else(|| wrong(format!("the reference has no `{file}`")))?;
-    // The header names the mutant where a file name belongs, and a quote in it is no file name.
+    // Replace the header: it has the mutant's name in place of a file name, which may not parse.
     let hunks = mutant.diff.find("@@").map_or("", |at| &mutant.diff[at..]);
     let diff = format!("--- reference\n+++ mutant\n{hunks}");
     let patch = diffy::Patch::from_str(&diff).map_err(|error| wrong(error.to_string()))?;

@@ -21,7 +21,7 @@ pub(super) const VERSION: &str = "MOULINETTE_VERSION";
 struct Change {
     file: String,
     /// The body in the base.
-    place: Body,
+    location: Body,
     /// The body in the version.
     body: String,
 }
@@ -92,25 +92,27 @@ impl<'r> Metamutant<'r> {
             let all = self.changes.iter();
             let all = all.flat_map(|(number, changes)| changes.iter().map(move |change| (*number, change)));
             let mut changes: Vec<(usize, &Change)> = all.filter(|(_, change)| change.file == *file).collect();
-            changes.sort_by_key(|(_, change)| change.place.bytes.start);
+            changes.sort_by_key(|(_, change)| change.location.bytes.start);
             let (mut out, mut done) = (String::new(), 0);
-            for versions in changes.chunk_by(|(_, one), (_, other)| one.place == other.place) {
-                let place = &versions[0].1.place;
-                out.push_str(&text[done..place.bytes.start]);
+            for versions in changes.chunk_by(|(_, one), (_, other)| one.location == other.location) {
+                let location = &versions[0].1.location;
+                out.push_str(&text[done..location.bytes.start]);
                 out.push_str("{ match crate::moulinette_version() {\n");
                 for (number, change) in versions {
                     let first = line(&out);
-                    writeln!(out, "{}", arm(place, &number.to_string(), &change.body)).expect("a string takes it");
+                    writeln!(out, "{}", arm(location, &number.to_string(), &change.body))
+                        .expect("writing to a String cannot fail");
                     lines.push((*number, file.clone(), first..line(&out)));
                 }
                 // An error in the base's arm rules out every version that changes this function.
                 let first = line(&out);
-                writeln!(out, "{} }} }}", arm(place, "_", &text[place.bytes.clone()])).expect("a string takes it");
+                writeln!(out, "{} }} }}", arm(location, "_", &text[location.bytes.clone()]))
+                    .expect("writing to a String cannot fail");
                 let all = versions
                     .iter()
                     .map(|(number, _)| (*number, file.clone(), first..line(&out)));
                 lines.extend(all);
-                done = place.bytes.end;
+                done = location.bytes.end;
             }
             out.push_str(&text[done..]);
             if file == self.entry {
@@ -123,8 +125,8 @@ impl<'r> Metamutant<'r> {
 }
 
 /// A version of a body as an arm of a `match`.
-fn arm(place: &Body, version: &str, body: &str) -> String {
-    match &place.bounds {
+fn arm(location: &Body, version: &str, body: &str) -> String {
+    match &location.bounds {
         Some(bounds) => format!("{version} => Box::new({body}) as Box<dyn {bounds}>,"),
         None => format!("{version} => {body}"),
     }
@@ -161,12 +163,12 @@ fn changes(outlines: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option<
         if original.outside() != other.outside() {
             return None;
         }
-        for (place, changed) in original.bodies.iter().zip(&other.bodies) {
+        for (location, changed) in original.bodies.iter().zip(&other.bodies) {
             let body = &text[changed.bytes.clone()];
-            if original.text[place.bytes.clone()] != *body {
+            if original.text[location.bytes.clone()] != *body {
                 changes.push(Change {
                     file: file.clone(),
-                    place: place.clone(),
+                    location: location.clone(),
                     body: body.to_owned(),
                 });
             }
@@ -202,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lies_in_bodies_is_taken() {
+    fn changes_in_bodies_are_combined() {
         let mutations = [
             ("x * 2", "x"),
             ("x * 2", "let y = x;\n    y"),
@@ -218,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_told_apart_at_run_time_is_not() {
+    fn changes_outside_switchable_bodies_are_excluded() {
         let mutations = [
             ("ONE: u32 = 1", "ONE: u32 = 2"),
             ("{ 1 }", "{ 2 }"),
@@ -230,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn each_version_has_its_lines() {
+    fn a_compile_error_excludes_only_its_version() {
         let reference = sources(TEXT);
         let mutants = [
             sources(&TEXT.replace("x * 2", "x * 3")),

@@ -59,39 +59,39 @@ struct Mutant {
 }
 
 /// The minimum number of mutants per exercise.
-const FEWEST: usize = 6;
+const MIN_MUTANTS: usize = 6;
 
 /// Returns the mutants of an exercise as cases, or the problems in its mutants.toml.
-pub(super) fn trials<'p>(
+pub(super) fn cases<'p>(
     course: &Course,
     package: &'p Package,
     reference: &Sources,
 ) -> Result<Vec<VerifyCase<'p>>, Vec<(String, String)>> {
-    let place = format!("exercises/{}/mutants.toml", package.exercise.id);
-    let text = course.text(&place).unwrap_or_default();
-    let file: File = toml::from_str(&text).map_err(|error| vec![(place.clone(), error.to_string())])?;
+    let location = format!("exercises/{}/mutants.toml", package.exercise.id);
+    let text = course.text(&location).unwrap_or_default();
+    let file: File = toml::from_str(&text).map_err(|error| vec![(location.clone(), error.to_string())])?;
     let mut problems = Vec::new();
-    if file.mutant.len() < FEWEST {
+    if file.mutant.len() < MIN_MUTANTS {
         problems.push((
-            place.clone(),
+            location.clone(),
             format!(
-                "has {} mutants; write at least {FEWEST}, the mistakes that students make",
+                "has {} mutants; write at least {MIN_MUTANTS} that model typical mistakes",
                 file.mutant.len()
             ),
         ));
     }
-    let mut trials = Vec::new();
+    let mut cases = Vec::new();
     for mutant in file.mutant {
-        let mut complain =
-            |message: String| problems.push((place.clone(), format!("mutant `{}`: {message}", mutant.name)));
+        let mut report =
+            |message: String| problems.push((location.clone(), format!("mutant `{}`: {message}", mutant.name)));
         let Some(original) = reference.files.get(&mutant.file) else {
-            complain(format!("the reference has no file `{}`", mutant.file));
+            report(format!("the reference has no file `{}`", mutant.file));
             continue;
         };
         match original.matches(&mutant.find).count() {
             1 => {}
             count => {
-                complain(format!(
+                report(format!(
                     "`find` occurs {count} times in `{}`; it must occur once",
                     mutant.file
                 ));
@@ -104,7 +104,7 @@ pub(super) fn trials<'p>(
             .filter(|id| !package.checks.iter().any(|check| check.id == **id))
             .collect();
         if mutant.caught_by.is_empty() || !unknown.is_empty() {
-            complain(format!(
+            report(format!(
                 "`caught_by` names {unknown:?}, which the exercise does not have; name the checks that must fail"
             ));
             continue;
@@ -114,20 +114,20 @@ pub(super) fn trials<'p>(
             .files
             .insert(mutant.file.clone(), original.replacen(&mutant.find, &mutant.replace, 1));
         let caught_by = mutant.caught_by.clone();
-        let judge = move |evidence: &RunResults| seen(evidence, &caught_by, &mutant.mistake);
-        trials.push(VerifyCase {
-            place: format!("{place}: mutant `{}`", mutant.name),
+        let judge = move |results: &RunResults| check_caught(results, &caught_by, &mutant.mistake);
+        cases.push(VerifyCase {
+            location: format!("{location}: mutant `{}`", mutant.name),
             sources,
             scope: Scope::Only(mutant.caught_by),
             compiles: true,
             judge: Box::new(judge),
         });
     }
-    if problems.is_empty() { Ok(trials) } else { Err(problems) }
+    if problems.is_empty() { Ok(cases) } else { Err(problems) }
 }
 
-fn seen(evidence: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
-    match evidence {
+fn check_caught(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
+    match results {
         RunResults::Examined { checks, .. } => {
             let passes = |id: &&CheckId| {
                 checks
@@ -138,11 +138,11 @@ fn seen(evidence: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<Stri
             let unmeasured = checks
                 .iter()
                 .filter(|check| check.id.kind() == CheckKind::Budget && check.verdict == Verdict::NotCompiled)
-                .map(|check| format!("it does not compile, so it proves nothing: {}", check.detail));
-            let blind: Vec<_> = caught_by.iter().filter(passes).collect();
-            blind
+                .map(|check| format!("the mutant does not compile: {}", check.detail));
+            let missed: Vec<_> = caught_by.iter().filter(passes).collect();
+            missed
                 .into_iter()
-                .map(|id| format!("`{id}` does not see it ({mistake})"))
+                .map(|id| format!("`{id}` does not catch it ({mistake})"))
                 .chain(unmeasured)
                 .collect()
         }
@@ -151,9 +151,9 @@ fn seen(evidence: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<Stri
                 .first()
                 .map(|error| format!("{}:{}: {}", error.file, error.line, error.message))
                 .unwrap_or_default();
-            vec![format!("it does not compile, so it proves nothing: {first}")]
+            vec![format!("the mutant does not compile: {first}")]
         }
-        RunResults::Refused { .. } | RunResults::Missing => vec!["it was not examined".to_owned()],
-        RunResults::Unfinished { reason } => vec![format!("it was not examined: {reason}")],
+        RunResults::Refused { .. } | RunResults::Missing => vec!["it was not graded".to_owned()],
+        RunResults::Unfinished { reason } => vec![format!("it was not graded: {reason}")],
     }
 }

@@ -45,12 +45,12 @@ impl<'t> Outline<'t> {
         let pieces: Vec<&str> = starts.zip(ends).map(|(start, end)| &self.text[start..end]).collect();
         let tokens = pieces.join("{}").parse::<TokenStream>();
         // A file that cannot be tokenized only matches an identical file.
-        tokens.map_or_else(|_| self.text.to_owned(), |tokens| undocumented(tokens).to_string())
+        tokens.map_or_else(|_| self.text.to_owned(), |tokens| strip_docs(tokens).to_string())
     }
 }
 
 /// Removes doc comments.
-fn undocumented(tokens: TokenStream) -> TokenStream {
+fn strip_docs(tokens: TokenStream) -> TokenStream {
     let mut kept: Vec<TokenTree> = Vec::new();
     for token in tokens {
         match token {
@@ -60,7 +60,7 @@ fn undocumented(tokens: TokenStream) -> TokenStream {
                 }
             }
             TokenTree::Group(group) => {
-                let inner = undocumented(group.stream());
+                let inner = strip_docs(group.stream());
                 kept.push(Group::new(group.delimiter(), inner).into());
             }
             other => kept.push(other),

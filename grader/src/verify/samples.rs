@@ -46,7 +46,7 @@ impl Expected {
             package.checks.iter().map(|check| (check.id.clone(), default)).collect();
         for (name, verdict) in self.verdicts.iter().filter(|(name, _)| *name != "default") {
             let known = name.parse::<CheckId>().ok().and_then(|id| all.get_mut(&id));
-            *known.ok_or_else(|| format!("`{name}` is no check of {}", package.exercise.id))? = *verdict;
+            *known.ok_or_else(|| format!("`{name}` is not a check of {}", package.exercise.id))? = *verdict;
         }
         Ok(all)
     }
@@ -81,25 +81,25 @@ fn scope(wanted: &BTreeMap<CheckId, Verdict>, expected: &Expected) -> Scope {
 }
 
 /// Adds the expected verdicts of unmeasured budgets, so that a mark can be computed.
-fn with_budgets(evidence: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> RunResults {
-    let mut evidence = evidence.clone();
-    if let RunResults::Examined { checks, .. } = &mut evidence {
+fn with_budgets(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> RunResults {
+    let mut results = results.clone();
+    if let RunResults::Examined { checks, .. } = &mut results {
         let measured: BTreeSet<CheckId> = checks.iter().map(|check| check.id.clone()).collect();
         let budgets = wanted.iter().filter(|(id, _)| id.kind() == CheckKind::Budget);
         let missing = budgets.filter(|(id, _)| !measured.contains(id));
         checks.extend(missing.map(|(id, verdict)| record(id.clone(), *verdict, "")));
     }
-    evidence
+    results
 }
 
 /// Returns the samples of an exercise as cases, or the problems in their files.
-pub(super) fn trials<'p>(
+pub(super) fn cases<'p>(
     course: &Course,
     package: &'p Package,
     rules: &'p CourseRules,
 ) -> Result<Vec<VerifyCase<'p>>, Vec<(String, String)>> {
     let folder = format!("{}/{}", samples::FOLDER, package.exercise.id);
-    let (mut trials, mut problems) = (Vec::new(), Vec::new());
+    let (mut cases, mut problems) = (Vec::new(), Vec::new());
     for name in course.entries(&folder) {
         let root = format!("{folder}/{name}");
         let files = match samples::files(course, &format!("{}/{name}", package.exercise.id)) {
@@ -109,19 +109,19 @@ pub(super) fn trials<'p>(
                 continue;
             }
         };
-        let place = format!("{root}/{}", samples::EXPECTED);
+        let location = format!("{root}/{}", samples::EXPECTED);
         let read = course
-            .text(&place)
-            .ok_or_else(|| "is missing: say which verdicts the sample must get".to_owned());
+            .text(&location)
+            .ok_or_else(|| "is missing; list the sample's expected verdicts in it".to_owned());
         let read = read.and_then(|text| toml::from_str::<Expected>(&text).map_err(|error| error.to_string()));
         match read.and_then(|expected| Ok((expected.verdicts(package)?, expected))) {
             Ok((wanted, expected)) => {
                 let scope = scope(&wanted, &expected);
                 let points = expected.points;
                 let compiles = wanted.values().any(|verdict| *verdict != Verdict::NotCompiled);
-                let judge = move |evidence: &RunResults| {
-                    let mut found = differences(evidence, &wanted, "expected.toml says otherwise");
-                    let mark = mark(package, rules, &with_budgets(evidence, &wanted));
+                let judge = move |results: &RunResults| {
+                    let mut found = differences(results, &wanted, "does not match expected.toml");
+                    let mark = mark(package, rules, &with_budgets(results, &wanted));
                     if !(points.min..=points.max).contains(&mark) {
                         found.push(format!(
                             "it gets {mark} points; expected.toml says {} to {}",
@@ -130,16 +130,16 @@ pub(super) fn trials<'p>(
                     }
                     found
                 };
-                trials.push(VerifyCase {
+                cases.push(VerifyCase {
                     sources: to_sources(files),
-                    place: root,
+                    location: root,
                     scope,
                     compiles,
                     judge: Box::new(judge),
                 });
             }
-            Err(message) => problems.push((place, message)),
+            Err(message) => problems.push((location, message)),
         }
     }
-    if problems.is_empty() { Ok(trials) } else { Err(problems) }
+    if problems.is_empty() { Ok(cases) } else { Err(problems) }
 }

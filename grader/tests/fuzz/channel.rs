@@ -46,6 +46,8 @@ fn with<T>(
         allowed: Vec::new(),
         dependencies: PathBuf::from("/nowhere"),
         generated: None,
+        baseline: None,
+        reference_runner: None,
     };
     let program = Program {
         path: PathBuf::from("/nowhere"),

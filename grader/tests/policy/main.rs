@@ -69,6 +69,8 @@ impl Fixture {
             allowed: Vec::new(),
             dependencies: self.toolchain.root().join("bin"),
             generated: None,
+            baseline: None,
+            reference_runner: None,
             digests: BTreeMap::new(),
         };
         let builder = Builder {

@@ -21,6 +21,9 @@ fn every_command_explains_itself() {
         &["init"],
         &["kit"],
         &["kit", "build"],
+        &["kit", "prune"],
+        &["handout"],
+        &["sample"],
         &["schema"],
         &["doctor"],
     ];

@@ -109,6 +109,8 @@ impl Build<'_> {
                 .collect::<Result<_, _>>()?,
             dependencies: self.libraries.to_owned(),
             generated: self.generated.clone(),
+            baseline: None,
+            reference_runner: None,
             judge,
         })
     }
@@ -231,7 +233,8 @@ impl Build<'_> {
                 _ => {}
             }
         }
-        // Its number stays its own until it is waited for.
+        // Wait without reaping, so that the process ID is not reused while it can still be
+        // signalled.
         let ended = waitid(Id::Pid(process), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT);
         drop(running);
         let status = ended

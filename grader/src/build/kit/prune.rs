@@ -1,0 +1,100 @@
+//! Finds the cached files that the current course and toolchain do not use.
+
+use std::path::{Path, PathBuf};
+
+use fs_err as fs;
+
+use super::Kit;
+use crate::model::ids::ExerciseId;
+
+impl Kit {
+    /// Returns the directories of other toolchains and handouts, and the files of other versions of
+    /// the course. `exercise_keys` are the versions to keep. Third-party crates are always kept.
+    pub fn unused(&self, exercise_keys: &[String]) -> Vec<PathBuf> {
+        let mut unused = self.directories();
+        unused.retain(|path| *path != self.directory);
+        let runtime = format!("runtime-{}", self.key);
+        let is_current = |name: &str| name.contains(&self.key) && exercise_keys.iter().any(|key| name.contains(key));
+        for (name, path) in entries(&self.directory).chain(entries(&self.directory.join("baselines"))) {
+            if (name.starts_with("runtime-") && name != runtime) || (is_of_exercise(&name) && !is_current(&name)) {
+                unused.push(path);
+            }
+        }
+        let output = self.directory.join("target").join(super::PROFILE);
+        for (name, path) in entries(&output).chain(entries(&output.join("deps"))) {
+            let name = name.strip_prefix("lib").unwrap_or(&name);
+            // Cargo's list of sources shows which version of a runtime an artifact was built from.
+            let is_old_runtime = (name.starts_with("judge-") || name.starts_with("runner-"))
+                && fs::read_to_string(path.with_file_name(name).with_extension("d"))
+                    .is_ok_and(|sources| !sources.contains(&runtime));
+            // Exercise artifacts have been copied out of the target, and cargo never reuses them.
+            if is_old_runtime || is_of_exercise(name) {
+                unused.push(path);
+            }
+        }
+        unused.sort();
+        unused
+    }
+
+    /// Returns the kit directories of all toolchains and handouts in the cache, sorted.
+    pub fn directories(&self) -> Vec<PathBuf> {
+        let all = self.directory.parent().into_iter().flat_map(entries);
+        let mut directories: Vec<_> = all.map(|(_, path)| path).filter(|path| path.is_dir()).collect();
+        directories.sort();
+        directories
+    }
+}
+
+fn is_of_exercise(name: &str) -> bool {
+    name.split(['-', '_', '.'])
+        .next()
+        .is_some_and(|id| id.parse::<ExerciseId>().is_ok())
+}
+
+/// Lists the names and paths in a directory, which may not exist.
+fn entries(directory: &Path) -> impl Iterator<Item = (String, PathBuf)> + use<> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.map(|entry| (entry.file_name().to_string_lossy().into_owned(), entry.path()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::host::permissions::write;
+
+    #[test]
+    fn only_other_versions_are_unused() {
+        let cache = tempfile::tempdir().unwrap();
+        let kit = Kit {
+            directory: cache.path().join("current"),
+            key: "K2".to_owned(),
+        };
+        let used = [
+            "lock",
+            "runtime-K2",
+            "ex00-E2-K2.json",
+            "baselines/ex00-E2-K2-P",
+            "target/kit/deps/judge-2.d",
+            "target/kit/deps/libjudge-2.rlib",
+            "target/kit/deps/libserde-1.rlib",
+        ];
+        let old = [
+            "baselines/ex00-E1-K2-P",
+            "ex00-E1-K2.json",
+            "ex00-E2-K1.json",
+            "runtime-K1",
+            "target/kit/deps/judge-1.d",
+            "target/kit/deps/libex00-1.rlib",
+            "target/kit/deps/libjudge-1.rlib",
+        ];
+        for (names, sources) in [(used, "runtime-K2/lib.rs"), (old, "runtime-K1/lib.rs")] {
+            for name in names {
+                write(&kit.directory.join(name), sources).unwrap();
+            }
+        }
+        write(&cache.path().join("other/lock"), "").unwrap();
+        let mut expected = old.map(|name| kit.directory.join(name)).to_vec();
+        expected.push(cache.path().join("other"));
+        assert_eq!(kit.unused(&["E2".to_owned()]), expected);
+    }
+}

@@ -1,0 +1,93 @@
+//! `moulinette handout`: writes the package that an instructor publishes.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::{CliError, Common, Exit, kit, output, selection, session};
+use crate::course::catalog::Catalog;
+use crate::course::handout::Options;
+use crate::course::{Course, embedded};
+use crate::handout::{self, archive};
+use crate::model::ids::ExerciseId;
+
+/// The arguments of `moulinette handout`.
+#[derive(Debug, Args)]
+pub struct HandoutArgs {
+    /// A new or empty directory
+    dir: PathBuf,
+    /// Include only these exercises [default: all released ones]
+    #[arg(long = "exercise", short, value_name = "exNN")]
+    exercises: Vec<ExerciseId>,
+    /// Leave out the compiled judges and baselines; the handout then runs only the public tests
+    #[arg(long)]
+    public_only: bool,
+    /// Include hidden criteria and the weights of hidden checks, so that marks equal the instructor's
+    #[arg(long)]
+    full_rubrics: bool,
+    /// Also write the handout as a .tar.gz file, and its checksum as FILE.sha256
+    #[arg(long, value_name = "FILE", value_parser = archive_path)]
+    archive: Option<PathBuf>,
+}
+
+fn archive_path(text: &str) -> Result<PathBuf, &'static str> {
+    let is_valid = text.ends_with(".tar.gz") || text.ends_with(".tgz");
+    is_valid
+        .then(|| text.into())
+        .ok_or("the name must end in .tar.gz or .tgz")
+}
+
+/// Builds the selected exercises and writes their handout.
+pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError> {
+    if !embedded::is_present() {
+        return Err(needs_solutions("handout"));
+    }
+    let dir = args.dir.display();
+    if args.dir.exists() && !args.dir.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
+        return Err(CliError::Usage(format!(
+            "`{dir}` is not an empty directory; choose a new one, so that no other files are published"
+        )));
+    }
+    let course = session::course(common)?;
+    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
+    if args.exercises.is_empty() {
+        selection::retain_released(&mut catalog, jiff::Timestamp::now(), common)?;
+    }
+    let failed = |error| CliError::Failed(format!("cannot write the handout: {error}"));
+    // Report an unusable destination before the build, which can take minutes.
+    crate::host::permissions::create_dir_all(&args.dir).map_err(failed)?;
+    let (env, exercises) = kit::build(course, &catalog, common)?;
+    let options = Options {
+        public_only: args.public_only,
+        full_rubrics: args.full_rubrics,
+    };
+    let handout = handout::write(&args.dir, &env, &exercises, options).map_err(failed)?;
+    // Load the result as a student would, so that the instructor sees any error first.
+    Catalog::read(&Course::from_handout(handout.clone().into())?, &[])?;
+    let ids: Vec<_> = catalog.packages.keys().map(ExerciseId::as_str).collect();
+    output::print(&format!("wrote the handout of {} to `{dir}`", ids.join(", ")))?;
+    if let Some(path) = &args.archive {
+        let checksum = archive::write(&handout, path).map_err(failed)?;
+        output::print(&format!("wrote `{}` and `{}`", path.display(), checksum.display()))?;
+    }
+    Ok(Exit::Done)
+}
+
+/// Returns the error for a command that cannot run from a handout.
+pub(super) fn needs_solutions(command: &str) -> CliError {
+    CliError::Usage(format!(
+        "`{command}` needs the reference solutions, which a handout lacks; use the instructor's build"
+    ))
+}
+
+/// Returns the version, followed by whether this program contains solutions.
+pub(super) fn version() -> &'static str {
+    if embedded::is_present() {
+        concat!(
+            env!("CARGO_PKG_VERSION"),
+            " (instructor build: contains solutions, do not give it to students)"
+        )
+    } else {
+        concat!(env!("CARGO_PKG_VERSION"), " (student handout)")
+    }
+}

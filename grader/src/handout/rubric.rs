@@ -1,0 +1,112 @@
+//! Reduces a rubric to the part that a student's scorecard shows.
+
+use std::collections::BTreeMap;
+
+use serde_json::json;
+
+use crate::model::ids::{CheckId, CheckKind};
+use crate::model::points::Weight;
+use crate::model::rubric::{Criterion, Rubric, Rule, Visibility};
+
+/// Removes the private details of `criteria`, keeping the value of each visible check.
+///
+/// The hidden checks of a criterion all get their mean weight. Hidden criteria are merged into one
+/// without title or weights, and hidden bonuses into another.
+pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
+    let (mut published, hidden): (Vec<_>, Vec<_>) = criteria
+        .iter()
+        .cloned()
+        .partition(|criterion| criterion.visibility == Visibility::Public);
+    for criterion in &mut published {
+        average_hidden_weights(&mut criterion.checks);
+    }
+    for (bonus, id) in [(false, "undisclosed"), (true, "undisclosed-bonus")] {
+        let group = || hidden.iter().filter(|criterion| criterion.bonus == bonus);
+        let checks = group().flat_map(|criterion| &criterion.checks);
+        let checks: BTreeMap<_, _> = checks.map(|(id, _)| (id.clone(), Weight::default())).collect();
+        if !checks.is_empty() {
+            published.push(Criterion {
+                id: id.to_owned().try_into().expect("the ID is valid"),
+                title: "Other checks".to_owned(),
+                points: group().map(Criterion::possible).sum(),
+                cap: None,
+                bonus,
+                visibility: Visibility::Hidden,
+                rule: Rule::Proportional,
+                checks: checks.into_iter().collect(),
+            });
+        }
+    }
+    published
+}
+
+fn average_hidden_weights(checks: &mut [(CheckId, Weight)]) {
+    let hidden: Vec<_> = checks
+        .iter_mut()
+        .filter(|(id, _)| id.kind() == CheckKind::Hidden)
+        .collect();
+    let mean = hidden.iter().map(|(_, weight)| weight.number()).sum::<f64>() / hidden.len() as f64;
+    for (_, weight) in hidden {
+        *weight = Weight::try_from(mean).unwrap_or_default();
+    }
+}
+
+/// Returns the file of `rubric` with `criteria` in place of its own.
+pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String, toml::ser::Error> {
+    let tables = criteria.iter().map(|criterion| {
+        let weights = criterion
+            .checks
+            .iter()
+            .filter(|(_, weight)| *weight != Weight::default());
+        let mut table = json!({
+            "id": criterion.id,
+            "title": criterion.title,
+            "points": criterion.points,
+            "bonus": criterion.bonus,
+            "visibility": criterion.visibility,
+            "rule": criterion.rule,
+            "checks": criterion.checks.iter().map(|(id, _)| id).collect::<Vec<_>>(),
+            "weights": weights.cloned().collect::<BTreeMap<_, _>>(),
+        });
+        if let Some(cap) = criterion.cap {
+            table["cap"] = json!(cap);
+        }
+        table
+    });
+    let tables: Vec<_> = tables.collect();
+    toml::to_string_pretty(
+        &json!({ "exercise": rubric.exercise(), "criterion": tables, "penalties": rubric.penalties() }),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::course::catalog::Catalog;
+    use crate::course::{Course, config};
+    use crate::model::rubric::Penalties;
+
+    #[test]
+    fn every_rubric_round_trips_and_can_be_redacted() {
+        for (id, package) in Catalog::read(&Course::embedded(), &[]).unwrap().packages {
+            let parse = |text: &str| config::rubric("", text, &id, &package.checks, &Penalties::default()).unwrap();
+            let mut criteria = package.rubric.criteria().to_vec();
+            assert_eq!(parse(&to_toml(&package.rubric, &criteria).unwrap()), package.rubric);
+
+            criteria[0].visibility = Visibility::Hidden;
+            criteria[0].title = "Private title".to_owned();
+            let text = to_toml(&package.rubric, &redact(&criteria)).unwrap();
+            assert!(!text.contains("Private title"));
+            for (redacted, original) in parse(&text).criteria().iter().zip(&criteria[1..]) {
+                let total = |criterion: &Criterion| criterion.checks.iter().map(|it| it.1.number()).sum::<f64>();
+                assert!((total(redacted) - total(original)).abs() < 1e-9, "{id}");
+                let hidden: Vec<_> = redacted
+                    .checks
+                    .iter()
+                    .filter(|it| it.0.kind() == CheckKind::Hidden)
+                    .collect();
+                assert!(hidden.iter().all(|it| it.1 == hidden[0].1), "{id}");
+            }
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! Searches a directory for the private files of the course.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use walkdir::WalkDir;
+
+use crate::support::{checkout, scratch};
+
+/// Shorter lines also occur in unrelated code.
+const MIN_LINE_BYTES: usize = 60;
+
+/// Returns the files below `root` that hold private material, or could hide some.
+pub fn search(root: &Path) -> BTreeSet<PathBuf> {
+    // The cache's copy of the compiler does not come from the course.
+    let entries = WalkDir::new(root)
+        .into_iter()
+        .filter_entry(|entry| entry.path() != root.join("toolchain"));
+    let paths = entries.map(|entry| entry.expect("it can be listed").into_path());
+    let files: Vec<_> = paths.filter(|path| path.is_file()).collect();
+    let mut found = grep(&private_lines(), &files);
+    let (mut libraries, mut programs) = (Vec::new(), Vec::new());
+    for file in files {
+        let bytes = fs::read(&file).expect("it can be read");
+        if bytes.starts_with(b"!<arch>\n") || (bytes.starts_with(b"\x7fELF") && file.extension() == Some("so".as_ref()))
+        {
+            libraries.push(file);
+        } else if bytes.starts_with(b"\x7fELF") {
+            programs.push(file);
+        } else if str::from_utf8(&bytes).is_err() {
+            // Compressed or encrypted data, or bare crate metadata.
+            found.insert(file);
+        }
+    }
+    // A library's metadata names its source files, whatever the library is called.
+    found.extend(grep("reference/ex\ngrader/judge/src\n/judge.rs", &libraries));
+    found.extend(programs.into_iter().filter(|program| has_symbols(program)));
+    found
+}
+
+/// Returns the long lines of references, judges, mutants, notes and samples that are not public.
+fn private_lines() -> String {
+    let is_private = |path: &str| {
+        [
+            "reference/",
+            "/judge",
+            "/mutants.toml",
+            "/notes.md",
+            "tests/submissions/",
+        ]
+        .iter()
+        .any(|part| path.contains(part))
+    };
+    let (mut private, mut public) = (BTreeSet::new(), BTreeSet::new());
+    for folder in ["exercises", "reference", "templates", "grader", "tests/submissions"] {
+        for (path, bytes) in checkout().below(folder) {
+            let lines = str::from_utf8(bytes).unwrap_or_default().lines().map(str::trim);
+            let set = if is_private(path) { &mut private } else { &mut public };
+            set.extend(lines.filter(|line| line.len() >= MIN_LINE_BYTES));
+        }
+    }
+    let lines: Vec<_> = private.difference(&public).copied().collect();
+    assert!(lines.len() > 1000, "too few private lines to search for");
+    lines.join("\n")
+}
+
+/// Returns the `files` that contain any of `lines`.
+fn grep(lines: &str, files: &[PathBuf]) -> BTreeSet<PathBuf> {
+    let directory = scratch();
+    let patterns = directory.path().join("patterns");
+    fs::write(&patterns, lines).expect("it can be written");
+    let output = Command::new("grep")
+        .env("LC_ALL", "C")
+        .arg("-alFf")
+        .arg(patterns)
+        .args(files)
+        .output()
+        .expect("grep runs");
+    assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+    String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .map(PathBuf::from)
+        .collect()
+}
+
+fn has_symbols(program: &Path) -> bool {
+    let output = Command::new("readelf")
+        .arg("-SW")
+        .arg(program)
+        .output()
+        .expect("binutils is installed");
+    let sections = String::from_utf8_lossy(&output.stdout);
+    [".symtab", ".debug_info", ".rustc"]
+        .iter()
+        .any(|name| sections.contains(name))
+}
