@@ -5,7 +5,7 @@ use ex13::{KvStateMachine, MemStorage, NodeInfo, Request, TypeConfig};
 use ex13_protocol::{Op, Progress, Reply, Slot};
 use openraft::storage::{RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta};
 use openraft::{Entry, EntryPayload, Membership, StoredMembership};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, btree_map};
 use tokio::io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt};
 
 /// The machines of a script, and its snapshots.
@@ -83,7 +83,7 @@ async fn bytes(snapshot: &mut Snapshot<TypeConfig>) -> Vec<u8> {
 
 impl Machines {
     async fn at(&mut self, m: Slot) -> &mut Machine {
-        if !self.machines.contains_key(&m) {
+        if let btree_map::Entry::Vacant(slot) = self.machines.entry(m) {
             let storage = MemStorage::new();
             let machine = Machine {
                 machine: open(&storage).await,
@@ -92,7 +92,7 @@ impl Machines {
                 at: 0,
                 kept: 0,
             };
-            self.machines.insert(m, machine);
+            slot.insert(machine);
         }
         self.machines.get_mut(&m).expect("inserted above")
     }
