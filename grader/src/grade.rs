@@ -66,7 +66,8 @@ impl Grader {
 
                 // 3. Build: compile the sources and link them with the exercise's driver.
                 let context = Context::prepare(&self.env, package, &queue).await?;
-                let built = programs::compile(&context, admitted, &Scope::All).await?;
+                let built = programs::compile(&context, admitted, &Scope::All).await;
+                let built = self.control.diagnose(&context, built).await?;
 
                 // 4. Run: public checks, hidden checks and budgets. Then rule out host faults.
                 let results = match built {
@@ -108,7 +109,8 @@ impl Grader {
             Err(refused) => return Ok(refused),
         };
         let context = Context::prepare(&self.env, package, &queue).await?;
-        let results = match programs::compile(&context, admitted, scope).await? {
+        let built = programs::compile(&context, admitted, scope).await;
+        let results = match self.control.diagnose(&context, built).await? {
             Ok(programs) => run::run_checks(&context, &programs, scope, &self.options).await?,
             Err(rejected) => rejected,
         };

@@ -159,10 +159,12 @@ fn a_broken_compiler_linker_or_loader_gives_no_mark_and_is_not_cached() {
         grader.cache = Some(ResultCache::new(results.path(), false));
         let catalog = Arc::new(Catalog::read(&grader.env.course, &["ex26".parse().unwrap()]).unwrap());
         let result = block_on(grader.grade(&catalog, &request)).map(|card| card.mark);
-        assert!(
-            matches!(result, Err(GradeError::Run(RunError::Control { .. }))),
-            "{fault:?}: {result:?}"
-        );
+        // A judge detects by itself that its runner did not start.
+        match (&result, fault == Fault::LaunchedRunnerDoesNotStart) {
+            (Err(GradeError::Run(RunError::Control { .. })), false)
+            | (Err(GradeError::Run(RunError::Judge(_))), true) => {}
+            _ => panic!("{fault:?}: {result:?}"),
+        }
         assert!(names(results.path()).is_empty(), "{fault:?}");
     }
 }

@@ -89,7 +89,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     }
     if args.submitted_at.is_some() && catalog.packages.keys().all(|id| catalog.rules.due(id).is_none()) {
         output::warn(
-            "nothing is due in this course, so `--submitted-at` changes no mark; `rubrics/course.toml` says when",
+            "`--submitted-at` has no effect, because `rubrics/course.toml` sets no due date",
             common,
         );
     }

@@ -44,7 +44,7 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     };
     match &common.rubrics {
         Some(directory) if !directory.is_dir() => Err(CliError::Usage(format!(
-            "`{}` is no directory; --rubrics takes one with ex00.toml, ...",
+            "`{}` is not a directory; --rubrics needs a directory with ex00.toml, ...",
             directory.display()
         ))),
         Some(directory) => course

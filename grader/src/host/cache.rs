@@ -21,10 +21,10 @@ const SYSTEM: &str = "/var/cache/moulinette";
 #[derive(Debug, thiserror::Error)]
 pub enum CacheError {
     /// No location is configured.
-    #[error("no place for the cache: neither XDG_CACHE_HOME nor HOME is an absolute path; give one with --cache-dir")]
+    #[error("no cache directory: neither XDG_CACHE_HOME nor HOME is an absolute path; give one with --cache-dir")]
     Nowhere,
     /// The directory cannot be created.
-    #[error("cannot create the cache `{path}`: {source}; give another place with --cache-dir")]
+    #[error("cannot create the cache `{path}`: {source}; choose another directory with --cache-dir")]
     Create {
         /// The cache directory.
         path: PathBuf,
@@ -41,7 +41,7 @@ pub enum CacheError {
     },
     /// Sandboxed jobs could not read the directory.
     #[error(
-        "the cache `{path}` cannot be reached by the users that submissions run as: `{blocked}` is closed to others; give another place with --cache-dir"
+        "the cache `{path}` cannot be reached by the users that submissions run as: `{blocked}` is closed to others; choose another directory with --cache-dir"
     )]
     Unreachable {
         /// The cache directory.

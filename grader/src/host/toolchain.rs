@@ -52,7 +52,7 @@ pub enum ToolchainError {
         source: io::Error,
     },
     /// The program does not behave like rustc.
-    #[error("`{command}` did not answer as rustc does: {answer}")]
+    #[error("`{command}` did not behave like rustc: {answer}")]
     NotRustc {
         /// The command line.
         command: String,

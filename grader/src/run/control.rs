@@ -12,14 +12,14 @@ use runner::wire::{self, Hello, SpecOutcome, SpecReply};
 use tokio::sync::Mutex;
 
 use super::error::RunError;
-use crate::build::context::Context;
+use crate::build::context::{Context, PrepareError};
 use crate::build::programs::Executable;
 use crate::build::reference;
 use crate::build::rustc::{BuildError, BuildProfile};
 use crate::build::scaffold::Scaffold;
 use crate::host::scheduler::Stage;
 use crate::model::exercise::Network;
-use crate::model::ids::ExerciseId;
+use crate::model::ids::{CheckKind, ExerciseId};
 use crate::model::run_results::{CheckRecord, CompileError, RunResults};
 use crate::model::verdict::Verdict;
 use crate::submission::load::Sources;
@@ -49,6 +49,19 @@ impl Control {
     /// The suspect step is repeated every time, because a host can break during a long run.
     pub async fn confirm(&self, context: &Context, results: &RunResults) -> Result<(), RunError> {
         let Some(suspect) = suspect(results) else { return Ok(()) };
+        self.test(context, suspect).await
+    }
+
+    /// Passes on the result of a build. If the course's own code did not compile, the host is tested
+    /// first, so that the error names the right cause.
+    pub async fn diagnose<T>(&self, context: &Context, built: Result<T, PrepareError>) -> Result<T, RunError> {
+        if let Err(PrepareError::Build(BuildError::Checks { .. })) = &built {
+            self.test(context, Suspect::Compiling).await?;
+        }
+        Ok(built?)
+    }
+
+    async fn test(&self, context: &Context, suspect: Suspect) -> Result<(), RunError> {
         let id = &context.package.exercise.id;
         let reusable = self
             .programs
@@ -72,7 +85,17 @@ fn suspect(results: &RunResults) -> Option<Suspect> {
         RunResults::Unbuildable { errors, .. } => {
             (errors.is_empty() || !errors.iter().all(is_in_student_code)).then_some(Suspect::Compiling)
         }
-        RunResults::Examined { checks, .. } => checks.iter().filter_map(suspect_check).max(),
+        RunResults::Examined { checks, .. } => {
+            // If only some checks were compiled, the compiler works and the submission lacks items.
+            let functional = || checks.iter().filter(|check| check.id.kind() != CheckKind::Budget);
+            let compiled = |check: &CheckRecord| check.verdict != Verdict::NotCompiled;
+            let is_partial = functional().any(compiled) && !functional().all(compiled);
+            checks
+                .iter()
+                .filter(|check| compiled(check) || !is_partial)
+                .filter_map(suspect_check)
+                .max()
+        }
         RunResults::Missing | RunResults::Unfinished { .. } | RunResults::Refused { .. } => None,
     }
 }
