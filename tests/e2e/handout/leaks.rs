@@ -61,6 +61,8 @@ fn private_lines() -> String {
             set.extend(lines.filter(|line| line.len() >= MIN_LINE_BYTES));
         }
     }
+    // A line that is only a string literal is a failure message, which JSON scorecards also quote.
+    private.retain(|line| serde_json::from_str::<String>(line.trim_end_matches(',')).is_err());
     let lines: Vec<_> = private.difference(&public).copied().collect();
     assert!(lines.len() > 1000, "too few private lines to search for");
     lines.join("\n")
