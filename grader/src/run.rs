@@ -79,7 +79,7 @@ pub async fn run_checks(
                 .await?,
         ),
     }
-    Ok(RunResults::Examined {
+    Ok(RunResults::Graded {
         checks,
         findings: programs.findings.clone(),
     })

@@ -164,7 +164,7 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
         return None;
     }
     let judge = move |results: &RunResults| match results {
-        RunResults::Examined { checks, .. } => {
+        RunResults::Graded { checks, .. } => {
             let passed: Vec<_> = checks
                 .iter()
                 .filter(|check| check.verdict.earns())
@@ -209,7 +209,7 @@ pub(crate) fn mark(package: &Package, rules: &CourseRules, results: &RunResults)
         rubric: &package.rubric,
         checks: &package.checks,
         folder: String::new(),
-        evidence: results.clone(),
+        results: results.clone(),
         digests: ExerciseDigests::default(),
         wall_ms: 0.0,
         cached: false,
@@ -236,7 +236,7 @@ pub(crate) fn mark(package: &Package, rules: &CourseRules, results: &RunResults)
 
 /// Describes each verdict that differs from `wanted`. Messages begin with `rule`.
 pub(crate) fn differences(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>, rule: &str) -> Vec<String> {
-    let RunResults::Examined { checks, .. } = results else {
+    let RunResults::Graded { checks, .. } = results else {
         return match results {
             RunResults::Unbuildable { errors, .. } => {
                 if wanted.values().all(|verdict| *verdict == Verdict::NotCompiled) {

@@ -228,7 +228,7 @@ async fn functional(grader: &Grader, package: &Package, submission: &Submission)
         .check(package, sources.clone(), &Scope::Only(scope.cloned().collect()))
         .await?;
     match results {
-        RunResults::Examined { checks, .. } => match checks.iter().find(|check| check.verdict != Verdict::Passed) {
+        RunResults::Graded { checks, .. } => match checks.iter().find(|check| check.verdict != Verdict::Passed) {
             None => Ok(()),
             Some(check) => Err(format!("{id}: {} {:?}: {}", check.id, check.verdict, check.detail).into()),
         },

@@ -64,7 +64,7 @@ impl Bench {
     /// Grades the reference without an item. Returns `None` if it then no longer compiles.
     fn without<'l>(&self, package: &Package, files: &Files, lack: &'l Lack) -> Option<Reduced<'l>> {
         let reduced = |way| match self.examine(package, items::without(files, way)) {
-            RunResults::Examined { checks, .. } => Some(Reduced { way, checks }),
+            RunResults::Graded { checks, .. } => Some(Reduced { way, checks }),
             RunResults::Unbuildable { .. } => None,
             other => panic!("{} leads to {other:?}", lack.title),
         };

@@ -126,7 +126,7 @@ impl<'a> Graded<'a> {
                 .get(&package.exercise.id)
                 .cloned()
                 .unwrap_or_default(),
-            evidence: self.results,
+            results: self.results,
             digests: ExerciseDigests {
                 submission: self.digest.map(shorten).unwrap_or_default(),
                 checks: package.key.clone(),

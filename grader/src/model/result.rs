@@ -22,7 +22,7 @@ pub struct ExerciseResult<'a> {
     /// The name of its folder in the submission, if it has one of its own.
     pub folder: String,
     /// The run results.
-    pub evidence: RunResults,
+    pub results: RunResults,
     /// Digests of the inputs.
     pub digests: ExerciseDigests,
     /// The grading time in milliseconds.

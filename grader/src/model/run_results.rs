@@ -30,7 +30,8 @@ pub enum RunResults {
         findings: Vec<Finding>,
     },
     /// Built, at least in part, and checked.
-    Examined {
+    #[serde(rename = "examined")]
+    Graded {
         /// One record per check of the exercise, in the exercise's order.
         checks: Vec<CheckRecord>,
         /// Non-fatal findings.
@@ -42,7 +43,7 @@ impl RunResults {
     /// Returns whether the results are complete, with no inconclusive check.
     pub fn is_decided(&self) -> bool {
         match self {
-            Self::Examined { checks, .. } => checks.iter().all(|check| check.verdict != Verdict::Inconclusive),
+            Self::Graded { checks, .. } => checks.iter().all(|check| check.verdict != Verdict::Inconclusive),
             Self::Unfinished { .. } => false,
             Self::Missing | Self::Refused { .. } | Self::Unbuildable { .. } => true,
         }
@@ -93,7 +94,7 @@ pub struct CheckRecord {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Counterexample {
     /// The steps in order. The last one exposes the failure.
-    pub lines: Vec<StoryLine>,
+    pub lines: Vec<CounterexampleStep>,
     /// A description of the violated property.
     #[serde(rename = "objection")]
     pub violation: String,
@@ -103,7 +104,7 @@ pub struct Counterexample {
 
 /// One step of a counterexample.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct StoryLine {
+pub struct CounterexampleStep {
     /// The step as a line of Rust.
     pub call: String,
     /// The submission's response; empty if the step returns nothing.

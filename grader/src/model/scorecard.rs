@@ -153,7 +153,8 @@ pub enum State {
     /// It does not compile: the errors say why.
     Unbuildable,
     /// Built, at least in part, and checked.
-    Examined,
+    #[serde(rename = "examined")]
+    Graded,
 }
 
 /// One criterion.
@@ -370,7 +371,7 @@ pub struct CheckTiming {
 
 impl ConceptScore {
     /// Returns whether every check that covers the concept passed.
-    pub fn holds(&self) -> bool {
+    pub fn all_passed(&self) -> bool {
         self.passed == self.total
     }
 }

@@ -134,7 +134,7 @@ fn write_check(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, chec
         .iter()
         .flat_map(view::steps)
         .for_each(|line| page.code(6, PLAIN, &line));
-    if exercise.state != State::Examined {
+    if exercise.state != State::Graded {
         write_errors(page, exercise);
         return write_findings(page, exercise);
     }

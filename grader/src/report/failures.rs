@@ -22,7 +22,7 @@ pub struct Section<'c> {
 
 fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let mut failures: Vec<Failure<'_>> = Vec::new();
-    if exercise.state != State::Examined {
+    if exercise.state != State::Graded {
         return failures;
     }
     for check in exercise.checks.iter().filter(|check| check.verdict != Verdict::Passed) {

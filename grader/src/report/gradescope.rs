@@ -95,7 +95,7 @@ fn weighted_tests(card: &Scorecard, max_score: Points) -> Vec<Test> {
 }
 
 fn test(card: &Scorecard, exercise: &ExerciseScore, score: Points, max_score: Points) -> Test {
-    let passed = exercise.state == State::Examined
+    let passed = exercise.state == State::Graded
         && failures::by_priority(exercise)
             .iter()
             .all(|failure| failure.is_inconclusive());

@@ -67,7 +67,7 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
 /// Returns one case per check, or a single case with the reason if no check could run.
 fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
     let findings = view::findings(exercise).into_iter().map(view::finding);
-    if exercise.state == State::Examined {
+    if exercise.state == State::Graded {
         let mut cases: Vec<_> = exercise
             .checks
             .iter()

@@ -1,6 +1,6 @@
 //! Turns a counterexample into the outline of a Rust test.
 
-use crate::model::run_results::StoryLine;
+use crate::model::run_results::CounterexampleStep;
 use crate::model::scorecard::CheckScore;
 
 use super::{escape, view};
@@ -54,7 +54,7 @@ pub fn test(check: &CheckScore) -> Option<Vec<String>> {
 }
 
 /// Returns the variables that the steps use without declaring them.
-fn undeclared(lines: &[StoryLine]) -> Vec<&str> {
+fn undeclared(lines: &[CounterexampleStep]) -> Vec<&str> {
     let (mut undeclared, mut declared) = (Vec::new(), Vec::new());
     for line in lines {
         let call = line.call.trim_start();
@@ -100,7 +100,7 @@ fn is_identifier_char(c: char) -> bool {
 
 /// Formats a step as an assertion if the expected value is a primitive, or else as a statement with
 /// a comment.
-fn statement(line: &StoryLine) -> String {
+fn statement(line: &CounterexampleStep) -> String {
     let call = escape::line(&line.call);
     let Some(expected) = &line.expected else {
         return terminate(call);
@@ -132,8 +132,8 @@ fn terminate(call: String) -> String {
 mod tests {
     use super::*;
 
-    fn line(call: &str) -> StoryLine {
-        StoryLine {
+    fn line(call: &str) -> CounterexampleStep {
+        CounterexampleStep {
             call: call.to_owned(),
             actual: String::new(),
             expected: None,

@@ -86,7 +86,7 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
             (PLAIN, &view::state(exercise)),
             (
                 WARNING,
-                if exercise.late.is_some() && exercise.state == State::Examined {
+                if exercise.late.is_some() && exercise.state == State::Graded {
                     ", late"
                 } else {
                     ""

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::ids::CheckKind;
 use crate::model::points::Points;
-use crate::model::run_results::{CompileError, Counterexample, Measurement, StoryLine};
+use crate::model::run_results::{CompileError, Counterexample, CounterexampleStep, Measurement};
 use crate::model::scorecard::{
     CheckScore, ConceptScore, ExerciseScore, Lateness, RequirementScore, Scorecard, State, TrustScore, Worth,
 };
@@ -112,14 +112,14 @@ pub fn state(exercise: &ExerciseScore) -> String {
         State::Unfinished => "not graded".to_owned(),
         State::Refused => "refused".to_owned(),
         State::Unbuildable => "does not compile".to_owned(),
-        State::Examined => format!("{} of {}", exercise.passed(), exercise.checks.len()),
+        State::Graded => format!("{} of {}", exercise.passed(), exercise.checks.len()),
     }
 }
 
 /// Describes the outcome of an exercise in one phrase.
 pub fn summary(exercise: &ExerciseScore) -> String {
     match exercise.state {
-        State::Examined => format!("{} checks passed", state(exercise)),
+        State::Graded => format!("{} checks passed", state(exercise)),
         State::Unfinished => format!("not graded: {}", ungraded_reason(exercise)),
         State::Refused => "refused, so no check was run".to_owned(),
         State::Missing | State::Unbuildable => state(exercise),
@@ -161,7 +161,7 @@ pub fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) ->
 
 /// Lists the criteria that did not earn full points, followed by the [`deductions`].
 pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
-    if exercise.state != State::Examined {
+    if exercise.state != State::Graded {
         return Vec::new();
     }
     let criteria = exercise
@@ -369,10 +369,7 @@ pub fn compile_error(error: &CompileError) -> Vec<String> {
 
 /// Splits the points by who measured them. Only scorecards for instructors have this data.
 pub fn trust(card: &Scorecard) -> Option<String> {
-    let graded = card
-        .exercises
-        .iter()
-        .filter(|exercise| exercise.state == State::Examined);
+    let graded = card.exercises.iter().filter(|exercise| exercise.state == State::Graded);
     let known: Vec<(&ExerciseScore, TrustScore)> = graded
         .filter_map(|exercise| exercise.trust.map(|trust| (exercise, trust)))
         .collect();
@@ -398,7 +395,7 @@ pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
 }
 
 /// Returns the escaped lines of one step: the call, then the expected and actual values.
-pub fn step(line: &StoryLine) -> Vec<String> {
+pub fn step(line: &CounterexampleStep) -> Vec<String> {
     let call = escape::line(&line.call);
     let actual = escape::line(&line.actual);
     match &line.expected {

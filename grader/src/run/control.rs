@@ -85,7 +85,7 @@ fn suspect(results: &RunResults) -> Option<Suspect> {
         RunResults::Unbuildable { errors, .. } => {
             (errors.is_empty() || !errors.iter().all(is_in_student_code)).then_some(Suspect::Compiling)
         }
-        RunResults::Examined { checks, .. } => {
+        RunResults::Graded { checks, .. } => {
             // If only some checks were compiled, the compiler works and the submission lacks items.
             let functional = || checks.iter().filter(|check| check.id.kind() != CheckKind::Budget);
             let compiled = |check: &CheckRecord| check.verdict != Verdict::NotCompiled;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use judge::wire::{self, Event, Request};
 
 use crate::model::limits::Limits;
-use crate::model::run_results::{Counterexample, StoryLine};
+use crate::model::run_results::{Counterexample, CounterexampleStep};
 use crate::model::verdict::{Resource, Verdict};
 use sandbox::{Job, Launcher, Profile, Sandbox, SandboxError};
 
@@ -101,7 +101,7 @@ pub(super) fn verdict(verdict: wire::Status) -> (Verdict, Option<Resource>) {
 
 /// Converts a judge's counterexample to the scorecard's type.
 pub(super) fn counterexample(found: judge::Counterexample) -> Counterexample {
-    let line = |line: judge::Line| StoryLine {
+    let line = |line: judge::Line| CounterexampleStep {
         call: line.call,
         actual: line.actual,
         expected: line.expected,

@@ -51,9 +51,9 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
             check.worth = Some(worth);
         }
     }
-    let state = state(&result.evidence);
-    let findings = findings(&result.evidence);
-    let penalties = if state == State::Examined {
+    let state = state(&result.results);
+    let findings = findings(&result.results);
+    let penalties = if state == State::Graded {
         penalties(result.rubric.penalties(), &findings)
     } else {
         Vec::new()
@@ -75,12 +75,12 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
         late: None,
         requirements: requirements(result, &checks),
         checks,
-        errors: match &result.evidence {
+        errors: match &result.results {
             RunResults::Unbuildable { errors, .. } => errors.clone(),
             RunResults::Missing
             | RunResults::Unfinished { .. }
             | RunResults::Refused { .. }
-            | RunResults::Examined { .. } => Vec::new(),
+            | RunResults::Graded { .. } => Vec::new(),
         },
         findings,
         limits: result.exercise.limits,
@@ -95,7 +95,7 @@ fn state(results: &RunResults) -> State {
         RunResults::Unfinished { .. } => State::Unfinished,
         RunResults::Refused { .. } => State::Refused,
         RunResults::Unbuildable { .. } => State::Unbuildable,
-        RunResults::Examined { .. } => State::Examined,
+        RunResults::Graded { .. } => State::Graded,
     }
 }
 
@@ -137,12 +137,12 @@ fn outcomes(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
             .map(|info| outcome(info, verdict, detail))
             .collect()
     };
-    match &result.evidence {
+    match &result.results {
         RunResults::Missing => all(Verdict::NotRun, "the exercise was not submitted"),
         RunResults::Unfinished { reason } => all(Verdict::NotRun, reason),
         RunResults::Refused { .. } => all(Verdict::NotRun, "the submission was refused; see its findings"),
         RunResults::Unbuildable { .. } => all(Verdict::NotCompiled, "the submission does not compile"),
-        RunResults::Examined { checks, .. } => {
+        RunResults::Graded { checks, .. } => {
             let records = worst(checks);
             result
                 .checks
@@ -206,7 +206,7 @@ fn findings(results: &RunResults) -> Vec<Finding> {
         RunResults::Missing | RunResults::Unfinished { .. } => Vec::new(),
         RunResults::Refused { findings }
         | RunResults::Unbuildable { findings, .. }
-        | RunResults::Examined { findings, .. } => findings.clone(),
+        | RunResults::Graded { findings, .. } => findings.clone(),
     };
     findings.sort_by(|a, b| (&a.file, a.line, a).cmp(&(&b.file, b.line, b)));
     findings.dedup();

@@ -128,7 +128,7 @@ fn graded(subject: &Subject, checks: Vec<CheckRecord>, findings: Vec<Finding>) -
     let mut session = session();
     session.submitted_at = Some("2026-11-22T08:00:00Z".parse().expect("a time"));
     score(
-        &[subject.with(RunResults::Examined { checks, findings })],
+        &[subject.with(RunResults::Graded { checks, findings })],
         &rules,
         &session,
     )
@@ -206,7 +206,7 @@ proptest! {
     #[test]
     fn the_order_of_exercises_does_not_matter((left, verdicts, found) in examined(), right in subjects()) {
         let right = Subject { exercise: crate::model::exercise::Exercise { id: super::support::exercise_id("ex01"), ..right.exercise }, ..right };
-        let one = left.with(RunResults::Examined { checks: records(&left, &verdicts), findings: found });
+        let one = left.with(RunResults::Graded { checks: records(&left, &verdicts), findings: found });
         let other = right.with(RunResults::Missing);
         let rules = CourseRules::default();
         prop_assert_eq!(score(&[one.clone(), other.clone()], &rules, &session()), score(&[other, one], &rules, &session()));

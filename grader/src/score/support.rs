@@ -125,13 +125,13 @@ pub fn findings(kind: FindingKind, count: u32) -> Vec<Finding> {
 }
 
 impl Subject {
-    pub fn with(&self, evidence: RunResults) -> ExerciseResult<'_> {
+    pub fn with(&self, results: RunResults) -> ExerciseResult<'_> {
         ExerciseResult {
             exercise: &self.exercise,
             rubric: &self.rubric,
             checks: &self.checks,
             folder: "ex01-hash".to_owned(),
-            evidence,
+            results,
             digests: ExerciseDigests::default(),
             wall_ms: 1.0,
             cached: false,
@@ -151,7 +151,7 @@ impl Subject {
             .iter()
             .map(|info| record(&info.id, verdict(&info.id)))
             .collect();
-        self.with(RunResults::Examined { checks, findings })
+        self.with(RunResults::Graded { checks, findings })
     }
 }
 

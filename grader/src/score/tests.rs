@@ -197,7 +197,7 @@ fn missing_refused_and_unbuildable_exercises_score_zero() {
 fn missing_duplicate_and_unknown_records_never_pass() {
     let subject = subject("ex00", vec![criterion("all", 100.0, &["spec/a", "spec/b"])]);
     let (a, b) = (check_id("spec/a"), check_id("spec/b"));
-    let results = |checks| RunResults::Examined {
+    let results = |checks| RunResults::Graded {
         checks,
         findings: vec![],
     };
@@ -264,7 +264,7 @@ fn incomplete_grading_gives_no_mark() {
         .map(|exercise| (exercise.state, exercise.percentage));
     assert_eq!(
         states.collect::<Vec<_>>(),
-        [(State::Examined, Points::FULL), (State::Unfinished, Points::ZERO)]
+        [(State::Graded, Points::FULL), (State::Unfinished, Points::ZERO)]
     );
 }
 

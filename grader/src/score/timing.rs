@@ -9,8 +9,8 @@ const MAX_MAGNITUDE: f64 = 1e12;
 
 /// Returns the timings of one exercise.
 pub fn of(result: &ExerciseResult<'_>) -> ExerciseTiming {
-    let records = match &result.evidence {
-        RunResults::Examined { checks, .. } => checks.as_slice(),
+    let records = match &result.results {
+        RunResults::Graded { checks, .. } => checks.as_slice(),
         RunResults::Missing
         | RunResults::Unfinished { .. }
         | RunResults::Refused { .. }

@@ -93,8 +93,8 @@ impl<'a> Batch<'a> {
         };
         match run::run_checks(context, programs, scope, &options).await? {
             // A check that did not compile may have been broken by another member.
-            RunResults::Examined { checks, .. } if checks.iter().all(|check| check.verdict != Verdict::NotCompiled) => {
-                let results = RunResults::Examined { checks, findings };
+            RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict != Verdict::NotCompiled) => {
+                let results = RunResults::Graded { checks, findings };
                 self.grader.control.confirm(context, &results).await?;
                 Ok(Some(results))
             }

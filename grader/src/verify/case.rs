@@ -141,8 +141,8 @@ async fn run_case(
         .map(|scope| grader.check(package, sources.clone(), scope));
     let (functional, budgets) = tokio::join!(biased; OptionFuture::from(functional), OptionFuture::from(budgets));
     Ok(match (functional.transpose()?, budgets.transpose()?) {
-        (Some(RunResults::Examined { checks, findings }), Some(RunResults::Examined { checks: budgets, .. })) => {
-            RunResults::Examined {
+        (Some(RunResults::Graded { checks, findings }), Some(RunResults::Graded { checks: budgets, .. })) => {
+            RunResults::Graded {
                 checks: [checks, budgets].concat(),
                 findings,
             }

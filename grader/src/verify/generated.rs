@@ -112,7 +112,7 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
     for mutant in &listed {
         let sources = mutate(&reference, package, mutant)?;
         let judge = |results: &RunResults| match results {
-            RunResults::Examined { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
+            RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
                 vec!["survives".to_owned()]
             }
             RunResults::Unbuildable { .. } => vec!["unviable".to_owned()],

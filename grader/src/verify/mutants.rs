@@ -128,7 +128,7 @@ pub(super) fn cases<'p>(
 
 fn check_caught(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
     match results {
-        RunResults::Examined { checks, .. } => {
+        RunResults::Graded { checks, .. } => {
             let passes = |id: &&CheckId| {
                 checks
                     .iter()

@@ -83,7 +83,7 @@ fn scope(wanted: &BTreeMap<CheckId, Verdict>, expected: &Expected) -> Scope {
 /// Adds the expected verdicts of unmeasured budgets, so that a mark can be computed.
 fn with_budgets(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> RunResults {
     let mut results = results.clone();
-    if let RunResults::Examined { checks, .. } = &mut results {
+    if let RunResults::Graded { checks, .. } = &mut results {
         let measured: BTreeSet<CheckId> = checks.iter().map(|check| check.id.clone()).collect();
         let budgets = wanted.iter().filter(|(id, _)| id.kind() == CheckKind::Budget);
         let missing = budgets.filter(|(id, _)| !measured.contains(id));

@@ -10,7 +10,9 @@ use crate::model::points::{Points, Weight};
 use crate::model::result::{ExerciseResult, Session};
 use crate::model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule, Visibility};
 use crate::model::rules::{CourseRules, LatePolicy, Letter, Letters};
-use crate::model::run_results::{CheckRecord, CompileError, Counterexample, Measurement, RunResults, StoryLine};
+use crate::model::run_results::{
+    CheckRecord, CompileError, Counterexample, CounterexampleStep, Measurement, RunResults,
+};
 use crate::model::scorecard::{Digests, ExerciseDigests, SandboxReport, Scorecard};
 use crate::model::verdict::{Finding, FindingKind, Resource, Verdict};
 use crate::score::score;
@@ -147,8 +149,8 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
     }
 }
 
-fn line(call: &str, actual: &str, expected: Option<&str>) -> StoryLine {
-    StoryLine {
+fn line(call: &str, actual: &str, expected: Option<&str>) -> CounterexampleStep {
+    CounterexampleStep {
         call: call.to_owned(),
         actual: actual.to_owned(),
         expected: expected.map(str::to_owned),
@@ -267,7 +269,7 @@ fn examined() -> RunResults {
             "missing documentation for a method",
         ),
     ];
-    RunResults::Examined { checks, findings }
+    RunResults::Graded { checks, findings }
 }
 
 fn unbuildable() -> RunResults {
@@ -309,7 +311,7 @@ pub fn card() -> Scorecard {
         requirements: vec![requirement.to_owned()],
         summary: summary.to_owned(),
     });
-    let passed = RunResults::Examined {
+    let passed = RunResults::Graded {
         checks: checks
             .iter()
             .map(|check| record(&check.id.to_string(), Verdict::Passed, ""))
@@ -325,16 +327,16 @@ pub fn card() -> Scorecard {
     ];
     let made: Vec<(Exercise, Rubric, RunResults)> = given
         .into_iter()
-        .map(|(id, title, evidence)| (exercise(id, title), rubric(id), evidence))
+        .map(|(id, title, results)| (exercise(id, title), rubric(id), results))
         .collect();
     let results: Vec<ExerciseResult<'_>> = made
         .iter()
-        .map(|(exercise, rubric, evidence)| ExerciseResult {
+        .map(|(exercise, rubric, results)| ExerciseResult {
             exercise,
             rubric,
             checks: &checks,
             folder: format!("{}-mine", exercise.id),
-            evidence: evidence.clone(),
+            results: results.clone(),
             digests: ExerciseDigests {
                 submission: "aa".to_owned(),
                 checks: "bb".to_owned(),
