@@ -7,6 +7,7 @@ use clap::builder::{OsStringValueParser, TypedValueParser};
 use clap::{Args, CommandFactory, Parser, Subcommand, ValueEnum};
 
 use crate::build::kit::KitError;
+use crate::cohort::CohortError;
 use crate::grade::GradeError;
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
@@ -224,6 +225,15 @@ impl From<GradeError> for CliError {
             | GradeError::Empty { .. }
             | GradeError::NothingReleased(_) => Self::Usage(error.to_string()),
             GradeError::Run(error) => error.into(),
+        }
+    }
+}
+
+impl From<CohortError> for CliError {
+    fn from(error: CohortError) -> Self {
+        match error {
+            CohortError::Input(message) => Self::Usage(message),
+            CohortError::Host(_) => Self::Failed(error.to_string()),
         }
     }
 }

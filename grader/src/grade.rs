@@ -23,11 +23,13 @@ use crate::submission::load::{LoadOutcome, Sources};
 use crate::submission::policy::{self, Admission, Admitted};
 
 mod error;
+mod grading;
 mod load;
 mod request;
 mod summary;
 
 pub use error::GradeError;
+pub use grading::{ExerciseRun, Grading};
 pub use load::{Loaded, load};
 pub use request::Request;
 use summary::{Graded, Summary};
@@ -50,6 +52,12 @@ impl Grader {
     /// If the request is cancelled or its deadline passes, the scorecard has the exercises finished
     /// by then, lists the others as unfinished, and has no overall mark.
     pub async fn grade(&self, catalog: &Arc<Catalog>, request: &Request) -> Result<Scorecard, GradeError> {
+        let grading = self.run(catalog, request).await?;
+        Ok(grading.score(catalog, &catalog.rules))
+    }
+
+    /// Runs the stages before scoring.
+    pub async fn run(&self, catalog: &Arc<Catalog>, request: &Request) -> Result<Grading, GradeError> {
         let summary = Summary::start(&self.env, self.options.seed, request);
 
         // 1. Load: find the exercises and read their sources.
@@ -79,9 +87,7 @@ impl Grader {
             })
         });
         let graded = try_join_all(exercises).await?;
-
-        // 5. Score: apply the rubrics.
-        Ok(summary.score(graded, &catalog.rules, &submission))
+        Ok(summary.finish(graded, &submission))
     }
 
     /// Grades many submissions and yields each as it finishes. An error affects only its own

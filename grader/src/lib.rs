@@ -6,6 +6,7 @@
 
 pub mod build;
 pub mod cli;
+pub mod cohort;
 pub mod course;
 pub mod grade;
 pub mod handout;

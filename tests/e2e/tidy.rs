@@ -24,7 +24,7 @@ const TOP_LEVEL: &str = "ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md Cargo.lock
     SECURITY.md clippy.toml docs exercises findings grader reference rubrics rustfmt.toml templates tests";
 
 /// The modules of the grader. Each may import only those after it.
-const LAYERS: &str = "cli handout verify grade schema report score run build submission course progress host model";
+const LAYERS: &str = "cli handout verify cohort grade schema report score run build submission course progress host model";
 
 /// Returns the files that git tracks, or all files outside a git checkout.
 fn files() -> Vec<String> {

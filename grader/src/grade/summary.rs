@@ -4,16 +4,15 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
+use super::grading::{ExerciseRun, Grading};
 use super::request::Request;
 use crate::build::context::Environment;
 use crate::course::catalog::Package;
 use crate::host::isolation;
 use crate::host::scheduler::Queue;
-use crate::model::result::{ExerciseResult, Session};
-use crate::model::rules::CourseRules;
+use crate::model::result::Session;
 use crate::model::run_results::RunResults;
-use crate::model::scorecard::{Digests, ExerciseDigests, Scorecard};
-use crate::score;
+use crate::model::scorecard::{Digests, ExerciseDigests};
 use crate::submission::load::Submission;
 
 /// The parts of a course that can affect a mark.
@@ -58,9 +57,8 @@ impl<'a> Summary<'a> {
         }
     }
 
-    /// Computes the scorecard with [`score::score`].
-    pub fn score(&self, mut exercises: Vec<Graded<'_>>, rules: &CourseRules, submission: &Submission) -> Scorecard {
-        exercises.sort_by_key(|graded| &graded.package.exercise.id);
+    /// Combines the results of all exercises.
+    pub fn finish(&self, exercises: Vec<Graded<'_>>, submission: &Submission) -> Grading {
         let mut stages_ms = BTreeMap::new();
         for (stage, ms) in exercises
             .iter()
@@ -69,12 +67,12 @@ impl<'a> Summary<'a> {
         {
             *stages_ms.entry((*stage).to_owned()).or_default() += ms;
         }
-        let results: Vec<_> = exercises
+        let exercises: BTreeMap<_, _> = exercises
             .into_iter()
-            .map(|graded| graded.into_result(submission))
+            .map(|graded| (graded.package.exercise.id.clone(), graded.into_run(submission)))
             .collect();
-        let digests: String = results
-            .iter()
+        let digests: String = exercises
+            .values()
             .map(|result| result.digests.submission.as_str())
             .collect();
         let notice = self
@@ -110,17 +108,14 @@ impl<'a> Summary<'a> {
             jobs: u32::try_from(self.env.scheduler.jobs()).unwrap_or(u32::MAX),
             stages_ms,
         };
-        score::score(&results, rules, &session)
+        Grading { exercises, session }
     }
 }
 
-impl<'a> Graded<'a> {
-    fn into_result(self, submission: &Submission) -> ExerciseResult<'a> {
+impl Graded<'_> {
+    fn into_run(self, submission: &Submission) -> ExerciseRun {
         let package = self.package;
-        ExerciseResult {
-            exercise: &package.exercise,
-            rubric: &package.rubric,
-            checks: &package.checks,
+        ExerciseRun {
             folder: submission
                 .folders
                 .get(&package.exercise.id)

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 
 use super::check::CheckInfo;
 use super::exercise::Exercise;
@@ -32,7 +33,7 @@ pub struct ExerciseResult<'a> {
 }
 
 /// The circumstances of a grading run.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Session {
     /// Digests of the submission and the course.
     pub digests: Digests,

@@ -1,0 +1,29 @@
+//! Grades a whole class into a class directory. See `docs/cohort.md`.
+//!
+//! Grading stores only raw results ([`Class`]). [`write_outputs`] derives everything else from
+//! them, so marks can be recomputed without compiling.
+
+use std::io;
+
+mod class;
+mod entry;
+mod grades;
+mod outputs;
+mod student;
+
+pub use class::{Class, Manifest, Record, Settings};
+pub use entry::{Entry, Row, Status};
+pub use grades::safe_cell;
+pub use outputs::write_outputs;
+pub use student::{Platform, Student, StudentId, Upload};
+
+/// A failure that concerns the whole class.
+#[derive(Debug, thiserror::Error)]
+pub enum CohortError {
+    /// A file or option given by the user is wrong.
+    #[error("{0}")]
+    Input(String),
+    /// The host failed, for example because the disk is full.
+    #[error("{0}; finished work is kept, so fix this and run the same command again")]
+    Host(#[from] io::Error),
+}

@@ -1,0 +1,55 @@
+//! `grades.csv`: one line per student.
+
+use std::io;
+
+use super::Row;
+use crate::model::ids::ExerciseId;
+use crate::model::points::Points;
+
+/// Returns `text` on one line, in a form that no spreadsheet evaluates as a formula.
+pub fn safe_cell(text: &str) -> String {
+    let mut cell = String::new();
+    let mut at_start = true;
+    for c in text.chars().map(|c| if c.is_control() { ' ' } else { c }) {
+        if at_start && "=+-@＝＋－＠".contains(c) {
+            cell.push('\'');
+        }
+        // Depending on its locale, a spreadsheet starts a new cell at either separator.
+        at_start = ";,".contains(c) || (at_start && (c.is_whitespace() || c == '"'));
+        cell.push(c);
+    }
+    cell
+}
+
+pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<Vec<u8>> {
+    // Excel needs the byte order mark to read UTF-8.
+    let mut csv = csv::Writer::from_writer(Vec::from("\u{feff}"));
+    let first = "id name email team status mark letter passed".split(' ');
+    let last = ["submitted_at", "days_late", "upload", "notes"];
+    csv.write_record(first.chain(exercises.iter().map(ExerciseId::as_str)).chain(last))?;
+    let number = |points: &Points| format!("{:.2}", points.number());
+    for row in rows {
+        let student = row.student;
+        let notes = [&row.reason].into_iter().chain(&student.notes);
+        let notes: Vec<&str> = notes.map(String::as_str).filter(|note| !note.is_empty()).collect();
+        let mut cells = vec![
+            Some(student.id.to_string()),
+            Some(student.name.clone()),
+            Some(student.email.clone()),
+            Some(student.team.clone()),
+            Some(row.status.to_string()),
+            row.mark.as_ref().map(number),
+            row.letter.clone(),
+            row.passed.map(|passed| passed.to_string()),
+        ];
+        cells.extend(exercises.iter().map(|id| row.exercises.get(id).map(number)));
+        cells.extend([
+            student.submitted_at.map(|time| time.to_string()),
+            row.mark.and(student.submitted_at).map(|_| row.days_late.to_string()),
+            student.upload.as_ref().map(|upload| upload.name.clone()),
+            Some(notes.join("; ")),
+        ]);
+        csv.write_record(cells.into_iter().map(|cell| safe_cell(&cell.unwrap_or_default())))?;
+    }
+    csv.into_inner().map_err(csv::IntoInnerError::into_error)
+}

@@ -1,0 +1,67 @@
+//! Writes everything that is derived from stored results.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::path::PathBuf;
+
+use fs_err as fs;
+
+use super::{Class, CohortError, Entry, Row, Student, grades};
+use crate::course::catalog::Catalog;
+use crate::model::scorecard::Audience;
+use crate::report::{self, Format, Options};
+
+/// Scores the class with the rubrics of `catalog`, writes all outputs, and returns the grades.
+pub fn write_outputs<'a>(class: &'a Class, catalog: &Catalog) -> Result<Vec<Row<'a>>, CohortError> {
+    let mut rows = Vec::new();
+    class.stream(
+        |student| write_student(class, class.entry(student, catalog)),
+        |entry| {
+            let entry = entry?;
+            rows.push(entry.row);
+            io::Result::Ok(())
+        },
+    )?;
+    remove_stale(class, &rows)?;
+    class.write("grades.csv", &grades::render(&rows, &class.exercises())?)?;
+    Ok(rows)
+}
+
+impl Student {
+    /// Returns the path of the instructor's scorecard, relative to the class directory.
+    pub fn scorecard_path(&self) -> String {
+        format!("scorecards/{}.json", self.id)
+    }
+
+    /// Returns the path of the student's report, relative to the class directory.
+    pub fn report_path(&self) -> String {
+        format!("reports/{}.html", self.id)
+    }
+}
+
+fn write_student<'a>(class: &Class, entry: Entry<'a>) -> io::Result<Entry<'a>> {
+    if let Some(card) = &entry.card {
+        let student = entry.row.student;
+        class.write(student.scorecard_path(), &serde_json::to_vec(card)?)?;
+        let redacted = card.clone().for_audience(Audience::Student);
+        let html = report::render(&redacted, Format::Html, &Options::default());
+        class.write(student.report_path(), html.as_bytes())?;
+    }
+    Ok(entry)
+}
+
+/// Removes the files of students who no longer have a mark, and those left by a killed run.
+fn remove_stale(class: &Class, rows: &[Row<'_>]) -> io::Result<()> {
+    let marked = rows.iter().filter(|row| row.mark.is_some());
+    let current = marked.flat_map(|row| [row.student.scorecard_path(), row.student.report_path()]);
+    let current: BTreeSet<PathBuf> = current.map(|path| class.dir.join(path)).collect();
+    for (folder, extension) in [("scorecards", ".json"), ("reports", ".html")] {
+        for file in fs::read_dir(class.dir.join(folder)).into_iter().flatten().flatten() {
+            let name = file.file_name().to_string_lossy().into_owned();
+            if (name.ends_with(extension) || name.starts_with(".tmp")) && !current.contains(&file.path()) {
+                fs::remove_file(file.path())?;
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,90 @@
+//! Students and their uploads.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// The maximum length of a [`StudentId`] in bytes.
+const MAX_ID_BYTES: usize = 120;
+
+/// A student's key in a class. It is safe as a file name and as part of a URL.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+#[serde(from = "String")]
+pub struct StudentId(String);
+
+impl StudentId {
+    /// Converts any text, replacing all but letters, digits and inner `.-_@+` with `_`.
+    pub fn new(text: &str) -> Self {
+        let mut id = String::new();
+        for c in text[..text.floor_char_boundary(MAX_ID_BYTES)].chars() {
+            let is_safe = c.is_alphanumeric() || (!id.is_empty() && ".-@+".contains(c));
+            id.push(if is_safe { c } else { '_' });
+        }
+        Self(id)
+    }
+
+    /// Returns the ID as text.
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl From<String> for StudentId {
+    fn from(text: String) -> Self {
+        Self::new(&text)
+    }
+}
+
+/// One person, or the unknown author of an upload. Unknown text fields are empty.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Student {
+    /// The roster's ID, or else the LMS ID, or else the name of the upload.
+    pub id: StudentId,
+    /// The full name.
+    pub name: String,
+    /// The email address.
+    pub email: String,
+    /// Moodle's participant number, Canvas's user ID or Gradescope's SID.
+    pub lms_id: String,
+    /// The name of the team. Its members have the same upload.
+    pub team: String,
+    /// The submission time, for the late policy.
+    pub submitted_at: Option<Timestamp>,
+    /// Calendar days added to every due date.
+    pub extension_days: u16,
+    /// A personal due date, which replaces earlier ones.
+    pub due: Option<Timestamp>,
+    /// The submitted work; `None` for an absentee.
+    pub upload: Option<Upload>,
+    /// Whether there is a roster and this upload belongs to nobody on it.
+    pub unmatched: bool,
+    /// Messages for the instructor about how the upload was matched.
+    pub notes: Vec<String>,
+}
+
+/// The work of one student or team.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Upload {
+    /// Its name in the input. For Moodle, `Full Name_123_assignsubmission_file`.
+    pub name: String,
+    /// A digest of its contents and of the class's settings. It names the stored results.
+    pub key: String,
+    /// The reason why it cannot be graded, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+}
+
+/// The origin of the uploads.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "lowercase")]
+pub enum Platform {
+    /// One folder, git clone or archive per student.
+    #[default]
+    Folders,
+    /// Moodle's "Download all submissions".
+    Moodle,
+    /// Canvas's "Download Submissions".
+    Canvas,
+    /// Gradescope's "Export Submissions".
+    Gradescope,
+}

@@ -1,0 +1,60 @@
+//! The raw results of a submission, which can be stored and scored later.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::course::catalog::Catalog;
+use crate::model::ids::ExerciseId;
+use crate::model::result::{ExerciseResult, Session};
+use crate::model::rules::CourseRules;
+use crate::model::run_results::RunResults;
+use crate::model::scorecard::{ExerciseDigests, Scorecard};
+use crate::score;
+
+/// Everything that scoring needs besides the rubrics.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Grading {
+    /// The exercises to list on the scorecard, submitted or not.
+    pub exercises: BTreeMap<ExerciseId, ExerciseRun>,
+    /// The circumstances of the run.
+    pub session: Session,
+}
+
+/// The raw results of one exercise.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ExerciseRun {
+    /// Its folder in the submission, if it has one of its own.
+    pub folder: String,
+    /// The verdicts.
+    pub results: RunResults,
+    /// Digests of the inputs at the time of the run.
+    pub digests: ExerciseDigests,
+    /// The grading time in milliseconds.
+    pub wall_ms: f64,
+    /// Whether the results came from the cache.
+    pub cached: bool,
+}
+
+impl Grading {
+    /// Applies `rules` and the rubrics of `catalog`. Exercises that it lacks are left out.
+    pub fn score(self, catalog: &Catalog, rules: &CourseRules) -> Scorecard {
+        let results = self.exercises.into_iter().filter_map(|(id, run)| {
+            let package = catalog.packages.get(&id)?;
+            Some(ExerciseResult {
+                exercise: &package.exercise,
+                rubric: &package.rubric,
+                checks: &package.checks,
+                folder: run.folder,
+                results: run.results,
+                digests: ExerciseDigests {
+                    rubric: package.rubric_digest.clone(),
+                    ..run.digests
+                },
+                wall_ms: run.wall_ms,
+                cached: run.cached,
+            })
+        });
+        score::score(&results.collect::<Vec<_>>(), rules, &self.session)
+    }
+}
