@@ -2,7 +2,7 @@
 //!
 //! A submission passes through five stages: load and policy ([`submission`]), [`build`], [`run`]
 //! and [`score`]. [`grade::Grader::grade`] calls them in order, and [`report`] renders the result.
-//! See `ARCHITECTURE.md` for the map.
+//! See `docs/architecture.md` for the map.
 
 pub mod build;
 pub mod cli;
