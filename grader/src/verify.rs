@@ -14,7 +14,7 @@ use crate::model::result::{ExerciseResult, Session};
 use crate::model::rules::CourseRules;
 use crate::model::run_results::RunResults;
 use crate::model::scope::Scope;
-use crate::model::scorecard::{Digests, ExerciseDigests, SandboxReport};
+use crate::model::scorecard::{Digests, ExerciseDigests, ExerciseScore, SandboxReport};
 use crate::model::verdict::Verdict;
 use crate::run::RunError;
 use crate::score;
@@ -139,7 +139,7 @@ fn reference<'p>(grader: &Grader, package: &'p Package, rules: &'p CourseRules) 
             .map(|check| (check.id.clone(), Verdict::Passed))
             .collect();
         let mut found = differences(results, &wanted, "the reference must pass everything");
-        let mark = mark(package, rules, results);
+        let mark = score_results(package, rules, results).percentage.number();
         if mark < 100.0 {
             found.push(format!(
                 "the reference gets {mark} points; it must get 100, so check its findings and the rubric"
@@ -202,8 +202,8 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
     })
 }
 
-/// Returns the percentage that `results` earn.
-pub(crate) fn mark(package: &Package, rules: &CourseRules, results: &RunResults) -> f64 {
+/// Scores `results` as an exercise that was submitted on time.
+fn score_results(package: &Package, rules: &CourseRules, results: &RunResults) -> ExerciseScore {
     let result = ExerciseResult {
         exercise: &package.exercise,
         rubric: &package.rubric,
@@ -227,11 +227,7 @@ pub(crate) fn mark(package: &Package, rules: &CourseRules, results: &RunResults)
         jobs: 1,
         stages_ms: BTreeMap::new(),
     };
-    let scorecard = score::score(&[result], rules, &session);
-    scorecard
-        .exercises
-        .first()
-        .map_or(0.0, |exercise| exercise.percentage.number())
+    score::score(&[result], rules, &session).exercises.remove(0)
 }
 
 /// Describes each verdict that differs from `wanted`. Messages begin with `rule`.

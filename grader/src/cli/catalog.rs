@@ -119,7 +119,9 @@ fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
             } else {
                 format!("  {}", check.summary)
             };
-            text += &format!("  {}{summary}\n", check.id);
+            let is_critical = package.rubric.critical().checks.contains(&check.id);
+            let tag = if is_critical { " (critical)" } else { "" };
+            text += &format!("  {}{tag}{summary}\n", check.id);
         }
     }
     text

@@ -304,7 +304,7 @@ fn package(
     }
     let rubric_path = format!("rubrics/{id}.toml");
     let rubric_text = text(course, &rubric_path)?;
-    let rubric = config::rubric(&course.label(&rubric_path), &rubric_text, id, &checks, &rules.penalties)?;
+    let rubric = config::rubric(&course.label(&rubric_path), &rubric_text, id, &checks, rules)?;
     let mut driver = vec![("driver.rs".to_owned(), file("driver.rs")?)];
     let folder = format!("exercises/{id}/");
     let modules = course

@@ -4,17 +4,20 @@
 //! - `{{requirements}}`: all requirements, as a list.
 //! - `{{requirements R3-R7}}` or `{{requirements R3}}`: some of them.
 //! - `{{points}}`: one table row per public criterion. The statement supplies the header row, so
-//!   that it is in the language of the course.
+//!   that it is in the language of the course. A last row states the cap for critical checks;
+//!   `{{points TITLE}}` replaces its English title.
 
 use crate::course::Course;
 use crate::course::catalog::Package;
 use crate::model::exercise::Requirement;
-use crate::model::rubric::{Criterion, Visibility};
+use crate::model::ids::CheckId;
+use crate::model::rubric::{Critical, Visibility};
 
 enum Line<'a> {
     Text,
     Requirements(&'a [Requirement]),
-    Points,
+    /// Holds the title of the row that states the cap.
+    Points(String),
     Invalid,
 }
 
@@ -27,7 +30,8 @@ fn parse<'a>(line: &str, all: &'a [Requirement]) -> Line<'a> {
         return Line::Text;
     };
     match placeholder.split_whitespace().collect::<Vec<_>>()[..] {
-        ["points"] => Line::Points,
+        ["points"] => Line::Points("Maximum unless all critical checks pass".to_owned()),
+        ["points", ref title @ ..] => Line::Points(title.join(" ")),
         ["requirements"] => Line::Requirements(all),
         ["requirements", range] => {
             let (first, last) = range.split_once('-').unwrap_or((range, range));
@@ -50,11 +54,7 @@ pub fn render(course: &Course, package: &Package) -> String {
             Line::Requirements(selected) => {
                 lines.extend(selected.iter().map(|requirement| list_item(requirement, package)))
             }
-            Line::Points => {
-                let criteria = package.rubric.criteria().iter();
-                let public = criteria.filter(|criterion| criterion.visibility == Visibility::Public);
-                lines.extend(public.map(|criterion| table_row(criterion, package)));
-            }
+            Line::Points(cap_title) => lines.extend(point_rows(package, &cap_title)),
         }
     }
     lines.join("\n") + "\n"
@@ -80,11 +80,29 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
     )
 }
 
-fn table_row(criterion: &Criterion, package: &Package) -> String {
-    let checks = package
-        .checks
-        .iter()
-        .filter(|check| criterion.checks.iter().any(|(id, _)| *id == check.id));
+/// Returns the rows of the point table: the public criteria, then the cap.
+fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
+    let criteria = package.rubric.criteria().iter();
+    let mut rows = Vec::new();
+    for criterion in criteria.filter(|criterion| criterion.visibility == Visibility::Public) {
+        let points = format!("{}{}", if criterion.bonus { "+" } else { "" }, criterion.possible());
+        let checks = criterion.checks.iter().map(|(id, _)| id).collect();
+        rows.push(table_row(&criterion.title, &points, checks, package));
+    }
+    let Critical { checks, cap } = package.rubric.critical();
+    if !checks.is_empty() {
+        rows.push(table_row(
+            &format!("*{cap_title}*"),
+            &format!("≤ {cap}"),
+            checks.iter().collect(),
+            package,
+        ));
+    }
+    rows
+}
+
+fn table_row(title: &str, points: &str, checks: Vec<&CheckId>, package: &Package) -> String {
+    let checks = package.checks.iter().filter(|check| checks.contains(&&check.id));
     let covered: Vec<&str> = checks
         .flat_map(|check| &check.requirements)
         .map(String::as_str)
@@ -95,10 +113,8 @@ fn table_row(criterion: &Criterion, package: &Package) -> String {
         .iter()
         .map(|requirement| requirement.id.as_str());
     format!(
-        "| {} | {}{} | {} |",
-        criterion.title.replace('|', "\\|"),
-        if criterion.bonus { "+" } else { "" },
-        criterion.possible(),
+        "| {} | {points} | {} |",
+        title.replace('|', "\\|"),
         ids.filter(|id| covered.contains(id)).collect::<Vec<_>>().join(", ")
     )
 }
@@ -113,7 +129,7 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
         in_code ^= line.starts_with("```");
         match parse(line, requirements) {
             Line::Requirements(selected) => shown.extend(selected.iter().map(|requirement| format!("requirements {}", requirement.id))),
-            Line::Points => shown.push("points".to_owned()),
+            Line::Points(_) => shown.push("points".to_owned()),
             Line::Invalid => problems.push(format!(
                 "line {number}: invalid placeholder `{line}`; use `points`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
             )),
@@ -153,6 +169,7 @@ mod tests {
             for requirement in &package.exercise.requirements {
                 assert!(text.contains(&requirement.paragraph()), "{id} {}", requirement.id);
             }
+            assert!(text.contains("ne passe pas* | ≤ 60 | R"), "{id}");
             for criterion in package.rubric.criteria() {
                 assert!(text.contains(&format!("| {} | {} |", criterion.title, criterion.points)));
             }

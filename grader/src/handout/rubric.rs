@@ -74,9 +74,13 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
         table
     });
     let tables: Vec<_> = tables.collect();
-    toml::to_string_pretty(
-        &json!({ "exercise": rubric.exercise(), "criterion": tables, "penalties": rubric.penalties() }),
-    )
+    toml::to_string_pretty(&json!({
+        "exercise": rubric.exercise(),
+        "critical": rubric.critical().checks,
+        "critical_cap": rubric.critical().cap,
+        "criterion": tables,
+        "penalties": rubric.penalties(),
+    }))
 }
 
 #[cfg(test)]
@@ -84,12 +88,12 @@ mod tests {
     use super::*;
     use crate::course::catalog::Catalog;
     use crate::course::{Course, config};
-    use crate::model::rubric::Penalties;
+    use crate::model::rules::CourseRules;
 
     #[test]
     fn every_rubric_round_trips_and_can_be_redacted() {
         for (id, package) in Catalog::read(&Course::embedded(), &[]).unwrap().packages {
-            let parse = |text: &str| config::rubric("", text, &id, &package.checks, &Penalties::default()).unwrap();
+            let parse = |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default()).unwrap();
             let mut criteria = package.rubric.criteria().to_vec();
             assert_eq!(parse(&to_toml(&package.rubric, &criteria).unwrap()), package.rubric);
 

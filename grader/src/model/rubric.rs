@@ -1,6 +1,6 @@
 //! The marking scheme of one exercise.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -14,6 +14,25 @@ pub struct Rubric {
     exercise: ExerciseId,
     criteria: Vec<Criterion>,
     penalties: Penalties,
+    critical: Critical,
+}
+
+/// The checks that must all pass for an exercise to earn more than a cap.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Critical {
+    /// The critical checks; may be empty.
+    pub checks: BTreeSet<CheckId>,
+    /// The most that the criteria earn together, bonuses included, if one of the checks fails.
+    pub cap: Points,
+}
+
+impl Default for Critical {
+    fn default() -> Self {
+        Self {
+            checks: BTreeSet::new(),
+            cap: Points::from_hundredths(6000),
+        }
+    }
 }
 
 /// A group of checks that share points.
@@ -140,7 +159,7 @@ impl Criterion {
 }
 
 impl Rubric {
-    /// Creates a rubric.
+    /// Creates a rubric without critical checks.
     ///
     /// # Errors
     ///
@@ -181,10 +200,21 @@ impl Rubric {
                 exercise,
                 criteria,
                 penalties,
+                critical: Critical::default(),
             })
         } else {
             Err(errors)
         }
+    }
+
+    /// Sets the critical checks and their cap.
+    pub fn with_critical(self, critical: Critical) -> Self {
+        Self { critical, ..self }
+    }
+
+    /// Returns the critical checks and their cap.
+    pub fn critical(&self) -> &Critical {
+        &self.critical
     }
 
     /// Returns the rubric without some checks, or `None` if only bonus points would remain.
@@ -220,10 +250,13 @@ impl Rubric {
                 ..criterion
             }
         });
+        let mut critical = self.critical.clone();
+        critical.checks.retain(|id| !dropped.contains(id));
         Some(Self {
             exercise: self.exercise.clone(),
             criteria: criteria.collect(),
             penalties: self.penalties,
+            critical,
         })
     }
 

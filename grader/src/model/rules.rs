@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::concepts::Concepts;
 use super::ids::ExerciseId;
 use super::points::{Points, Weight};
-use super::rubric::Penalties;
+use super::rubric::{Critical, Penalties};
 
 /// How marks of exercises become the mark of a submission.
 #[derive(Debug, Clone, PartialEq)]
@@ -31,6 +31,8 @@ pub struct CourseRules {
     pub extensions: bool,
     /// The penalties that apply unless a rubric overrides them.
     pub penalties: Penalties,
+    /// The cap for failing a critical check, unless a rubric overrides it.
+    pub critical_cap: Points,
     /// The assignments, in file order.
     pub assignments: Vec<Assignment>,
     /// The name of the assignment being graded, if one was selected.
@@ -159,6 +161,7 @@ impl Default for CourseRules {
             time_zone: TimeZone::UTC,
             extensions: true,
             penalties: Penalties::default(),
+            critical_cap: Critical::default().cap,
             assignments: Vec::new(),
             selected_assignment: None,
         }

@@ -109,7 +109,7 @@ pub struct ExerciseScore {
     pub entry: String,
     /// How far grading came.
     pub state: State,
-    /// Criterion points minus penalties and the late deduction: 0 to 100, plus any bonus.
+    /// Criterion points up to `cap`, minus penalties and lateness: 0 to 100, plus any bonus.
     pub percentage: Points,
     /// How much it counts in the mean.
     pub weight: Weight,
@@ -120,6 +120,9 @@ pub struct ExerciseScore {
     /// Points by trust level. Instructors only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust: Option<TrustScore>,
+    /// Present if critical checks that did not pass lowered the points.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cap: Option<CapScore>,
     /// Deductions for findings.
     pub penalties: Vec<PenaltyScore>,
     /// The late deduction, if any.
@@ -138,6 +141,17 @@ pub struct ExerciseScore {
     pub network: Network,
     /// Digests of what this mark depends on.
     pub digests: ExerciseDigests,
+}
+
+/// The cap on an exercise whose critical checks did not all pass.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CapScore {
+    /// The points that count, before penalties.
+    pub limit: Points,
+    /// The points that the criteria earned, which exceed `limit`.
+    pub uncapped: Points,
+    /// The critical checks that did not pass, in the exercise's order.
+    pub checks: Vec<CheckId>,
 }
 
 /// How far grading came.
@@ -208,6 +222,9 @@ pub struct CheckScore {
     pub requirements: Vec<String>,
     /// A one-sentence description; may be empty.
     pub summary: String,
+    /// Whether the exercise is capped unless this check passes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub critical: bool,
     /// The process that decided the verdict.
     #[serde(default)]
     pub trust: Trust,

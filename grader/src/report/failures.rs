@@ -34,9 +34,9 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     failures
 }
 
-/// Returns the failures in the order in which to fix them: those that affect the most checks
-/// first, then those with the shortest counterexample. Budgets, which need correct results, and
-/// inconclusive checks come last.
+/// Returns the failures in the order in which to fix them: those that cap the mark first, then
+/// those that affect the most checks, then those with the shortest counterexample. Budgets, which
+/// need correct results, and inconclusive checks come last.
 pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let mut failures = group(exercise);
     failures.sort_by_key(|failure| {
@@ -46,6 +46,7 @@ pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
             failure.is_inconclusive(),
             check.verdict == Verdict::NotRun,
             check.id.kind() == CheckKind::Budget,
+            exercise.cap.is_some() && !failure.checks.iter().any(|check| check.critical),
             Reverse(failure.checks.len()),
             steps,
         )
@@ -148,9 +149,10 @@ impl<'c> Failure<'c> {
 
     /// Returns a heading such as `spec/test_merge and 2 more failed`.
     pub fn title(&self) -> String {
+        let tag = if self.first().critical { " (critical)" } else { "" };
         match self.checks.len() - 1 {
-            0 => format!("{} {}", self.first().id, self.outcome()),
-            others => format!("{} and {others} more {}", self.first().id, self.outcome()),
+            0 => format!("{} {}{tag}", self.first().id, self.outcome()),
+            others => format!("{} and {others} more {}{tag}", self.first().id, self.outcome()),
         }
     }
 

@@ -108,6 +108,9 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
             message,
         });
     };
+    if let Some(cap) = view::cap(exercise) {
+        add("warning", "capped", "", (0, 0), vec![cap]);
+    }
     if let Some(late) = &exercise.late {
         add("warning", "late", "", (0, 0), vec![view::lateness(late)]);
     }

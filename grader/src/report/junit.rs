@@ -42,6 +42,9 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
     if exercise.state != State::Unfinished {
         suite.add_property(("percentage", exercise.percentage.to_string().as_str()));
     }
+    if let Some(cap) = &exercise.cap {
+        suite.add_property(("uncapped", cap.uncapped.to_string().as_str()));
+    }
     if let Some(late) = &exercise.late {
         suite.add_property(("late", view::lateness(late).as_str()));
     }
@@ -79,8 +82,9 @@ fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
             &[],
         ));
         cases.extend(notes(
-            &view::deductions(exercise)
+            &view::cap(exercise)
                 .into_iter()
+                .chain(view::deductions(exercise))
                 .chain(findings)
                 .collect::<Vec<_>>(),
         ));

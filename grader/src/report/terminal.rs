@@ -35,6 +35,7 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
             &format!("{}: {}", exercise.id, heading(exercise, &failures)),
             2,
         );
+        page.text(2, WARNING, &view::cap(exercise).unwrap_or_default());
         if to_fix.len() <= MAX_DETAILED {
             write_first_fix(&mut page, card, exercise, &failures);
             page.blank();

@@ -15,6 +15,8 @@ use super::{Options, escape};
 
 /// Maximum number of ignored folders that are named.
 const MAX_IGNORED: usize = 10;
+/// Maximum number of critical checks that are named as the cause of a cap.
+const MAX_CRITICAL: usize = 3;
 /// Longer values are shown as a diff, and longer names are truncated.
 pub const MAX_INLINE_CHARS: usize = 60;
 
@@ -159,7 +161,7 @@ pub fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) ->
         .join("/")
 }
 
-/// Lists the criteria that did not earn full points, followed by the [`deductions`].
+/// Lists the criteria that did not earn full points, then the [`cap`] and the [`deductions`].
 pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
     if exercise.state != State::Graded {
         return Vec::new();
@@ -177,7 +179,24 @@ pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
             points(criterion.worth.possible)
         )
     });
-    lines.chain(deductions(exercise)).collect()
+    lines.chain(cap(exercise)).chain(deductions(exercise)).collect()
+}
+
+/// States the cap, the uncapped points and the critical checks that caused it.
+pub fn cap(exercise: &ExerciseScore) -> Option<String> {
+    let cap = exercise.cap.as_ref()?;
+    let names: Vec<String> = cap.checks.iter().take(MAX_CRITICAL).map(ToString::to_string).collect();
+    let more = match cap.checks.len() - names.len() {
+        0 => String::new(),
+        others => format!(" and {others} more"),
+    };
+    Some(format!(
+        "Capped at {} ({} uncapped) because {} did not pass: {}{more}",
+        cap.limit,
+        points(cap.uncapped),
+        count(cap.checks.len(), "critical check"),
+        names.join(", ")
+    ))
 }
 
 /// Lists the penalties for findings and for lateness.

@@ -42,7 +42,7 @@ pub fn mark(criterion: &Criterion, verdict: impl Fn(&CheckId) -> Verdict) -> Mar
 }
 
 /// Whether a verdict earns its check's points: an undecided one does, provisionally.
-fn counts(verdict: Verdict) -> bool {
+pub fn counts(verdict: Verdict) -> bool {
     verdict.earns() || verdict == Verdict::Inconclusive
 }
 

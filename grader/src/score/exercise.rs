@@ -10,7 +10,8 @@ use crate::model::result::ExerciseResult;
 use crate::model::rubric::{Penalties, Penalty};
 use crate::model::run_results::{CheckRecord, RunResults};
 use crate::model::scorecard::{
-    CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, State, Trust, TrustScore, Worth,
+    CapScore, CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, State, Trust, TrustScore,
+    Worth,
 };
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
@@ -21,6 +22,7 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
     let mut checks: Vec<CheckScore> = outcomes(result);
     for check in &mut checks {
         check.trust = trust_level(&check.id, result.exercise);
+        check.critical = result.rubric.critical().checks.contains(&check.id);
     }
     let verdicts: BTreeMap<CheckId, Verdict> = checks.iter().map(|check| (check.id.clone(), check.verdict)).collect();
     let verdict = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
@@ -60,13 +62,15 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
     };
     let earned: Points = scores.iter().map(|criterion| criterion.worth.earned).sum();
     let lost: Points = penalties.iter().map(|penalty| penalty.lost).sum();
+    let cap = cap(&checks, earned, result.rubric.critical().cap);
     ExerciseScore {
         id: result.exercise.id.clone(),
         title: result.exercise.title.clone(),
         folder: result.folder.clone(),
         entry: result.exercise.entry.clone(),
         state,
-        percentage: earned.less(lost),
+        percentage: cap.as_ref().map_or(earned, |cap| cap.limit).less(lost),
+        cap,
         weight: Weight::ONE,
         provisional: checks.iter().any(|check| check.verdict == Verdict::Inconclusive),
         criteria: scores,
@@ -87,6 +91,20 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
         network: result.exercise.network,
         digests: result.digests.clone(),
     }
+}
+
+/// Returns the cap if it lowers the points. A check that did not compile or run triggers it too, so
+/// removing faulty code does not help.
+fn cap(checks: &[CheckScore], uncapped: Points, limit: Points) -> Option<CapScore> {
+    let failed = checks
+        .iter()
+        .filter(|check| check.critical && !criteria::counts(check.verdict));
+    let checks: Vec<CheckId> = failed.map(|check| check.id.clone()).collect();
+    (uncapped > limit && !checks.is_empty()).then_some(CapScore {
+        limit,
+        uncapped,
+        checks,
+    })
 }
 
 fn state(results: &RunResults) -> State {
@@ -158,6 +176,7 @@ fn outcome(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore {
         id: info.id.clone(),
         requirements: info.requirements.clone(),
         summary: info.summary.clone(),
+        critical: false,
         trust: Trust::default(),
         verdict,
         detail: detail.to_owned(),

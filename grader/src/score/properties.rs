@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::score;
 use super::support::{Subject, criterion, findings, record, session, subject};
 use crate::model::points::{Points, Weight};
-use crate::model::rubric::{Criterion, Rule};
+use crate::model::rubric::{Criterion, Critical, Rule};
 use crate::model::rules::{CourseRules, LatePolicy};
 use crate::model::run_results::{CheckRecord, Measurement, RunResults};
 use crate::model::scorecard::{Scorecard, Timing};
@@ -22,7 +22,7 @@ const VERDICTS: [Verdict; 8] = [
     Verdict::Inconclusive,
 ];
 
-/// An exercise with one to five criteria of all kinds, and a bonus.
+/// An exercise with one to five criteria of all kinds, a bonus and up to three critical checks.
 fn subjects() -> impl Strategy<Value = Subject> {
     let shape = (
         proptest::collection::vec(0.0..=10.0f64, 1..6),
@@ -30,7 +30,11 @@ fn subjects() -> impl Strategy<Value = Subject> {
         prop_oneof![Just(0), 1u64..500],
         1u64..5000,
     );
-    (proptest::collection::vec(shape, 1..5), 1u64..900).prop_map(|(shapes, bonus)| {
+    let critical = (
+        proptest::collection::vec(any::<prop::sample::Index>(), 0..4),
+        0u64..=10_000,
+    );
+    (proptest::collection::vec(shape, 1..5), 1u64..900, critical).prop_map(|(shapes, bonus, (critical, cap))| {
         let mut left = Points::FULL.hundredths();
         let count = shapes.len();
         let mut criteria: Vec<Criterion> = Vec::new();
@@ -59,7 +63,12 @@ fn subjects() -> impl Strategy<Value = Subject> {
             ..criterion("extra", 1.0, &["spec/x", "spec/y"])
         };
         criteria.push(extra);
-        subject("ex00", criteria)
+        let mut subject = subject("ex00", criteria);
+        subject.rubric = subject.rubric.with_critical(Critical {
+            checks: critical.iter().map(|at| at.get(&subject.checks).id.clone()).collect(),
+            cap: Points::from_hundredths(cap),
+        });
+        subject
     })
 }
 
@@ -81,7 +90,9 @@ fn found() -> impl Strategy<Value = Vec<Finding>> {
 /// An exercise, a verdict for each of its checks, findings.
 fn examined() -> impl Strategy<Value = (Subject, Vec<Verdict>, Vec<Finding>)> {
     (subjects(), found()).prop_flat_map(|(subject, found)| {
-        let verdicts = proptest::collection::vec(proptest::sample::select(&VERDICTS[..]), subject.checks.len());
+        // Most checks pass, so that the points often exceed the cap.
+        let verdict = prop_oneof![Just(Verdict::Passed), proptest::sample::select(&VERDICTS[..])];
+        let verdicts = proptest::collection::vec(verdict, subject.checks.len());
         (Just(subject), verdicts, Just(found))
     })
 }
@@ -136,6 +147,22 @@ fn graded(subject: &Subject, checks: Vec<CheckRecord>, findings: Vec<Finding>) -
 
 proptest! {
     #[test]
+    fn only_critical_checks_cap_and_no_kind_of_failure_avoids_it(subject in subjects(), at in any::<prop::sample::Index>()) {
+        let (id, critical) = (&at.get(&subject.checks).id, subject.rubric.critical());
+        // `None` is a check without any record.
+        for verdict in VERDICTS.map(Some).into_iter().chain([None]) {
+            let others = subject.checks.iter().filter(|check| check.id != *id);
+            let checks = others.map(|check| record(&check.id, Verdict::Passed));
+            let checks = checks.chain(verdict.map(|verdict| record(id, verdict))).collect();
+            let exercise = super::exercise::score(&subject.with(RunResults::Graded { checks, findings: vec![] }));
+            let earned: Points = exercise.criteria.iter().map(|criterion| criterion.worth.earned).sum();
+            let caps = critical.checks.contains(id) && !matches!(verdict, Some(Verdict::Passed | Verdict::Inconclusive));
+            prop_assert_eq!(exercise.percentage, if caps { earned.min(critical.cap) } else { earned });
+            prop_assert_eq!(exercise.cap.map(|cap| cap.checks), (exercise.percentage < earned).then(|| vec![id.clone()]));
+        }
+    }
+
+    #[test]
     fn one_more_passed_check_never_lowers_a_mark((subject, verdicts, found) in examined(), at in any::<prop::sample::Index>()) {
         let before = graded(&subject, records(&subject, &verdicts), found.clone());
         let mut better = verdicts;
@@ -187,6 +214,8 @@ proptest! {
         let earned: Points = exercise.criteria.iter().map(|criterion| criterion.worth.earned).sum();
         let lost: Points = exercise.penalties.iter().map(|penalty| penalty.lost).sum();
         let late = exercise.late.as_ref().map_or(Points::ZERO, |late| late.lost);
+        prop_assert!(exercise.cap.as_ref().is_none_or(|cap| cap.uncapped == earned && cap.limit < earned));
+        let earned = exercise.cap.as_ref().map_or(earned, |cap| cap.limit);
         prop_assert_eq!(earned.less(lost), exercise.percentage.plus(late));
     }
 

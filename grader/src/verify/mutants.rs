@@ -52,6 +52,9 @@ pub(super) fn reasons(course: &Course, exercise: &ExerciseId) -> BTreeMap<String
 struct Mutant {
     name: String,
     mistake: String,
+    /// Whether the mistake breaks a safety property, so that the rubric must cap the mark.
+    #[serde(default)]
+    safety: bool,
     file: String,
     find: String,
     replace: String,
@@ -109,6 +112,15 @@ pub(super) fn cases<'p>(
             ));
             continue;
         }
+        // The case requires all of `caught_by` to fail, so this proves the cap without a full run.
+        let critical = &package.rubric.critical().checks;
+        if mutant.safety && !mutant.caught_by.iter().any(|id| critical.contains(id)) {
+            report(format!(
+                "it breaks safety but is not capped; add one of its `caught_by` to `critical` in rubrics/{}.toml",
+                package.exercise.id
+            ));
+            continue;
+        }
         let mut sources = reference.clone();
         sources
             .files
@@ -155,5 +167,24 @@ fn check_caught(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> V
         }
         RunResults::Refused { .. } | RunResults::Missing => vec!["it was not graded".to_owned()],
         RunResults::Unfinished { reason } => vec![format!("it was not graded: {reason}")],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::course::catalog::Catalog;
+    use crate::model::rubric::Critical;
+
+    #[test]
+    fn every_exercise_has_safety_mutants_that_need_its_critical_checks() {
+        let course = Course::embedded();
+        for (id, mut package) in Catalog::read(&course, &[]).unwrap().packages {
+            let reference = crate::build::reference::sources(&course, &package);
+            assert_eq!(cases(&course, &package, &reference).err(), None);
+            package.rubric = package.rubric.with_critical(Critical::default());
+            let problems = cases(&course, &package, &reference).err().expect(id.as_str());
+            assert!(problems.iter().all(|(_, message)| message.contains("is not capped")));
+        }
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Deserialize;
 
 use super::case::VerifyCase;
-use super::{differences, mark};
+use super::{differences, score_results};
 use crate::course::catalog::Package;
 use crate::course::{Course, samples};
 use crate::model::ids::{CheckId, CheckKind};
@@ -121,8 +121,14 @@ pub(super) fn cases<'p>(
                 let compiles = wanted.values().any(|verdict| *verdict != Verdict::NotCompiled);
                 let judge = move |results: &RunResults| {
                     let mut found = differences(results, &wanted, "does not match expected.toml");
-                    let mark = mark(package, rules, &with_budgets(results, &wanted));
-                    if !(points.min..=points.max).contains(&mark) {
+                    let score = score_results(package, rules, &with_budgets(results, &wanted));
+                    let mark = score.percentage.number();
+                    if let Some(cap) = score.cap.filter(|cap| points.min > cap.limit.number()) {
+                        found.push(format!(
+                            "`{}` caps it at {}; expected.toml says at least {}",
+                            cap.checks[0], cap.limit, points.min
+                        ));
+                    } else if !(points.min..=points.max).contains(&mark) {
                         found.push(format!(
                             "it gets {mark} points; expected.toml says {} to {}",
                             points.min, points.max

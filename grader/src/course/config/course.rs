@@ -12,7 +12,7 @@ use super::source::{Source, parse, suggest};
 use crate::course::diagnostic::Diagnostic;
 use crate::model::ids::ExerciseId;
 use crate::model::points::{Points, Weight};
-use crate::model::rubric::Penalties;
+use crate::model::rubric::{Critical, Penalties};
 use crate::model::rules::{Assignment, CourseRules, LatePolicy, Letter, Letters, LettersError};
 
 /// The settings of the whole course: `rubrics/course.toml`.
@@ -21,6 +21,8 @@ use crate::model::rules::{Assignment, CourseRules, LatePolicy, Letter, Letters, 
 pub struct CourseFile {
     /// The lowest passing mark, from 0 to 100.
     pass_mark: Points,
+    /// The most that an exercise earns if a critical check fails, from 0 to 100. Defaults to 60.
+    critical_cap: Option<Points>,
     /// The IANA time zone of dates and late days. Without it, a late day is 24 hours.
     time_zone: Option<String>,
     /// Whether extension requirements are graded. Defaults to true.
@@ -79,6 +81,8 @@ struct DateValue(#[schemars(with = "String")] toml::Value);
 pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, Vec<Diagnostic>> {
     parse(path, text, |file: CourseFile, source| {
         source.require_range("pass_mark", file.pass_mark, Points::ZERO..=Points::FULL);
+        let critical_cap = file.critical_cap.unwrap_or(Critical::default().cap);
+        source.require_range("critical_cap", critical_cap, Points::ZERO..=Points::FULL);
         source.require_unique("assignment.*.name", file.assignment.iter().map(|table| &table.name));
         if file.late.is_none()
             && let Some(index) = file.assignment.iter().position(|table| table.due.is_some())
@@ -107,6 +111,7 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
             time_zone: resolver.zone.unwrap_or(TimeZone::UTC),
             extensions: file.extensions.unwrap_or(true),
             penalties: file.penalties,
+            critical_cap,
             weights: file.weights,
             letters: letters?,
             ..CourseRules::default()

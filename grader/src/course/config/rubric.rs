@@ -11,7 +11,8 @@ use crate::course::diagnostic::Diagnostic;
 use crate::model::check::CheckInfo;
 use crate::model::ids::{CheckId, CriterionId, ExerciseId};
 use crate::model::points::{Points, Weight};
-use crate::model::rubric::{Criterion, Penalties, Penalty, Rubric, RubricError, Rule, Visibility};
+use crate::model::rubric::{Criterion, Critical, Penalties, Penalty, Rubric, RubricError, Rule, Visibility};
+use crate::model::rules::CourseRules;
 
 /// The marking scheme of one exercise: `rubrics/exNN.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -19,6 +20,11 @@ use crate::model::rubric::{Criterion, Penalties, Penalty, Rubric, RubricError, R
 pub struct RubricFile {
     /// The exercise ID, which is also the file name.
     exercise: ExerciseId,
+    /// Selectors of the critical checks. Unless they all pass, the exercise is capped.
+    #[serde(default)]
+    critical: Vec<String>,
+    /// That cap, from 0 to 100, if it differs from the one in course.toml.
+    critical_cap: Option<Points>,
     /// The criteria. Those without `bonus` add up to 100 points.
     criterion: Vec<CriterionTable>,
     /// Penalties that differ from the defaults in course.toml.
@@ -104,13 +110,13 @@ fn best_matches<'a, T>(check: &CheckInfo, selectors: impl IntoIterator<Item = (&
 }
 
 /// Parses the rubric of `exercise`. Each of `checks` must end up in exactly one criterion.
-/// `defaults` are the penalties of the course.
+/// `rules` supply the default penalties and cap.
 pub fn rubric(
     path: &str,
     text: &str,
     exercise: &ExerciseId,
     checks: &[CheckInfo],
-    defaults: &Penalties,
+    rules: &CourseRules,
 ) -> Result<Rubric, Vec<Diagnostic>> {
     parse(path, text, |file: RubricFile, source| {
         if file.exercise != *exercise {
@@ -136,10 +142,25 @@ pub fn rubric(
             });
         }
         let penalties = Penalties {
-            warning: file.penalties.warning.unwrap_or(defaults.warning),
-            missing_docs: file.penalties.missing_docs.unwrap_or(defaults.missing_docs),
-            policy: file.penalties.policy.unwrap_or(defaults.policy),
+            warning: file.penalties.warning.unwrap_or(rules.penalties.warning),
+            missing_docs: file.penalties.missing_docs.unwrap_or(rules.penalties.missing_docs),
+            policy: file.penalties.policy.unwrap_or(rules.penalties.policy),
         };
+        validate_selectors("critical", &file.critical, checks, source);
+        let is_critical = |check: &&CheckInfo| {
+            file.critical
+                .iter()
+                .any(|selector| Match::of(selector, check).is_some())
+        };
+        let critical = Critical {
+            checks: checks
+                .iter()
+                .filter(is_critical)
+                .map(|check| check.id.clone())
+                .collect(),
+            cap: file.critical_cap.unwrap_or(rules.critical_cap),
+        };
+        source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
         let last = criteria.iter().rposition(|criterion| !criterion.bonus).unwrap_or(0);
         let rubric = Rubric::new(file.exercise, criteria, penalties);
         for error in rubric.as_ref().err().into_iter().flatten() {
@@ -159,8 +180,27 @@ pub fn rubric(
             };
             source.report(&format!("criterion.{index}.{key}"), error, remedy);
         }
-        rubric.ok()
+        Some(rubric.ok()?.with_critical(critical))
     })
+}
+
+/// Reports the selectors of the list at `path` that are repeated or match nothing.
+fn validate_selectors(path: &str, selectors: &[String], checks: &[CheckInfo], source: &mut Source<'_>) {
+    source.require_unique(&format!("{path}.*"), selectors);
+    for (at, selector) in selectors.iter().enumerate() {
+        if checks.iter().all(|check| Match::of(selector, check).is_none()) {
+            let remedy = suggest(
+                selector,
+                checks.iter().map(|check| &check.id),
+                "`moulinette show` lists the checks",
+            );
+            source.report(
+                &format!("{path}.{at}"),
+                format!("`{selector}` matches no check"),
+                &remedy,
+            );
+        }
+    }
 }
 
 /// Returns the checks of each criterion. A tie puts a check into several, which [`Rubric::new`]
@@ -172,22 +212,8 @@ fn assign_checks<'c>(
 ) -> Vec<Vec<&'c CheckInfo>> {
     let mut selectors = Vec::new();
     for (index, table) in tables.iter().enumerate() {
-        source.require_unique(&format!("criterion.{index}.checks.*"), &table.checks);
-        for (at, selector) in table.checks.iter().enumerate() {
-            if checks.iter().all(|check| Match::of(selector, check).is_none()) {
-                let remedy = suggest(
-                    selector,
-                    checks.iter().map(|check| &check.id),
-                    "`moulinette show` lists the checks",
-                );
-                source.report(
-                    &format!("criterion.{index}.checks.{at}"),
-                    format!("`{selector}` matches no check"),
-                    &remedy,
-                );
-            }
-            selectors.push((selector, index));
-        }
+        validate_selectors(&format!("criterion.{index}.checks"), &table.checks, checks, source);
+        selectors.extend(table.checks.iter().map(|selector| (selector, index)));
     }
     // A mistyped selector already explains why its checks are left over.
     let report_leftovers = source.is_valid();

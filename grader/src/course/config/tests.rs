@@ -82,7 +82,7 @@ letter = [{ letter = "P", from = 60 }, { letter = "F", from = 0 }]
 weights = { ex07 = 2 }
 penalties.warning = { each = 1, cap = 9 }
 late = { grace_minutes = 30, percent_per_day = 10, max_days = 7, floor = 30 }
-
+critical_cap = 55
 [[assignment]]
 name = "first"
 exercises = ["ex07"]
@@ -116,13 +116,7 @@ fn read_rubric(text: &str) -> Result<Rubric, Vec<Diagnostic>> {
         requirements: requirements.split(' ').map(str::to_owned).collect(),
         summary: String::new(),
     });
-    rubric(
-        "rubrics/ex07.toml",
-        text,
-        &id(),
-        &checks,
-        &read_course(COURSE)?.penalties,
-    )
+    rubric("rubrics/ex07.toml", text, &id(), &checks, &read_course(COURSE)?)
 }
 
 fn read_course(text: &str) -> Result<CourseRules, Vec<Diagnostic>> {
@@ -318,4 +312,23 @@ fn assignment_dates_are_in_the_course_time_zone() {
     assert_eq!(rules.due(&id()), Some(time("2027-01-31T22:59:59Z")));
     rules.late.exercises.insert(id(), time("2027-01-20T00:00Z"));
     assert_eq!(rules.due(&id()), Some(time("2027-01-20T00:00Z")));
+}
+
+#[test]
+fn critical_checks_use_selectors_and_inherit_the_cap() {
+    let read = |keys: &str| read_rubric(&format!("{keys}\n{RUBRIC}"));
+    let rubric = read("critical = ['R2', 'hidden/*']").unwrap();
+    assert_eq!(
+        (rubric.critical().checks.len(), rubric.critical().cap.number()),
+        (3, 55.0)
+    );
+    let reduced = rubric.without(&["budget/parse-time".parse().unwrap()]).unwrap();
+    assert_eq!(reduced.critical().checks.len(), 2);
+    assert_eq!(read("critical_cap = 40").unwrap().critical().cap.number(), 40.0);
+    assert!(read("critical_cap = 101").is_err());
+    assert!(
+        read("critical = ['spec/test_id']").unwrap_err()[0]
+            .remedy
+            .contains("spec/test_ids")
+    );
 }

@@ -3,6 +3,8 @@
 use insta::assert_snapshot;
 
 use super::{Format, Options, render, student};
+use crate::model::points::Points;
+use crate::model::scorecard::CapScore;
 use crate::model::verdict::Verdict;
 use crate::report::{self, explain};
 
@@ -72,4 +74,41 @@ fn explain_one_check() {
             .to_string()
             .contains("did you mean `hidden/merge_learns`")
     );
+}
+
+#[test]
+fn every_report_explains_a_cap() {
+    let mut card = student();
+    let exercise = &mut card.exercises[1];
+    for check in &mut exercise.checks[..=6] {
+        (check.verdict, check.detail) = (Verdict::Failed, check.id.to_string());
+    }
+    exercise.checks[6].critical = true;
+    exercise.cap = Some(CapScore {
+        limit: Points::rounded(60.0),
+        uncapped: Points::rounded(91.0),
+        checks: vec![exercise.checks[6].id.clone()],
+    });
+    let formats = [
+        Format::Terminal,
+        Format::Markdown,
+        Format::Html,
+        Format::Junit,
+        Format::Github,
+        Format::Gradescope,
+    ];
+    let reports = formats.map(|format| render(&card, format));
+    assert!(
+        reports[0].contains("ex01: hidden/threads failed (critical)"),
+        "{}",
+        reports[0]
+    );
+    for text in reports
+        .into_iter()
+        .chain([explain(&card, None, None, &Options::default()).unwrap()])
+    {
+        let words = text.replace('\\', "").split_whitespace().collect::<Vec<_>>().join(" ");
+        let expected = "Capped at 60 (91 points uncapped) because 1 critical check did not pass: hidden/threads";
+        assert!(words.contains(expected), "{text}");
+    }
 }
