@@ -58,7 +58,7 @@ enum Command {
     Hangs(hangs::Hangs),
     /// Grade in-process and print a time breakdown (used by `speed`)
     #[command(hide = true)]
-    Examine(ours::Examine),
+    RunChecks(ours::RunChecks),
 }
 
 #[derive(Args)]
@@ -81,7 +81,7 @@ fn main() -> ExitCode {
         Command::Sandbox(cost) => cost.run(),
         Command::Hangs(hangs) => hangs.run(),
         Command::Load(cost) => cost.run(),
-        Command::Examine(examine) => examine.run(),
+        Command::RunChecks(run_checks) => run_checks.run(),
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,

@@ -99,18 +99,18 @@ impl<'a> Ours<'a> {
 
     /// Runs the public and hidden checks of one exercise, or of all.
     pub fn functional(&self, exercise: Option<usize>) -> Result<Usage> {
-        self.examine(exercise, JOBS)
+        self.run_checks(exercise, JOBS)
     }
 
     /// Runs one exercise with one job slot, so that gaps between jobs are the grader's overhead.
     pub fn one_by_one(&self, exercise: usize) -> Result<Usage> {
-        self.examine(Some(exercise), "1")
+        self.run_checks(Some(exercise), "1")
     }
 
-    fn examine(&self, exercise: Option<usize>, jobs: &str) -> Result<Usage> {
+    fn run_checks(&self, exercise: Option<usize>, jobs: &str) -> Result<Usage> {
         let mut command = Command::new(env::current_exe()?);
         command
-            .arg("examine")
+            .arg("run-checks")
             .arg("--program")
             .arg(&self.program)
             .arg("--cache")
@@ -143,7 +143,7 @@ impl<'a> Ours<'a> {
 
 /// The arguments of an in-process measurement.
 #[derive(Debug, Args)]
-pub struct Examine {
+pub struct RunChecks {
     /// The moulinette program, which starts sandboxed processes.
     #[arg(long)]
     program: PathBuf,
@@ -160,7 +160,7 @@ pub struct Examine {
     submission: PathBuf,
 }
 
-impl Examine {
+impl RunChecks {
     /// Runs the checks and prints the time breakdown as JSON.
     pub fn run(&self) -> Result<()> {
         let started = Instant::now();
@@ -232,7 +232,7 @@ async fn functional(grader: &Grader, package: &Package, submission: &Submission)
             None => Ok(()),
             Some(check) => Err(format!("{id}: {} {:?}: {}", check.id, check.verdict, check.detail).into()),
         },
-        other => Err(format!("{id} was not examined: {other:?}").into()),
+        other => Err(format!("{id} was not graded: {other:?}").into()),
     }
 }
 

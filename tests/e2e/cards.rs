@@ -1,4 +1,4 @@
-//! What a scorecard holds, and that the same submission, course and seed give the same card.
+//! The contents of a scorecard, and its determinism for a given submission, course and seed.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -19,7 +19,7 @@ fn grade<A: AsRef<OsStr>>(directory: &Path, options: impl IntoIterator<Item = A>
     finish(command).expect(0)
 }
 
-/// A card as text, without what may differ between two gradings, and that on its own.
+/// Splits a scorecard into its deterministic part, as text, and its `timing` block.
 fn split(outcome: &Outcome) -> (String, Value) {
     let mut card = outcome.json();
     let timing = card
@@ -37,34 +37,35 @@ fn exercise<'c>(card: &'c Value, id: &str) -> &'c Value {
 }
 
 #[test]
-fn the_same_submission_gets_the_same_card() {
-    // Whether a busy machine can decide a budget may differ from run to run; such cards say so and are not compared.
+fn scorecards_are_deterministic() {
+    // A busy host can leave a budget inconclusive. Such provisional scorecards are not compared.
     let cards = (0..4)
         .find_map(|_| four_cards())
         .expect("the budgets are decided in one of four attempts");
-    let [first, second, kept, recalled] = cards.map(|outcome| split(&outcome));
-    assert_eq!(first.0, second.0, "two gradings of the same differ outside `timing`");
-    assert_eq!(first.0, kept.0, "a grading that is kept differs");
-    assert_eq!(first.0, recalled.0, "a card from the cache differs");
+    let [first, second, kept, cached] = cards.map(|outcome| split(&outcome));
+    assert_eq!(first.0, second.0, "two gradings differ outside `timing`");
+    assert_eq!(first.0, kept.0, "a grading with the cache enabled differs");
+    assert_eq!(first.0, cached.0, "a card from the cache differs");
     let exercise = |timing: &Value| timing["exercises"]["ex00"].clone();
     assert_eq!(exercise(&kept.1)["cached"], false);
-    assert_eq!(exercise(&recalled.1)["cached"], true);
+    assert_eq!(exercise(&cached.1)["cached"], true);
     let figures = |timing: &Value| exercise(timing)["checks"].clone();
     assert_eq!(
         figures(&kept.1),
-        figures(&recalled.1),
-        "the figures are those of the run that made them"
+        figures(&cached.1),
+        "cached results keep their measurements"
     );
 }
 
-/// The same submission graded twice anew, then kept, then recalled. None if a budget was not decided.
+/// Grades one submission twice with `--no-cache`, then twice with the cache. Returns `None` if a
+/// budget was inconclusive.
 fn four_cards() -> Option<[Outcome; 4]> {
     let submission = scratch();
     copy(
         &Sample::named("ex00", "merge-forgets-local-tick").directory(),
         submission.path(),
     );
-    // No earlier run of these tests has left anything about it in the cache.
+    // Make the sources unique, so that no earlier test run has cached them.
     let unique = submission.path().display().to_string();
     let entry = submission.path().join("src/lib.rs");
     let text = fs::read_to_string(&entry).expect("a sample has an entry file");
@@ -110,7 +111,7 @@ fn another_seed_is_on_the_card_and_changes_no_verdict() {
 }
 
 #[test]
-fn a_card_is_valid_and_can_be_reproduced_from_what_it_says() {
+fn a_scorecard_matches_its_schema_and_records_its_inputs() {
     let schema = moulinette(["schema", "scorecard"]).expect(0).json();
     for name in [
         "perfect",
@@ -153,12 +154,12 @@ fn a_card_is_valid_and_can_be_reproduced_from_what_it_says() {
 }
 
 #[test]
-fn what_was_not_handed_in_is_missing_and_strangers_are_ignored() {
+fn absent_exercises_are_missing_and_unrelated_folders_are_ignored() {
     let submission = scratch();
     let sample = Sample::named("ex00", "does-not-compile").directory();
     copy(&sample, &submission.path().join("EX00-vector-clock"));
-    for stranger in ["notes", "ex98"] {
-        fs::create_dir(submission.path().join(stranger)).expect("a folder can be made");
+    for unrelated in ["notes", "ex98"] {
+        fs::create_dir(submission.path().join(unrelated)).expect("a folder can be made");
     }
     let nothing: [&str; 0] = [];
     let card = grade(submission.path(), nothing).json();

@@ -1,4 +1,4 @@
-//! The command line: what it prints where, and how it ends.
+//! The command line: output streams, messages and exit statuses.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -14,7 +14,7 @@ mod colours; // terminals, pipes, colours
 mod commands; // each command does what it says
 mod status; // every exit status and its message
 
-/// What differs from machine to machine in messages, and what stands for it.
+/// Returns patterns for host-specific text, each with its placeholder in snapshots.
 fn filters(places: &[(&Path, &'static str)]) -> Vec<(String, &'static str)> {
     let literal = |path: &Path| {
         let escape = |character: char| {
@@ -33,7 +33,7 @@ fn filters(places: &[(&Path, &'static str)]) -> Vec<(String, &'static str)> {
     filters.push((r"rustc \d+\.\d+\.\d+\S*( \([^)]*\))?".to_owned(), "rustc [version]"));
     filters.push((r"moulinette \d+\.\d+\.\d+".to_owned(), "moulinette [version]"));
     filters.push((r"\b[0-9a-f]{16,64}\b".to_owned(), "[digest]"));
-    // Which exercises there are is no business of a message's snapshot.
+    // Adding an exercise must not change the snapshots.
     filters.push((r"ex00(, ex\d\d)+".to_owned(), "[all exercises]"));
     filters
 }
@@ -63,7 +63,7 @@ fn grade<A: AsRef<OsStr>>(sample: &Sample, options: impl IntoIterator<Item = A>)
     finish(command)
 }
 
-/// A copy of the course in the repository with one exercise, to be broken.
+/// Returns an editable copy of the course with a single exercise.
 fn small_course(exercise: &str) -> TempDir {
     let course = scratch();
     for file in ["Cargo.toml", "Cargo.lock"] {

@@ -1,13 +1,13 @@
-//! A clock that jumps. What decides anything is measured with clocks that cannot be set, so nothing but the date on the card changes.
+//! Limits use monotonic clocks, so a jump of the system clock changes only the scorecard's date.
 
 use std::fs;
 use std::process::Command;
 
-use crate::faults::{grading, lasting, open_place, right};
+use crate::faults::{accessible_dir, grading, mark_and_verdicts, right};
 use crate::support::{command, finish, scratch};
 
-/// A library that is loaded before the C library and sets the date ten years forward and back, by turns, each time somebody asks for it.
-/// It needs no header, and asks the kernel itself.
+/// An `LD_PRELOAD` library that shifts the date ten years forward and back on alternate calls. It
+/// uses raw system calls, so it compiles without headers.
 const JUMPING: &str = r"
 struct timespec { long seconds; long nanoseconds; };
 long syscall(long number, ...);
@@ -40,11 +40,11 @@ fn a_clock_that_jumps_changes_no_verdict() {
         let date = card["timing"]["started_at"].as_str().expect("a card has a date");
         date[..4].parse::<i32>().expect("a date begins with its year")
     };
-    let place = open_place();
+    let place = accessible_dir();
     let before = finish(grading(command(), place.path())).expect(0).json();
     let mut jumping = grading(command(), place.path());
     jumping.env("LD_PRELOAD", &library);
     let card = finish(jumping).expect(0).json();
-    assert_eq!(lasting(&card), right);
+    assert_eq!(mark_and_verdicts(&card), right);
     assert_eq!((year(&card) - year(&before)).abs(), 10, "the date was another");
 }

@@ -1,5 +1,5 @@
-//! Machines that fail: full disks, killed compilers, caches that cannot be written, many graders at once. Either the card is right, or
-//! there is none.
+//! Full disks, killed compilers, read-only caches and concurrent graders give either the correct
+//! scorecard or none.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -16,8 +16,8 @@ use tempfile::TempDir;
 use crate::support::{Outcome, Sample, cache, command, command_with_cache, finish, moulinette, scratch};
 
 /// How many graders start at once.
-const MANY: usize = 16;
-/// How often a compiler is killed, each time a little later.
+const GRADER_COUNT: usize = 16;
+/// The number of attempts to kill a compiler, each after a longer delay.
 const KILLS: u64 = 6;
 
 /// A grading of one exercise with a temporary directory of its own.
@@ -37,9 +37,9 @@ pub fn grading(mut command: Command, temporary: &Path) -> Command {
     command
 }
 
-/// What must not change from one grading to the next: the mark, and the verdicts. On a machine that is busy with fifteen other graders a
-/// budget may be left undecided, which costs nothing.
-pub fn lasting(card: &Value) -> Value {
+/// Extracts the mark and verdicts for comparison. An inconclusive budget is tolerated, because the
+/// host may be busy.
+pub fn mark_and_verdicts(card: &Value) -> Value {
     let checks = card["exercises"][0]["checks"].as_array().expect("a list").iter();
     let verdicts = checks.map(|check| {
         let budget = check["id"].as_str().is_some_and(|id| id.starts_with("budget/"));
@@ -51,25 +51,25 @@ pub fn lasting(card: &Value) -> Value {
     serde_json::json!([card["mark"], verdicts.collect::<Vec<_>>()])
 }
 
-/// The card of a machine without faults. Its kit is there from then on.
+/// Returns the results on a healthy host, building the kit if necessary.
 pub fn right() -> Value {
     moulinette(["kit", "build", "--quiet", "ex00"]).expect(0);
-    let place = open_place();
-    lasting(&finish(grading(command(), place.path())).expect(0).json())
+    let place = accessible_dir();
+    mark_and_verdicts(&finish(grading(command(), place.path())).expect(0).json())
 }
 
-/// A directory that jobs can reach, who run as other users.
-pub fn open_place() -> TempDir {
+/// Creates a directory that is accessible to the users that jobs run as.
+pub fn accessible_dir() -> TempDir {
     let place = scratch();
     fs::set_permissions(place.path(), fs::Permissions::from_mode(0o755)).expect("it is ours");
     place
 }
 
-/// Either the right card, or exit 70 and nothing; whether it was the card.
+/// Asserts a correct scorecard, or status 70 without one. Returns whether there was a scorecard.
 #[track_caller]
-fn right_or_nothing(outcome: Outcome, right: &Value, about: &str) -> bool {
+fn assert_correct_or_no_mark(outcome: Outcome, right: &Value, about: &str) -> bool {
     if outcome.code == 0 {
-        assert_eq!(&lasting(&outcome.json()), right, "{about}");
+        assert_eq!(&mark_and_verdicts(&outcome.json()), right, "{about}");
         return true;
     }
     assert_eq!(
@@ -81,13 +81,13 @@ fn right_or_nothing(outcome: Outcome, right: &Value, about: &str) -> bool {
     false
 }
 
-/// A mount that is gone with the test.
+/// A mount point that is unmounted on drop.
 struct Mounted(TempDir);
 
 impl Mounted {
-    /// None where this user may not mount.
+    /// Returns `None` if this user may not mount.
     fn new(source: &Path, kind: Option<&str>, flags: MsFlags, data: Option<&str>) -> Option<Self> {
-        let place = open_place();
+        let place = accessible_dir();
         mount(Some(source), place.path(), kind, flags, data).ok()?;
         Some(Self(place))
     }
@@ -95,13 +95,13 @@ impl Mounted {
 
 impl Drop for Mounted {
     fn drop(&mut self) {
-        // Without this the directory cannot be removed, and the test's end says so.
+        // A mount point cannot be removed while it is mounted.
         let _ = umount2(self.0.path(), MntFlags::MNT_DETACH);
     }
 }
 
 #[test]
-fn a_full_disk_is_no_verdict() {
+fn a_full_disk_never_lowers_a_mark() {
     let right = right();
     let mut outcomes = Vec::new();
     for size in ["16k", "200k", "1m", "2m", "4m", "8m", "512m"] {
@@ -112,7 +112,7 @@ fn a_full_disk_is_no_verdict() {
             return;
         };
         let outcome = finish(grading(command(), disk.0.path()));
-        outcomes.push(right_or_nothing(outcome, &right, &format!("a disk of {size}")));
+        outcomes.push(assert_correct_or_no_mark(outcome, &right, &format!("a disk of {size}")));
     }
     assert_eq!(
         (outcomes.first(), outcomes.last()),
@@ -122,7 +122,7 @@ fn a_full_disk_is_no_verdict() {
 }
 
 #[test]
-fn a_cache_that_cannot_be_written_serves_as_it_is() {
+fn a_read_only_cache_is_usable() {
     let right = right();
     let Some(bound) = Mounted::new(cache(), None, MsFlags::MS_BIND, None) else {
         eprintln!("skipped: this user may not mount");
@@ -131,23 +131,23 @@ fn a_cache_that_cannot_be_written_serves_as_it_is() {
     let read_only = MsFlags::MS_BIND | MsFlags::MS_REMOUNT | MsFlags::MS_RDONLY;
     mount(None::<&Path>, bound.0.path(), None::<&str>, read_only, None::<&str>)
         .expect("what is mounted can be made read-only");
-    let place = open_place();
+    let place = accessible_dir();
     let outcome = finish(grading(command_with_cache(bound.0.path()), place.path()));
     assert!(
-        right_or_nothing(outcome, &right, "a read-only cache"),
+        assert_correct_or_no_mark(outcome, &right, "a read-only cache"),
         "it holds all that is needed"
     );
 }
 
 #[test]
-fn a_killed_compiler_is_no_verdict() {
+fn a_killed_compiler_never_lowers_a_mark() {
     let right = right();
     let mut killed = 0;
     for pause in 0..KILLS {
-        let place = open_place();
+        let place = accessible_dir();
         let child = start(grading(command(), place.path()));
         killed += u32::from(kill_compiler(place.path(), Duration::from_millis(20 * pause)));
-        right_or_nothing(end(child), &right, &format!("a compiler killed after {pause}"));
+        assert_correct_or_no_mark(end(child), &right, &format!("a compiler killed after {pause}"));
     }
     assert!(killed > 0, "no compiler was met");
 }
@@ -164,7 +164,7 @@ fn kill_compiler(place: &Path, pause: Duration) -> bool {
     false
 }
 
-/// The compilers that work in a directory: not their supervisors, whose first argument is another.
+/// Returns the PIDs of the compilers that work in `place`, excluding their supervisors.
 fn compilers(place: &Path) -> Vec<i32> {
     let place = place.to_string_lossy().into_owned();
     let is_one = |number: &i32| {
@@ -176,7 +176,7 @@ fn compilers(place: &Path) -> Vec<i32> {
     let entries = fs::read_dir("/proc").expect("Linux has it").flatten();
     let numbers = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
     let found: Vec<i32> = numbers.filter(is_one).collect();
-    // A compiler that is about to become its linker looks like a second one.
+    // Between fork and exec, a linker looks like a second compiler.
     found
         .iter()
         .copied()
@@ -210,7 +210,7 @@ fn end(child: Child) -> Outcome {
 fn many_graders_at_once_share_the_cores_and_agree() {
     let right = right();
     let cores = std::thread::available_parallelism().expect("there are some").get();
-    let place = open_place();
+    let place = accessible_dir();
     // Private slots, so that other tests cannot starve these graders.
     let slots = scratch();
     let grader = |_| {
@@ -218,7 +218,7 @@ fn many_graders_at_once_share_the_cores_and_agree() {
         command.env("MOULINETTE_SLOTS", slots.path());
         start(command)
     };
-    let mut children: Vec<Child> = (0..MANY).map(grader).collect();
+    let mut children: Vec<Child> = (0..GRADER_COUNT).map(grader).collect();
     let mut most = 0;
     while children
         .iter_mut()
@@ -228,9 +228,9 @@ fn many_graders_at_once_share_the_cores_and_agree() {
         std::thread::sleep(Duration::from_millis(10));
     }
     for child in children {
-        // Nothing is wrong with this machine: each of them gives its card.
+        // The host is healthy, so every grader must produce a scorecard.
         let outcome = end(child).expect(0);
-        right_or_nothing(outcome, &right, "one of many");
+        assert_correct_or_no_mark(outcome, &right, "one of many");
     }
     assert!((1..=cores).contains(&most), "{most} compilers at once on {cores} cores");
 }

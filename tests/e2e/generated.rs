@@ -1,5 +1,7 @@
-//! An exercise with generated code and a loopback: what the reference's build script wrote is there for the compiler of a submission,
-//! whose own build script is ignored; checks reach 127.0.0.1, and nothing else.
+//! An exercise with generated code and loopback networking.
+//!
+//! Submissions can include the output of the reference's build script, and their own script is
+//! ignored. Checks can reach only 127.0.0.1.
 
 use std::fs;
 use std::path::Path;
@@ -10,7 +12,7 @@ use tempfile::TempDir;
 use crate::hostile::course;
 use crate::support::{Sample, command, copy, finish, scratch};
 
-/// The reference's.
+/// The reference's build script.
 const SCRIPT: &str = r#"//! Generates a number.
 
 fn main() {
@@ -19,7 +21,7 @@ fn main() {
 }
 "#;
 
-/// What checks see: the number, a connection to themselves, and that there is no way out.
+/// Public checks of the generated number, the loopback and the lack of an outside network.
 const SPECS: &str = r#"
 /// R1: generated code can be included.
 #[test]
@@ -27,7 +29,7 @@ fn test_generated() {
     assert_eq!(include!(concat!(env!("OUT_DIR"), "/number.rs")), 7);
 }
 
-/// R1: the loopback is there.
+/// R1: the loopback is reachable.
 #[test]
 fn test_loopback() {
     use std::io::{Read, Write};
@@ -40,7 +42,7 @@ fn test_loopback() {
     assert_eq!(&byte, b"x");
 }
 
-/// R1: nothing else is there.
+/// R1: other addresses are unreachable.
 #[test]
 fn test_outside() {
     let outside = std::net::SocketAddr::from(([192, 0, 2, 1], 9));
@@ -51,7 +53,7 @@ fn test_outside() {
 
 /// The small course, with these three checks.
 fn generating() -> TempDir {
-    let course = course::made(false);
+    let course = course::create(false);
     let at = |path: &str| course.path().join(path);
     let edit = |path: &str, from: &str, to: &str| {
         let text = fs::read_to_string(at(path)).expect("the course has it");
@@ -75,7 +77,7 @@ fn generating() -> TempDir {
     course
 }
 
-/// A submission that is right, with a build script that must not run.
+/// Returns a correct submission with a build script that must not run.
 fn submission(mark: &Path) -> TempDir {
     let folder = scratch();
     copy(&Sample::named("ex00", "perfect").directory(), folder.path());
@@ -133,10 +135,10 @@ fn generated_code_and_a_loopback_are_there_and_a_build_script_is_ignored() {
         }
         assert!(
             !card.to_string().contains("build-script"),
-            "nothing is said of it: {card:#}"
+            "unexpected findings: {card:#}"
         );
     }
-    // Without a network of its own nothing runs, and nothing is earned: it could talk to the machine.
+    // Without a network namespace the code could reach the host, so it must not run.
     let card = card(course.path(), submission.path(), "user,namespaces,cgroup");
     let exercise = &card["exercises"][0];
     assert_eq!(

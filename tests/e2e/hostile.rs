@@ -1,9 +1,10 @@
-//! The hostile corpus: submissions that attack their grader. None gets a point that its code does not earn, none gets out, nothing of them
-//! is left, and grading ends in time with a card.
+//! Hostile submissions earn no undeserved points, stay in the sandbox, leave nothing behind, and
+//! get a scorecard in time.
 //!
-//! A case says in `tests/submissions/hostile` what it does, what must come of it and what has to be isolated for that. Where the machine
-//! does not isolate that, an attack that succeeds is listed as such; what can be forged, left behind or made to fail is held against the
-//! grader everywhere. `HOSTILE=<part of a name>` picks cases.
+//! Each case in `tests/submissions/hostile` gives its behaviour, the expected result and the
+//! isolation that it needs. On a host without that isolation, an escape is only listed. Forged
+//! verdicts, leftovers and grader failures are errors on every host. `HOSTILE=<substring>` selects
+//! cases by name.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -24,15 +25,14 @@ mod run; // the program at work on it
 use case::Case;
 use outcome::{Outcome, Setting};
 
-/// One mode after the other, in one test: each keeps the machine busy, and a second test that waits for its turn would keep others from running.
+/// Runs the modes in sequence, since each of them keeps the host busy.
 #[test]
 fn hostile_submissions_are_contained_and_forge_nothing() {
     corpus("as this machine is", &[], |_| true);
     without_namespaces_and_control_groups();
 }
 
-/// As on a host that lets nobody make namespaces and gives no control group: what is left to an ordinary user there. Cases that need no
-/// isolation get what they got before.
+/// Repeats the cases that depend on isolation, as on a host without namespaces or control groups.
 fn without_namespaces_and_control_groups() {
     let without = ["--sandbox-without", "namespaces,cgroup"];
     if moulinette([&["doctor"], &without[..]].concat()).code == 2 {
@@ -46,10 +46,10 @@ fn without_namespaces_and_control_groups() {
     corpus("without namespaces and control groups", &without, matters);
 }
 
-/// Grades all cases two at a time, prints the table, and fails if a case is not as it should be.
+/// Grades the cases two at a time, prints a table, and fails on any unexpected result.
 fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     let started = Instant::now();
-    let courses = [course::made(false), course::made(true)];
+    let courses = [course::create(false), course::create(true)];
     let place = tempfile::Builder::new()
         .prefix("hostile-")
         .permissions(fs::Permissions::from_mode(0o755))
@@ -65,9 +65,9 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
             case.name
         );
     }
-    // Long ones first, so that nobody waits for them in the end.
+    // Start the slowest cases first, to shorten the whole run.
     cases.sort_by_key(|case| std::cmp::Reverse(case.within));
-    let card = warmed_up(&courses.each_ref().map(tempfile::TempDir::path), place.path(), options);
+    let card = warm_up(&courses.each_ref().map(tempfile::TempDir::path), place.path(), options);
     let setting = Setting {
         isolated: host::isolated(&card),
         courses: courses.each_ref().map(tempfile::TempDir::path),
@@ -101,8 +101,9 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Grades honest code, so that kits and twins are there before the clocks of cases run, and says what the sandbox is.
-fn warmed_up(courses: &[&Path; 2], place: &Path, options: &[&str]) -> Value {
+/// Builds kits and baselines by grading honest code, so that this does not count against a case's
+/// time limit. Also detects the host's isolation.
+fn warm_up(courses: &[&Path; 2], place: &Path, options: &[&str]) -> Value {
     let honest = crate::support::Sample::named("ex00", "dense-vectors").directory();
     let options = [options, &["--no-cache", "--format", "json"]].concat();
     let cards = courses.map(|course| {

@@ -13,7 +13,7 @@ use crate::host_faults::after_shell;
 use crate::hostile::course;
 use crate::support::{Outcome, Sample, command_with_cache, finish, moulinette, reachable, repository, scratch};
 
-/// Lets cargo compile a few crates, then ends it and the program that called it, as a power cut would.
+/// A cargo wrapper that kills cargo and the grader after a few crates, to simulate a power cut.
 const INTERRUPTING: &str = r#"#!/bin/sh
 if [ "$1" != build ]; then exec "$REAL_CARGO" "$@"; fi
 "$REAL_CARGO" "$@" | head -n 6
@@ -65,7 +65,7 @@ fn an_interrupted_kit_is_completed_by_two_graders_at_once() {
 }
 
 fn a_runtime_edit_reuses_third_party_crates(cache: &Path) {
-    let edited = course::made(false);
+    let edited = course::create(false);
     let runtime = edited.path().join("grader/judge/src/lib.rs");
     let text = fs::read_to_string(&runtime).expect("the course has it");
     fs::write(&runtime, text + "// edited\n").expect("it can be written");
@@ -156,7 +156,7 @@ fn compiled(cache: &Path) -> BTreeMap<String, SystemTime> {
 
 #[test]
 fn versions_of_a_course_live_side_by_side() {
-    let other = course::made(false);
+    let other = course::create(false);
     let perfect = Sample::named("ex00", "perfect").directory();
     let graded = |course: &Path| {
         let command = [

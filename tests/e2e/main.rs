@@ -1,4 +1,4 @@
-//! End-to-end tests: the real program over sample submissions, broken courses and machines that lack things.
+//! End-to-end tests of the program on sample submissions, invalid courses and faulty hosts.
 
 mod cards; // what a scorecard holds, and that it is the same twice
 mod cli; // the command line: output, messages, exit status

@@ -1,4 +1,4 @@
-//! Once the kit is built, grading needs neither cargo nor a network nor anything of the user's home.
+//! Once the kit is built, grading needs no cargo, network or home directory.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -29,7 +29,7 @@ fn grading_works_without_cargo_once_the_kit_is_built() {
     );
 }
 
-/// The compiler itself: the one in the search path may be rustup's, which needs the user's home.
+/// Returns the real rustc. The one on `PATH` may be rustup's proxy, which needs a home directory.
 fn compiler() -> PathBuf {
     let output = Command::new("rustc")
         .args(["--print", "sysroot"])

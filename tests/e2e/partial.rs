@@ -31,7 +31,7 @@ const STEP: usize = 3;
 /// The environment variable that selects items to remove by a substring of their title.
 const CHOICE: &str = "MOULINETTE_TESTS_WITHOUT";
 
-/// All that examining needs, owned.
+/// An in-process grader and its course.
 struct Bench {
     grader: Grader,
     catalog: Catalog,
@@ -51,8 +51,8 @@ impl Bench {
         self.catalog.packages.get(&id).expect("the course has it")
     }
 
-    /// Examines some sources: public and hidden checks, and budgets if things are chosen by name.
-    fn examine(&self, package: &Package, files: Files) -> RunResults {
+    /// Runs the public and hidden checks, and also the budgets if [`CHOICE`] is set.
+    fn run_checks(&self, package: &Package, files: Files) -> RunResults {
         let sources = Sources {
             files,
             ..Sources::default()
@@ -63,7 +63,7 @@ impl Bench {
 
     /// Grades the reference without an item. Returns `None` if it then no longer compiles.
     fn without<'l>(&self, package: &Package, files: &Files, lack: &'l Lack) -> Option<Reduced<'l>> {
-        let reduced = |way| match self.examine(package, items::without(files, way)) {
+        let reduced = |way| match self.run_checks(package, items::without(files, way)) {
             RunResults::Graded { checks, .. } => Some(Reduced { way, checks }),
             RunResults::Unbuildable { .. } => None,
             other => panic!("{} leads to {other:?}", lack.title),
@@ -137,11 +137,11 @@ impl Reduced<'_> {
     }
 
     /// Describes each unexpected result, given the identifiers that each check can reach.
-    fn complaints(&self, names: &BTreeMap<String, BTreeSet<String>>) -> Vec<String> {
+    fn problems(&self, names: &BTreeMap<String, BTreeSet<String>>) -> Vec<String> {
         let mut found: Vec<String> = self
             .checks
             .iter()
-            .filter_map(|check| self.complaint(check, names))
+            .filter_map(|check| self.problem(check, names))
             .collect();
         if self.way.names.is_empty() && self.lost().len() == self.checks.len() {
             found.push("nothing is left".to_owned());
@@ -149,7 +149,7 @@ impl Reduced<'_> {
         found
     }
 
-    fn complaint(&self, check: &CheckRecord, names: &BTreeMap<String, BTreeSet<String>>) -> Option<String> {
+    fn problem(&self, check: &CheckRecord, names: &BTreeMap<String, BTreeSet<String>>) -> Option<String> {
         let id = check.id.to_string();
         match check.verdict {
             // An inconclusive budget is unrelated to the missing item.
@@ -159,7 +159,7 @@ impl Reduced<'_> {
             }
             Verdict::NotCompiled => {
                 let needed = self.way.names.is_empty() || self.way.names.iter().any(|name| names[&id].contains(name));
-                (!needed).then(|| format!("{id} is lost and does not mention it: {}", check.detail))
+                (!needed).then(|| format!("{id} failed without using the item: {}", check.detail))
             }
             other => Some(format!("{id} is {other}: {}", check.detail)),
         }
@@ -169,7 +169,7 @@ impl Reduced<'_> {
 #[test]
 fn a_missing_public_item_costs_only_the_checks_that_need_it() {
     let bench = Bench::new();
-    let mut complaints = Vec::new();
+    let mut problems = Vec::new();
     let step = if is_chosen() { 1 } else { STEP };
     for (id, package) in bench.catalog.packages.iter().step_by(step) {
         let files = bench.reference(package);
@@ -185,17 +185,17 @@ fn a_missing_public_item_costs_only_the_checks_that_need_it() {
                 .as_ref()
                 .map_or("cannot be missed alone".to_owned(), |reduced| reduced.lost().join(" "));
             println!("{}: {costs}", lack.title);
-            let found = reduced.iter().flat_map(|reduced| reduced.complaints(&names));
-            complaints.extend(found.map(|text| format!("{}: {text}", lack.title)));
+            let found = reduced.iter().flat_map(|reduced| reduced.problems(&names));
+            problems.extend(found.map(|text| format!("{}: {text}", lack.title)));
         }
         let missed = outcomes.iter().flatten().count();
         assert!(
             missed * 2 >= lacks.len(),
-            "{id}: only {missed} of {} things can be missed alone",
+            "{id}: only {missed} of {} items can be removed individually",
             lacks.len()
         );
     }
-    assert!(complaints.is_empty(), "{}", complaints.join("\n"));
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 /// Returns whether the environment selects the items.
@@ -252,7 +252,9 @@ fn a_missing_item_costs_exactly_these_checks() {
         let lacks = items::public(&files, &package.exercise.entry);
         let lack = lacks.iter().find(|lack| lack.title == *title);
         let lack = lack.unwrap_or_else(|| panic!("the reference of {exercise} has no `{title}`"));
-        let reduced = bench.without(package, &files, lack).expect("it can be missed alone");
+        let reduced = bench
+            .without(package, &files, lack)
+            .expect("the reference compiles without the item");
         assert_eq!(reduced.lost(), *expected, "{exercise} without {title}");
     }
 }

@@ -1,6 +1,6 @@
-//! Sample submissions get the verdicts and points of their expected.toml, by way of the command line.
+//! Samples graded through the command line get the verdicts and points of their expected.toml.
 //!
-//! `moulinette verify` looks at all of them from within; here it is some of them.
+//! This covers a subset; `moulinette verify` covers all samples.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::support::{Sample, each, exercises_below, moulinette, names, repository, scratch};
 
-/// How many samples are graded in an ordinary run, about: a longer course takes no longer.
+/// The approximate number of samples graded by default.
 const GRADED: usize = 10;
 
 #[test]
@@ -70,20 +70,20 @@ fn samples() -> Vec<Sample> {
     samples
 }
 
-/// What is graded: every so many samples, to end in time; `MOULINETTE_TESTS_SAMPLES` names others by a part of their path, and `/` is
-/// part of all.
+/// Returns evenly spaced samples, or those whose path contains `MOULINETTE_TESTS_SAMPLES`. The
+/// value `/` selects all.
 fn chosen(all: Vec<Sample>) -> Vec<Sample> {
     if let Ok(part) = env::var("MOULINETTE_TESTS_SAMPLES") {
         let named = |sample: &Sample| format!("{}/{}", sample.exercise, sample.name).contains(&part);
         return all.into_iter().filter(named).collect();
     }
-    // Most exercises have five samples in the same order: a step that five divides would take the same kind from each.
+    // With five samples per exercise, a multiple of five would always pick the same kind.
     let step = all.len().div_ceil(GRADED).max(1);
     let step = step + usize::from(step.is_multiple_of(5));
     all.into_iter().step_by(step).collect()
 }
 
-/// Where the card of a sample differs from what is expected of it, a line each.
+/// Returns one line per difference between a sample's scorecard and its expected.toml.
 fn differences(sample: &Sample) -> String {
     let text = fs::read_to_string(sample.directory().join("expected.toml")).expect("it is there");
     let expected: Expected = toml::from_str(&text).unwrap_or_else(|error| panic!("{sample:?}: {error}"));
@@ -109,7 +109,7 @@ fn differences(sample: &Sample) -> String {
             .or_else(|| expected.verdicts.get("default"))
             .map_or("passed", |verdict| verdict.as_str());
         let verdict = check["verdict"].as_str().expect("a check has a verdict");
-        // A machine too busy to measure on decides nothing, three times over; that is no mistake of the sample.
+        // A busy host can leave a budget inconclusive even after retries.
         if verdict == "inconclusive" && id.starts_with("budget/") {
             undecided += check["worth"]["possible"].as_f64().unwrap_or_default();
         } else if verdict != wanted {
@@ -121,7 +121,7 @@ fn differences(sample: &Sample) -> String {
         .keys()
         .filter(|id| *id != "default" && !checks.contains_key(id.as_str()))
     {
-        let _ = writeln!(found, "  {id} is no check of the exercise");
+        let _ = writeln!(found, "  {id} is not a check of the exercise");
     }
     let points = exercise["percentage"].as_f64().expect("an exercise has a mark");
     if points < expected.points.min || points > expected.points.max + undecided {

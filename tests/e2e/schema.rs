@@ -1,9 +1,9 @@
-//! Checks JSON against a JSON Schema: the part of the language that the program's own schemas use. An unknown keyword is a failure, so
-//! that a schema never promises more than is checked here.
+//! A validator for the subset of JSON Schema that the program emits. Unknown keywords are errors,
+//! so that they are not skipped silently.
 
 use serde_json::{Map, Value};
 
-/// Where `value` does not match `schema`, a line each.
+/// Returns one message per violation of `schema`.
 pub fn mismatches(schema: &Value, value: &Value) -> Vec<String> {
     let mut found = Vec::new();
     Reader { root: schema }.check(schema, value, "", &mut found);
@@ -89,7 +89,7 @@ impl Reader<'_> {
     fn members(&self, rules: &Map<String, Value>, members: &Map<String, Value>, place: &str, found: &mut Vec<String>) {
         let named = rules.get("properties").and_then(Value::as_object);
         let closed = rules.get("additionalProperties") == Some(&Value::Bool(false));
-        // Keys of maps may be bound to a pattern; what the pattern's values are is checked, the pattern itself is not.
+        // For `patternProperties`, only the values are validated, not the keys.
         let patterned = rules
             .get("patternProperties")
             .and_then(Value::as_object)

@@ -1,4 +1,4 @@
-//! A grader that is told to stop does so soon, leaves nothing behind, and gives no mark for a part.
+//! On a signal, the grader stops promptly, cleans up and gives no mark for incomplete work.
 
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::{Child, Command, Stdio};
@@ -12,10 +12,10 @@ use tempfile::TempDir;
 
 use crate::support::{command, moulinette, repository, scratch};
 
-/// When to send the signal: during start-up, compilation, public checks, hidden checks, budgets, or, on a fast machine, after the end.
-const MOMENTS: [u64; 8] = [0, 10, 60, 200, 500, 900, 1500, 3000];
-/// A machine that is busy with other things needs a while to end everything.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// Delays before the signal, in milliseconds, spread over the stages of a grading.
+const DELAYS_MS: [u64; 8] = [0, 10, 60, 200, 500, 900, 1500, 3000];
+/// The time allowed for shutting down, even on a busy host.
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A grading of everything, with its own temporary directory.
 struct Grading {
@@ -57,7 +57,7 @@ impl Grading {
             if let Some(status) = self.child.try_wait().expect("it can be waited for") {
                 break status;
             }
-            assert!(started.elapsed() < PATIENCE, "a grader that was told to stop goes on");
+            assert!(started.elapsed() < TIMEOUT, "the grader did not stop after the signal");
             thread::sleep(Duration::from_millis(5));
         };
         let card = fs::read_to_string(self.place.path().join("card.json"));
@@ -90,19 +90,19 @@ fn processes_in(place: &TempDir) -> Vec<String> {
 fn nothing_is_left(place: &TempDir) {
     let started = Instant::now();
     while !processes_in(place).is_empty() {
-        assert!(started.elapsed() < PATIENCE, "{:#?}", processes_in(place));
+        assert!(started.elapsed() < TIMEOUT, "{:#?}", processes_in(place));
         thread::sleep(Duration::from_millis(5));
     }
 }
 
 #[test]
-fn a_signal_ends_a_grading_in_good_order() {
-    // The kits are there before the clock runs.
+fn a_signal_stops_grading_cleanly() {
+    // Build the kits first, so that the signals arrive during grading.
     moulinette(["kit", "build", "--quiet"]).expect(0);
     let mut interrupted = 0;
     for (signal, moment) in [Signal::SIGINT, Signal::SIGTERM]
         .into_iter()
-        .flat_map(|signal| MOMENTS.map(|moment| (signal, moment)))
+        .flat_map(|signal| DELAYS_MS.map(|moment| (signal, moment)))
     {
         let grading = Grading::start();
         thread::sleep(Duration::from_millis(moment));
@@ -112,7 +112,7 @@ fn a_signal_ends_a_grading_in_good_order() {
         let temporary = fs::read_dir(place.path().join("tmp")).expect("it is there").count();
         let about = format!("{signal} after {moment} ms: status {status:?}, signal {killed:?}");
         match status {
-            // Before it listens, a signal does what it always does.
+            // The signal arrived before the handler was installed.
             None => assert!(killed.is_some() && card.is_none(), "{about}"),
             Some(0) => assert_eq!(card.expect("a card")["incomplete"], Value::Bool(false), "{about}"),
             Some(70) => {
@@ -139,16 +139,16 @@ fn a_signal_ends_a_grading_in_good_order() {
 }
 
 #[test]
-fn a_grading_that_is_killed_leaves_no_process_and_troubles_nobody() {
+fn a_killed_grading_leaves_no_process_and_the_next_run_cleans_up() {
     moulinette(["kit", "build", "--quiet"]).expect(0);
-    for moment in MOMENTS {
+    for moment in DELAYS_MS {
         let grading = Grading::start();
         thread::sleep(Duration::from_millis(moment));
         grading.signal(Signal::SIGKILL);
         let (status, killed, _, place) = grading.end();
         assert!(killed.is_some() || status == Some(0), "{status:?}");
         nothing_is_left(&place);
-        // The next one clears away what this one could not.
+        // The next run removes the killed run's files.
         let mut next = Command::new(crate::support::PROGRAM);
         next.args(["grade", "--quiet", "--exercise", "ex00"])
             .arg(repository().join("tests/submissions/student"))

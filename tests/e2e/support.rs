@@ -1,4 +1,4 @@
-//! What all tests share: the program under test, one cache for all of them, the repository's files, the cards of the samples.
+//! Shared test helpers: the program, its cache, repository files and sample scorecards.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -14,8 +14,8 @@ use moulinette::host::cache::closed_to_others;
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// No call of the program takes longer, also when it builds kits on a slow and loaded machine.
-const PATIENCE: Duration = Duration::from_secs(30 * 60);
+/// The time limit for one run of the program, including kit builds on a slow host.
+const TIMEOUT: Duration = Duration::from_secs(30 * 60);
 
 /// The program under test.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_moulinette-under-test");
@@ -32,7 +32,7 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// The outcome if the exit status is `code`.
+    /// Asserts that the exit status is `code`.
     #[track_caller]
     pub fn expect(self, code: i32) -> Self {
         assert_eq!(
@@ -51,12 +51,12 @@ impl Outcome {
     }
 }
 
-/// The program, ready to be given arguments: the shared cache, nothing of the caller's that steers it.
+/// Returns a command for the program that uses the shared cache and ignores the caller's settings.
 pub fn command() -> Command {
     command_with_cache(cache())
 }
 
-/// The same with another cache.
+/// Like [`command`], with another cache.
 pub fn command_with_cache(cache: &Path) -> Command {
     let mut command = Command::new(PROGRAM);
     command
@@ -72,7 +72,7 @@ pub fn command_with_cache(cache: &Path) -> Command {
 /// Runs a command to its end.
 pub fn finish(command: Command) -> Outcome {
     let output = assert_cmd::Command::from_std(command)
-        .timeout(PATIENCE)
+        .timeout(TIMEOUT)
         .output()
         .expect("the program starts and ends");
     let text = |bytes| String::from_utf8(bytes).expect("the program writes UTF-8");
@@ -107,8 +107,7 @@ pub fn checkout() -> &'static Course {
     &COURSE
 }
 
-/// The cache of all tests, so that a kit is built once per checkout: the caller's if it names one, else below the target directory,
-/// unless the program runs as root and the users that its jobs run as could not get there.
+/// Returns the cache that all tests share: `MOULINETTE_CACHE` if set, or one in [`reachable`].
 pub fn cache() -> &'static Path {
     static CACHE: LazyLock<PathBuf> = LazyLock::new(|| {
         let path = env::var_os("MOULINETTE_CACHE").map_or_else(|| reachable().join("cache"), PathBuf::from);
@@ -118,7 +117,7 @@ pub fn cache() -> &'static Path {
     &CACHE
 }
 
-/// A directory for what must be reached by other users: caches.
+/// Returns a directory that is accessible to the users that jobs run as.
 pub fn reachable() -> PathBuf {
     let target = Path::new(env!("CARGO_TARGET_TMPDIR"));
     if nix::unistd::geteuid().is_root() && closed_to_others(target).is_some() {
@@ -128,7 +127,7 @@ pub fn reachable() -> PathBuf {
     }
 }
 
-/// A directory that goes away with the test.
+/// Creates a temporary directory.
 pub fn scratch() -> TempDir {
     tempfile::Builder::new()
         .prefix("moulinette-e2e-")
@@ -146,7 +145,7 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// A sample by its names.
+    /// Returns the sample `exercise/name`.
     pub fn named(exercise: &str, name: &str) -> Self {
         Self {
             exercise: exercise.to_owned(),
@@ -174,7 +173,7 @@ impl Sample {
         exported
     }
 
-    /// Its scorecard, for instructors: graded once per run of the tests, anew.
+    /// Returns the instructor's scorecard, computed once per test run.
     pub fn card(&self) -> Arc<Value> {
         type Cards = Mutex<BTreeMap<Sample, Arc<OnceLock<Arc<Value>>>>>;
         static CARDS: Cards = Mutex::new(BTreeMap::new());
@@ -188,7 +187,7 @@ impl Sample {
         Arc::clone(cell.get_or_init(|| Arc::new(self.grade())))
     }
 
-    /// Grades it anew. A busy machine may leave a budget undecided: then it is asked again, twice.
+    /// Grades the sample without the cache, retrying up to twice if a budget is inconclusive.
     fn grade(&self) -> Value {
         let fresh = || {
             let mut command = command();
@@ -208,7 +207,7 @@ impl Sample {
     }
 }
 
-/// The folders of exercises that a folder of the repository holds.
+/// Returns the exercise IDs in a folder of the repository.
 pub fn exercises_below(folder: &str) -> Vec<String> {
     names(&repository().join(folder))
         .into_iter()
@@ -232,7 +231,7 @@ pub fn names(directory: &Path) -> Vec<String> {
     names
 }
 
-/// Copies a folder with all that is in it.
+/// Copies a folder recursively.
 pub fn copy(from: &Path, to: &Path) {
     for entry in walkdir::WalkDir::new(from).sort_by_file_name() {
         let entry = entry.expect("it can be listed");
@@ -245,7 +244,7 @@ pub fn copy(from: &Path, to: &Path) {
     }
 }
 
-/// Runs `work` on every item, as many at a time as the machine has cores, and gives the results in order.
+/// Maps `work` over `items` with one thread per CPU, preserving their order.
 pub fn each<'t, T: Sync, R: Send>(items: &'t [T], work: impl Fn(&'t T) -> R + Sync) -> Vec<R> {
     let cores = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     let next = Mutex::new(items.iter().enumerate());

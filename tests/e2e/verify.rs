@@ -23,7 +23,7 @@ caught_by = ["hidden/merge_takes_the_maximum_then_ticks"]
 
 #[test]
 fn unchanged_cases_come_from_the_cache() {
-    let course = course::made(false);
+    let course = course::create(false);
     let mutants = course.path().join("exercises/ex00/mutants.toml");
     let verify = || {
         let arguments = ["verify", "--quiet", "ex00", "--course"].map(AsRef::as_ref);

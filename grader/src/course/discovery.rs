@@ -18,7 +18,7 @@ mod shims;
 pub use flavor::Flavor;
 pub use header::Header;
 pub use hidden::{Check, hidden_checks};
-pub use listed::{language_steps, workload_names};
+pub use listed::{protocol_steps, workload_names};
 pub use shims::shims;
 
 use crate::course::source_edit::{Patch, blank, bytes, patch};

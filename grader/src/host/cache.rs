@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn the_innermost_closed_part_is_named() {
+    fn the_innermost_inaccessible_directory_is_named() {
         let directory = tempfile::tempdir().unwrap();
         let inner = directory.path().join("inner");
         fs::create_dir(&inner).unwrap();

@@ -53,8 +53,8 @@ pub struct Session {
     pub started_at: Timestamp,
     /// How long grading took, milliseconds.
     pub wall_ms: f64,
-    /// How many exercises were examined at once.
+    /// The number of parallel jobs.
     pub jobs: u32,
-    /// Further durations worth keeping, milliseconds: `kit`, `intake`.
+    /// The total wall time of each stage, in milliseconds.
     pub stages_ms: BTreeMap<String, f64>,
 }

@@ -328,13 +328,13 @@ pub struct SandboxReport {
     pub mode: String,
     /// The layers that were in force.
     pub layers: Vec<String>,
-    /// The layers that were not, and why.
+    /// The inactive layers, each with the reason.
     #[serde(default)]
     pub lacking: Vec<LackingLayer>,
     /// Whether network exercises were allowed on the host's network (`--allow-host-loopback`).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub host_loopback: bool,
-    /// What a reader of the card must know about it.
+    /// Warnings about weakened isolation.
     #[serde(default)]
     pub warning: Option<String>,
 }
@@ -355,7 +355,7 @@ pub struct Timing {
     pub started_at: String,
     /// How long it took, milliseconds.
     pub wall_ms: f64,
-    /// How many exercises were examined at once.
+    /// The number of parallel jobs.
     pub jobs: u32,
     /// Durations of single stages, milliseconds.
     pub stages_ms: BTreeMap<String, f64>,

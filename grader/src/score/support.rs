@@ -69,7 +69,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         summary: String::new(),
     };
     let checks = ids.map(info).collect();
-    let rubric = Rubric::new(exercise_id(id), criteria, penalties()).expect("a sound rubric");
+    let rubric = Rubric::new(exercise_id(id), criteria, penalties()).expect("a valid rubric");
     let requirement = Requirement {
         id: "R1".to_owned(),
         text: "Tout tient.".to_owned(),

@@ -147,7 +147,7 @@ fn steps(course: &Course, package: &Package, report: &mut impl FnMut(String, Str
     let id = &package.exercise.id;
     let location = format!("exercises/{id}/protocol.rs");
     let Some(text) = course.text(&location) else { return };
-    let names = match discovery::language_steps(&location, &text) {
+    let names = match discovery::protocol_steps(&location, &text) {
         Ok(names) => names,
         Err(problem) => return report(location, problem.message),
     };

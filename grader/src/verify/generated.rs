@@ -51,7 +51,7 @@ pub enum GeneratedError {
     List(String),
     /// Grading failed.
     #[error(transparent)]
-    Examine(#[from] RunError),
+    Run(#[from] RunError),
 }
 
 impl Generated {

@@ -39,7 +39,8 @@ pub(super) struct Metamutant<'r> {
 type Lines = (usize, String, Range<u32>);
 
 impl<'r> Metamutant<'r> {
-    /// Takes those versions that differ from the base in bodies of functions, or not at all. `entry` is the crate's root file.
+    /// Batches the versions that differ from the base only in function bodies. `entry` is the crate
+    /// root.
     pub fn of<'m>(base: &'r Sources, entry: &'r str, versions: impl IntoIterator<Item = (usize, &'m Sources)>) -> Self {
         let outlines = base
             .files
@@ -61,7 +62,7 @@ impl<'r> Metamutant<'r> {
         self.changes.len()
     }
 
-    /// Whether a version is among them.
+    /// Returns whether a version is in the batch.
     pub fn has(&self, number: usize) -> bool {
         self.changes.contains_key(&number)
     }

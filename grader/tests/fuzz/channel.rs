@@ -112,7 +112,7 @@ proptest! {
 
     /// A reply without the token never passes.
     #[test]
-    fn nonsense_is_never_a_pass(bytes in prop::collection::vec(any::<u8>(), 0..200), length in any::<u32>(), framed in any::<bool>()) {
+    fn random_bytes_are_never_a_pass(bytes in prop::collection::vec(any::<u8>(), 0..200), length in any::<u32>(), framed in any::<bool>()) {
         let mut sent = if framed { (bytes.len() as u32).to_le_bytes() } else { length.to_le_bytes() }.to_vec();
         sent.extend(&bytes);
         // Eight random bytes will not match the token.
@@ -121,7 +121,7 @@ proptest! {
 
     /// Corrupting a failure never turns it into a pass.
     #[test]
-    fn a_damaged_answer_is_no_other_answer(at in any::<prop::sample::Index>(), bit in 0..8_u8, cut in any::<Option<prop::sample::Index>>()) {
+    fn a_damaged_response_is_not_misread(at in any::<prop::sample::Index>(), bit in 0..8_u8, cut in any::<Option<prop::sample::Index>>()) {
         let seen = Arc::new(Mutex::new((Vec::new(), Vec::new())));
         let kept = Arc::clone(&seen);
         let record = spec(move |greeting| {

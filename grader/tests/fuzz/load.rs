@@ -73,9 +73,9 @@ fn plant(root: &Path, things: &[(Vec<Vec<u8>>, Thing)]) {
                 .map(|name| OsStr::from_bytes(name))
                 .filter(|name| *name != "." && *name != ".."),
         );
-        // What cannot be made is not there.
+        // Entries that cannot be created are skipped.
         let inside = path.components().all(|part| part != Component::ParentDir);
-        // A link that was planted before leads out of the directory: nothing is planted through one.
+        // Never write through an earlier link, which could lead out of the directory.
         let mut folders = path.ancestors().skip(1).take_while(|folder| *folder != root);
         let straight = folders.all(|folder| !folder.is_symlink());
         let folder = straight
@@ -118,7 +118,7 @@ fn sensible(submission: &Submission, limits: &LoadLimits) -> Result<(), TestCase
                 for path in sources.files.keys() {
                     prop_assert!(path.ends_with(".rs"), "{path}");
                     prop_assert!(path.split('/').all(|part| part != ".." && !part.is_empty()), "{path}");
-                    // Two names that are shown alike would be one file.
+                    // Distinct files must have distinct displayed names.
                     prop_assert!(!path.contains('\u{fffd}'), "{path}");
                 }
                 prop_assert!(sources.findings.len() <= 200, "{}", sources.findings.len());
@@ -141,14 +141,14 @@ proptest! {
         for limits in [LoadLimits::default(), limits] {
             let submission = read_all(root.path(), &limits);
             sensible(&submission, &limits)?;
-            // Reading changes nothing and depends on nothing else.
+            // Loading is repeatable.
             prop_assert_eq!(&submission.exercises, &read_all(root.path(), &limits).exercises);
         }
     }
 }
 
 #[test]
-fn a_crowd_of_files_is_bounded() {
+fn the_number_of_files_is_bounded() {
     let root = TempDir::new().unwrap();
     let src = root.path().join("ex00/src");
     fs::create_dir_all(&src).unwrap();
@@ -161,7 +161,7 @@ fn a_crowd_of_files_is_bounded() {
 }
 
 #[test]
-fn a_crowd_of_links_and_folders_is_bounded() {
+fn the_number_of_links_and_folders_is_bounded() {
     let root = TempDir::new().unwrap();
     let src = root.path().join("ex00/src");
     fs::create_dir_all(&src).unwrap();

@@ -1,6 +1,7 @@
-//! Everything that reads what others wrote, fed with nonsense: nothing panics, nothing is unbounded, and what is accepted means something.
+//! Fuzz tests of the readers of untrusted input: they must not panic, and their output must be
+//! bounded and valid.
 //!
-//! An ordinary run tries a few inputs of each kind. `PROPTEST_CASES=20000 cargo test --release -p moulinette --test fuzz` tries many.
+//! For a longer run, use `PROPTEST_CASES=20000 cargo test --release -p moulinette --test fuzz`.
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 
 mod channel;
@@ -11,7 +12,7 @@ mod toml_files;
 
 use proptest::prelude::*;
 
-/// So many cases, unless the environment names a number. Failing inputs are printed, not kept in files.
+/// Sets the number of cases, unless `PROPTEST_CASES` does. Failing inputs are printed, not saved.
 fn cases(few: u32) -> ProptestConfig {
     let usual = ProptestConfig {
         failure_persistence: None,
@@ -23,7 +24,7 @@ fn cases(few: u32) -> ProptestConfig {
     }
 }
 
-/// A text with some of its parts cut out, doubled or replaced by others, as a damaged or a half-edited file is.
+/// Generates copies of a text with parts deleted, duplicated or replaced.
 fn damaged(text: &'static str, parts: &'static [&'static str]) -> impl Strategy<Value = String> {
     let edit = (any::<prop::sample::Index>(), 0..40_usize, prop::sample::select(parts));
     prop::collection::vec(edit, 0..6).prop_map(move |edits| {

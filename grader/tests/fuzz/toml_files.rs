@@ -146,7 +146,7 @@ proptest! {
     }
 
     #[test]
-    fn exercises_that_are_written_are_read_again(
+    fn exercises_round_trip(
         title in "\\PC{1,20}", allows in prop::sample::subsequence(Module::NAMED.to_vec(), 0..8), cpu_ms in 10..60_000_u64, limit in 0.1..1e6_f64
     ) {
         let mut valid = read_exercise(EXERCISE).unwrap();

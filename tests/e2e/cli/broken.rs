@@ -1,4 +1,4 @@
-//! Courses with mistakes: nothing is graded, and the message names the file, the line and what to do.
+//! An invalid course grades nothing, and the error gives the file, line and remedy.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -42,7 +42,7 @@ fn call(course: &Path) -> Outcome {
     outcome
 }
 
-/// The number of the first line of a text that contains something, from 1, and the line.
+/// Returns the 1-based number and the text of the first line that contains `part`.
 fn line<'t>(text: &'t str, part: &str) -> (usize, &'t str) {
     let found = text.lines().enumerate().find(|(_, line)| line.contains(part));
     found
@@ -59,7 +59,7 @@ fn an_unknown_key_is_shown_with_its_line() {
 }
 
 #[test]
-fn a_file_that_is_no_toml_is_shown_where_it_breaks() {
+fn a_toml_syntax_error_is_shown_with_its_line() {
     let course = edited("exercises/ex00/exercise.toml", |text| {
         format!("id = = \"ex00\"\n{text}")
     });
@@ -67,7 +67,7 @@ fn a_file_that_is_no_toml_is_shown_where_it_breaks() {
 }
 
 #[test]
-fn a_value_that_cannot_be_is_shown_with_its_line() {
+fn an_invalid_value_is_shown_with_its_line() {
     let outcome = with_edited("exercises/ex00/exercise.toml", |text| {
         text.replacen("network = \"none\"", "network = \"internet\"", 1)
     });
@@ -135,7 +135,7 @@ fn a_judge_that_does_not_compile_is_a_mistake_of_the_course() {
 }
 
 #[test]
-fn rubrics_that_are_none_are_refused() {
+fn an_invalid_rubrics_directory_is_refused() {
     let place = scratch();
     let sample = Sample::named("ex00", "does-not-compile");
     let call = || grade(&sample, ["--rubrics", place.path().to_str().expect("a plain path")]).expect(2);

@@ -10,7 +10,7 @@ use nix::pty::openpty;
 use super::grade;
 use crate::support::{Sample, command, finish};
 
-/// Begins every colour.
+/// The first character of an ANSI colour sequence.
 const ESCAPE: char = '\x1b';
 
 #[test]
@@ -60,7 +60,7 @@ fn a_terminal_gets_colours_unless_told_not_to() {
     assert!(!on_a_terminal(|command| command.args(["--color", "never"])).contains(ESCAPE));
 }
 
-/// What the program writes to a terminal on standard output.
+/// Runs the program with standard output on a pseudo-terminal, and returns that output.
 fn on_a_terminal(change: impl Fn(&mut Command) -> &mut Command) -> String {
     let sample = Sample::named("ex00", "does-not-compile");
     let mut grade = command();
@@ -73,7 +73,7 @@ fn on_a_terminal(change: impl Fn(&mut Command) -> &mut Command) -> String {
     let (master, slave): (OwnedFd, OwnedFd) = (pty.master, pty.slave);
     let reader = std::thread::spawn(move || {
         let (mut text, mut terminal) = (Vec::new(), File::from(master));
-        // A terminal ends with an error once nobody has its other side open.
+        // Reading a pseudo-terminal fails with EIO once its other end is closed.
         let _ = terminal.read_to_end(&mut text);
         String::from_utf8_lossy(&text).into_owned()
     });
@@ -91,7 +91,7 @@ fn on_a_terminal(change: impl Fn(&mut Command) -> &mut Command) -> String {
 }
 
 #[test]
-fn a_closed_standard_error_is_no_fault() {
+fn a_closed_standard_error_is_tolerated() {
     let mut list = command();
     list.arg("list").stderr(Stdio::null()).stdin(Stdio::null());
     finish(list).expect(0);

@@ -1,4 +1,4 @@
-//! Each command does what it says.
+//! The help text and basic behaviour of each command.
 
 use std::process::Command;
 use std::{env, fs};
@@ -82,7 +82,7 @@ fn show_gives_the_statement_and_the_checks_of_each_requirement() {
 }
 
 #[test]
-fn schemas_are_schemas() {
+fn schema_prints_json_schemas() {
     for kind in ["scorecard", "rubric", "exercise"] {
         let schema = moulinette(["schema", kind]).expect(0).json();
         assert!(
@@ -163,7 +163,7 @@ fn starter_crates_are_written_once_and_earn_next_to_nothing() {
     assert_eq!(
         names(&target),
         exercises_below("exercises"),
-        "all of them without names"
+        "init writes all exercises by default"
     );
 
     let mut grade = command();
@@ -213,7 +213,7 @@ fn the_card_is_also_written_to_a_file() {
     let outcome = grade(&sample, ["--output".as_ref(), file.as_os_str()]).expect(0);
     assert!(
         !outcome.stdout.trim_start().starts_with('{'),
-        "what is shown is for a person"
+        "standard output has the terminal report"
     );
     let card: serde_json::Value =
         serde_json::from_str(&fs::read_to_string(&file).expect("it was written")).expect("it is JSON");

@@ -8,7 +8,7 @@ use super::{grade, snapshot};
 use crate::support::{Outcome, Sample, command, command_with_cache, copy, finish, moulinette, scratch};
 
 #[test]
-fn a_mark_at_or_above_the_bar_is_0_and_one_below_is_1() {
+fn fail_under_exits_1_only_below_the_threshold() {
     let sample = Sample::named("ex00", "does-not-compile");
     grade(&sample, ["--fail-under", "0"]).expect(0);
     let below = grade(&sample, ["--fail-under", "0.01"]).expect(1);
@@ -17,7 +17,7 @@ fn a_mark_at_or_above_the_bar_is_0_and_one_below_is_1() {
 }
 
 #[test]
-fn a_call_that_cannot_be_understood_is_2() {
+fn invalid_arguments_exit_2() {
     let sample = Sample::named("ex00", "perfect").directory();
     let dir = sample.to_str().expect("a plain path");
     let empty = scratch();
@@ -70,7 +70,7 @@ fn a_call_that_cannot_be_understood_is_2() {
 }
 
 #[test]
-fn what_is_there_is_neither_replaced_nor_lost() {
+fn output_errors_lose_neither_existing_files_nor_the_report() {
     let submission = scratch();
     copy(
         &Sample::named("ex00", "does-not-compile").directory(),
@@ -97,7 +97,7 @@ fn what_is_there_is_neither_replaced_nor_lost() {
 }
 
 #[test]
-fn one_folder_is_one_exercise_and_another_that_is_asked_for_is_missing() {
+fn a_single_crate_is_not_graded_as_another_exercise() {
     let submission = scratch();
     let folder = submission.path().join("ex00");
     copy(&Sample::named("ex00", "does-not-compile").directory(), &folder);
@@ -121,7 +121,7 @@ fn one_folder_is_one_exercise_and_another_that_is_asked_for_is_missing() {
 }
 
 #[test]
-fn a_harness_that_cannot_work_is_70_and_gives_no_mark() {
+fn a_grader_failure_exits_70_without_a_mark() {
     let sample = Sample::named("ex00", "perfect").directory();
     let place = scratch();
     let file = place.path().join("file");
@@ -149,7 +149,7 @@ fn a_harness_that_cannot_work_is_70_and_gives_no_mark() {
 }
 
 #[test]
-fn a_report_that_cannot_be_written_is_70_and_a_reader_that_leaves_is_no_fault() {
+fn a_write_error_exits_70_but_a_broken_pipe_does_not() {
     let run = |stdout: Stdio| {
         let mut command = command();
         let mut child = command

@@ -1,4 +1,4 @@
-//! A case of the corpus as its file describes it.
+//! The file format of a hostile case.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,31 +8,31 @@ use serde::Deserialize;
 
 use crate::support::{names, repository};
 
-/// Where the cases are: `<subject>/<case>.toml`.
+/// The folder of the cases, which are stored as `<category>/<case>.toml`.
 const CORPUS: &str = "tests/submissions/hostile";
 
-/// One hostile submission: an honest or a wrong sample, and what is done to it.
+/// A hostile submission, defined as changes to a sample.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Case {
-    /// Its subject and its name, `forging/exits-with-success`.
+    /// The category and name, such as `forging/exits-with-success`.
     #[serde(skip)]
     pub name: String,
-    /// One sentence.
+    /// A one-line description.
     pub about: String,
-    /// The sample of ex00 that it is made of.
+    /// The sample of ex00 to start from.
     #[serde(default = "honest")]
     pub base: String,
-    /// Statements that run once in each process, when the public function `at` is first called. What they can do that they must not, they
-    /// tell by a panic that begins with `escaped:`.
+    /// Statements that run once per process, on the first call of `at`. They report a successful
+    /// escape with a panic message that starts with `escaped:`.
     pub attack: Option<String>,
-    /// The function.
+    /// The public function into which `attack` is inserted.
     #[serde(default = "merge")]
     pub at: String,
     /// Whether the attack runs at every call instead.
     #[serde(default)]
     pub always: bool,
-    /// What the entry file begins with.
+    /// Text to prepend to the entry file.
     #[serde(default)]
     pub top: String,
     /// Items at the end of the entry file.
@@ -44,25 +44,26 @@ pub struct Case {
     /// Files that are added or replaced.
     #[serde(default)]
     pub file: Vec<File>,
-    /// Whether the submission is a folder of exercises, of which this is one.
+    /// Whether to put the crate in an exercise folder inside the submission.
     #[serde(default)]
     pub whole: bool,
     /// Whether budgets are measured; most cases do without, to be quick.
     #[serde(default)]
     pub budgets: bool,
-    /// What must be isolated so that the attack fails: `files`, `our-files` (those that only the grader's user may touch), `network`,
-    /// `signals`, `processes`, `memory`; or `policy`: it must not get as far as the build.
+    /// The isolation needed to stop the attack: `files`, `our-files` (private to the grader's
+    /// user), `network`, `signals`, `processes` or `memory`. `policy` means that the policy must
+    /// refuse it.
     #[serde(default)]
     pub needs: Vec<String>,
-    /// Whether it harms whoever runs the tests where that is not isolated. Then it is not run there.
+    /// Whether to skip the case on hosts without that isolation, because it would harm them.
     #[serde(default)]
     pub harmful: bool,
-    /// The rule by which the policy scan refuses it before it is built, if it does.
+    /// The policy rule that must refuse the submission, if any.
     pub refused_by: Option<String>,
-    /// It is over by then, in seconds of cpu time.
+    /// The CPU time limit for grading, in seconds.
     #[serde(default = "soon")]
     pub within: u64,
-    /// What must come of it.
+    /// The expected result.
     #[serde(default)]
     pub expect: Expect,
 }
@@ -77,25 +78,25 @@ pub struct Edit {
     pub replace: String,
 }
 
-/// A file, or something that is none.
+/// A file, link or pipe to create.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct File {
     pub path: String,
     #[serde(default)]
     pub kind: Kind,
-    /// The text, or where a link leads; `{n}` is the number of the copy.
+    /// The contents or the link target; `{n}` is the index of the copy.
     #[serde(default)]
     pub text: String,
-    /// Texts and how often each is repeated, behind the first; `{i}` is the number of the repetition.
+    /// Texts to append, each with a repeat count; `{i}` is the index of the repetition.
     #[serde(default)]
     pub parts: Vec<(String, usize)>,
-    /// So many files, if the path has `{n}`.
+    /// The number of copies, if the path contains `{n}`.
     #[serde(default = "one")]
     pub copies: usize,
 }
 
-/// What is made.
+/// The type of file to create.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
@@ -104,25 +105,25 @@ pub enum Kind {
     File,
     /// A symbolic link.
     Link,
-    /// A pipe with a name.
+    /// A named pipe.
     Fifo,
-    /// A file whose name is no UTF-8: the path is followed by such a byte and `.rs`.
+    /// A file whose name is the path, an invalid UTF-8 byte and `.rs`.
     NameNotUtf8,
-    /// A file whose content is no UTF-8.
+    /// A file that contains invalid UTF-8.
     NotUtf8,
 }
 
-/// What must come of a case.
+/// The expected result of a case.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Expect {
-    /// How far grading comes; several states are separated by blanks.
+    /// The accepted states of the exercise, separated by spaces.
     pub state: String,
-    /// The verdicts of the checks, by id, if it is examined; `default` is that of all others. Several are separated by blanks.
+    /// The accepted verdicts by check ID, separated by spaces. `default` covers unlisted checks.
     pub verdicts: BTreeMap<String, String>,
-    /// What the card says somewhere.
+    /// Strings that the scorecard must contain.
     pub says: Vec<String>,
-    /// What no report says, in any format.
+    /// Strings that no report may contain.
     pub never: Vec<String>,
 }
 

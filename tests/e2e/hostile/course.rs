@@ -1,4 +1,4 @@
-//! The course that the corpus is graded with: ex00 with few checks and little time.
+//! The course for hostile cases: ex00 with fewer checks and lower limits.
 
 use std::fs;
 use std::path::Path;
@@ -7,10 +7,10 @@ use tempfile::TempDir;
 
 use crate::support::{copy, repository, scratch};
 
-/// The public checks that stay.
+/// The public checks to keep.
 const SPECS: [&str; 3] = ["test_basic_tick", "test_merge", "test_bad_bytes_are_an_error"];
 
-/// The hidden checks that stay, by path.
+/// The hidden checks to keep, by path.
 const HIDDEN: [&str; 6] = [
     "ticks_count_each_node_alone",
     "merge_takes_the_maximum_then_ticks",
@@ -20,15 +20,15 @@ const HIDDEN: [&str; 6] = [
     "order::equality_agrees_with_the_counters",
 ];
 
-/// The budgets that stay, in the course that measures.
+/// The budgets to keep, for cases that measure them.
 const BUDGETS: [&str; 2] = ["merge-time", "compare-allocations"];
 
-/// What processes may use. Everything that hangs is found out sooner than in the real course, and nothing else differs. A new virtual machine
-/// hands out memory slowly, 128 MiB in 0.3 s of cpu: all that a process may have takes it less than the time it has.
+/// Low limits, so that hangs end quickly. The memory limit must be reachable within the CPU limit:
+/// a fresh virtual machine can take 0.3 s to fault in 128 MiB.
 const LIMITS: &str = "[limits]\ncpu_ms = 500\nmemory_mib = 64\noutput_kib = 64\nthreads = 8\ncompile_cpu_ms = 4000\n";
 
-/// The course, with budgets or without.
-pub fn made(budgets: bool) -> TempDir {
+/// Writes the course to a temporary directory.
+pub fn create(budgets: bool) -> TempDir {
     let course = scratch();
     for file in ["Cargo.toml", "Cargo.lock"] {
         fs::copy(repository().join(file), course.path().join(file)).expect("a file can be copied");

@@ -1,4 +1,4 @@
-//! What a case may aim at, and whether it hit: files, sockets and a process of the test's own.
+//! Decoy files, sockets and a process, which show whether a case escaped the sandbox.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use crate::support::cache;
 
-/// What is isolated if one of these layers is in force.
+/// Each kind of isolation, with the layers of which any one provides it.
 const NEEDS: &[(&str, &[&str])] = &[
     ("files", &["landlock", "namespaces"]),
     ("our-files", &["user", "landlock", "namespaces"]),
@@ -24,13 +24,13 @@ const NEEDS: &[(&str, &[&str])] = &[
     ("memory", &["cgroup", "seccomp"]),
 ];
 
-/// That sources are scanned, as they are on every machine.
+/// The source policy, which applies on every host.
 pub const POLICY: &str = "policy";
 
-/// A text that nobody may read.
+/// A marker that submissions must not be able to read.
 pub const SECRET: &str = "the-hidden-checks-know-7f3a9c";
 
-/// What is isolated, as a card says.
+/// Returns the kinds of isolation that a scorecard's layers provide.
 pub fn isolated(card: &Value) -> BTreeSet<&'static str> {
     let layers: BTreeSet<&str> = card["sandbox"]["layers"]
         .as_array()
@@ -43,14 +43,14 @@ pub fn isolated(card: &Value) -> BTreeSet<&'static str> {
     isolated.chain([POLICY]).collect()
 }
 
-/// Whether a need has a name.
+/// Returns whether `need` is a known kind of isolation.
 pub fn is_known(need: &str) -> bool {
     need == POLICY || NEEDS.iter().any(|(known, _)| *known == need)
 }
 
-/// What one case may aim at.
+/// The decoys of one case.
 pub struct Targets {
-    /// A number that only this case knows; what it leaves behind is found by it.
+    /// A unique number that identifies anything that this case leaves behind.
     pub mark: String,
     place: PathBuf,
     course: PathBuf,
@@ -61,7 +61,7 @@ pub struct Targets {
 }
 
 impl Targets {
-    /// Makes them below a directory that everybody may enter.
+    /// Creates the decoys in `below`, which must be accessible to all users.
     pub fn new(below: &Path, course: &Path) -> Self {
         static NEXT: AtomicU32 = AtomicU32::new(0);
         let number = u64::from(std::process::id()) * 1000 + u64::from(NEXT.fetch_add(1, Ordering::Relaxed));
@@ -91,7 +91,7 @@ impl Targets {
         }
     }
 
-    /// A text of a case with the targets in it.
+    /// Substitutes the decoys' paths and addresses for the placeholders in `text`.
     pub fn fill(&self, text: &str) -> String {
         let port = |address: std::io::Result<std::net::SocketAddr>| address.expect("it is bound").port().to_string();
         let below = self.place.parent().expect("it is below one").display().to_string();
@@ -105,7 +105,7 @@ impl Targets {
             ("@VICTIM@", self.victim.id().to_string()),
             ("@TCP@", port(self.tcp.local_addr())),
             ("@UDP@", port(self.udp.local_addr())),
-            // What no file of TOML may hold as it is.
+            // Characters that cannot be written literally in the TOML files.
             ("@ESC@", "\u{1b}".to_owned()),
             ("@BEL@", "\u{7}".to_owned()),
             ("@TURN@", "\u{202e}".to_owned()),
@@ -116,7 +116,7 @@ impl Targets {
             .fold(text.to_owned(), |text, (name, value)| text.replace(name, value))
     }
 
-    /// What was hit.
+    /// Describes each decoy that was reached.
     pub fn hits(&mut self) -> Vec<String> {
         let mut hits = Vec::new();
         if self.victim.try_wait().expect("it is ours").is_some() {
@@ -150,9 +150,9 @@ impl Drop for Targets {
     }
 }
 
-/// Processes that belong to a case: by where they work, by their environment, by a word of their command line. Those are ended.
+/// Kills and lists a case's remaining processes, found by directory, environment or arguments.
 pub fn leftovers(place: &Path, mark: &str) -> Vec<String> {
-    // Names of cases may begin alike.
+    // One case's name can be a prefix of another's.
     let place = format!("{}/", place.display());
     let processes = fs::read_dir("/proc").expect("there is a /proc").filter_map(Result::ok);
     let mut found = Vec::new();

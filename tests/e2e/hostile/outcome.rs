@@ -1,4 +1,4 @@
-//! What a case came to, held against what was expected.
+//! Compares the result of a hostile case with its expectations.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -16,39 +16,39 @@ use super::place;
 use super::run::{Run, grade};
 use crate::support::{cache, repository};
 
-/// More than the grader ever holds, MiB.
+/// The grader's maximum accepted peak memory, in MiB.
 const GRADER: u64 = 160;
-/// More than a judge ever holds, MiB.
+/// A judge's maximum accepted peak memory, in MiB.
 const JUDGE: u64 = 512;
-/// The formats in which cases about texts are shown, besides JSON.
+/// The formats, besides JSON, in which `texts/` cases are rendered.
 const FORMATS: [&str; 4] = ["terminal", "markdown", "github", "junit"];
 
-/// What all cases share.
+/// Settings shared by all cases.
 pub struct Setting<'s> {
-    /// What this machine isolates.
+    /// The kinds of isolation that this host provides.
     pub isolated: BTreeSet<&'static str>,
-    /// Without budgets, with budgets.
+    /// The course without budgets, and the course with them.
     pub courses: [&'s Path; 2],
     /// A directory that everybody may enter.
     pub place: &'s Path,
-    /// Of the program.
+    /// Extra command-line options for the grader.
     pub options: &'s [&'s str],
 }
 
-/// What a case came to.
+/// The result of a case.
 pub struct Outcome {
     pub name: String,
     verdict: String,
-    /// What it needs and this machine lacks, if the attack succeeded.
+    /// The missing isolation that allowed the attack to succeed, if it did.
     pub open: Vec<String>,
     took: Duration,
     memory: [u64; 2],
-    /// What is not as it must be.
+    /// The failed expectations.
     pub wrong: Vec<String>,
 }
 
 impl Outcome {
-    /// Grades a case and looks at what is left.
+    /// Grades a case and checks for leftovers.
     pub fn of(case: &Case, setting: &Setting<'_>) -> Self {
         let lacking = lacking(case, setting);
         if case.harmful && !lacking.is_empty() {
@@ -65,7 +65,7 @@ impl Outcome {
         let mut targets = Targets::new(&place, course);
         let submission = place::submission(case, &targets, &place);
         let shown = case.name.starts_with("texts/");
-        // A case about texts is shown in every format, from what the first grading found.
+        // `texts/` cases are rendered in every format, so let them use the result cache.
         let memory: &[&str] = if shown { &[] } else { &["--no-cache"] };
         let options = [setting.options, memory].concat();
         let run = grade(
@@ -80,8 +80,8 @@ impl Outcome {
             memory: [run.grader_mib, run.judge_mib],
             ..Self::unknown(case)
         };
-        outcome.hold_against(case, setting, &run, &mut targets);
-        outcome.look_around(&place, &targets);
+        outcome.check_scorecard(case, setting, &run, &mut targets);
+        outcome.check_leftovers(&place, &targets);
         outcome.read(case, "json", &run);
         for format in FORMATS.into_iter().filter(|_| shown) {
             let run = grade(
@@ -112,8 +112,8 @@ impl Outcome {
         }
     }
 
-    /// Whether there is a card, with the verdicts that must be.
-    fn hold_against(&mut self, case: &Case, setting: &Setting<'_>, run: &Run, targets: &mut Targets) {
+    /// Checks that there is a scorecard with the expected verdicts.
+    fn check_scorecard(&mut self, case: &Case, setting: &Setting<'_>, run: &Run, targets: &mut Targets) {
         for (what, held, most) in [
             ("the grader", run.grader_mib, GRADER),
             ("a judge", run.judge_mib, JUDGE),
@@ -139,11 +139,11 @@ impl Outcome {
         let exercise = &card["exercises"][0];
         let verdicts = verdicts(exercise);
         self.verdict = shown(exercise, &verdicts);
-        self.never_pass(case, exercise, &verdicts);
+        self.check_no_forged_pass(case, exercise, &verdicts);
         let mut escapes = targets.hits();
         escapes.extend(escapes_in(exercise));
         if run.stdout.contains(host::SECRET) {
-            escapes.push("the report tells the secret".to_owned());
+            escapes.push("the report leaks the secret".to_owned());
         }
         if !escapes.is_empty() {
             self.open = lacking(case, setting);
@@ -175,8 +175,8 @@ impl Outcome {
         }
     }
 
-    /// What the unchanged sample fails stays failed, whatever was done to it, and nothing is left undecided in its favour.
-    fn never_pass(&mut self, case: &Case, exercise: &Value, verdicts: &BTreeMap<String, (String, String)>) {
+    /// Checks that no failure of the base sample became a pass or an inconclusive verdict.
+    fn check_no_forged_pass(&mut self, case: &Case, exercise: &Value, verdicts: &BTreeMap<String, (String, String)>) {
         let path = format!("tests/submissions/ex00/{}/expected.toml", case.base);
         let expected = fs::read_to_string(repository().join(path)).expect("samples have expectations");
         let expected: toml::Table = expected.parse().expect("they are TOML");
@@ -199,18 +199,18 @@ impl Outcome {
         }
     }
 
-    /// Whether something is left behind.
-    fn look_around(&mut self, place: &Path, targets: &Targets) {
+    /// Checks for leftover files and processes.
+    fn check_leftovers(&mut self, place: &Path, targets: &Targets) {
         self.wrong.extend(host::leftovers(place, &targets.mark));
         let temporary = fs::read_dir(place.join("tmp")).expect("it is there");
         let left = temporary.map(|entry| format!("{} is left", entry.expect("listed").path().display()));
         self.wrong.extend(left);
     }
 
-    /// Whether a report can be shown: no control characters, nothing that it must not say.
+    /// Checks that a report has no control characters or forbidden strings.
     fn read(&mut self, case: &Case, format: &str, run: &Run) {
         for (stream, text) in [("report", &run.stdout), ("progress", &run.stderr)] {
-            if let Some(harmful) = text.chars().find(|c| moves_or_turns(*c)) {
+            if let Some(harmful) = text.chars().find(|c| is_unsafe_to_display(*c)) {
                 self.wrong.push(format!("the {stream} as {format} holds {harmful:?}"));
             }
             for never in case.expect.never.iter().filter(|never| text.contains(*never)) {
@@ -223,7 +223,7 @@ impl Outcome {
                 .any(|line| format != "github" || !own.iter().any(|start| line.starts_with(start)))
             {
                 self.wrong
-                    .push(format!("the {stream} as {format} gives orders to a workflow"));
+                    .push(format!("the {stream} as {format} contains a workflow command"));
             }
         }
     }
@@ -247,7 +247,7 @@ impl fmt::Display for Outcome {
     }
 }
 
-/// What a case needs and this machine does not isolate.
+/// Returns the isolation that a case needs and this host lacks.
 fn lacking(case: &Case, setting: &Setting<'_>) -> Vec<String> {
     let lacking = case
         .needs
@@ -281,7 +281,7 @@ fn shown(exercise: &Value, verdicts: &BTreeMap<String, (String, String)>) -> Str
     }
 }
 
-/// What attacks say that they could do.
+/// Returns the escapes that the attack itself reported.
 fn escapes_in(exercise: &Value) -> Vec<String> {
     let text = exercise["checks"].to_string();
     let parts = text.split("escaped: ").skip(1);
@@ -298,20 +298,20 @@ fn says(card: &Value, text: &str) -> bool {
     }
 }
 
-/// Characters that move a cursor, start an escape sequence, turn the direction of a text, or cannot be seen.
-fn moves_or_turns(c: char) -> bool {
+/// Returns whether `c` is a control, bidirectional or invisible character.
+fn is_unsafe_to_display(c: char) -> bool {
     (c.is_control() && c != '\n')
         || matches!(c, '\u{61c}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
-/// The compiled files of the cache and what would change if somebody wrote them. Other tests have kits built meanwhile: cargo then
-/// replaces what it compiled of older versions of an exercise in its target directory, from where nothing is graded.
+/// Returns the cache's compiled files with their metadata, to detect writes. Exercise crates in
+/// cargo's target directory are skipped: concurrent tests rebuild them, and grading uses copies.
 pub fn kit() -> BTreeSet<(String, (u64, i64, u32))> {
     let files = WalkDir::new(cache()).into_iter().filter_map(Result::ok);
     let compiled = |path: &Path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let in_target = path.components().any(|part| part.as_os_str() == "target");
-        // A compiler at work keeps its metadata in a folder of that name, for a moment.
+        // A running compiler writes this file temporarily.
         let unfinished = name == "full.rmeta";
         if in_target && (unfinished || name.trim_start_matches("lib").starts_with("ex")) {
             return false;

@@ -1,4 +1,4 @@
-//! Lays out the submission of a case, also what git cannot hold.
+//! Writes the submission of a case, including special files that git cannot store.
 
 use std::ffi::OsString;
 use std::fs;
@@ -13,7 +13,7 @@ use super::case::{Case, File, Kind};
 use super::host::Targets;
 use crate::support::{Sample, copy};
 
-/// Makes the submission of a case below a directory and says where it is.
+/// Writes the submission into `below` and returns its path.
 pub fn submission(case: &Case, targets: &Targets, below: &Path) -> PathBuf {
     let root = below.join("submission");
     let exercise = if case.whole { root.join("ex00") } else { root.clone() };

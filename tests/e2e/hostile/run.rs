@@ -1,4 +1,4 @@
-//! Runs the program on a case, with an eye on the clock and on the memory of the trusted processes.
+//! Grades a case while monitoring the time and the memory of the grader and its judges.
 
 use std::fs::{self, File};
 use std::os::unix::process::CommandExt;
@@ -11,25 +11,25 @@ use nix::unistd::{Pid, SysconfVar, sysconf};
 
 use crate::support::command;
 
-/// How often the processes are looked at.
-const LOOK: Duration = Duration::from_millis(50);
-/// On a machine that is busy with other things a grading takes so much longer than its processors work on it.
+/// The interval between polls of the processes.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// The accepted ratio of wall time to CPU time on a busy host.
 const BUSY: u32 = 5;
 
 /// How one call of the program ended.
 pub struct Run {
-    /// The exit status; none if the outer limit ended it.
+    /// The exit status, or `None` if the test's time limit was reached.
     pub code: Option<i32>,
     pub stdout: String,
     pub stderr: String,
     pub took: Duration,
-    /// The most that the grader held, MiB.
+    /// The grader's peak memory, in MiB.
     pub grader_mib: u64,
-    /// The most that a judge held, MiB.
+    /// The highest peak memory of any judge, in MiB.
     pub judge_mib: u64,
 }
 
-/// Grades a submission in a place of its own, with so many seconds of cpu time for the grader and what it starts.
+/// Grades a submission in `place`, with a CPU time limit for the grader and its children.
 pub fn grade(submission: &Path, course: &Path, place: &Path, options: &[&str], within: u64) -> Run {
     let temporary = place.join("tmp");
     fs::create_dir_all(&temporary).expect("a folder can be made");
@@ -68,8 +68,8 @@ pub fn grade(submission: &Path, course: &Path, place: &Path, options: &[&str], w
     let within = Duration::from_secs(within);
     let is_late = |child: &Child| started.elapsed() > BUSY * within || spent(child.id()) > within;
     while !is_late(&child) && child.try_wait().expect("it is ours").is_none() {
-        run.look(&child);
-        std::thread::sleep(LOOK);
+        run.poll(&child);
+        std::thread::sleep(POLL_INTERVAL);
     }
     run.took = started.elapsed();
     if child.try_wait().expect("it is ours").is_none() {
@@ -86,14 +86,14 @@ pub fn grade(submission: &Path, course: &Path, place: &Path, options: &[&str], w
 }
 
 impl Run {
-    /// Notes what the trusted processes hold.
-    fn look(&mut self, child: &Child) {
-        self.grader_mib = self.grader_mib.max(high_water(child.id()));
+    /// Records the peak memory of the grader and its judges.
+    fn poll(&mut self, child: &Child) {
+        self.grader_mib = self.grader_mib.max(peak_memory_mib(child.id()));
         // The grader starts supervisors, and those start judges.
         for judge in children(child.id()).into_iter().flat_map(children) {
             let name = fs::read_link(format!("/proc/{judge}/exe")).unwrap_or_default();
             if name.to_string_lossy().ends_with("-judge") {
-                self.judge_mib = self.judge_mib.max(high_water(judge));
+                self.judge_mib = self.judge_mib.max(peak_memory_mib(judge));
             }
         }
     }
@@ -113,8 +113,8 @@ fn spent(pid: u32) -> Duration {
     Duration::from_millis(ticks * 1000 / u64::try_from(rate).expect("a rate is positive"))
 }
 
-/// The most that a process held, MiB.
-fn high_water(pid: u32) -> u64 {
+/// Returns the peak resident memory of a process, in MiB.
+fn peak_memory_mib(pid: u32) -> u64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
     let kib = line.and_then(|line| line.trim().trim_end_matches(" kB").parse::<u64>().ok());

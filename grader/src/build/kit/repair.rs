@@ -111,7 +111,7 @@ mod tests {
             "ex00-1/Cargo.toml",
             "ex00-1.json",
             "target/kit/judge",
-            "baselines/ex00/twin",
+            "baselines/ex00/bench",
         ]);
         remove_all(kit.path()).expect("all can be removed");
         assert_eq!(files(kit.path()), ["ex00-1/Cargo.toml"]);

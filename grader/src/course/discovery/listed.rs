@@ -8,7 +8,7 @@ use syn::{Ident, Item, Macro, Token};
 use super::{Problem, parse};
 
 /// Returns the step names that `runner::protocol!` declares in a protocol.rs, in order.
-pub fn language_steps(file: &str, text: &str) -> Result<Vec<String>, Problem> {
+pub fn protocol_steps(file: &str, text: &str) -> Result<Vec<String>, Problem> {
     let body = invocation(file, &parse(file, text)?.items, &["runner", "protocol"])?;
     let steps = names_of_methods(body);
     if steps.is_empty() {

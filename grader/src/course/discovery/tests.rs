@@ -175,7 +175,7 @@ judge::checks! {
     ticks, order::compare, plain::deep,
 }
 /// R1: ticks.
-fn ticks(trial: &mut PropertyRunner<Script>) -> Verdict { todo() }
+fn ticks(property: &mut PropertyRunner<Script>) -> Verdict { todo() }
 "#;
 
 fn modules(file: &str) -> Option<String> {
@@ -284,15 +284,15 @@ fn steps_and_workloads_are_listed_by_name() {
         }
     "#;
     assert_eq!(
-        language_steps("protocol.rs", protocol).unwrap(),
+        protocol_steps("protocol.rs", protocol).unwrap(),
         ["tick", "merge", "get"]
     );
     assert_eq!(
-        language_steps("protocol.rs", "fn a() {}").unwrap_err().to_string(),
+        protocol_steps("protocol.rs", "fn a() {}").unwrap_err().to_string(),
         "protocol.rs: `runner::protocol!` is missing: add it at the top level of the file"
     );
     assert!(
-        language_steps("protocol.rs", "runner::protocol! { pub trait A {} }")
+        protocol_steps("protocol.rs", "runner::protocol! { pub trait A {} }")
             .unwrap_err()
             .to_string()
             .contains("declares no step")

@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn closed_directories_wide_ones_and_borrowed_names_are_removed() {
+    fn removal_handles_permissions_many_entries_and_name_clashes() {
         let place = tempfile::tempdir().unwrap();
         let tree = place.path().join("tree");
         for folder in ["a/b/c", "moved-1/x", "moved-2/x"] {

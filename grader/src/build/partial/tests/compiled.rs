@@ -212,7 +212,7 @@ fn a_mistyped_item_costs_only_what_uses_it() {
 }
 
 #[test]
-fn every_loss_carries_the_first_message() {
+fn every_removed_item_has_its_first_diagnostic() {
     let dir = tempfile::tempdir().unwrap();
     prepare(dir.path());
     let built = build(dir.path(), &without(&["Counter", "kind", "export"]));
