@@ -37,7 +37,7 @@ pub struct Manifest {
     pub platform: Platform,
     /// The students, sorted by ID.
     pub students: Vec<Student>,
-    /// Entries of the input that are no uploads.
+    /// Entries of the input that are not uploads.
     pub ignored: Vec<String>,
 }
 

@@ -18,7 +18,7 @@ use crate::model::scorecard::{Scorecard, State};
 /// Bounds memory: each thread holds a few scorecards of some megabytes.
 const MAX_THREADS: usize = 8;
 
-/// How far the grading of a student came. Only the first three states have a mark.
+/// The grading status of a student. Only the first three states have a mark.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub enum Status {
     /// The mark is final.
@@ -55,7 +55,7 @@ pub struct Entry<'a> {
 pub struct Row<'a> {
     /// The student.
     pub student: &'a Student,
-    /// How far grading came.
+    /// The stage that grading reached.
     pub status: Status,
     /// An explanation of any status other than `graded`.
     pub reason: String,

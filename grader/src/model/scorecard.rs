@@ -107,7 +107,7 @@ pub struct ExerciseScore {
     pub folder: String,
     /// The root file of the library.
     pub entry: String,
-    /// How far grading came.
+    /// The stage that grading reached.
     pub state: State,
     /// Criterion points up to `cap`, minus penalties and lateness: 0 to 100, plus any bonus.
     pub percentage: Points,
@@ -154,7 +154,7 @@ pub struct CapScore {
     pub checks: Vec<CheckId>,
 }
 
-/// How far grading came.
+/// The stage that grading reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum State {

@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mirror_holds_what_compiling_needs_and_everybody_can_read_it() {
+    fn a_mirror_is_complete_and_world_readable() {
         let directory = tempfile::tempdir().unwrap();
         let sysroot = toolchain(directory.path());
         let mirror = prepare(&sysroot, "host", "1", &directory.path().join("mirrors")).unwrap();
