@@ -16,6 +16,7 @@ use crate::submission::load::LoadError;
 use sandbox::{LayerName, SandboxMode};
 
 mod catalog;
+mod cohort;
 mod doctor;
 mod gate;
 mod grade;
@@ -128,6 +129,13 @@ pub enum Color {
 enum Command {
     /// Grade a submission: a directory with ex00/, ex01/ ..., or one exercise
     Grade(grade::GradeArgs),
+    /// Grade a whole class: a folder of submissions, or the download of an LMS
+    Cohort(cohort::CohortArgs),
+    /// Combine the parts of a class graded with `cohort --partition`
+    Merge(cohort::MergeArgs),
+    /// Grade one task of a Slurm job array (used by `cohort`)
+    #[command(hide = true)]
+    CohortTask(cohort::TaskArgs),
     /// Show the details of the last grading, with hints, for an exercise or a check
     Explain(report::ExplainArgs),
     /// Render a stored scorecard in any format, without grading again
@@ -287,6 +295,9 @@ pub fn main() -> ExitCode {
     }
     let done = match command {
         Command::Grade(args) => grade::run(&args, &common),
+        Command::Cohort(args) => cohort::run(&args, &common),
+        Command::Merge(args) => cohort::merge(&args, &common),
+        Command::CohortTask(args) => cohort::run_task(&args, &common),
         Command::Explain(args) => report::explain(&args, &common),
         Command::Report(args) => report::run(&args, &common),
         Command::Verify(args) => verify::run(&args, &common),

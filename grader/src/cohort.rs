@@ -8,14 +8,30 @@ use std::io;
 mod class;
 mod entry;
 mod grades;
+mod input;
+mod intake;
+mod local;
+mod matching;
+mod merge;
 mod outputs;
+mod roster;
+mod slurm;
 mod student;
+mod time;
 
 pub use class::{Class, Manifest, Record, Settings};
 pub use entry::{Entry, Row, Status};
 pub use grades::safe_cell;
+pub use input::Input;
+pub use intake::random_seed;
+pub use local::{Completion, Partition};
 pub use outputs::write_outputs;
+pub use roster::Roster;
+pub use slurm::Slurm;
 pub use student::{Platform, Student, StudentId, Upload};
+
+/// The reason recorded for an upload that made the grader panic.
+const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";
 
 /// A failure that concerns the whole class.
 #[derive(Debug, thiserror::Error)]

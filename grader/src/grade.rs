@@ -1,10 +1,9 @@
-//! The grading pipeline. [`Grader::grade`] calls every stage in order.
+//! The grading pipeline. [`Grader::grade`] runs the stages in [`Grader::run`], then scores.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use futures_util::future::try_join_all;
-use futures_util::{Stream, StreamExt, stream};
 
 use crate::build::context::{Context, Environment};
 use crate::build::programs::{self, Built};
@@ -90,23 +89,6 @@ impl Grader {
         Ok(summary.finish(graded, &submission))
     }
 
-    /// Grades many submissions and yields each as it finishes. An error affects only its own
-    /// submission. Only a few submissions are in memory at a time.
-    pub fn grade_all(
-        &self,
-        catalog: &Arc<Catalog>,
-        requests: impl IntoIterator<Item = Request>,
-    ) -> impl Stream<Item = (Request, Result<Scorecard, GradeError>)> {
-        let grade = move |request| async move {
-            let scorecard = self.grade(catalog, &request).await;
-            (request, scorecard)
-        };
-        // More than there are slots, since some submissions only sleep.
-        stream::iter(requests)
-            .map(grade)
-            .buffer_unordered(4 * self.env.scheduler.jobs())
-    }
-
     /// Builds `sources` and runs the checks in `scope`, without caching or scoring.
     pub async fn check(&self, package: &Package, sources: Sources, scope: &Scope) -> Result<RunResults, RunError> {
         let queue = self.env.scheduler.queue();
@@ -187,10 +169,22 @@ impl Grader {
         let key = self.cache_key(package, sources, &Scope::All);
         let (results, cached) = match self.cache.as_ref().and_then(|cache| cache.get(key)) {
             Some(results) => (results, true),
-            None => (
-                request.until_stopped(stages(sources.clone(), queue.clone())).await?,
-                false,
-            ),
+            None => {
+                // Identical sources share one run. If it fails or is stopped, a waiter takes over.
+                let shared = self
+                    .cache
+                    .as_ref()
+                    .map(|cache| cache.in_flight(key))
+                    .unwrap_or_default();
+                let mut cached = true;
+                let run = shared.get_or_try_init(|| {
+                    cached = false;
+                    stages(sources.clone(), queue.clone())
+                });
+                let results = request.until_stopped(async { run.await.cloned() }).await?;
+                let cached = cached && shared.initialized();
+                (results, cached)
+            }
         };
         if !matches!(results, RunResults::Unfinished { .. }) {
             if !cached && let Some(cache) = &self.cache {

@@ -1,10 +1,9 @@
 //! Job slots, deadlines, command logging, and many submissions on one scheduler.
 
-use std::collections::BTreeMap;
 use std::fs::File;
 use std::sync::Arc;
 
-use futures_util::StreamExt;
+use futures_util::future::join_all;
 use moulinette::course::catalog::Catalog;
 use moulinette::grade::Request;
 use moulinette::host::scheduler::block_on;
@@ -75,11 +74,11 @@ fn errors_and_cancellation_affect_only_their_own_submission() {
         })
         .collect();
     requests[2].cancel.cancel();
-    let graded = grader
-        .grade_all(&catalog, requests.clone())
-        .map(|(request, card)| (request.path, card.ok().map(|card| card.mark.map(|mark| mark.number()))));
-    let marks: BTreeMap<_, _> = block_on(graded.collect());
-    let marks: Vec<_> = requests.iter().map(|request| marks[&request.path]).collect();
+    let cards = block_on(join_all(requests.iter().map(|request| grader.grade(&catalog, request))));
+    let marks = cards
+        .into_iter()
+        .map(|card| card.ok().map(|card| card.mark.map(|mark| mark.number())));
+    let marks: Vec<_> = marks.collect();
     assert_eq!(marks, [Some(Some(100.0)), Some(Some(0.0)), Some(None), None]);
 }
 

@@ -69,6 +69,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     super::sample::reject_patch(&args.dir)?;
     let request = Request {
         path: args.dir.clone(),
+        loaded: None,
         exercises: args.exercises.clone(),
         submitted_at: args.submitted_at,
         // At a terminal this is probably a wrong path. A platform needs a report with 0 and the reason.

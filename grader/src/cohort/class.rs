@@ -4,18 +4,25 @@
 //! can therefore share the directory, and can be killed at any time.
 
 use std::collections::BTreeMap;
+use std::fs::{DirBuilder, File, TryLockError};
 use std::io;
+use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
 use super::{CohortError, Platform, Student, Upload};
 use crate::grade::Grading;
-use crate::host::cache;
+use crate::host::{cache, signals};
 use crate::model::ids::ExerciseId;
+use crate::submission::load::{LoadOutcome, Submission};
 
 pub(super) const MANIFEST: &str = "class.json";
+pub(super) const LOCK: &str = ".moulinette-class.lock";
+pub(super) const RESULTS: &str = "results";
+pub(super) const SUBMISSIONS: &str = "submissions";
 
 /// A class directory. Only the manifest is held in memory.
 #[derive(Debug, Clone)]
@@ -35,6 +42,9 @@ pub struct Manifest {
     pub assignment: Option<String>,
     /// The origin of the uploads.
     pub platform: Platform,
+    /// Whether the students come from a roster.
+    #[serde(default)]
+    pub has_roster: bool,
     /// The students, sorted by ID.
     pub students: Vec<Student>,
     /// Entries of the input that are not uploads.
@@ -80,6 +90,58 @@ impl Class {
         })
     }
 
+    /// Like [`Class::open`], but a missing manifest is not an error.
+    pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
+        dir.join(MANIFEST).exists().then(|| Self::open(dir)).transpose()
+    }
+
+    /// Creates `dir` for this user alone, and locks it until the returned file is closed.
+    /// Calls `on_wait` first if another process holds the lock.
+    pub fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
+        let unusable = |reason: String| {
+            CohortError::Input(format!(
+                "cannot use `{}`: {reason}; give another `--output`",
+                dir.display()
+            ))
+        };
+        let exists = |name: &&str| dir.join(name).exists();
+        if let Some(name) = ["grades.csv", "index.html", "reports", "scorecards"]
+            .into_iter()
+            .find(exists)
+            && !exists(&MANIFEST)
+        {
+            return Err(unusable(format!(
+                "it is not a class directory, and its `{name}` would be overwritten"
+            )));
+        }
+        let created = DirBuilder::new().recursive(true).mode(0o700).create(dir);
+        let file = created
+            .and_then(|()| File::create(dir.join(LOCK)))
+            .map_err(|error| unusable(error.to_string()))?;
+        // Some cluster file systems have no locks. Writes are atomic even then.
+        let is_taken = || matches!(file.try_lock(), Err(TryLockError::WouldBlock));
+        if is_taken() {
+            on_wait();
+            while is_taken() {
+                signals::sleep(Duration::from_millis(50))?;
+            }
+        }
+        Ok(file)
+    }
+
+    /// Refuses to replace this class with one that has another seed or other exercises.
+    pub fn require_same(&self, seed: u64, exercises: &[ExerciseId]) -> Result<(), CohortError> {
+        let other = match (self.manifest.settings.seed == seed, self.exercises() == exercises) {
+            (true, true) => return Ok(()),
+            (false, _) => "another seed",
+            (_, false) => "other exercises",
+        };
+        Err(CohortError::Input(format!(
+            "`{}` holds a class that was graded with {other}; give another `--output`",
+            self.dir.display()
+        )))
+    }
+
     /// Writes the manifest.
     pub fn save(&self) -> io::Result<()> {
         self.write(MANIFEST, &serde_json::to_vec_pretty(&self.manifest)?)?;
@@ -96,18 +158,33 @@ impl Class {
     pub fn record(&self, upload: &Upload) -> Option<Record> {
         match &upload.error {
             Some(reason) => Some(Record::Failed(reason.clone())),
-            None => self.read("results", upload),
+            None => self.read(RESULTS, upload),
         }
     }
 
     /// Replaces the results of `upload`.
     pub fn store(&self, upload: &Upload, record: &Record) -> io::Result<()> {
-        self.write(file_of("results", upload), &serde_json::to_vec(record)?)
+        self.write(file_of(RESULTS, upload), &serde_json::to_vec(record)?)
     }
 
     /// Reads the submitted Rust files: text by path, for each exercise.
     pub fn sources(&self, upload: &Upload) -> Option<BTreeMap<ExerciseId, BTreeMap<String, String>>> {
-        self.read("sources", upload)
+        let files = |(id, outcome)| match outcome {
+            LoadOutcome::Received(sources) => Some((id, sources.files)),
+            LoadOutcome::Malformed(_) => None,
+        };
+        Some(
+            self.submission(upload)?
+                .exercises
+                .into_iter()
+                .filter_map(files)
+                .collect(),
+        )
+    }
+
+    /// Reads the stored copy of `upload`.
+    pub fn submission(&self, upload: &Upload) -> Option<Submission> {
+        self.read(SUBMISSIONS, upload)
     }
 
     /// Atomically replaces a file below the class directory, creating its folders.

@@ -21,12 +21,15 @@ pub struct Loaded {
 
 /// Reads the submission that `request` names.
 pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeError> {
-    let mut submission = load::read(
-        &request.path,
-        &catalog.exercises(),
-        &request.exercises,
-        &LoadLimits::default(),
-    )?;
+    let mut submission = match &request.loaded {
+        Some(submission) => Submission::clone(submission),
+        None => load::read(
+            &request.path,
+            &catalog.exercises(),
+            &request.exercises,
+            &LoadLimits::default(),
+        )?,
+    };
     if submission.is_empty && request.reject_empty {
         return Err(GradeError::Empty {
             path: request.path.clone(),

@@ -1,6 +1,7 @@
 //! A request to grade one submission.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Instant;
 
 use jiff::Timestamp;
@@ -8,12 +9,15 @@ use tokio_util::sync::CancellationToken;
 
 use crate::model::ids::ExerciseId;
 use crate::model::run_results::RunResults;
+use crate::submission::load::Submission;
 
 /// A submission to grade, and when to stop.
 #[derive(Debug, Clone, Default)]
 pub struct Request {
     /// The location of the submission.
     pub path: PathBuf,
+    /// The submission, if it is already in memory. `path` is then not read.
+    pub loaded: Option<Arc<Submission>>,
     /// The exercises named by the user. A single one identifies a folder that has another name.
     pub exercises: Vec<ExerciseId>,
     /// The submission time, for the late policy.

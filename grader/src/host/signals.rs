@@ -2,6 +2,8 @@
 
 use std::io;
 use std::sync::{LazyLock, OnceLock};
+use std::thread;
+use std::time::{Duration, Instant};
 
 use nix::sys::signal::Signal;
 use tokio::signal::unix::{self, SignalKind};
@@ -38,4 +40,16 @@ pub fn token() -> CancellationToken {
 /// Returns the name of the first signal received, if any.
 pub fn received() -> Option<&'static str> {
     RECEIVED.get().map(|signal| signal.as_str())
+}
+
+/// Sleeps, but fails soon after SIGINT or SIGTERM.
+pub fn sleep(duration: Duration) -> io::Result<()> {
+    let started = Instant::now();
+    while received().is_none() {
+        if started.elapsed() >= duration {
+            return Ok(());
+        }
+        thread::sleep(Duration::from_millis(50));
+    }
+    Err(io::ErrorKind::Interrupted.into())
 }

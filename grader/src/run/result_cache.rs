@@ -3,13 +3,16 @@
 //! Marks are never cached: scoring is cheap, and an edited rubric must apply at once. Inconclusive
 //! results are not cached either, because the next run may decide them.
 
+use std::collections::HashMap;
 use std::fs::DirBuilder;
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 use fs_err as fs;
+use tokio::sync::OnceCell;
 use walkdir::WalkDir;
 
 use crate::host::cache;
@@ -20,6 +23,7 @@ use crate::model::run_results::RunResults;
 pub struct ResultCache {
     directory: PathBuf,
     refresh: bool,
+    in_flight: Arc<Mutex<HashMap<blake3::Hash, Weak<OnceCell<RunResults>>>>>,
 }
 
 /// A digest of everything that results depend on.
@@ -44,6 +48,7 @@ impl ResultCache {
         Self {
             directory: cache.join("results"),
             refresh,
+            in_flight: Arc::default(),
         }
     }
 
@@ -53,6 +58,15 @@ impl ResultCache {
             return None;
         }
         serde_json::from_str(&cache::read_checked(&self.path(key))?).ok()
+    }
+
+    /// Returns a cell shared by everyone in this process who is grading `key` right now.
+    pub fn in_flight(&self, key: Key) -> Arc<OnceCell<RunResults>> {
+        let mut cells = self.in_flight.lock().unwrap_or_else(PoisonError::into_inner);
+        cells.retain(|_, cell| cell.strong_count() > 0);
+        let cell = cells.get(&key.0).and_then(Weak::upgrade).unwrap_or_default();
+        cells.insert(key.0, Arc::downgrade(&cell));
+        cell
     }
 
     /// Replaces the entry for `key`, or removes it if `results` are inconclusive.

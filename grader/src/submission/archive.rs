@@ -98,6 +98,28 @@ pub fn extract(archive: &Path, destination: &Path, budget: &mut Budget) -> Resul
     Ok(extractor.rejected)
 }
 
+/// Like [`extract`], for some entries of an open zip archive: each index with its new path.
+pub fn extract_entries(
+    archive: &mut zip::ZipArchive<impl Read + Seek>,
+    entries: impl Iterator<Item = (usize, PathBuf)>,
+    destination: &Path,
+    budget: &mut Budget,
+) -> Result<usize, ArchiveError> {
+    let mut extractor = Extractor {
+        destination,
+        budget,
+        rejected: 0,
+    };
+    for (index, name) in entries {
+        spend(&mut extractor.budget.entries, 1)?;
+        let mut entry = archive.by_index(index).map_err(damaged)?;
+        if !entry.is_dir() {
+            extractor.write(&name, entry.is_file(), &mut entry)?;
+        }
+    }
+    Ok(extractor.rejected)
+}
+
 struct Extractor<'a> {
     destination: &'a Path,
     budget: &'a mut Budget,
@@ -227,6 +249,7 @@ fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
     Ok(())
 }
 
-fn damaged(error: impl Display) -> ArchiveError {
+/// Wraps an error of an archive reader.
+pub fn damaged(error: impl Display) -> ArchiveError {
     ArchiveError::Damaged(error.to_string().chars().take(100).collect())
 }

@@ -17,7 +17,7 @@ pub use super::sources::Sources;
 pub use read::{LoadLimits, LoadOutcome};
 
 /// The exercises that one student submitted.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize)]
 pub struct Submission {
     /// The files of each exercise that was found.
     pub exercises: BTreeMap<ExerciseId, LoadOutcome>,

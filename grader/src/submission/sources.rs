@@ -8,7 +8,7 @@ use crate::model::verdict::{Finding, FindingKind};
 /// The files that the library of one exercise may need. Paths are relative to its folder.
 ///
 /// Only the files that the compiler goes on to read affect the mark.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Sources {
     /// Rust files, with `\n` line endings and no byte order mark.
     pub files: BTreeMap<String, String>,

@@ -18,7 +18,7 @@ use crate::submission::manifest::{self, Manifest};
 use crate::submission::sources::{Sources, note, words};
 
 /// The result of reading one exercise.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum LoadOutcome {
     /// The files were read.
     Received(Sources),

@@ -1,0 +1,165 @@
+//! Decides which uploads need grading, and grades them on this host.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::panic::AssertUnwindSafe;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use futures_util::{FutureExt, StreamExt, stream};
+
+use super::{Class, Record, Upload};
+use crate::course::catalog::Catalog;
+use crate::grade::{Grader, Request};
+use crate::host::signals;
+use crate::model::run_results::RunResults;
+
+/// The usefulness of stored results. Results are never replaced by less useful ones.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Completion {
+    /// Nothing is stored.
+    Missing,
+    /// There is a reason instead of a mark.
+    Failed,
+    /// There is a mark, but a check was inconclusive.
+    Provisional,
+    /// Grading again would change nothing.
+    Final,
+}
+
+/// One of several disjoint parts of a class, written `i/n` with `i` from 1.
+#[derive(Debug, Clone, Copy, derive_more::Display)]
+#[display("{index}/{count}")]
+pub struct Partition {
+    index: u32,
+    count: u32,
+}
+
+impl FromStr for Partition {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let parse = |(index, count): (&str, &str)| {
+            Some(Self {
+                index: index.parse().ok()?,
+                count: count.parse().ok()?,
+            })
+        };
+        let parsed = text.split_once('/').and_then(parse);
+        parsed
+            .filter(|part| (1..=part.count).contains(&part.index))
+            .ok_or("expected `i/n` with i from 1 to n, as in `2/8`")
+    }
+}
+
+impl Partition {
+    /// Goes by the upload's digest, so that a late upload moves no other to a different part.
+    pub fn contains(self, upload: &Upload) -> bool {
+        let hash = upload.key.get(..8).and_then(|hex| u32::from_str_radix(hex, 16).ok());
+        hash.unwrap_or(0) % self.count + 1 == self.index
+    }
+}
+
+impl Record {
+    /// Returns the reason why there is no mark, if there is none.
+    pub fn failure(&self) -> Option<&str> {
+        match self {
+            Self::Failed(reason) => Some(reason),
+            Self::Graded(grading) => grading.exercises.values().find_map(|run| match &run.results {
+                RunResults::Unfinished { reason } => Some(reason.as_str()),
+                _ => None,
+            }),
+        }
+    }
+
+    fn completion(&self) -> Completion {
+        let Self::Graded(grading) = self else {
+            return Completion::Failed;
+        };
+        let each = grading.exercises.values().map(|run| match &run.results {
+            RunResults::Unfinished { .. } => Completion::Failed,
+            results if results.is_decided() => Completion::Final,
+            _ => Completion::Provisional,
+        });
+        each.min().unwrap_or(Completion::Final)
+    }
+}
+
+impl Class {
+    /// Returns the readable uploads. Identical ones appear once.
+    pub fn uploads(&self) -> Vec<&Upload> {
+        let mut keys = BTreeSet::new();
+        let uploads = self
+            .manifest
+            .students
+            .iter()
+            .filter_map(|student| student.upload.as_ref());
+        uploads
+            .filter(|upload| upload.error.is_none() && keys.insert(&upload.key))
+            .collect()
+    }
+
+    /// Reads the results of `upload` and classifies them.
+    pub fn completion(&self, upload: &Upload) -> Completion {
+        self.record(upload)
+            .map_or(Completion::Missing, |record| record.completion())
+    }
+
+    /// Stores `record` unless more complete results exist.
+    pub(super) fn improve(&self, upload: &Upload, record: &Record) -> io::Result<()> {
+        if record.completion() >= self.completion(upload) {
+            self.store(upload, record)?;
+        }
+        Ok(())
+    }
+
+    /// Grades `uploads`, stores each result at once, and reports the number finished to `progress`.
+    ///
+    /// # Errors
+    ///
+    /// Fails only if a result cannot be stored. Other failures are recorded for their upload.
+    pub async fn grade(
+        &self,
+        uploads: &[&Upload],
+        grader: &Grader,
+        catalog: &Arc<Catalog>,
+        progress: impl Fn(usize),
+    ) -> io::Result<()> {
+        // Some exercises only sleep or wait for an identical one, so there must be more than slots.
+        let jobs = grader.env.scheduler.jobs();
+        let in_flight = jobs + (8 * jobs).div_ceil(catalog.packages.len().max(1));
+        let grade = |upload| {
+            self.grade_one(upload, grader, catalog)
+                .map(move |record| (upload, record))
+        };
+        let mut finished = stream::iter(uploads.iter().copied())
+            .map(grade)
+            .buffer_unordered(in_flight)
+            .enumerate();
+        while let Some((index, (upload, record))) = finished.next().await {
+            // A batch system signals all processes of a job, which may have affected this result.
+            if signals::received().is_some() {
+                return Err(io::ErrorKind::Interrupted.into());
+            }
+            self.improve(upload, &record)?;
+            progress(index + 1);
+        }
+        Ok(())
+    }
+
+    async fn grade_one(&self, upload: &Upload, grader: &Grader, catalog: &Arc<Catalog>) -> Record {
+        let Some(submission) = self.submission(upload) else {
+            return Record::Failed("the copy of the upload in the class directory is unreadable".to_owned());
+        };
+        let request = Request {
+            loaded: Some(Arc::new(submission)),
+            exercises: self.exercises(),
+            ..Request::default()
+        };
+        match AssertUnwindSafe(grader.run(catalog, &request)).catch_unwind().await {
+            Ok(Ok(grading)) => Record::Graded(Box::new(grading)),
+            Ok(Err(error)) => Record::Failed(error.to_string()),
+            Err(_) => Record::Failed(super::PANICKED.to_owned()),
+        }
+    }
+}
