@@ -151,13 +151,8 @@ enum Command {
     },
     /// Print the rules that submissions must follow
     Policy,
-    /// Write starter crates into a directory
-    Init {
-        /// The destination directory
-        dir: PathBuf,
-        /// The exercises to write [default: all]
-        exercises: Vec<ExerciseId>,
-    },
+    /// Create a course repository with starter crates, or add exercises to one
+    Init(init::InitArgs),
     /// Manage the kit: prebuilt crates, judges and baselines
     Kit {
         #[command(subcommand)]
@@ -304,7 +299,7 @@ pub fn main() -> ExitCode {
         Command::List => catalog::list(&common),
         Command::Show { exercise } => catalog::show(exercise, &common),
         Command::Policy => output::print(&crate::submission::policy::guide()).map(|()| Exit::Done),
-        Command::Init { dir, exercises } => init::run(&dir, &exercises, &common),
+        Command::Init(args) => init::run(&args, &common),
         Command::Kit { action } => kit::run(&action, &common),
         Command::Handout(args) => handout::run(&args, &common),
         Command::Sample { action } => sample::run(&action, &common),

@@ -24,6 +24,7 @@ use crate::host::toolchain::pinned;
 use crate::model::ids::CheckKind;
 
 pub mod archive;
+pub mod gradescope;
 mod rubric;
 mod writer;
 

@@ -14,6 +14,7 @@ pub mod host;
 pub mod model;
 pub mod progress;
 pub mod report;
+pub mod repository;
 pub mod run;
 pub mod schema;
 pub mod score;

@@ -12,6 +12,7 @@ mod assignments;
 mod broken; // courses with mistakes
 mod colours; // terminals, pipes, colours
 mod commands; // each command does what it says
+mod init;
 mod status; // every exit status and its message
 
 /// Returns patterns for host-specific text, each with its placeholder in snapshots.

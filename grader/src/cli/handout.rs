@@ -1,15 +1,17 @@
 //! `moulinette handout`: writes the package that an instructor publishes.
 
+use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;
 
 use clap::Args;
 
-use super::{CliError, Common, Exit, kit, output, selection, session};
+use super::{CliError, Common, Exit, kit, output, report, selection, session};
 use crate::course::catalog::Catalog;
 use crate::course::handout::Options;
 use crate::course::{Course, embedded};
-use crate::handout::{self, archive};
+use crate::handout::{self, archive, gradescope};
 use crate::model::ids::ExerciseId;
+use crate::model::points::Points;
 
 /// The arguments of `moulinette handout`.
 #[derive(Debug, Args)]
@@ -28,6 +30,15 @@ pub struct HandoutArgs {
     /// Also write the handout as a .tar.gz file, and its checksum as FILE.sha256
     #[arg(long, value_name = "FILE", value_parser = archive_path)]
     archive: Option<PathBuf>,
+    /// Write DIR/autograder.zip for Gradescope instead; it has the full rubrics and is not for students
+    #[arg(long, conflicts_with = "archive")]
+    gradescope: bool,
+    /// The autograder's private seed [default: a random one, which is printed]
+    #[arg(long, value_name = "N", requires = "gradescope")]
+    seed: Option<u64>,
+    /// The autograder's points for a mark of 100 [default: the assignment's total on Gradescope]
+    #[arg(long, value_name = "POINTS", requires = "gradescope", value_parser = report::parse_max_score)]
+    max_score: Option<Points>,
 }
 
 fn archive_path(text: &str) -> Result<PathBuf, &'static str> {
@@ -59,12 +70,32 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     let (env, exercises) = kit::build(course, &catalog, common)?;
     let options = Options {
         public_only: args.public_only,
-        full_rubrics: args.full_rubrics,
+        full_rubrics: args.full_rubrics || args.gradescope,
     };
-    let handout = handout::write(&args.dir, &env, &exercises, options).map_err(failed)?;
+    let staging = args.gradescope.then(|| tempfile::tempdir_in(&args.dir));
+    let staging = staging.transpose().map_err(failed)?;
+    let root = staging.as_ref().map_or(args.dir.as_path(), |staging| staging.path());
+    let handout = handout::write(root, &env, &exercises, options).map_err(failed)?;
     // Load the result as a student would, so that the instructor sees any error first.
     Catalog::read(&Course::from_handout(handout.clone().into())?, &[])?;
     let ids: Vec<_> = catalog.packages.keys().map(ExerciseId::as_str).collect();
+    if args.gradescope {
+        // 32 bits, so that any JSON reader gets the exact seed from a scorecard.
+        let seed = args.seed.unwrap_or_else(|| RandomState::new().hash_one(0) >> 32);
+        let settings = gradescope::Settings {
+            assignment: common.assignment.as_deref(),
+            seed,
+            max_score: args.max_score,
+        };
+        let path = args.dir.join("autograder.zip");
+        gradescope::write(&handout, settings, &path).map_err(failed)?;
+        output::print(&format!(
+            "wrote the autograder of {} to `{}`; keep it private\npass `--seed {seed}` to rebuild it or to reproduce its marks",
+            ids.join(", "),
+            path.display()
+        ))?;
+        return Ok(Exit::Done);
+    }
     output::print(&format!("wrote the handout of {} to `{dir}`", ids.join(", ")))?;
     if let Some(path) = &args.archive {
         let checksum = archive::write(&handout, path).map_err(failed)?;

@@ -1,72 +1,129 @@
-//! `moulinette init`: starter crates for a student.
+//! `moulinette init`: creates a course repository, or adds exercises to one.
 
-use std::fs;
-use std::path::Path;
+use std::path::PathBuf;
+use std::process::Command;
+use std::{env, io};
+
+use clap::Args;
+use fs_err as fs;
 
 use super::{CliError, Common, Exit, output, selection, session};
-use crate::course::catalog::Package;
-use crate::course::{Course, statement};
-use crate::model::ids::{CheckId, CheckKind, ExerciseId};
+use crate::course::Course;
+use crate::host::toolchain::pinned;
+use crate::model::ids::ExerciseId;
+use crate::repository::{self, Ci, lockfile, settings};
 
-/// Writes starter crates, statements and public tests into `dir`. Existing files are kept.
-pub(super) fn run(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Exit, CliError> {
+/// The arguments of `moulinette init`.
+#[derive(Debug, Args)]
+pub struct InitArgs {
+    /// The repository; existing work in it is kept
+    dir: PathBuf,
+    /// The exercises to add [default: all released ones]
+    exercises: Vec<ExerciseId>,
+    /// Add a workflow that grades every push; needs --handout-url
+    #[arg(long, value_name = "SERVICE")]
+    ci: Option<Ci>,
+    /// Address of the file written by `handout --archive`, for CI and the dev container
+    #[arg(long, value_name = "URL", value_parser = parse_url)]
+    handout_url: Option<String>,
+    /// Accept only the archive with this checksum [default: the one published at URL.sha256]
+    #[arg(long, value_name = "HEX", requires = "handout_url", value_parser = parse_checksum)]
+    handout_sha256: Option<String>,
+}
+
+fn parse_url(text: &str) -> Result<String, &'static str> {
+    let is_valid = matches!(text.split_once("://"), Some(("https" | "http", rest)) if !rest.is_empty())
+        && !text.contains(char::is_whitespace);
+    is_valid
+        .then(|| text.to_owned())
+        .ok_or("expected an https:// or http:// address without spaces")
+}
+
+fn parse_checksum(text: &str) -> Result<String, &'static str> {
+    let is_valid = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+    is_valid
+        .then(|| text.to_lowercase())
+        .ok_or("expected the 64 hexadecimal digits of the .sha256 file")
+}
+
+/// Writes the files that the repository lacks, and updates its settings and lockfile.
+pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
-    let mut catalog = selection::catalog(&course, exercises, common)?;
-    if exercises.is_empty() {
+    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
+    if args.exercises.is_empty() {
         selection::retain_released(&mut catalog, jiff::Timestamp::now(), common)?;
     }
-    let chosen: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
-    let (mut written, mut kept) = (0, 0);
-    for (id, package) in &catalog.packages {
-        let folder = format!("templates/{id}");
-        let files = course
-            .below(&folder)
-            .map(|(path, bytes)| (path["templates/".len()..].to_owned(), bytes.to_vec()));
-        let beside = [
-            ("STATEMENT.md", statement::render(&course, package)),
-            ("tests/spec.rs", public_tests(&course, package)),
-        ]
-        .map(|(path, text)| (format!("{id}/{path}"), text.into_bytes()));
-        for (path, bytes) in files.chain(beside) {
-            let path = dir.join(path);
-            if path.exists() {
-                kept += 1;
-                continue;
-            }
-            let made = path
-                .parent()
-                .map_or(Ok(()), fs::create_dir_all)
-                .and_then(|()| fs::write(&path, bytes));
-            made.map_err(|error| CliError::Failed(format!("cannot write `{}`: {error}", path.display())))?;
-            written += 1;
-        }
+    let stored = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
+    if args.ci.is_some() && args.handout_url.is_none() && !settings::is_set(&stored, "HANDOUT_URL") {
+        return Err(CliError::Usage(
+            "`--ci` needs `--handout-url URL`, the address where the instructor publishes the handout archive"
+                .to_owned(),
+        ));
     }
-    let also = if kept > 0 {
-        format!(", kept {kept} that were there")
-    } else {
-        String::new()
+    let dir = args.dir.display();
+    let failed = |error| CliError::Failed(format!("cannot write the repository: {error}"));
+    let summary = repository::write(&args.dir, &course, &catalog, &rust_release(&course), args.ci).map_err(failed)?;
+    update_settings(args, common).map_err(failed)?;
+    for warning in &summary.warnings {
+        output::warn(warning, common);
+    }
+    if let Err(error) = lockfile::update(&args.dir, &course) {
+        let remedy = format!("run `cargo update --workspace` in `{dir}`");
+        output::warn(
+            &format!("Cargo.lock is not ready for `--locked` ({error}); {remedy}"),
+            common,
+        );
+    }
+    let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
+    let kept = match summary.kept {
+        0 => String::new(),
+        count => format!(", kept {count} existing files"),
+    };
+    let selection: String = match &common.assignment {
+        Some(name) if args.exercises.is_empty() => format!(" --assignment {name}"),
+        _ => args.exercises.iter().flat_map(|id| [" -e ", id.as_str()]).collect(),
     };
     output::print(&format!(
-        "wrote {written} files for {} into `{}`{also}\nnext: `cargo test` in a crate runs its public checks, `moulinette grade {}` grades everything",
-        chosen.join(", "),
-        dir.display(),
-        dir.display()
+        "wrote {} files for {} into `{dir}`{kept}\n\
+         next: `cargo test` in a crate runs its public tests, `moulinette grade {dir}{selection}` runs all checks",
+        summary.written,
+        ids.join(", "),
     ))?;
     Ok(Exit::Done)
 }
 
-/// Returns `spec.rs`, with `#[ignore]` on the tests of extensions that are switched off.
-fn public_tests(course: &Course, package: &Package) -> String {
-    let path = format!("exercises/{}/spec.rs", package.exercise.id);
-    let mut text = course.text(&path).unwrap_or_default().into_owned();
-    for spec in &package.specs.specs {
-        let id = CheckId::new(CheckKind::Spec, &spec.name);
-        if package.checks.iter().all(|check| check.id != id)
-            && let Some(at) = text.find(&format!("fn {}(", spec.name))
-        {
-            let line_start = text[..at].rfind('\n').map_or(0, |end| end + 1);
-            text.insert_str(line_start, "#[ignore = \"extension, not graded\"]\n");
+/// Stores the options that were given. Other settings keep their values.
+fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
+    let path = args.dir.join(settings::PATH);
+    let stored = fs::read_to_string(&path)?;
+    let mut text = stored.clone();
+    if let Some(url) = &args.handout_url {
+        text = settings::set(&text, "HANDOUT_URL", url);
+        // A pinned checksum belongs to the previous address.
+        if text != stored || args.handout_sha256.is_some() {
+            text = settings::set(
+                &text,
+                "HANDOUT_SHA256",
+                args.handout_sha256.as_deref().unwrap_or_default(),
+            );
         }
     }
-    text
+    if let Some(name) = &common.assignment {
+        text = settings::set(&text, "ASSIGNMENT", name);
+    }
+    if text == stored { Ok(()) } else { fs::write(path, text) }
+}
+
+/// Returns the Rust release to pin: the handout's, the installed stable one, or the oldest supported.
+fn rust_release(course: &Course) -> String {
+    let version = course
+        .handout()
+        .map(|handout| handout.manifest.toolchain.clone())
+        .or_else(|| {
+            let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
+            String::from_utf8(rustc.arg("-vV").env("RUSTUP_AUTO_INSTALL", "0").output().ok()?.stdout).ok()
+        });
+    let release = version.as_deref().map(pinned::release);
+    let stable = release.filter(|release| !release.is_empty() && !release.contains('-'));
+    stable.unwrap_or(env!("CARGO_PKG_RUST_VERSION")).to_owned()
 }

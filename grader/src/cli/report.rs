@@ -73,7 +73,7 @@ fn parse_report(text: &str) -> Result<(Format, PathBuf), String> {
     Ok((format, file.into()))
 }
 
-fn parse_max_score(text: &str) -> Result<Points, &'static str> {
+pub(super) fn parse_max_score(text: &str) -> Result<Points, &'static str> {
     let points = text.parse().ok().and_then(|number| Points::new(number).ok());
     points
         .filter(|points| *points > Points::ZERO)

@@ -149,7 +149,8 @@ fn starter_crates_are_written_once_and_earn_next_to_nothing() {
         finish(command).expect(0)
     };
     snapshot("init", &call(&["ex00"]), &[(&target, "[work]")]);
-    assert_eq!(names(&target), ["ex00"]);
+    let crates = || Vec::from_iter(names(&target).into_iter().filter(|name| name.starts_with("ex")));
+    assert_eq!(crates(), ["ex00"]);
     assert!(target.join("ex00/STATEMENT.md").is_file());
     fs::write(target.join("ex00/src/lib.rs"), "// my work\n").expect("it can be written");
     snapshot("init-again", &call(&["ex00"]), &[(&target, "[work]")]);
@@ -161,7 +162,7 @@ fn starter_crates_are_written_once_and_earn_next_to_nothing() {
     fs::remove_file(target.join("ex00/src/lib.rs")).expect("it is there");
     call(&[]);
     assert_eq!(
-        names(&target),
+        crates(),
         exercises_below("exercises"),
         "init writes all exercises by default"
     );

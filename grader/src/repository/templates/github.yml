@@ -1,0 +1,67 @@
+# Grades every push. The assignment and the threshold are set in .moulinette/settings.sh.
+name: moulinette
+
+on: [push, workflow_dispatch]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: moulinette-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  grade:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - name: Enable namespaces for the sandbox
+        if: runner.environment == 'github-hosted'
+        run: |
+          sudo -n sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 ||
+            echo "Continuing without namespaces."
+
+      - name: Look up the handout
+        id: handout
+        run: |
+          checksum=$(bash .moulinette/install.sh --checksum)
+          echo "checksum=$checksum" >>"$GITHUB_OUTPUT"
+
+      - uses: actions/cache/restore@v5
+        id: cache
+        with:
+          path: .moulinette/local/handout.tar.gz
+          key: moulinette-${{ steps.handout.outputs.checksum }}
+
+      - name: Install the handout
+        run: bash .moulinette/install.sh
+
+      # Saved here, because actions/cache saves nothing when a low mark fails the job.
+      - uses: actions/cache/save@v5
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: .moulinette/local/handout.tar.gz
+          key: moulinette-${{ steps.handout.outputs.checksum }}
+
+      # Remove --allow-host-loopback on a runner that is not disposable.
+      - name: Grade
+        run: bash .moulinette/grade.sh --format github --allow-host-loopback
+
+      - name: Publish the summary
+        if: ${{ !cancelled() }}
+        run: |
+          if [ -f target/moulinette/summary.md ]; then
+            cat target/moulinette/summary.md
+          else
+            echo "Grading failed, so there is no mark. See the log."
+          fi >>"$GITHUB_STEP_SUMMARY"
+
+      - uses: actions/upload-artifact@v6
+        if: ${{ !cancelled() }}
+        with:
+          name: scorecard
+          path: target/moulinette

@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# Grades this repository with the handout from install.sh, and writes reports to target/moulinette.
+# Arguments are passed to `moulinette grade`.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+# shellcheck source=/dev/null
+source .moulinette/settings.sh
+
+reports=target/moulinette
+rm -rf "$reports"
+mkdir -p "$reports"
+[[ -z $ASSIGNMENT ]] || GRADE_OPTIONS+=(--assignment "$ASSIGNMENT")
+exec "${HANDOUT_DIR:-.moulinette/local}/moulinette-handout/bin/moulinette" grade . \
+  --output "$reports/scorecard.json" \
+  --report "markdown=$reports/summary.md" \
+  --report "html=$reports/report.html" \
+  --report "junit=$reports/junit.xml" \
+  "${GRADE_OPTIONS[@]}" "$@"

@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# Downloads, verifies and unpacks the handout, and installs the compiler that it needs.
+#   --checksum        only print the expected checksum, for use as a cache key
+#   --if-configured   succeed even if no address is set
+set -euo pipefail
+cd "$(dirname "$0")/.."
+# shellcheck source=/dev/null
+source .moulinette/settings.sh
+directory=${HANDOUT_DIR:-$PWD/.moulinette/local}
+archive=$directory/handout.tar.gz
+
+fail() {
+  echo "error: $1; check .moulinette/settings.sh or ask your instructor" >&2
+  exit 70
+}
+
+download() {
+  curl --fail --silent --show-error --location --globoff --retry 3 --connect-timeout 30 \
+    --url "$1" || fail "cannot download $1"
+}
+
+is_intact() {
+  [[ -f $archive && $(sha256sum <"$archive") == "${checksum,,} "* ]]
+}
+
+if [[ -z $HANDOUT_URL ]]; then
+  [[ ${1:-} == --if-configured ]] || fail "HANDOUT_URL is not set"
+  echo "To install moulinette, set HANDOUT_URL in .moulinette/settings.sh and run: bash $0"
+  exit
+fi
+
+without_query=${HANDOUT_URL%%\?*}
+checksum=${HANDOUT_SHA256:-$(download "$without_query.sha256${HANDOUT_URL#"$without_query"}")}
+checksum=${checksum%%[[:space:]]*}
+[[ $checksum =~ ^[[:xdigit:]]{64}$ ]] || fail "invalid checksum (does the address need a login?)"
+if [[ ${1:-} == --checksum ]]; then
+  echo "$checksum"
+  exit
+fi
+
+mkdir -p "$directory"
+if ! is_intact; then
+  download "$HANDOUT_URL" >"$archive"
+  is_intact || fail "the downloaded handout does not match the checksum $checksum"
+fi
+handout=$directory/moulinette-handout
+rm -rf "$handout"
+tar --extract --gzip --no-same-owner --file "$archive" --directory "$directory"
+
+release=$(sed -n 's/^channel = "\(.*\)"$/\1/p' "$handout/rust-toolchain.toml")
+if [[ $(RUSTUP_AUTO_INSTALL=0 rustc --version 2>/dev/null) != "rustc $release "* ]]; then
+  rustup toolchain install "$release" --profile minimal --no-self-update
+fi
+echo "installed $handout/bin/moulinette"

@@ -1,0 +1,13 @@
+# Settings of install.sh and grade.sh. `moulinette init` changes those that it is given as options.
+
+# The address of the handout archive.
+HANDOUT_URL=''
+
+# The archive's checksum. If empty, it is downloaded from the same address plus `.sha256`.
+HANDOUT_SHA256=''
+
+# The assignment that CI grades. If empty, CI grades all released exercises of the handout.
+ASSIGNMENT=''
+
+# More options for `moulinette grade`.
+GRADE_OPTIONS=(--fail-under @PASS_MARK@ --deadline 25m)
