@@ -8,7 +8,7 @@ use moulinette::model::check::CheckInfo;
 use moulinette::model::exercise::{Exercise, Module};
 use moulinette::model::ids::ExerciseId;
 use moulinette::model::points::Points;
-use moulinette::model::rubric::Penalties;
+use moulinette::model::rules::CourseRules;
 use proptest::prelude::*;
 
 use super::{cases, damaged};
@@ -109,7 +109,7 @@ fn check_exercise(text: &str) -> Result<(), TestCaseError> {
 }
 
 fn check_rubric(text: &str) -> Result<(), TestCaseError> {
-    match rubric("rubric.toml", text, &id(), &checks(), &Penalties::default()) {
+    match rubric("rubric.toml", text, &id(), &checks(), &CourseRules::default()) {
         Ok(read) => {
             let sum: Points = read.criteria().iter().filter(|c| !c.bonus).map(|c| c.possible()).sum();
             prop_assert_eq!(sum, Points::FULL);
@@ -171,7 +171,7 @@ fn oversized_files_are_rejected() {
         (0..20_000).map(|n| format!("k{n} = 1\n")).collect(),
     ] {
         assert!(read_exercise(&text).is_err());
-        assert!(rubric("rubric.toml", &text, &id(), &checks(), &Penalties::default()).is_err());
+        assert!(rubric("rubric.toml", &text, &id(), &checks(), &CourseRules::default()).is_err());
     }
     assert!(started.elapsed().as_secs() < 60, "{:?}", started.elapsed());
 }
