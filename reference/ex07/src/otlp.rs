@@ -4,22 +4,38 @@
 //! Following protobuf's JSON mapping, 64-bit integers are written as strings, and other numbers may
 //! be too. OTLP departs from that mapping by using hex for IDs.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt::{self, Display, Formatter};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::{AttributeValue, Span, SpanKind, SpanStatus};
 
-/// Formats a batch of spans as an OTLP/JSON document.
+/// The resource attribute that names a service.
+const SERVICE_NAME: &str = "service.name";
+
+/// Formats a batch of spans as an OTLP/JSON document, with one resource per service.
 pub(crate) struct Document<'a>(pub(crate) &'a [Span]);
 
 impl Display for Document<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let spans: Vec<String> = self.0.iter().map(|span| OneSpan(span).to_string()).collect();
+        // Collectors read the service name from the resource, not from span attributes.
+        let mut services = BTreeMap::<&str, Vec<String>>::new();
+        for span in self.0 {
+            let service = match span.attributes.get(SERVICE_NAME) {
+                Some(AttributeValue::String(name)) => name.as_str(),
+                _ => "unknown_service",
+            };
+            services.entry(service).or_default().push(OneSpan(span).to_string());
+        }
+        let resources = services.into_iter().map(|(service, spans)| {
+            let attributes = HashMap::from([(SERVICE_NAME.to_owned(), service.into())]);
+            let (attributes, spans) = (Attributes(&attributes), spans.join(","));
+            format!(r#"{{"resource":{{"attributes":{attributes}}},"scopeSpans":[{{"spans":[{spans}]}}]}}"#)
+        });
         write!(
             f,
-            r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{}]}}]}}]}}"#,
-            spans.join(",")
+            r#"{{"resourceSpans":[{}]}}"#,
+            resources.collect::<Vec<_>>().join(",")
         )
     }
 }
@@ -112,6 +128,24 @@ mod tests {
     use super::*;
     use crate::{SpanBuilder, SpanId, TraceContext, TraceFlags, TraceId};
 
+    /// Source: OTLP 1.0, `ResourceSpans` in `trace/v1/trace.proto`.
+    #[test]
+    fn spans_are_grouped_under_the_resource_of_their_service() {
+        let span = |service| {
+            SpanBuilder::new("any")
+                .with_attribute(SERVICE_NAME, service)
+                .start()
+                .end()
+        };
+        let document = Document(&["cart", "shop", "cart"].map(span)).to_string();
+        let resources = document.split(r#""resource":{"attributes":[{"key":"service.name","value":{"stringValue":""#);
+        let found: Vec<_> = resources
+            .skip(1)
+            .map(|text| (&text[..4], text.matches("traceId").count()))
+            .collect();
+        assert_eq!(found, [("cart", 2), ("shop", 1)]);
+    }
+
     #[test]
     fn a_span_is_written_as_the_protocol_wants_it() {
         let parent = TraceContext {
@@ -133,7 +167,9 @@ mod tests {
         span.end_time = Some(UNIX_EPOCH);
         span.events[0].timestamp = UNIX_EPOCH;
         let expected = concat!(
-            r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"00000000000000000000000000000001","#,
+            r#"{"resourceSpans":[{"resource":{"attributes":["#,
+            r#"{"key":"service.name","value":{"stringValue":"unknown_service"}}]},"#,
+            r#""scopeSpans":[{"spans":[{"traceId":"00000000000000000000000000000001","#,
             r#""spanId":"0000000000000003","parentSpanId":"0000000000000002","traceState":"a=1","#,
             r#""name":"a \"b\"\u000a","kind":3,"startTimeUnixNano":"0","endTimeUnixNano":"0","#,
             r#""attributes":[{"key":"n","value":{"intValue":"7"}}],"#,
