@@ -170,7 +170,7 @@ runner::protocol! {
             => "server with auth: client.create_task(\"a\") with authorization = {header:?} // the validator says {opinion:?}";
         /// A server with metrics and calls, good and bad: what was recorded, and how many calls are active.
         fn metrics(calls: Vec<bool>) -> (Vec<(String, Code)>, i64)
-            => "server with metrics: client.get_task of one that exists or not: {calls:?}";
+            => "server with metrics: client.get_task and client.stream_updates of a task that exists or not: {calls:?}";
 
         /// A call with retries whose attempts end with these codes, then succeed.
         fn retry(policy: Policy, codes: Vec<Code>) -> Tried => "client.call_with_retry(..) // {policy:?}, attempts end with {codes:?}";
@@ -187,7 +187,7 @@ runner::protocol! {
             => "health of `a` set {before:?}; watch(`a`); then {after:?} // true: `a`, false: `b`";
         /// Whether a server tells its health and describes its services: configured, and by the builder.
         fn extras(configured: bool, added: bool) -> (Code, Code)
-            => "server, enable_* = {configured}, with_*() called: {added}: health and reflection asked";
+            => "server, enable_* = {configured}, with_*() called: {added}: health asked, and reflection asked for the services and for grpc.health.v1.Health";
 
         /// A message of `size` bytes for a server that reads `limit`; then a small one.
         fn message(limit: u32, size: u32) -> (bool, Code) => "server, max_message_size = {limit}: a title of {size} bytes, then one of 1";

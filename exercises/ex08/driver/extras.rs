@@ -75,28 +75,42 @@ pub(super) async fn extras(configured: bool, added: bool) -> (Code, Code) {
             _ => code(&answer),
         });
     }
-    let described = soon(services(ServerReflectionClient::new(channel))).await;
+    let described = soon(services(ServerReflectionClient::new(channel.clone()))).await;
     let reflection = match described {
         Ok(names) if !names.iter().any(|name| name == SERVICE) => OTHER,
-        Ok(_) => OK,
+        Ok(_) => {
+            let symbol = MessageRequest::FileContainingSymbol("grpc.health.v1.Health".to_owned());
+            match soon(reflect(ServerReflectionClient::new(channel), symbol)).await {
+                Ok(Some(MessageResponse::FileDescriptorResponse(_))) => OK,
+                Ok(_) => OTHER,
+                Err(code) => code,
+            }
+        }
         Err(code) => code,
     };
     let health = codes.into_iter().find(|code| *code != OK).unwrap_or(OK);
     (health, reflection)
 }
 
-/// The names of the services that the server describes.
-async fn services(mut client: ServerReflectionClient<tonic::transport::Channel>) -> Result<Vec<String>, Status> {
+/// Sends one reflection request and returns its response.
+async fn reflect(
+    mut client: ServerReflectionClient<tonic::transport::Channel>,
+    request: MessageRequest,
+) -> Result<Option<MessageResponse>, Status> {
     let request = ServerReflectionRequest {
         host: String::new(),
-        message_request: Some(MessageRequest::ListServices(String::new())),
+        message_request: Some(request),
     };
     let mut answers = client
         .server_reflection_info(tokio_stream::iter([request]))
         .await?
         .into_inner();
-    let answer = answers.message().await?.and_then(|answer| answer.message_response);
-    match answer {
+    Ok(answers.message().await?.and_then(|answer| answer.message_response))
+}
+
+/// The names of the services that the server describes.
+async fn services(client: ServerReflectionClient<tonic::transport::Channel>) -> Result<Vec<String>, Status> {
+    match reflect(client, MessageRequest::ListServices(String::new())).await? {
         Some(MessageResponse::ListServicesResponse(list)) => {
             Ok(list.service.into_iter().map(|service| service.name).collect())
         }

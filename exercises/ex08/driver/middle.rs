@@ -2,7 +2,7 @@
 
 use super::tasks::named;
 use super::{client, code, config, number, soon, started};
-use ex08::proto::GetTaskRequest;
+use ex08::proto::{GetTaskRequest, TaskUpdate};
 use ex08::{
     AuthError, AuthInterceptor, Claims, GrpcServerBuilder, Interceptor, LoggingInterceptor, MetricsCollector,
     MetricsInterceptor, TokenValidator,
@@ -202,7 +202,15 @@ pub(super) async fn metrics(calls: Vec<bool>) -> (Vec<(String, Code)>, i64) {
         } else {
             "no-such-task".to_owned()
         };
-        let _ = soon(client.get_task(GetTaskRequest { id })).await;
+        let _ = soon(client.get_task(GetTaskRequest { id: id.clone() })).await;
+        // The first update succeeds, so that the final status can only be in the trailers.
+        let updates = [made.id.clone(), id].map(|id| TaskUpdate { id, status: 1 });
+        let _ = soon(async {
+            let mut events = client.stream_updates(tokio_stream::iter(updates)).await?.into_inner();
+            while events.message().await?.is_some() {}
+            Ok(())
+        })
+        .await;
     }
     // The end of a call is heard before or after its answer: another answer is not enough, so ask until nobody is active.
     for _ in 0..200 {
@@ -211,6 +219,7 @@ pub(super) async fn metrics(calls: Vec<bool>) -> (Vec<(String, Code)>, i64) {
         }
         tokio::time::sleep(std::time::Duration::from_millis(5)).await;
     }
-    let calls = collector.calls.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut calls = collector.calls.lock().unwrap_or_else(PoisonError::into_inner);
+    calls.0.sort();
     calls.clone()
 }

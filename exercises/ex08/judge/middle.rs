@@ -111,9 +111,14 @@ pub fn a_server_asks_for_tokens(property: &mut PropertyRunner<Script>) -> Verdic
 }
 
 /// R8: each call is recorded with its method and its code, and none is active afterwards.
+///
+/// The code of a stream is in its trailers (*gRPC over HTTP2*, "Responses"), which is the code that
+/// grpcurl 1.9.3 reports.
 pub fn every_call_is_measured(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(6).forall(
-        vec(any::<bool>(), 0..6).prop_map(|calls| vec![metrics(calls)]),
+    property.every(
+        [vec![], vec![true], vec![false], vec![false, true, true, false]]
+            .map(|calls| vec![metrics(calls)])
+            .to_vec(),
         |case| {
             same_as_told(
                 case,

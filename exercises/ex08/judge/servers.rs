@@ -55,6 +55,8 @@ pub fn health_is_told_in_order(property: &mut PropertyRunner<Script>) -> Verdict
 }
 
 /// R15, R20: health and reflection are served if the configuration or the builder says so, and not otherwise.
+///
+/// grpcurl 1.9.3 calls `Health/Check` only if `file_containing_symbol` (`reflection.proto`) finds it.
 pub fn health_and_reflection_are_served_if_wanted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![extras(true, false), extras(false, true), extras(false, false)];
     property.once(script, |case| {

@@ -2,16 +2,18 @@
 
 use std::convert::Infallible;
 use std::pin::Pin;
-use std::sync::Arc;
-use std::task::{Context, Poll};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::task::{Context, Poll, ready};
 use std::time::Instant;
 
+use tokio_stream::Stream;
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::metadata::MetadataMap;
 use tonic::server::NamedService;
-use tonic::{Code, Request, Status};
+use tonic::{Code, Request, Response, Status};
 
+use crate::ResponseStream;
 use crate::interceptor::Interceptor;
 
 /// Interceptors in the order in which they were added.
@@ -84,7 +86,12 @@ where
                 Ok(response) => Status::from_header_map(response.headers()).map_or(Code::Ok, |status| status.code()),
                 Err(status) => status.code(),
             };
-            Ok(answer.unwrap_or_else(|status| status.into_http()))
+            let mut response = answer.unwrap_or_else(|status| status.into_http());
+            if let Some(call) = response.extensions_mut().remove::<StreamingCall>() {
+                running.status = Code::Cancelled;
+                call.replace(Some(running));
+            }
+            Ok(response)
         })
     }
 }
@@ -117,4 +124,50 @@ where
         *response.headers_mut() = metadata.into_headers();
     }
     Ok(response)
+}
+
+/// A response extension through which the chain hands a call over to its response stream.
+#[derive(Clone, Default)]
+struct StreamingCall(Arc<Mutex<Option<Running>>>);
+
+impl StreamingCall {
+    fn replace(&self, running: Option<Running>) -> Option<Running> {
+        std::mem::replace(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner), running)
+    }
+}
+
+/// Builds a streaming response. The call completes when `stream` ends, fails or is dropped, because
+/// its status is not yet known when the headers are sent.
+pub(crate) fn stream_response<T: 'static>(stream: ResponseStream<T>) -> Response<ResponseStream<T>> {
+    let call = StreamingCall::default();
+    let tracked = Tracked {
+        stream,
+        call: call.clone(),
+    };
+    let mut response = Response::<ResponseStream<T>>::new(Box::pin(tracked));
+    response.extensions_mut().insert(call);
+    response
+}
+
+/// A stream that completes its call with its final status.
+struct Tracked<T> {
+    stream: ResponseStream<T>,
+    call: StreamingCall,
+}
+
+impl<T> Stream for Tracked<T> {
+    type Item = Result<T, Status>;
+
+    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
+        let item = ready!(self.stream.as_mut().poll_next(context));
+        let status = match &item {
+            Some(Ok(_)) => return Poll::Ready(item),
+            Some(Err(error)) => error.code(),
+            None => Code::Ok,
+        };
+        if let Some(mut running) = self.call.replace(None) {
+            running.status = status;
+        }
+        Poll::Ready(item)
+    }
 }

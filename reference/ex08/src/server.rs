@@ -79,7 +79,12 @@ impl GrpcServerBuilder {
             router = router.add_service(health);
         }
         if config.enable_reflection {
-            let reflection = tonic_reflection::server::Builder::configure()
+            let mut builder = tonic_reflection::server::Builder::configure();
+            if config.enable_health_check {
+                // Clients such as grpcurl can call only the services that reflection describes.
+                builder = builder.register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET);
+            }
+            let reflection = builder
                 .register_encoded_file_descriptor_set(DESCRIPTORS)
                 .build_v1()
                 .map_err(|error| ServerError::ConfigError(error.to_string()))?;

@@ -9,6 +9,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::ResponseStream;
+use crate::chain::stream_response;
 use crate::proto::task_service_server::TaskService;
 use crate::proto::{
     CreateTaskRequest, GetTaskRequest, ImportSummary, ListTasksRequest, Task, TaskEvent, TaskStatus, TaskUpdate,
@@ -126,7 +127,7 @@ impl TaskService for TaskServiceImpl {
             .filter(|entry| wanted.is_none_or(|status| entry.task.status == status))
             .map(|entry| Ok(entry.task.clone()))
             .collect();
-        Ok(Response::new(Box::pin(tokio_stream::iter(tasks))))
+        Ok(stream_response(Box::pin(tokio_stream::iter(tasks))))
     }
 
     async fn import_tasks(
@@ -152,7 +153,7 @@ impl TaskService for TaskServiceImpl {
         let events = request
             .into_inner()
             .map(move |update| service.update(&update?).map(event));
-        Ok(Response::new(Box::pin(events)))
+        Ok(stream_response(Box::pin(events)))
     }
 
     async fn watch_task(
@@ -186,6 +187,6 @@ impl TaskService for TaskServiceImpl {
                 };
             }
         });
-        Ok(Response::new(Box::pin(ReceiverStream::new(receiver))))
+        Ok(stream_response(Box::pin(ReceiverStream::new(receiver))))
     }
 }

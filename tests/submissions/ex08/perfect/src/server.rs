@@ -123,7 +123,12 @@ impl GrpcServerBuilder {
             routes = routes.add_service(HealthServer::new(HealthDesk::new(&health)));
         }
         if config.enable_reflection {
-            let reflection = tonic_reflection::server::Builder::configure()
+            let mut builder = tonic_reflection::server::Builder::configure();
+            if config.enable_health_check {
+                // Clients such as grpcurl can call only the services that reflection describes.
+                builder = builder.register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET);
+            }
+            let reflection = builder
                 .register_encoded_file_descriptor_set(DESCRIPTORS)
                 .build_v1();
             routes = routes.add_service(reflection.map_err(|error| ServerError::ConfigError(error.to_string()))?);
