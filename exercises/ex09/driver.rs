@@ -186,6 +186,10 @@ impl Registry for Driver {
         keys::modified(self, &key)
     }
 
+    fn change_then_read_past(&mut self, key: String, delete: bool) -> Result<Vec<String>, Refusal> {
+        transactions::change_then_read_past(self, key, delete)
+    }
+
     fn get_at(&mut self, key: String, moment: Moment) -> Result<Vec<u8>, Refusal> {
         past::get_at(self, &key, moment)
     }

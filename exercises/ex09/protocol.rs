@@ -272,6 +272,9 @@ runner::protocol! {
         fn erase(key: String) -> usize => "let r = registry.delete({key:?}, false).await?.revision /* the next of r1, r2, .., if there was something to delete */;";
         /// Carries out operations as one transaction, and notes its revision if it changed a key.
         fn commit(operations: Vec<Operation>) -> Result<Vec<Done>, Refusal> => "registry.txn(Transaction {{ success: /* {operations:?} */, ..Default::default() }}).await?.responses";
+        /// Writes `old`. One transaction then overwrites or deletes the key, and reads it at the
+        /// revision of that write. Returns the values read, and notes both revisions.
+        fn change_then_read_past(key: String, delete: bool) -> Result<Vec<String>, Refusal> => { format!("let r = registry.put({key:?}, b\"old\".to_vec(), Default::default()).await?.revision; registry.txn(/* {} {key:?}, then get it at revision r */).await?.responses[1]", if *delete { "delete" } else { "put \"new\" in" }) };
         /// The moment of the current revision.
         fn current_revision() -> Moment => "registry.current_revision().await";
         /// The revisions of all moments so far.

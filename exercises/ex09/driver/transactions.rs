@@ -1,7 +1,7 @@
 //! Transactions: comparisons of each kind, and lists of operations.
 
 use super::{Driver, comparison, has, keys, to_read, to_write};
-use ex09::{Compare, CompareTarget, PutOptions, Transaction, TxnOp, TxnOpResponse};
+use ex09::{Compare, CompareTarget, GetOptions, PutOptions, Transaction, TxnOp, TxnOpResponse};
 use ex09_protocol::{Done, Moment, NO_LEASE, Operation, Refusal, Relation, Slot, settled};
 
 /// Writes `/yes` or `/no`. Whether the comparisons held.
@@ -66,6 +66,39 @@ pub(super) fn commit(world: &mut Driver, operations: Vec<Operation>) -> Result<V
     }
     world.notes.commit(changed.then_some(answer.revision));
     Ok(done)
+}
+
+pub(super) fn change_then_read_past(world: &mut Driver, key: String, delete: bool) -> Result<Vec<String>, Refusal> {
+    let written = world.wait(world.registry.put(&key, b"old".to_vec(), PutOptions::default()));
+    let revision = Some(written.map_err(|_| Refusal::Other)?.revision);
+    world.notes.commit(revision);
+    let change = if delete {
+        TxnOp::Delete {
+            key: key.clone(),
+            prefix: false,
+        }
+    } else {
+        to_write(&key, b"new".to_vec())
+    };
+    let options = GetOptions {
+        revision,
+        ..GetOptions::default()
+    };
+    let answer = world.wait(world.registry.txn(Transaction {
+        compare: Vec::new(),
+        success: vec![change, TxnOp::Get { key, options }],
+        failure: Vec::new(),
+    }));
+    let answer = answer.map_err(|_| Refusal::Other)?;
+    world.notes.commit(Some(answer.revision));
+    let Some(TxnOpResponse::Get(found)) = answer.responses.get(1) else {
+        return Err(Refusal::Other);
+    };
+    Ok(found
+        .kvs
+        .iter()
+        .map(|kv| String::from_utf8_lossy(&kv.value).into_owned())
+        .collect())
 }
 
 pub(super) fn commit_refused(world: &Driver, operations: Vec<Operation>) -> bool {

@@ -66,10 +66,13 @@ pub fn leases_can_be_compared(property: &mut PropertyRunner<Script>) -> Verdict 
 }
 
 /// R2, R7: operations run in order, each seeing those before it, each with its answer, all at one revision.
+///
+/// A read at a given revision does not see the earlier operations, as in etcd 3.4.16.
 pub fn operations_run_in_order_as_one_commit(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => (key(), value()).prop_map(|(key, value)| write(key, value)),
         3 => operations().prop_map(commit),
+        1 => (key(), any::<bool>()).prop_map(|(key, delete)| change_then_read_past(key, delete)),
         1 => prefix().prop_map(list),
         2 => key().prop_map(modified),
     ];

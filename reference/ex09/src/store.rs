@@ -78,7 +78,8 @@ impl Store {
 
     /// Reads at `options.revision`, or at the current revision by default.
     pub(crate) fn get(&self, key: &str, options: &GetOptions) -> Result<GetResponse, RegistryError> {
-        let Some(revision) = options.revision.filter(|revision| *revision != self.revision) else {
+        // Inside a transaction, `current` is already ahead of the latest revision.
+        let Some(revision) = options.revision else {
             let found: Vec<&KeyValue> = if options.prefix {
                 under(&self.current, key).map(|(_, kv)| kv.as_ref()).collect()
             } else {
@@ -248,6 +249,16 @@ mod tests {
             ..GetOptions::default()
         };
         store.get(key, &options).ok().map(|found| found.kvs[0].value.clone())
+    }
+
+    /// Source: etcd 3.4.16 answers `old` to the transaction `[put k=new, get k at revision r]`.
+    #[test]
+    fn a_read_at_a_revision_ignores_the_commit_in_progress() {
+        let mut store = Store::default();
+        let revision = put(&mut store, "k", "old");
+        let mut commit = store.begin();
+        store.put(&mut commit, "k", b"new".to_vec(), None);
+        assert_eq!(value(&store, "k", revision), Some(b"old".to_vec()));
     }
 
     #[test]
