@@ -223,6 +223,12 @@ impl Queues for Driver {
     fn group_claim(&mut self, x: Slot, g: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> {
         redis::group_claim(self, x, g, consumer, entries)
     }
+    fn ack_invalid(&mut self, entry: u8) -> bool {
+        redis::ack_invalid(self, entry)
+    }
+    fn claim_invalid(&mut self, entry: u8) -> bool {
+        redis::claim_invalid(self, entry)
+    }
     fn pending(&mut self, x: Slot, g: Slot) -> Option<Pending> {
         redis::pending(self, x, g)
     }

@@ -233,6 +233,10 @@ runner::protocol! {
         fn group_ack(x: Slot, g: Slot, entries: Vec<u8>) -> Option<usize> => { format!("redis.xack(\"x{x}\", \"g{g}\", {}).await", ids_text(entries)) };
         /// Claims entries by their numbers for a consumer. Sorted.
         fn group_claim(x: Slot, g: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> => { format!("redis.xclaim(\"x{x}\", \"g{g}\", \"c{consumer}\", {}).await", ids_text(entries)) };
+        /// Acknowledges an entry and an invalid ID in group 0. Returns whether that was accepted.
+        fn ack_invalid(entry: u8) -> bool => "redis.xack(\"x0\", \"g0\", &[/* the id of entry {entry} */, \"abc\"]).await.is_ok()";
+        /// Claims an entry and an invalid ID in group 0. Returns whether that was accepted.
+        fn claim_invalid(entry: u8) -> bool => "redis.xclaim(\"x0\", \"g0\", \"other\", &[/* the id of entry {entry} */, \"abc\"]).await.is_ok()";
         /// What is pending for each consumer of a group. Sorted, without consumers that have nothing.
         fn pending(x: Slot, g: Slot) -> Option<Pending> => "redis.xinfo_group(\"x{x}\", \"g{g}\").await?.pending";
         /// How many entries are not behind the last one that a group got.

@@ -11,6 +11,8 @@ use std::collections::HashMap;
 pub struct Redis {
     streams: Option<RedisStreams>,
     ids: BTreeMap<Slot, Vec<String>>,
+    /// Whether group 0 of stream 0 was created.
+    has_first_group: bool,
 }
 
 /// The field by which an entry says its number.
@@ -167,7 +169,9 @@ fn create_group(world: &mut Driver, x: Slot, group: &str, start: &str) -> Option
 
 pub(super) fn group(world: &mut Driver, x: Slot, g: Slot, start: Place) -> Option<bool> {
     let start = id_of(world, x, start);
-    create_group(world, x, &name('g', g), &start)
+    let created = create_group(world, x, &name('g', g), &start)?;
+    world.redis.has_first_group |= created && (x, g) == (0, 0);
+    Some(created)
 }
 
 pub(super) fn group_nonsense(world: &mut Driver, x: Slot, start: String) -> Option<bool> {
@@ -218,6 +222,29 @@ pub(super) fn group_claim(
     let mut claimed = claimed.ok().map(said)?;
     claimed.sort_unstable();
     Some(claimed)
+}
+
+pub(super) fn ack_invalid(world: &mut Driver, entry: u8) -> bool {
+    // The statement leaves open whether an unknown group or an invalid ID is noticed first.
+    if !world.redis.has_first_group {
+        return false;
+    }
+    let id = ids_of(world, 0, &[entry]).remove(0);
+    let ids = [id.as_str(), "abc"];
+    let streams = world.redis.streams.as_ref();
+    streams.is_some_and(|streams| world.runtime.block_on(streams.xack("x0", "g0", &ids)).is_ok())
+}
+
+pub(super) fn claim_invalid(world: &mut Driver, entry: u8) -> bool {
+    let id = ids_of(world, 0, &[entry]).remove(0);
+    let ids = [id.as_str(), "abc"];
+    let streams = world.redis.streams.as_ref();
+    streams.is_some_and(|streams| {
+        world
+            .runtime
+            .block_on(streams.xclaim("x0", "g0", "other", &ids))
+            .is_ok()
+    })
 }
 
 fn info(world: &mut Driver, x: Slot, g: Slot) -> Option<ConsumerGroup> {

@@ -82,10 +82,13 @@ pub fn acknowledgements_are_counted(property: &mut PropertyRunner<Script>) -> Ve
         1 => adding(1),
         2 => reading(),
         3 => entries().prop_map(|entries| group_ack(0, 0, entries)),
+        1 => (0..3_u8).prop_map(ack_invalid),
     ];
-    property
-        .cases(128)
-        .forall(after(beginning(), steps, 14), matches_reference)
+    property.cases(128).forall_then(
+        after(beginning(), steps, 14),
+        &[group_ack(0, 0, vec![0, 1, 2])],
+        matches_reference,
+    )
 }
 
 /// R17, R18, R22: what a consumer got is pending for it until it is acknowledged, in this group and no other.
@@ -128,6 +131,7 @@ pub fn pending_entries_can_be_claimed(property: &mut PropertyRunner<Script>) -> 
         2 => reading(),
         1 => entries().prop_map(|entries| group_ack(0, 0, entries)),
         3 => claiming,
+        1 => (0..3_u8).prop_map(claim_invalid),
         1 => Just(pending(0, 0)),
     ];
     property

@@ -104,8 +104,8 @@ impl RedisStreams {
             return Ok(0);
         };
         let mut acknowledged = 0;
-        for id in ids {
-            acknowledged += usize::from(group.acknowledge(EntryId::parse(id)?));
+        for id in EntryId::parse_all(ids)? {
+            acknowledged += usize::from(group.acknowledge(id));
         }
         Ok(acknowledged)
     }
@@ -122,8 +122,7 @@ impl RedisStreams {
         let mut streams = self.lock();
         let (entries, group) = Stream::with_group(&mut streams, stream, group)?;
         let mut claimed = Vec::new();
-        for id in ids {
-            let id = EntryId::parse(id)?;
+        for id in EntryId::parse_all(ids)? {
             if group.claim(id, consumer) {
                 claimed.extend(entries.get(id));
             }
@@ -137,5 +136,22 @@ impl RedisStreams {
         let mut streams = self.lock();
         let (_, state) = Stream::with_group(&mut streams, stream, group)?;
         Ok(state.describe(stream, group))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Source: `XACK` and `XCLAIM` of Redis 8.8.0, followed by `XPENDING`.
+    #[tokio::test]
+    async fn a_command_with_an_invalid_id_changes_nothing() {
+        let redis = RedisStreams::new();
+        let id = redis.xadd("s", HashMap::new()).await.unwrap();
+        redis.xgroup_create("s", "g", "0").await.unwrap();
+        redis.xreadgroup("g", "first", "s", None).await.unwrap();
+        assert!(redis.xclaim("s", "g", "second", &[&id, "abc"]).await.is_err());
+        assert!(redis.xack("s", "g", &[&id, "abc"]).await.is_err());
+        assert_eq!(redis.xinfo_group("s", "g").await.unwrap().pending["first"], [id]);
     }
 }

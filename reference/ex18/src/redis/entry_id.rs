@@ -24,6 +24,11 @@ impl EntryId {
         }
     }
 
+    /// Parses all IDs up front, so that a command with an invalid one changes nothing.
+    pub(super) fn parse_all(texts: &[&str]) -> Result<Vec<Self>, RedisError> {
+        texts.iter().map(|text| Self::parse(text)).collect()
+    }
+
     /// Like `parse`, but returns `last` for `$`.
     pub(super) fn parse_or_last(text: &str, last: Self) -> Result<Self, RedisError> {
         if text == "$" { Ok(last) } else { Self::parse(text) }

@@ -169,8 +169,7 @@ impl RedisStreams {
             return Ok(0);
         };
         let mut count = 0;
-        for id in ids {
-            let id = parse(id)?;
+        for id in ids.iter().map(|id| parse(id)).collect::<Result<Vec<_>, _>>()? {
             count += group.pending.values_mut().filter_map(|mine| mine.remove(&id).then_some(())).count();
         }
         Ok(count)
@@ -187,8 +186,7 @@ impl RedisStreams {
         let mut state = self.state.lock().unwrap();
         let (entries, group) = state.group(stream, group)?;
         let mut claimed = Vec::new();
-        for id in ids {
-            let id = parse(id)?;
+        for id in ids.iter().map(|id| parse(id)).collect::<Result<Vec<_>, _>>()? {
             if group.pending.values_mut().any(|theirs| theirs.remove(&id)) {
                 group.pending.entry(consumer.into()).or_default().insert(id);
                 let at = entries.binary_search_by_key(&id, |(id, _)| *id);
