@@ -4,6 +4,7 @@
 
 mod http;
 mod memory;
+mod name_server;
 mod names;
 mod remote;
 

@@ -128,6 +128,8 @@ pub struct Sent {
     pub method: String,
     /// Path and query.
     pub target: String,
+    /// Whether the request needs a `Host` header and has none.
+    pub lacks_host: bool,
     /// The header `X-Consul-Token`.
     pub token: Option<String>,
     /// The body.
@@ -190,6 +192,12 @@ pub enum Manner {
     Compressed,
     /// Before each answer comes one with another id and other records.
     Foreign,
+    /// Names other than SRV targets are aliases: a CNAME record precedes their records.
+    Cname,
+    /// UDP answers are truncated to 512 bytes. The whole answer is available over TCP.
+    Truncates,
+    /// Queries for unknown names get code 5, REFUSED.
+    RefusesUnknownNames,
     /// It says that it cannot answer.
     Fails,
     /// It says nothing.

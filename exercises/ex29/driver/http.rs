@@ -1,4 +1,7 @@
 //! A server that answers what it is told to, and remembers what it was asked.
+//!
+//! It treats `Host`, HTTP/1.0 and half-closed connections as etcd 3.4.16 and Consul 1.7.3 do.
+//! `tests/real` compares it with them.
 
 use ex29_protocol::{Answer, Sent};
 use std::net::SocketAddr;
@@ -43,28 +46,50 @@ pub(super) async fn nobody() -> SocketAddr {
 /// Requests of one connection, one after another.
 async fn serve(mut stream: TcpStream, answer: Option<Answer>, heard: Arc<Mutex<Vec<Sent>>>) {
     let mut unread = Vec::new();
+    let mut etcd_is_busy = false;
     loop {
-        let (request, last) = loop {
+        let Request { sent, last, http_1_0 } = loop {
             if let Some(request) = first(&mut unread) {
                 break request;
             }
             match stream.read_buf(&mut unread).await {
-                // Who has asked may close its side: silence is not the end of the connection.
+                // etcd cancels a request in progress when the client half-closes. Only the silent
+                // server does so, because an immediate answer would race with the close.
+                Ok(0) if etcd_is_busy => return refuse(stream, 408).await,
                 Ok(0) if answer.is_none() => std::future::pending().await,
                 Ok(0) | Err(_) => return,
                 Ok(_) => {}
             }
         };
-        heard.lock().unwrap_or_else(PoisonError::into_inner).push(request);
+        etcd_is_busy = answer.is_none() && sent.target.starts_with("/v3/");
+        let lacks_host = sent.lacks_host;
+        heard.lock().unwrap_or_else(PoisonError::into_inner).push(sent);
+        if lacks_host {
+            return refuse(stream, 400).await;
+        }
         let Some(answer) = &answer else { continue };
-        if stream.write_all(&written(answer)).await.is_err() || last {
+        if stream.write_all(&written(answer, http_1_0)).await.is_err() || last {
             return;
         }
     }
 }
 
-/// Takes the first request from what was read, if it is complete, and whether it wants to be the last of its connection.
-fn first(unread: &mut Vec<u8>) -> Option<(Sent, bool)> {
+/// Answers with an error status and closes the connection.
+async fn refuse(mut stream: TcpStream, status: u16) {
+    let response = format!("HTTP/1.1 {status} Refused\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
+    let _ = stream.write_all(response.as_bytes()).await;
+}
+
+/// A parsed request.
+struct Request {
+    sent: Sent,
+    /// Whether the connection closes after the response.
+    last: bool,
+    http_1_0: bool,
+}
+
+/// Removes the first request from `unread`, if it is complete.
+fn first(unread: &mut Vec<u8>) -> Option<Request> {
     let end = unread.windows(4).position(|four| four == b"\r\n\r\n")?;
     let head = String::from_utf8_lossy(&unread[..end]).into_owned();
     let header = |wanted: &str| {
@@ -79,7 +104,9 @@ fn first(unread: &mut Vec<u8>) -> Option<(Sent, bool)> {
         return None;
     }
     let mut words = head.lines().next().unwrap_or_default().split(' ');
+    let http_1_0 = words.clone().nth(2) == Some("HTTP/1.0");
     let sent = Sent {
+        lacks_host: !http_1_0 && header("host").is_none(),
         method: words.next().unwrap_or_default().to_owned(),
         target: words.next().unwrap_or_default().to_owned(),
         // An empty token is none.
@@ -87,20 +114,25 @@ fn first(unread: &mut Vec<u8>) -> Option<(Sent, bool)> {
         body: String::from_utf8_lossy(&unread[body..rest]).into_owned(),
     };
     let close = header("connection").is_some_and(|connection| connection.eq_ignore_ascii_case("close"));
-    let last = close || words.next() == Some("HTTP/1.0");
+    let last = close || http_1_0;
     unread.drain(..rest);
-    Some((sent, last))
+    Some(Request { sent, last, http_1_0 })
 }
 
 /// An answer as bytes.
-fn written(answer: &Answer) -> Vec<u8> {
+fn written(answer: &Answer, http_1_0: bool) -> Vec<u8> {
+    let version = if http_1_0 { "1.0" } else { "1.1" };
     let mut bytes = format!(
-        "HTTP/1.1 {} Answer\r\nContent-Type: application/json\r\n",
+        "HTTP/{version} {} Answer\r\nContent-Type: application/json\r\n",
         answer.status
     )
     .into_bytes();
     let body = answer.body.as_bytes();
-    if answer.chunked {
+    if answer.chunked && http_1_0 {
+        // HTTP/1.0 has no chunks (RFC 9112, section 6.1): the body ends with the connection.
+        bytes.extend(b"\r\n");
+        bytes.extend(body);
+    } else if answer.chunked {
         bytes.extend(b"Transfer-Encoding: chunked\r\n\r\n");
         for chunk in body.chunks(11) {
             bytes.extend(format!("{:x}\r\n", chunk.len()).bytes());

@@ -50,6 +50,10 @@ pub fn refusals_are_told(property: &mut PropertyRunner<Script>) -> Verdict {
 
 fn outcome(case: &Case<'_, Script>, right: &Outcome) -> Result<(), Violation> {
     for (at, _, seen) in case.steps() {
+        if let Response::silent_etcd(Outcome::Failed(Failure::Refused(408))) = seen {
+            let text = "the client closed its side of the connection, so etcd cancelled the request (408)";
+            return Err(Violation::at(at, text));
+        }
         if let Response::no_agent(outcome) | Response::silent_etcd(outcome) | Response::silent_consul(outcome) = seen
             && outcome != right
         {

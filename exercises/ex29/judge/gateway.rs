@@ -123,7 +123,8 @@ pub fn etcd_is_asked_for_prefixes(property: &mut PropertyRunner<Script>) -> Verd
     ], "count": "2" });
     let both = Outcome::Pairs(vec![(text("/s/a"), text("1")), (text("/s/b"), text("2"))]);
     let calls = vec![
-        (EtcdCall::Prefix(text("/s/")), says(pairs), both),
+        (EtcdCall::Prefix(text("/s/")), says(pairs.clone()), both.clone()),
+        (EtcdCall::Prefix(text("")), says(pairs), both),
         (
             EtcdCall::Prefix(text("az")),
             says(json!({})),
@@ -138,13 +139,17 @@ pub fn etcd_is_asked_for_prefixes(property: &mut PropertyRunner<Script>) -> Verd
     etcd(property, calls, &|call, sent, body| {
         path(sent, "/v3/kv/range")?;
         let EtcdCall::Prefix(prefix) = call else { return Ok(()) };
+        // etcd 3.4.16 answers 400 to an empty key; see `RangeRequest` in its `rpc.proto`.
+        if prefix.is_empty() {
+            return field(body, "key", "\0").and(field(body, "range_end", "\0"));
+        }
         field(body, "key", prefix)?;
         let mut end = prefix.clone().into_bytes();
         if let Some(last) = end.last_mut() {
             *last += 1;
         }
         let found = body["range_end"].as_str().and_then(|found| BASE64.decode(found).ok());
-        if prefix.is_empty() || found.as_ref() == Some(&end) {
+        if found.as_ref() == Some(&end) {
             return Ok(());
         }
         Err(format!(

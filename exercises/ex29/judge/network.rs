@@ -27,6 +27,10 @@ pub fn request<'a>(sent: &'a [Sent], method: &str) -> Result<(&'a Sent, Value), 
     let [sent] = sent else {
         return Err(format!("{} requests were sent, there must be one", sent.len()));
     };
+    // RFC 9112, section 3.2; enforced by etcd 3.4.16 and Consul 1.7.3.
+    if sent.lacks_host {
+        return Err("the HTTP/1.1 request has no `Host` header, so the server answers 400".to_owned());
+    }
     if sent.method != method {
         return Err(format!("the request is a {}, it must be a {method}", sent.method));
     }

@@ -128,6 +128,11 @@ fn believed(case: &Case<'_, Script>) -> Result<(), Violation> {
             found.sort();
             found
         });
+        // The statement allows giving up on a truncated answer, and either error if no target is left.
+        let may_fail = *manner == Manner::Truncates || (*manner == Manner::RefusesUnknownNames && right.is_err());
+        if may_fail && found == Err(Failure::ServerFailure) {
+            continue;
+        }
         if found != right {
             let text = format!("the call returns {found:?}, it must return {right:?}, in whatever order");
             return Err(Violation::at(at, text));
@@ -136,9 +141,40 @@ fn believed(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R13: what the name server answers is what is found.
+/// Returns a zone with one SRV record of `web` per target. Only `host.test` has an address.
+fn service_zone(targets: &[&str]) -> Records {
+    let mut records = vec![("host.test".to_owned(), Record::Address([10, 0, 0, 1].into()))];
+    for (port, target) in (8000..).zip(targets) {
+        records.push((
+            "_web._tcp.test".to_owned(),
+            Record::Srv((0, 0, port, (*target).to_owned())),
+        ));
+    }
+    records
+}
+
+/// R13: what the name server answers is what is found, also after a CNAME record.
+///
+/// dnsmasq 2.90 puts the CNAME before the records of an alias (RFC 1034, section 3.6.2).
 pub fn name_servers_are_believed(property: &mut PropertyRunner<Script>) -> Verdict {
-    asks(property, Manner::Plain, believed)
+    let aliases = vec![
+        vec![name_server(
+            Wanted::A,
+            "host".to_owned(),
+            service_zone(&[]),
+            Manner::Cname,
+        )],
+        vec![name_server(
+            Wanted::Srv,
+            "web".to_owned(),
+            service_zone(&["host.test"]),
+            Manner::Cname,
+        )],
+    ];
+    match property.every(aliases, believed) {
+        Verdict::Passed => asks(property, Manner::Plain, believed),
+        verdict => verdict,
+    }
 }
 
 /// R13: names in answers of DNS may point at other names of the message.
@@ -151,13 +187,28 @@ pub fn answers_to_others_are_ignored(property: &mut PropertyRunner<Script>) -> V
     asks(property, Manner::Foreign, believed)
 }
 
-/// R13: a name server that fails is `ServerFailure`, one that says nothing is `Timeout`.
+/// R13: DNS failures and timeouts are reported, truncated answers are not used, and a failed target is skipped.
+///
+/// dnsmasq 2.90 truncates 20 SRV records (RFC 1035, section 4.2.1) and, without an upstream server,
+/// refuses names outside its zone.
 pub fn name_servers_may_fail(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for wanted in [Wanted::Srv, Wanted::A] {
         for manner in [Manner::Fails, Manner::Silent] {
             scripts.push(vec![name_server(wanted, "web".to_owned(), Vec::new(), manner)]);
         }
+    }
+    let addresses = (1..=24).map(|last| ("web.test".to_owned(), Record::Address([10, 0, 0, last].into())));
+    for (wanted, records, manner) in [
+        (Wanted::Srv, service_zone(&["host.test"; 20]), Manner::Truncates),
+        (Wanted::A, addresses.collect(), Manner::Truncates),
+        (
+            Wanted::Srv,
+            service_zone(&["host.test", "host.example", "host.test"]),
+            Manner::RefusesUnknownNames,
+        ),
+    ] {
+        scripts.push(vec![name_server(wanted, "web".to_owned(), records, manner)]);
     }
     property.every(scripts, believed)
 }

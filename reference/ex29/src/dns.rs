@@ -112,19 +112,24 @@ impl DnsServiceDiscovery {
     }
 
     /// Resolves a service's SRV records to endpoints, sorted by ascending priority and then
-    /// descending weight. Targets with no address are skipped.
+    /// descending weight. Targets that cannot be resolved are skipped.
     ///
     /// # Errors
     ///
-    /// Returns `NotFound` if there are no endpoints, or the error of a failed query.
+    /// Fails if there are no endpoints, with the error of a failed query or else `NotFound`.
     pub async fn discover_srv(&self, service: &str) -> Result<Vec<ServiceEndpoint>, DnsError> {
         let mut records = self.srv(&format!("_{service}._tcp.{}", self.domain_suffix)).await?;
         records.sort_by_key(|record| (record.priority, u16::MAX - record.weight));
         let mut endpoints = Vec::new();
+        let mut failure = DnsError::NotFound;
         for record in records {
             let addresses = match self.addresses(&record.target).await {
                 Err(DnsError::NotFound) => continue,
-                answer => answer?,
+                Err(error) => {
+                    failure = error;
+                    continue;
+                }
+                Ok(addresses) => addresses,
             };
             endpoints.extend(addresses.into_iter().map(|address| ServiceEndpoint {
                 address,
@@ -134,7 +139,7 @@ impl DnsServiceDiscovery {
             }));
         }
         if endpoints.is_empty() {
-            return Err(DnsError::NotFound);
+            return Err(failure);
         }
         Ok(endpoints)
     }

@@ -1,4 +1,4 @@
-//! DNS queries over UDP.
+//! DNS queries over UDP, and over TCP if the response is too large.
 
 use super::{SrvRecord, wire};
 use crate::error::DnsError;
@@ -6,7 +6,8 @@ use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
-use tokio::net::UdpSocket;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpStream, UdpSocket};
 use tokio::time::timeout;
 
 /// The response code for a name that does not exist (NXDOMAIN).
@@ -52,8 +53,23 @@ impl Resolver {
         }
     }
 
-    /// Sends a query and waits for the response with the same ID, ignoring other packets.
+    /// Sends a query, and repeats it over TCP if the response is truncated (RFC 2181, section 9).
     async fn exchange(&self, id: u16, question: &[u8]) -> io::Result<wire::Message> {
+        let message = self.exchange_udp(id, question).await?;
+        if !message.truncated {
+            return Ok(message);
+        }
+        let mut stream = TcpStream::connect(self.server).await?;
+        let length = u16::try_from(question.len()).map_err(io::Error::other)?;
+        stream.write_all(&[&length.to_be_bytes(), question].concat()).await?;
+        let mut bytes = vec![0; usize::from(stream.read_u16().await?)];
+        stream.read_exact(&mut bytes).await?;
+        let complete = wire::message(&bytes).filter(|answer| answer.id == id && !answer.truncated);
+        complete.ok_or_else(|| io::ErrorKind::InvalidData.into())
+    }
+
+    /// Sends a query and waits for the response with the same ID, ignoring other packets.
+    async fn exchange_udp(&self, id: u16, question: &[u8]) -> io::Result<wire::Message> {
         let any: IpAddr = match self.server {
             SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
             SocketAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),

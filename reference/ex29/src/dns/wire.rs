@@ -20,6 +20,8 @@ pub(crate) struct Message {
     pub id: u16,
     /// Whether the message is a response (the QR bit).
     pub response: bool,
+    /// Whether records were left out for lack of space (the TC bit). If so, none are parsed.
+    pub truncated: bool,
     /// The response code: 0 for success, 3 for an unknown name.
     pub code: u8,
     /// The SRV records in the answer section.
@@ -111,10 +113,15 @@ pub(crate) fn message(bytes: &[u8]) -> Option<Message> {
     let mut message = Message {
         id,
         response: flags & 0x8000 != 0,
+        truncated: flags & 0x0200 != 0,
         code: (flags & 0xf) as u8,
         services: Vec::new(),
         addresses: Vec::new(),
     };
+    if message.truncated {
+        // The message may end in the middle of a record.
+        return Some(message);
+    }
     for _ in 0..answers {
         reader.name()?;
         let (kind, class) = (reader.word()?, reader.word()?);

@@ -132,6 +132,7 @@ async fn ask(server: SocketAddr, limit: Duration, name: &str, kind: u8) -> Resul
                 continue;
             }
             return match buffer[3] & 15 {
+                _ if buffer[2] & 2 != 0 => Err(DnsError::ServerFailure),
                 0 => records(&buffer[..length]).ok_or(DnsError::ServerFailure),
                 3 => Err(DnsError::NotFound),
                 _ => Err(DnsError::ServerFailure),
@@ -186,11 +187,7 @@ impl DnsServiceDiscovery {
         let mut found = Vec::new();
         for record in self.all(&format!("_{service}._tcp.{}", self.domain), 33).await? {
             let DnsRecord::Srv(SrvRecord { priority, weight, port, target }) = record else { continue };
-            let addresses = match self.addresses(&target).await {
-                Ok(addresses) => addresses,
-                Err(DnsError::NotFound) => Vec::new(),
-                Err(error) => return Err(error),
-            };
+            let addresses = self.addresses(&target).await.unwrap_or_default();
             for address in addresses {
                 found.push(ServiceEndpoint { address, port, priority, weight });
             }
