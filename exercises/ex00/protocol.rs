@@ -1,4 +1,4 @@
-//! The script language of EX00: clocks and events in numbered slots, and what one can do with them.
+//! The protocol of EX00: clocks and events in numbered slots, and what one can do with them.
 
 use serde::{Deserialize, Serialize};
 

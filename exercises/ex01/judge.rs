@@ -1,8 +1,9 @@
 //! The hidden checks of EX01: the contract of a consistent hash ring, over random scripts.
 //!
-//! Which node holds a key depends on labels that every submission chooses for itself. So only memberships are compared
-//! with the reference (`matches_reference`); all else is judged by laws: answers about equal rings are equal, the holders of a key
-//! follow from the points that the submission itself reports, and keys move only where a change explains it.
+//! Which node holds a key depends on labels that every submission chooses for itself. So only
+//! memberships are compared with the reference (`matches_reference`); all else is judged by
+//! properties: answers about equal rings are equal, the holders of a key follow from the points
+//! that the submission itself reports, and keys move only where a change explains it.
 //!
 //! A check's scripts use the calls it is about and the least that builds a ring. Rings with few virtual nodes are the
 //! best ones: arcs are wide, replicas far, and the end of the circle is near.

@@ -1,4 +1,4 @@
-//! The script language of EX01: rings in numbered slots, and the numbered nodes that join and leave them.
+//! The protocol of EX01: rings in numbered slots, and the numbered nodes that join and leave them.
 //!
 //! What the contract leaves open cannot be said: a node's address and weight follow from its number, so a node never
 //! comes back as another one, and no weight, number of virtual nodes or replication factor is zero.

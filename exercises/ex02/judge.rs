@@ -1,9 +1,10 @@
 //! The hidden checks of EX02: the contract of one node, and the properties of clusters under faults.
 //!
-//! What one node answers is mostly determined by figure 2 of the paper, so those checks compare with the reference
-//! (`matches_reference`), over messages that could have come from a real cluster. They use the calls they are about and the least that
-//! builds a state. A script that was cut down until its messages contradict each other proves nothing, and the law says
-//! so (`provided`).
+//! What one node answers is mostly determined by figure 2 of the paper, so those checks compare
+//! with the reference (`matches_reference`), over messages that could have come from a real
+//! cluster. They use the calls they are about and the least that builds a state. A script that was
+//! cut down until its messages contradict each other proves nothing, and the property says so
+//! (`provided`).
 //!
 //! What a cluster does is not determined: who wins and when something is sent again is left open. So schedules of
 //! elections, proposals, losses and late messages are judged by the properties of figure 3, without a reference.
@@ -23,7 +24,7 @@
 //!   node that granted never refuses in the same term, no message repeats with another content, and none comes from an
 //!   unknown node.
 //! - Assertions of what the statement promises: a leader that panics if another one speaks in its term. Panics count
-//!   whatever a law says, so what strategies make must be possible, and only what is cut down may not be.
+//!   whatever a property says, so what strategies make must be possible, and only what is cut down may not be.
 //! - Timers: some start the election timer anew whenever the term changes, some only where the statement says. Extra
 //!   timers are allowed everywhere, and must be in range.
 
@@ -112,19 +113,22 @@ fn winning(n: Slot, size: Size, term: u64) -> Vec<Step> {
     begin.chain(votes.map(|peer| voted(n, peer, term + 1, true))).collect()
 }
 
-/// The law for scripts that could happen, and none for others.
+/// Applies a property only to scripts that a real cluster could produce.
 fn provided(
     possible: impl Fn(&[&Step]) -> bool,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
-        if possible(&steps) { law(case) } else { Ok(()) }
+        if possible(&steps) { predicate(case) } else { Ok(()) }
     }
 }
 
-/// Each step returns what the reference returns, but for what is not the law's business.
-fn same_but(blur: impl Fn(&mut Response), text: &str) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+/// Compares with the reference after `blur` has erased irrelevant parts of the responses.
+fn matches_reference_except(
+    blur: impl Fn(&mut Response),
+    text: &str,
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             let (mut seen, mut expected) = (seen.clone(), expected.clone());

@@ -1,4 +1,5 @@
-//! The script language of EX02: a simulated cluster of nodes, and beside it nodes on their own that get messages by hand.
+//! The protocol of EX02: a simulated cluster of nodes, and beside it nodes on their own that get
+//! messages by hand.
 //!
 //! In the cluster a step is something that happens to Raft, not the delivery of one message: a timer fires, and the
 //! messages that follow from it pass to and fro between that node and those that it reaches, until nothing is left to

@@ -1,4 +1,5 @@
-//! The script language of EX03: replicas of the five types in numbered slots, and what one can do with them.
+//! The protocol of EX03: replicas of the five types in numbered slots, and what one can do with
+//! them.
 //!
 //! Each type has slots of its own: `g` and `p` counters, `r` registers, `s` sets, `m` maps. A slot that was not mentioned
 //! before holds a new replica, named after the slot. A slot that was copied into is a state on its way: it merges and is

@@ -1,8 +1,9 @@
 //! The hidden checks of EX04: the rules of SWIM on a member on its own, and what a whole cluster must achieve.
 //!
-//! A member on its own is told news and left unanswered; laws speak of the states that it then holds and of what it sends, never of how
-//! many messages a tick sends or of timers other than the one that the statement names. Clusters are judged by bounds that any
-//! gossip with the stated fan-out and duration keeps with room to spare. `notes.md` says which other designs must pass.
+//! A member on its own is told news and left unanswered; properties speak of the states that it
+//! then holds and of what it sends, never of how many messages a tick sends or of timers other than
+//! the one that the statement names. Clusters are judged by bounds that any gossip with the stated
+//! fan-out and duration keeps with room to spare. `notes.md` says which other designs must pass.
 
 mod cluster;
 mod gossip;

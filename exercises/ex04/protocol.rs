@@ -1,4 +1,4 @@
-//! The script language of EX04: one member that is told what arrives, and simulated clusters of members.
+//! The protocol of EX04: one member that is told what arrives, and simulated clusters of members.
 //!
 //! Time is virtual. A round is one probe interval: every member that lives ticks once, what it sends arrives at once, and what that
 //! makes others send too; then the timers that are due run out. Peers of a member on its own are played by the driver: they

@@ -204,7 +204,7 @@ fn test_ack_in_time() {
     assert_eq!(state_of(&node1, &id2), Some(MemberState::Alive));
 }
 
-/// R6: of equal incarnations the worse story wins, and a higher one brings a member back.
+/// R6: of equal incarnations the worse update wins, and a higher one brings a member back.
 #[test]
 fn test_precedence() {
     let ((id1, addr1), (id2, addr2)) = (make_member("node1", 8001), make_member("node2", 8002));

@@ -40,7 +40,7 @@ mod ticking;
 
 use ex05_protocol::{Script, Slot, Step, Term, Token, steps::*};
 use judge::{PropertyRunner, Verdict};
-use model::{Aspect, law};
+use model::{Aspect, predicate};
 use proptest::{collection::vec, prelude::*, sample::select};
 use silence::always;
 

@@ -1,4 +1,4 @@
-//! The script language of EX05: what one can ask of a lock service, and what one sees of it.
+//! The protocol of EX05: what one can ask of a lock service, and what one sees of it.
 //!
 //! Time is told and not judged here. Each step says between which two moments it was carried out, and instants of the
 //! contract are told as moments too, so that a judge can say what must hold at any speed: a lease that ends after the
@@ -148,8 +148,8 @@ impl Token {
     }
 }
 
-/// The settings of a service. Its longest lease is in hours, its shortest pause between two looks for expired locks is
-/// a millisecond.
+/// The settings of a service. Its longest lease is in hours, its shortest pause between two scans
+/// for expired locks is a millisecond.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Settings {
     /// The default lease, in hours.
@@ -277,7 +277,7 @@ impl Epoch {
         At::of(instant.saturating_duration_since(self.0))
     }
 
-    /// Carries a call out between two looks at the clock.
+    /// Carries a call out between two readings of the clock.
     pub fn timed<T>(&self, call: impl FnOnce() -> T) -> Timed<T> {
         let from = self.at(Instant::now());
         let value = call();

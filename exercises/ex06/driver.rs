@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 //!
 //! It keeps a script to what the contract determines: it remembers what each consumer holds, and lets it acknowledge or
 //! refuse nothing else.
@@ -11,7 +11,7 @@ mod time;
 mod topics;
 
 use ex06::{BrokerConfig, BrokerError, Message, MessageBroker};
-use ex06_protocol::{Aged, Broker, Described, Letter, Record, Refusal, Semantics, Slot, group, topic};
+use ex06_protocol::{Aged, Broker, Described, Envelope, Record, Refusal, Semantics, Slot, group, topic};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::Instant;
 
@@ -184,7 +184,7 @@ impl Broker for Driver {
         publishing::publish_batch_sized(self, t, bytes)
     }
 
-    fn publish_letter(&mut self, t: Slot, letter: Letter) -> bool {
+    fn publish_letter(&mut self, t: Slot, letter: Envelope) -> bool {
         publishing::publish_letter(self, t, letter)
     }
 
@@ -205,9 +205,9 @@ impl Broker for Driver {
     }
 
     fn renew(&mut self, g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> {
-        groups::come_back(self, (g, c), |world| {
-            topics::delete(world, t)?;
-            topics::create(world, t, 1, None, None)
+        groups::come_back(self, (g, c), |driver| {
+            topics::delete(driver, t)?;
+            topics::create(driver, t, 1, None, None)
         })
     }
 
@@ -225,7 +225,7 @@ impl Broker for Driver {
         Ok(records)
     }
 
-    fn read_letters(&mut self, g: Slot, c: Slot, max: u8) -> Vec<Letter> {
+    fn read_letters(&mut self, g: Slot, c: Slot, max: u8) -> Vec<Envelope> {
         groups::read_letters(self, (g, c), max)
     }
 

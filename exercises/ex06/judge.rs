@@ -1,9 +1,11 @@
 //! The hidden checks of EX06: a broker asked by scripts.
 //!
-//! Where a message lies is for the broker to choose, so the judge believes what `publish` answers and keeps, from there, the
-//! books that the contract determines (`ledger`): what each group gets, in which order, how much at once, and from where it goes
-//! on. Where one partition and one consumer leave nothing open, answers are compared with the reference's (`matches_reference`). What several
-//! consumers get is judged by laws: nothing twice, nothing lost, partitions split evenly (`sharing`).
+//! Where a message lies is for the broker to choose, so the judge believes what `publish` answers
+//! and keeps, from there, the books that the contract determines (`ledger`): what each group gets,
+//! in which order, how much at once, and from where it goes on. Where one partition and one
+//! consumer leave nothing open, answers are compared with the reference's (`matches_reference`).
+//! What several consumers get is judged by properties: nothing twice, nothing lost, partitions
+//! split evenly (`sharing`).
 //!
 //! What the statement leaves open never occurs in a script, or every answer is right: the partition of a message without a key,
 //! order across partitions, whether 4 or 5 is committed when 4 is acknowledged, whether `nack` returns one message or all that is
@@ -120,5 +122,5 @@ fn after(beginning: Vec<Step>, steps: impl Strategy<Value = Step>, longest: usiz
     vec(steps, 1..longest).prop_map(move |steps| [beginning.clone(), steps].concat())
 }
 
-/// The language of this exercise, for laws.
+/// A test case of this exercise's protocol.
 type Case<'a> = judge::Case<'a, Script>;

@@ -1,4 +1,4 @@
-//! The script language of EX06: topics, groups and consumers by number, and what one can do with them.
+//! The protocol of EX06: topics, groups and consumers by number, and what one can do with them.
 //!
 //! Topic 0 is called `t0`, group 0 `g0`, consumer 0 `c0`. Messages are numbered by the driver, `m1`, `m2`.., in the order in
 //! which a script publishes them, and say their name. Where a message lies is never guessed: steps answer where it is.
@@ -70,7 +70,7 @@ pub struct Described {
 
 /// What a message says.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Letter {
+pub struct Envelope {
     /// Its key.
     pub key: Option<Vec<u8>>,
     /// Its payload.
@@ -164,7 +164,7 @@ runner::protocol! {
         /// The same for several messages at once.
         fn publish_batch_sized(t: Slot, bytes: Vec<u16>) -> Result<(), Refusal> => "broker.publish_batch(&\"t{t}\".into(), /* payloads of {bytes:?} bytes */)";
         /// Publishes a message that says this.
-        fn publish_letter(t: Slot, letter: Letter) -> bool => "broker.publish(&\"t{t}\".into(), /* {letter:?} */)";
+        fn publish_letter(t: Slot, letter: Envelope) -> bool => "broker.publish(&\"t{t}\".into(), /* {letter:?} */)";
         /// Publishes messages of many different keys and says which partitions they reach. Sorted.
         fn spread(t: Slot, keys: u16) -> Vec<u32> => "for i in 0..{keys} {{ broker.publish(&\"t{t}\".into(), Message {{ key: Some(format!(\"user-{{i}}\").into_bytes()), .. }}); }} // the partitions";
 
@@ -187,7 +187,7 @@ runner::protocol! {
         /// The same, and everything is acknowledged.
         fn consume(g: Slot, c: Slot, max: u8) -> Result<Vec<Record>, Refusal> => "broker.poll(&\"g{g}\".into(), &\"c{c}\".into(), {max}, Duration::ZERO) // and acknowledge all";
         /// What the messages say that a consumer gets.
-        fn read_letters(g: Slot, c: Slot, max: u8) -> Vec<Letter> => "broker.poll(&\"g{g}\".into(), &\"c{c}\".into(), {max}, Duration::ZERO)";
+        fn read_letters(g: Slot, c: Slot, max: u8) -> Vec<Envelope> => "broker.poll(&\"g{g}\".into(), &\"c{c}\".into(), {max}, Duration::ZERO)";
         /// Which partitions of a topic each member reads, seen by who gets messages that are published to all of them. Sorted.
         fn owners(g: Slot, t: Slot) -> Vec<(Slot, Vec<u32>)> => "/* publish to every partition of \"t{t}\"; each member of \"g{g}\" polls: whose are they? */";
 

@@ -16,7 +16,7 @@ const TOPIC: &str = "events";
 const GROUP: &str = "readers";
 const CONSUMER: &str = "reader";
 
-/// A broker with one topic and one consumer. Its patience is longer than any measurement.
+/// A broker with one topic and one consumer, whose ack timeout outlasts any measurement.
 fn broker(partitions: u32) -> MessageBroker {
     let mut broker = MessageBroker::new(BrokerConfig {
         max_unacked_messages: usize::MAX,

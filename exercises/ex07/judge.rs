@@ -1,8 +1,9 @@
 //! The hidden checks of EX07: W3C Trace Context, and spans that end once whatever happens.
 //!
-//! What the contract determines is compared with the reference (`matches_reference`): headers, attributes, which spans are exported and
-//! how often. Identifiers are drawn by the submission, so relations between them are judged by laws: who shares a trace,
-//! whose parent is whose (`kin`). A share of traces is judged by bounds on chance.
+//! What the contract determines is compared with the reference (`matches_reference`): headers,
+//! attributes, which spans are exported and how often. Identifiers are drawn by the submission, so
+//! relations between them are judged by properties: who shares a trace, whose parent is whose
+//! (`kin`). A share of traces is judged by bounds on chance.
 //!
 //! The standard is asked where its level 1 (2021) and level 2 agree. Texts that they treat differently (keys of
 //! `tracestate` such as `1a` or `foo@bar@baz`), or that services in the field treat differently (blanks around a header,

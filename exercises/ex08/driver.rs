@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 //!
 //! Servers listen on ports that the machine chooses. What must come is waited for with [`polling`]; no answer depends on how long
 //! something took. The clock of retries is tokio's, stopped.

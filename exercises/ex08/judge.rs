@@ -1,8 +1,9 @@
 //! The hidden checks of EX08: a real server and real clients on the loopback.
 //!
-//! Where the statement determines the answers they are compared with the reference's (`matches_reference`). Choices of a balancer, waits and
-//! health are judged by laws, since their starting points and small variations are open. Nothing is decided by a clock: what
-//! must happen is waited for with much patience, and the clock of retries stands still.
+//! Where the statement determines the answers they are compared with the reference's
+//! (`matches_reference`). Choices of a balancer, waits and health are judged by properties, since
+//! their starting points and small variations are open. Nothing is decided by a clock: what must
+//! happen is polled for, and the clock of retries stands still.
 
 mod clients;
 mod middle;

@@ -1,8 +1,9 @@
-//! The script language of EX08: what one can do with a server, a client and what stands between them, and what one sees.
+//! The protocol of EX08: what one can do with a server, a client and what stands between them, and
+//! what one sees.
 //!
-//! Tasks are told by their number in the order in which the script created them, from 0 on; a number without a task stands for an
-//! id that no task has. Codes are the numbers of gRPC. Every answer that a script waits for is waited for with patience, and
-//! [`NOTHING`] stands for one that never came.
+//! Tasks are told by their number in the order in which the script created them, from 0 on; a
+//! number without a task stands for an id that no task has. Codes are the numbers of gRPC. Every
+//! answer that a script waits for is polled for, and [`NOTHING`] stands for one that never came.
 
 use serde::{Deserialize, Serialize};
 

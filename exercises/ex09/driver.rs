@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 //!
 //! What is not about the submission is in `plain` and `doors`, which are compiled with the protocol. The rest is compiled for
 //! every submission, so it is written plainly: loops instead of chains of closures, one function for what many steps do.

@@ -1,10 +1,12 @@
 //! The hidden checks of EX09: a multi-version registry, asked by scripts.
 //!
-//! Where the contract determines the answer a script's answers are compared with the reference's (`matches_reference`): reads, past
-//! and present, versions, transactions, what a watch delivers. Revisions are compared as moments of the script, since
-//! their numbers are open. What is not determined is judged by laws: revisions only have to rise, the events of one
-//! commit may come in any order, a slow watch may end or catch up, a short lease may be raised or refused, and a
-//! concurrent history must have a sequential explanation (Herlihy and Wing, *Linearizability*, 1990).
+//! Where the contract determines the answer a script's answers are compared with the reference's
+//! (`matches_reference`): reads, past and present, versions, transactions, what a watch delivers.
+//! Revisions are compared as moments of the script, since their numbers are open. What is not
+//! determined is judged by properties: revisions only have to rise, the events of one commit may
+//! come in any order, a slow watch may end or catch up, a short lease may be raised or refused, and
+//! a concurrent history must have a sequential explanation (Herlihy and Wing, *Linearizability*,
+//! 1990).
 //!
 //! # Other designs considered
 //! Every check must accept all of these; the sample `perfect` takes each open choice the other way than the reference.
@@ -19,7 +21,7 @@
 //!   operations take effect at some moment between call and return and nothing more is asked of concurrency.
 //! - An async lock around the watchers' places (the sample `perfect`), which `Drop` can only wait for in a task: hence
 //!   registries and watches are dropped in their runtime (`Resident`), and a place is free once tasks have run.
-//! - A journal that watchers read at their own pace, woken by a `watch` channel: nothing is ever lost, hence the law of
+//! - A journal that watchers read at their own pace, woken by a `watch` channel: nothing is ever lost, hence the property of
 //!   slow readers knows two right ends.
 //! - A thread that visits all services in turn with blocking sockets and then rests (the sample `perfect`), or a timer that
 //!   goes on whoever comes: hence a new service may have to wait for the next round, a status is waited for, and the
@@ -143,7 +145,7 @@ fn script(steps: impl Strategy<Value = Step>, longest: usize) -> impl Strategy<V
     vec(steps, 1..longest)
 }
 
-/// The law of steps that say themselves whether all is well.
+/// The property for steps that report their own success.
 fn all_is_well(case: &Case<'_, Script>, fault: &str) -> Result<(), Violation> {
     let faulty = |seen: &Response| match seen {
         Response::age(well) | Response::outlive(well) | Response::await_expiry(well) => !well,

@@ -1,4 +1,4 @@
-//! The script language of EX09: what one can do with a registry, and what one sees of it.
+//! The protocol of EX09: what one can do with a registry, and what one sees of it.
 //!
 //! Revisions are not told as numbers, because the contract does not say where they start. They are told as *moments*:
 //! the steps `write`, `erase` and `commit` note the revision they were answered, and moment `n` is the `n`-th of those,

@@ -1,4 +1,4 @@
-//! The script language of EX10: failpoints, a network, a clock and a runner, and what one sees of them.
+//! The protocol of EX10: failpoints, a network, a clock and a runner, and what one sees of them.
 //!
 //! Nodes have numbers; probabilities are in percent. The clock has scale 0, so that simulated time is exact.
 

@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 
 use ex11::{CapClassification, CapError, CapProperty, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
@@ -20,7 +20,7 @@ pub struct Driver {
 }
 
 impl Driver {
-    /// None is made by itself: a story without its making would not say which it is.
+    /// Requires an explicit setup step, so that counterexamples show the configuration.
     fn system(&mut self) -> Result<&mut CapSimulator, Refusal> {
         self.system.as_mut().ok_or(Refusal::Unmade)
     }

@@ -1,5 +1,6 @@
-//! The hidden checks of EX11. What a system answers is settled by the statement but for versions, so that most checks compare
-//! histories with those of the reference; presets of quorums are judged by their laws.
+//! The hidden checks of EX11. What a system answers is settled by the statement but for versions,
+//! so that most checks compare histories with those of the reference; presets of quorums are judged
+//! by their properties.
 //!
 //! Steps that write and read say nothing of versions, which have checks of their own: a mistake in their numbers costs once.
 //! `notes.md` says which other designs must pass, and what is left open.
@@ -89,5 +90,5 @@ fn fitted(mut steps: Vec<Step>) -> Vec<Step> {
     steps
 }
 
-/// The language of this exercise, for laws.
+/// A test case of this exercise's protocol.
 type Case<'a> = judge::Case<'a, Script>;

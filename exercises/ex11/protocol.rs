@@ -1,4 +1,4 @@
-//! The script language of EX11: one simulated system, its network, and clients with sessions.
+//! The protocol of EX11: one simulated system, its network, and clients with sessions.
 //!
 //! Values are numbers; the driver turns them into bytes. Versions are free but for their order, so that the driver says only
 //! whether they are what they have to be, or whose they are.

@@ -1,9 +1,10 @@
-//! The script language of EX12: a simulated cluster of proposers, acceptors and learners, and beside it roles on their own
-//! that get messages by hand.
+//! The protocol of EX12: a simulated cluster of proposers, acceptors and learners, and beside it
+//! roles on their own that get messages by hand.
 //!
-//! In the cluster a step is something that happens to Paxos: a proposer prepares or offers and reaches some acceptors, what
-//! was on its way arrives late. What happened is told as a list of [`Happening`]s, of which the laws are made. Messages are
-//! never invented: each was sent by a role, and may be lost, late or repeated.
+//! In the cluster a step is something that happens to Paxos: a proposer prepares or offers and
+//! reaches some acceptors, what was on its way arrives late. What happened is told as a list of
+//! [`Happening`]s, of which the properties are made. Messages are never invented: each was sent by
+//! a role, and may be lost, late or repeated.
 //!
 //! Roles on their own are in slots: a submission that lacks a role loses the cluster, but not what can be asked of the
 //! others. Values are numbers here; the driver turns them into bytes.

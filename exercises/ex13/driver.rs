@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 //!
 //! Time is virtual: it stands still while anything can happen, and then leaps to the next timer. So elections take no
 //! time of the machine, waiting for a condition is as good as being told, and how busy the machine is changes nothing.
@@ -17,7 +17,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// How long, in virtual time, somebody waits before an answer is no longer expected: some twenty election timeouts.
-const PATIENCE: Duration = Duration::from_secs(6);
+const TIMEOUT: Duration = Duration::from_secs(6);
 
 /// What a script works with.
 pub struct Driver {
@@ -64,7 +64,7 @@ fn refused(error: &RaftError, leader: Option<u64>) -> Reply {
 
 /// What founding a cluster gives. If that never ends, the clock leaps on for ever, and a script would take all the time there is.
 async fn founded<T>(name: &str, operation: impl Future<Output = Result<T, RaftError>>) -> T {
-    match timeout(PATIENCE, operation).await {
+    match timeout(TIMEOUT, operation).await {
         Ok(Ok(value)) => value,
         Ok(Err(_)) => panic!("`{name}` fails"),
         Err(_) => panic!("`{name}` does not end"),
@@ -77,7 +77,7 @@ async fn outcome<T>(
     leader: Option<u64>,
     success: fn(T) -> Reply,
 ) -> Reply {
-    match timeout(PATIENCE, operation).await {
+    match timeout(TIMEOUT, operation).await {
         Ok(Ok(value)) => success(value),
         Ok(Err(error)) => refused(&error, leader),
         Err(_) => Reply::Silent,

@@ -1,11 +1,13 @@
 //! The hidden checks of EX13: a key-value store on openraft, asked by scripts.
 //!
-//! The library is the submission's own affair as long as its contract is kept, so three kinds of scripts are enough:
-//! one storage or state machine, by the methods that the library itself would call; calls from node to node; and whole
-//! clusters, from which at most one node is away. In the latter the answer to a client never depends on who leads or
-//! when, so answers are compared with the reference's (`matches_reference`). Where they are not determined, laws judge: what nodes
-//! say of themselves must fit together, a node without a majority must not answer, a concurrent history must have a
-//! sequential explanation (Herlihy and Wing, *Linearizability*, 1990).
+//! The library is the submission's own affair as long as its contract is kept, so three kinds of
+//! scripts are enough: one storage or state machine, by the methods that the library itself would
+//! call; calls from node to node; and whole clusters, from which at most one node is away. In the
+//! latter the answer to a client never depends on who leads or when, so answers are compared with
+//! the reference's (`matches_reference`). Where they are not determined, properties judge: what
+//! nodes say of themselves must fit together, a node without a majority must not answer, a
+//! concurrent history must have a sequential explanation (Herlihy and Wing, *Linearizability*,
+//! 1990).
 //!
 //! Time is virtual, so no verdict depends on how fast the machine is. Waits are bounded by many election timeouts; who
 //! reaches such a bound never gets there.
@@ -108,7 +110,7 @@ fn read_all() -> Vec<Step> {
     ["a", "b", "c"].map(|key| get(key.to_owned())).to_vec()
 }
 
-/// The law of steps whose every answer must have some property.
+/// Builds a property that tests each response separately.
 fn each(is_right: impl Fn(&Response) -> bool, fault: &str) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| match case.steps().find(|(_, _, seen)| !is_right(seen)) {
         Some((at, _, _)) => Err(Violation::at(at, fault)),

@@ -1,4 +1,4 @@
-//! The script language of EX13: a storage, state machines, a network, and whole clusters of nodes.
+//! The protocol of EX13: a storage, state machines, a network, and whole clusters of nodes.
 //!
 //! A script has one storage with its log, machines by slot, and one cluster. Log indices are never compared, because
 //! the library writes entries of its own: entries are appended after the last one, and what is removed is told by how

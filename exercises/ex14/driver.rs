@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 //!
 //! The network is a map of nodes. A request waits for its turn a few times, depending on who is asked, so that answers
 //! come out of order; no clock is involved. A node that is busy with a call of the script is not in the map.

@@ -1,4 +1,5 @@
-//! The script language of EX14: identifiers, buckets, tables, and small networks whose nodes talk through the driver.
+//! The protocol of EX14: identifiers, buckets, tables, and small networks whose nodes talk through
+//! the driver.
 //!
 //! Nodes of a network have numbers. Their identifiers are spread evenly: of the first `2^m` numbers each has another
 //! prefix of `m` bits, for `m` up to 8, so that how full a bucket is does not depend on chance.
@@ -12,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub struct Id(pub [u8; 32]);
 
 impl fmt::Debug for Id {
-    /// As stories tell it: a node of a network by its number, anything else by its digits.
+    /// Formats a node of a network by its number, and any other ID by its digits.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let number = u16::from(self.0[0].reverse_bits());
         if *self == node_id(number) {

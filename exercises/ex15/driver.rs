@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 
 mod arena;
 mod member;
@@ -192,8 +192,8 @@ impl Clusters for Driver {
         self.member = Some(Member::new(id, shards, way, THRESHOLD));
     }
 
-    fn patience(&mut self, tenths: u16) -> Option<u32> {
-        Member::new(5, 16, Algorithm::Bully, f64::from(tenths) / 10.0).patience()
+    fn detection_delay(&mut self, tenths: u16) -> Option<u32> {
+        Member::new(5, 16, Algorithm::Bully, f64::from(tenths) / 10.0).detection_delay()
     }
 
     fn pass(&mut self, time: u32) {

@@ -1,5 +1,6 @@
-//! The hidden checks of EX15: detectors by laws of suspicion, elections of nodes alone and of simulated clusters, shards by
-//! what moves, a manager whose time is told, and probes against a server on the loopback.
+//! The hidden checks of EX15: detectors by properties of suspicion, elections of nodes alone and of
+//! simulated clusters, shards by what moves, a manager whose time is told, and probes against a
+//! server on the loopback.
 //!
 //! Levels of suspicion are compared with each other, never with a formula: `detector.rs` says which designs that allows. A
 //! node in an election is compared with the reference, in situations that the statement settles; a cluster is judged by who

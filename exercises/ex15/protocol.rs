@@ -1,5 +1,5 @@
-//! The script language of EX15: detectors, nodes in an election, a simulated cluster that elects, shards, a manager and a
-//! server that is asked for its health.
+//! The protocol of EX15: detectors, nodes in an election, a simulated cluster that elects, shards,
+//! a manager and a server that is asked for its health.
 //!
 //! Time is an argument of the contract, so scripts tell it: nothing waits. The manager has a clock that `pass` moves on.
 //! Elections are simulated by the driver, which carries the messages; what it tells is what came of it. Nodes are small
@@ -203,7 +203,7 @@ runner::protocol! {
         };
         /// How long a manager of this threshold, in tenths, lets a node of irregular rhythm be silent, in milliseconds. Nothing if no
         /// check finds it.
-        fn patience(tenths: u16) -> Option<u32> => {
+        fn detection_delay(tenths: u16) -> Option<u32> => {
             let threshold = f64::from(*tenths) / 10.0;
             format!("// phi_threshold: {threshold:.1}; a node is heard after 500 ms and 1500 ms in turn, then no more: silence in ms at the first check that finds it")
         };

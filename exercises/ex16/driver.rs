@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 
 mod definitions;
 mod envelopes;
@@ -21,7 +21,7 @@ pub struct Driver {
     clients: BTreeMap<Slot, Arc<UserServiceClient>>,
     /// The id that each e-mail got: in the service, or at an address.
     ids: BTreeMap<(Option<Slot>, Slot), String>,
-    /// The host of all addresses of this world: no other one in this process has it.
+    /// The host of all addresses of this driver: no other one in this process has it.
     host: String,
 }
 

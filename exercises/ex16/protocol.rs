@@ -1,4 +1,5 @@
-//! The script language of EX16: envelopes and codes, one service that is asked directly, and services at addresses.
+//! The protocol of EX16: envelopes and codes, one service that is asked directly, and services at
+//! addresses.
 //!
 //! Person 3 is called `n3` and has the e-mail `e3@example.com`; whoever is asked for is named by the number of the e-mail. Ids never
 //! leave the driver. Address 2 is one of its own in every script.

@@ -1,4 +1,4 @@
-//! The script language of EX17: clocks and replicas in numbered slots, and what one can do with them.
+//! The protocol of EX17: clocks and replicas in numbered slots, and what one can do with them.
 //!
 //! Each type has slots of its own, with a letter: `k` clocks, `g` and `p` counters, `s` sets that grow, `o` observed-remove
 //! sets, `v` registers, `m` maps, `l` lists, `a` and `d` documents. A slot that was not mentioned before holds a new one. Where

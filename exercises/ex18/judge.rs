@@ -92,5 +92,5 @@ fn after(beginning: Vec<Step>, steps: impl Strategy<Value = Step>, longest: usiz
     vec(steps, 1..longest).prop_map(move |steps| [beginning.clone(), steps].concat())
 }
 
-/// The language of this exercise, for laws.
+/// A test case of this exercise's protocol.
 type Case<'a> = judge::Case<'a, Script>;

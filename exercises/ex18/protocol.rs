@@ -1,4 +1,5 @@
-//! The script language of EX18: topics, subjects, queues and streams by number, and what one can do with them.
+//! The protocol of EX18: topics, subjects, queues and streams by number, and what one can do with
+//! them.
 //!
 //! Topic 0 is called `t0`, subject 0 `s0`, queue 0 `q0`, stream 0 `x0`, group 0 `g0`. What is sent says its number, `m1`, `m2`.., in
 //! the order in which a script sends; entries of a stream are numbered from 0 for each stream. Ids that depend on the time never

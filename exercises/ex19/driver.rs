@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 //!
 //! What enters spans does so on a thread of its own: a span that stays current by mistake is forgotten with it, and troubles no other script.
 

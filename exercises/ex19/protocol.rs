@@ -1,4 +1,4 @@
-//! The script language of EX19: spans, layers, exporters, headers and meters in numbered slots.
+//! The protocol of EX19: spans, layers, exporters, headers and meters in numbered slots.
 //!
 //! What the contract leaves open cannot be said, or is not shown: identifiers that the submission draws are told by whose they are, attributes
 //! only by the keys that scripts use, a `tracestate` by its members.

@@ -1,7 +1,8 @@
 //! The hidden checks of EX21: three ways to replicate, asked by scripts.
 //!
-//! Where the statement determines an answer it is compared with the reference's (`matches_reference`). What it leaves open is never compared:
-//! who is elected, versions, how long a write takes. For these there are laws that replay the script.
+//! Where the statement determines an answer it is compared with the reference's
+//! (`matches_reference`). What it leaves open is never compared: who is elected, versions, how long
+//! a write takes. For these there are properties that replay the script.
 //!
 //! The clock of the runtime is paused, so a lag of hours costs nothing, and tasks of one thread take turns where tokio has them
 //! yield: a race or a deadlock that a script shows, it shows each time.
@@ -80,7 +81,7 @@ fn after(beginning: Vec<Step>, steps: impl Strategy<Value = Step>, longest: usiz
     vec(steps, 1..longest).prop_map(move |steps| [beginning.clone(), steps].concat())
 }
 
-/// The language of this exercise, for laws.
+/// A test case of this exercise's protocol.
 type Case<'a> = judge::Case<'a, Script>;
 
 /// Milliseconds enough for everything to arrive, also if one write after another takes its lag: scripts have a dozen writes.

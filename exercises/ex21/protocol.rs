@@ -1,8 +1,8 @@
-//! The script language of EX21: a cluster with one leader, one with several, and one with none.
+//! The protocol of EX21: a cluster with one leader, one with several, and one with none.
 //!
-//! Nodes are called `n0`, `n1`.., leaders of regions `l0`, `l1`.., keys `k0`, `k1`... Every write of a script says something else,
-//! `v1`, `v2`.., in the order of writing. Versions and times that a submission chooses are compared by laws, never with the
-//! reference's.
+//! Nodes are called `n0`, `n1`.., leaders of regions `l0`, `l1`.., keys `k0`, `k1`... Every write
+//! of a script says something else, `v1`, `v2`.., in the order of writing. Versions and times that
+//! a submission chooses are compared by properties, never with the reference's.
 
 use std::collections::BTreeMap;
 

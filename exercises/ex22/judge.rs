@@ -68,8 +68,8 @@ fn any_state() -> impl Strategy<Value = State> {
     select(vec![State::Alive, State::Suspect, State::Dead])
 }
 
-/// Some news about others. What is said of one heartbeat is always the same: that the worse of two stories wins is the business of
-/// one check.
+/// Some news about others. What is said of one heartbeat is always the same: that the worse of two
+/// updates wins is the business of one check.
 fn some_news() -> impl Strategy<Value = Vec<News>> {
     let news = (other(), 0..12_u64).prop_map(|(node, heartbeat)| News {
         node,

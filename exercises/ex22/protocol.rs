@@ -1,4 +1,5 @@
-//! The script language of EX22: one node that hears news, a cluster that gossips, nodes that average, nodes that write keys.
+//! The protocol of EX22: one node that hears news, a cluster that gossips, nodes that average,
+//! nodes that write keys.
 //!
 //! Time is virtual, in milliseconds. A round of the cluster is one second: every node that runs gossips once, and each message is
 //! answered before the next one is sent.

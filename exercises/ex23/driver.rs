@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 
 mod gathering;
 mod keys;
@@ -16,7 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// An entry of an index: partition, key, value.
 type Entry = (u8, u8, u8);
 
-/// One of everything. What takes a parameter is not there until it is made, so that no story leaves out with which.
+/// The objects under test. Those with parameters need a setup step, so that counterexamples show
+/// the configuration.
 #[derive(Default)]
 pub struct Driver {
     detector: Option<HotSpotDetector>,

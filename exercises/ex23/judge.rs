@@ -1,7 +1,7 @@
 //! The hidden checks of EX23: keys and their partitions, schemes that split and merge, plans, routes, indexes, questions to many partitions.
 //!
-//! Where a contract leaves choices (numbers of new partitions, where a range is cut, which partitions move) laws accept all of them;
-//! `notes.md` says which designs must pass.
+//! Where a contract leaves choices (numbers of new partitions, where a range is cut, which
+//! partitions move) properties accept all of them; `notes.md` says which designs must pass.
 
 mod gathering;
 mod keys;

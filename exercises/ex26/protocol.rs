@@ -1,4 +1,5 @@
-//! The script language of EX26: readings of clocks that the script makes up, and histories of processes that send messages.
+//! The protocol of EX26: readings of clocks that the script makes up, and histories of processes
+//! that send messages.
 //!
 //! No step depends on the machine's own clock. Moments are nanoseconds after a fixed day; a history is a list of events, from which
 //! [`happenings`] makes what really happens: any list is a history.

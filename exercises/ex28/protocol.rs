@@ -1,4 +1,5 @@
-//! The script language of EX28: counters, laws over types of the driver's own, fail points, and descriptions of clusters.
+//! The protocol of EX28: counters, laws over types of the driver's own, fail points, and
+//! descriptions of clusters.
 
 use serde::{Deserialize, Serialize};
 
@@ -74,7 +75,7 @@ impl Fusion {
         }
     }
 
-    /// What `a + b` is, for those who read a story.
+    /// What `a + b` is, for those who read a counterexample.
     fn sum(self) -> &'static str {
         match self {
             Self::Maximum => "the larger number",

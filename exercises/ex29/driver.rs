@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 //!
 //! What is in memory lives in virtual time; each server of a script has a runtime of its own, in real time.
 

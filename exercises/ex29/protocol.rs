@@ -1,4 +1,4 @@
-//! The script language of EX29: clients in memory, and clients of servers that the script makes up.
+//! The protocol of EX29: clients in memory, and clients of servers that the script makes up.
 //!
 //! Time is virtual where leases end. A server of a script answers what the script says, and reports what it was asked.
 

@@ -57,7 +57,7 @@ pub fn compare_is_a_partial_order(property: &mut PropertyRunner<Script>) -> Verd
     property.scene(&apart, tells_apart)
 }
 
-/// The laws of a partial order also hold for whoever finds all clocks equal.
+/// Guards against treating all clocks as equal, which also satisfies the partial-order laws.
 fn tells_apart(case: &Case<'_, Script>) -> Result<(), Violation> {
     match case.steps().next_back() {
         Some((at, _, Response::compare(Order::Equal))) => {

@@ -72,10 +72,10 @@ fn asking(questions: fn(u16) -> [Step; 2]) -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// Lets `law` judge each answer by the ring and by how many keys its nodes hold, as lookups have it.
+/// Lets `predicate` judge each answer by the ring and by how many keys its nodes hold, as lookups have it.
 fn judged_by_lookups(
     case: &Case<'_, Script>,
-    law: impl Fn(&Ring, u16, &BTreeMap<String, u64>, &Response) -> Result<(), String>,
+    predicate: impl Fn(&Ring, u16, &BTreeMap<String, u64>, &Response) -> Result<(), String>,
 ) -> Result<(), Violation> {
     let mut rings = Rings::default();
     let mut held = BTreeMap::<(Ring, u16), &BTreeMap<String, u64>>::new();
@@ -92,7 +92,7 @@ fn judged_by_lookups(
             ) => {
                 let ring = rings.get(*r);
                 if let Some(counts) = held.get(&(ring.clone(), *keys)) {
-                    law(&ring, *keys, counts, seen).map_err(|text| Violation::at(at, text))?;
+                    predicate(&ring, *keys, counts, seen).map_err(|text| Violation::at(at, text))?;
                 }
             }
             _ => {}

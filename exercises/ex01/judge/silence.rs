@@ -1,4 +1,4 @@
-//! Submissions that say nothing. Laws compare answers, so most of them hold for whoever finds no holder and moves no key.
+//! Guards against vacuous passes by rings that find no owner and move no key.
 
 use ex01_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
@@ -9,13 +9,13 @@ use crate::judge::{RING, ring};
 /// On so many points no half of the circle is empty, for whatever labels.
 pub const CROWDED: u16 = 64;
 
-/// Runs scripts under a law about who holds which key; then some key has to be held.
+/// Checks a property of key ownership, then requires that some key has an owner.
 pub fn forall_held(
     property: &mut PropertyRunner<Script>,
     scripts: impl Strategy<Value = Vec<Step>>,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    let verdict = property.forall(scripts, law);
+    let verdict = property.forall(scripts, predicate);
     let held = [ring(RING, CROWDED, 1, &[0]), vec![owners(RING, 8)]].concat();
     unless_silent(property, verdict, &held, "the ring has a node, which holds the keys")
 }

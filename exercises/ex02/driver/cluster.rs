@@ -180,13 +180,13 @@ impl Cluster {
         let lengths = self.members.iter().map(|member| member.core.log().len());
         let longest = lengths.max().unwrap_or(0);
         // A follower may be repaired entry by entry. Who says more than that is talking without end.
-        let mut patience = 4 * self.members.len() * (longest + 8);
+        let mut deliveries_left = 4 * self.members.len() * (longest + 8);
         while let Some(envelope) = mail.pop_front() {
             let Envelope(from, to, _) = envelope;
             let other = if from == node { to } else { from };
             let open = reach >> other & 1 == 1 && (from == node || to == node);
-            if open && patience > 0 {
-                patience -= 1;
+            if open && deliveries_left > 0 {
+                deliveries_left -= 1;
                 self.receive(envelope, &mut mail);
             }
         }

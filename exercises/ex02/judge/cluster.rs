@@ -69,10 +69,11 @@ impl Moment<'_> {
     }
 }
 
-/// Walks through the steps of the cluster, with what is known of its nodes, until a law objects.
+/// Walks through the steps of the cluster, with what is known of its nodes, until a property is
+/// violated.
 pub fn follow(
     case: &Case<'_, Script>,
-    mut law: impl FnMut(&Moment<'_>) -> Result<(), String>,
+    mut predicate: impl FnMut(&Moment<'_>) -> Result<(), String>,
 ) -> Result<(), Violation> {
     let mut now = Nodes::new();
     for (at, step, seen) in case.steps() {
@@ -88,7 +89,7 @@ pub fn follow(
         for view in views {
             Rc::make_mut(now.entry(view.node).or_insert_with(|| Rc::new(Node::new()))).see(view);
         }
-        law(&Moment {
+        predicate(&Moment {
             step,
             was: &was,
             now: &now,

@@ -6,13 +6,13 @@ use ex02_protocol::{AppendSent, Peer, Response, Script, Size, Slot, Step, TERMS,
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::{last_append, only_terms, peer, provided, same_but, size, slot, winning};
+use crate::judge::{last_append, matches_reference_except, only_terms, peer, provided, size, slot, winning};
 
 /// R1: a request or an answer of a higher term, in an election, makes a follower of that term.
 pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
     property.forall(
         in_any_role(election_message),
-        provided(asks_apart, same_but(only_terms, ADOPTED)),
+        provided(asks_apart, matches_reference_except(only_terms, ADOPTED)),
     )
 }
 
@@ -20,7 +20,7 @@ pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdic
 pub fn appends_bring_a_higher_term(property: &mut PropertyRunner<Script>) -> Verdict {
     property.forall(
         in_any_role(append_message),
-        provided(leads_at_most_term_one, same_but(only_terms, ADOPTED)),
+        provided(leads_at_most_term_one, matches_reference_except(only_terms, ADOPTED)),
     )
 }
 

@@ -7,7 +7,7 @@ use ex02_protocol::{Response, Script, Step, TERMS, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{appending, only_terms, same_but, slot};
+use crate::judge::{appending, matches_reference_except, only_terms, slot};
 
 /// Appends, each followed by a question; `commit` is the highest commit index they tell.
 fn among_appends(commit: u64, question: impl Fn(u8) -> BoxedStrategy<Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -28,16 +28,16 @@ const COMMITS: &str =
 /// R6: a follower commits what its leader has committed, up to the last entry that the append compared.
 pub fn a_follower_commits_what_was_compared(property: &mut PropertyRunner<Script>) -> Verdict {
     let asked = |n| prop_oneof![Just(commit(n)), (1..9_u64).prop_map(move |index| committed(n, index))].boxed();
-    property.forall(among_appends(9, asked), same_but(only_terms, COMMITS))
+    property.forall(among_appends(9, asked), matches_reference_except(only_terms, COMMITS))
 }
 
 /// R6: what is newly committed is handed out by the call that commits it, in order, once.
 pub fn a_follower_hands_out_each_entry_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = same_but(
+    let predicate = matches_reference_except(
         only_terms,
         "a follower hands out what it commits, when it does, in order and once",
     );
-    property.forall(among_appends(9, |n| Just(handed_out(n)).boxed()), law)
+    property.forall(among_appends(9, |n| Just(handed_out(n)).boxed()), predicate)
 }
 
 /// R5: an append that is not old comes from the leader, and makes a follower also of a candidate.

@@ -1,8 +1,9 @@
 //! What no fault may break: the properties of figure 3 of the paper, on clusters under random schedules.
 //!
-//! Each check is one property, and objects at the first step that breaks it. All are laws about what nodes show, and hold
-//! for every correct design. They hold for a node that does nothing, too: so a check also wants to see what its law is about
-//! happen in a cluster without faults.
+//! Each check is one property, and objects at the first step that breaks it. All are properties
+//! about what nodes show, and hold for every correct design. They hold for a node that does
+//! nothing, too: so a check also wants to see what its property is about happen in a cluster
+//! without faults.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry as Slot;
@@ -18,7 +19,7 @@ const SCHEDULES: u32 = 128;
 /// The same for what rarely shows.
 const MANY_SCHEDULES: u32 = 256;
 
-/// What a law is about, and no more: a mistake in commits says nothing of elections.
+/// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 enum About {
     /// Nodes that lead.
@@ -34,14 +35,13 @@ fn always(
     property: &mut PropertyRunner<Script>,
     schedules: u32,
     about: About,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    let verdict = property.cases(schedules).forall(schedule(any_size()), law);
+    let verdict = property.cases(schedules).forall(schedule(any_size()), predicate);
     require_progress(property, about, verdict)
 }
 
-/// The verdict on a law, unless that passed because there is nothing to judge: five new nodes that can all talk do by R10
-/// what every law is about.
+/// Fails a vacuous pass: by R10, five connected nodes must make progress.
 fn require_progress(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;

@@ -9,7 +9,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::{appending, peer, size, slot, winning};
 
 /// Two nodes with the same history.
-const TWINS: (Slot, Slot) = (0, HISTORIES);
+const PAIR: (Slot, Slot) = (0, HISTORIES);
 
 /// The shortest election timeout that is configured, in milliseconds. Heartbeats are 50 apart, and a node may insist on
 /// several of them in a timeout (section 5.6 of the paper).
@@ -146,7 +146,7 @@ fn schedules(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R12: two nodes that are configured and called alike answer alike.
 pub fn equal_calls_get_equal_answers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let n = TWINS.0;
+    let n = PAIR.0;
     let event = prop_oneof![
         2 => Just(time_out(n)),
         2 => appending(n, 9),
@@ -172,7 +172,7 @@ pub fn equal_calls_get_equal_answers(property: &mut PropertyRunner<Script>) -> V
         let asked = events.into_iter().zip(questions);
         asked
             .flat_map(|(event, question)| [event, question])
-            .flat_map(|step| [on(&step, TWINS.1), step])
+            .flat_map(|step| [on(&step, PAIR.1), step])
             .collect()
     });
     property.forall(twice, alike)
@@ -223,13 +223,13 @@ fn on(step: &Step, n: Slot) -> Step {
 /// As long as both nodes did the same, they answered the same.
 fn alike(case: &Case<'_, Script>) -> Result<(), Violation> {
     let of = |n: Slot| case.steps().filter(move |(_, step, _)| on(step, n) == **step);
-    for ((at, step, seen), (twin_at, twin_step, twin_seen)) in of(TWINS.0).zip(of(TWINS.1)) {
-        if on(twin_step, TWINS.0) != *step {
+    for ((at, step, seen), (other_at, other_step, other_seen)) in of(PAIR.0).zip(of(PAIR.1)) {
+        if on(other_step, PAIR.0) != *step {
             return Ok(());
         }
-        if seen != twin_seen {
+        if seen != other_seen {
             let text = "two nodes of the same configuration were called alike, and answer differently";
-            return Err(Violation::at(at.max(twin_at), text));
+            return Err(Violation::at(at.max(other_at), text));
         }
     }
     Ok(())

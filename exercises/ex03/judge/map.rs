@@ -108,11 +108,11 @@ fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R10: after merges too, `keys` and `contains_key` know exactly the keys for which `get` has a value.
 pub fn keys_agree_with_values_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
-    let looks = |c| {
+    let queries = |c| {
         let at_key = |key: &str| [map_get(c, key.to_owned()), map_contains_key(c, key.to_owned())];
         [KEYS.map(at_key).concat(), vec![map_keys(c)]].concat()
     };
-    let ending: Vec<Step> = REPLICAS.chain(MESSAGES).flat_map(looks).collect();
+    let ending: Vec<Step> = REPLICAS.chain(MESSAGES).flat_map(queries).collect();
     let verdict = property.cases(128).forall_then(growth(REPLICAS), &ending, |case| {
         let mut has_value = BTreeMap::new();
         for (at, step, seen) in case.steps() {

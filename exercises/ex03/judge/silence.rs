@@ -4,8 +4,7 @@ use ex03_protocol::{Response, Script, Step};
 use judge::replicas::Replicas;
 use judge::{PropertyRunner, Verdict};
 
-/// The verdict on a law about what replicas show, unless it passed because they never show anything: not even one that was
-/// just written to, by any of these steps.
+/// Fails a vacuous pass: a replica must show something after one of these writes.
 pub fn unless_silent(
     property: &mut PropertyRunner<Script>,
     of: &Replicas<Script>,

@@ -16,8 +16,8 @@ pub fn a_gossip_is_not_too_long(property: &mut PropertyRunner<Script>) -> Verdic
             piggyback,
             ..Tuning::default()
         };
-        let stories = (1..=peers).map(|peer| news(peer, State::Alive, 1)).collect();
-        vec![tuned(tuning), sync(alive(1..=peers)), gossip(1, stories), pass(6)]
+        let updates = (1..=peers).map(|peer| news(peer, State::Alive, 1)).collect();
+        vec![tuned(tuning), sync(alive(1..=peers)), gossip(1, updates), pass(6)]
     });
     let verdict = property.cases(24).forall(script, |case| {
         let mut most = usize::from(Tuning::default().piggyback);
@@ -52,12 +52,12 @@ pub fn a_gossip_is_not_too_long(property: &mut PropertyRunner<Script>) -> Verdic
 pub fn what_is_heard_is_passed_on(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..9_u8, 1..5_u64).prop_map(|(peers, incarnation)| {
         let passes = (0..12).map(|_| pass(1));
-        let story = gossip(1, vec![news(1, State::Alive, incarnation)]);
-        [vec![sync(alive(1..=peers)), pass(40), story], passes.collect()].concat()
+        let update = gossip(1, vec![news(1, State::Alive, incarnation)]);
+        [vec![sync(alive(1..=peers)), pass(40), update], passes.collect()].concat()
     });
     property.cases(24).forall(script, |case| {
         let Some(met) = met(case) else { return Ok(()) };
-        let (mut members, mut story, mut ticks, mut told_in) = (0_u64, None, 0, 0);
+        let (mut members, mut update, mut ticks, mut told_in) = (0_u64, None, 0, 0);
         let mut last = 0;
         for (at, step, seen) in case.steps() {
             last = at;
@@ -66,18 +66,18 @@ pub fn what_is_heard_is_passed_on(property: &mut PropertyRunner<Script>) -> Verd
                 (Step::gossip { news, .. }, _) => {
                     let is_news =
                         |news: &&News| met.contains(&news.peer) && news.incarnation > 0 && news.state == State::Alive;
-                    (story, ticks) = (news.first().filter(is_news).copied(), 0);
+                    (update, ticks) = (news.first().filter(is_news).copied(), 0);
                 }
                 (Step::pass { rounds: 1 }, Response::pass(deeds)) => {
                     ticks += 1;
-                    let Some(story) = story else { continue };
-                    told_in += u64::from(told(deeds).any(|news| news == story));
+                    let Some(update) = update else { continue };
+                    told_in += u64::from(told(deeds).any(|news| news == update));
                 }
                 _ => {}
             }
         }
         let log = u64::from(members.next_power_of_two().trailing_zeros());
-        if story.is_some() && members > 2 && ticks >= 12 && told_in < log {
+        if update.is_some() && members > 2 && ticks >= 12 && told_in < log {
             let text = format!("the news is told in {told_in} ticks, of {members} members {log} are wanted");
             return Err(Violation::at(last, text));
         }
@@ -160,11 +160,11 @@ pub fn the_dead_are_forgotten_in_time(property: &mut PropertyRunner<Script>) -> 
             retention,
             ..Tuning::default()
         };
-        let looks = (0..retention + 4).flat_map(|_| [pass(1), members()]);
-        let story = gossip(2, vec![news(1, gone, 0)]);
+        let queries = (0..retention + 4).flat_map(|_| [pass(1), members()]);
+        let update = gossip(2, vec![news(1, gone, 0)]);
         [
-            vec![tuned(tuning), sync(alive(1..=peers)), story, members()],
-            looks.collect(),
+            vec![tuned(tuning), sync(alive(1..=peers)), update, members()],
+            queries.collect(),
         ]
         .concat()
     });

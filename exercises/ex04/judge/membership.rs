@@ -114,11 +114,11 @@ pub fn whoever_asks_becomes_a_member(property: &mut PropertyRunner<Script>) -> V
 pub fn views_agree(property: &mut PropertyRunner<Script>) -> Verdict {
     // Whether a suspect counts as alive is open, so nobody is suspected.
     let state = prop_oneof![Just(State::Alive), Just(State::Dead), Just(State::Left)];
-    let story = (peer(), state, 1..4_u64)
+    let update = (peer(), state, 1..4_u64)
         .prop_map(|(peer, state, incarnation)| gossip(1, vec![news(peer, state, incarnation)]));
-    let script = (1..6_u8, vec(story, 0..6)).prop_map(|(peers, stories)| {
-        let looks = (1..7).map(is_alive).chain([alive_step(), members()]);
-        [vec![sync(alive(1..=peers))], stories, looks.collect()].concat()
+    let script = (1..6_u8, vec(update, 0..6)).prop_map(|(peers, updates)| {
+        let queries = (1..7).map(is_alive).chain([alive_step(), members()]);
+        [vec![sync(alive(1..=peers))], updates, queries.collect()].concat()
     });
     let verdict = property.cases(64).forall(script, |case| {
         let Some(all) = case.steps().rev().find_map(|(_, _, seen)| match seen {
@@ -172,9 +172,9 @@ pub fn changes_are_told_once(property: &mut PropertyRunner<Script>) -> Verdict {
         Just(State::Dead),
         Just(State::Left)
     ];
-    let story = (peer(), state, 0..4_u64);
-    let story = story.prop_map(|(peer, state, incarnation)| gossip(1, vec![news(peer, state, incarnation)]));
-    let event = prop_oneof![8 => story, 1 => peer().prop_map(asked_for_all)];
+    let update = (peer(), state, 0..4_u64);
+    let update = update.prop_map(|(peer, state, incarnation)| gossip(1, vec![news(peer, state, incarnation)]));
+    let event = prop_oneof![8 => update, 1 => peer().prop_map(asked_for_all)];
     let script = vec(event, 1..10).prop_map(|events| {
         let steps = events.into_iter().flat_map(|event| [event, members()]);
         [vec![sync(alive(1..5)), members()], steps.collect()].concat()
@@ -185,9 +185,9 @@ pub fn changes_are_told_once(property: &mut PropertyRunner<Script>) -> Verdict {
     }
     // What a member finds out itself is a change like any other.
     let script = (1..4_u8).prop_map(|peers| {
-        let looks = (0..3 * peers + 9).flat_map(|_| [pass(1), members()]);
+        let queries = (0..3 * peers + 9).flat_map(|_| [pass(1), members()]);
         let start = vec![sync(alive(1..=peers)), members(), behave(1, Answers::Never)];
-        [start, looks.collect()].concat()
+        [start, queries.collect()].concat()
     });
     let verdict = property.cases(6).forall(script, each_change_once);
     unless_silent(property, verdict, &[sync(alive(1..4)), members()])

@@ -1,4 +1,4 @@
-//! Which story about a member is believed (SWIM, section 4.2).
+//! Precedence between updates about a member (SWIM, section 4.2).
 
 use ex04_protocol::{Deed, News, Peer, Response, SELF, Script, State, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
@@ -7,31 +7,33 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::silence::unless_silent;
 use crate::judge::{alive, known, news, peer, told};
 
-/// How a story that comes later compares with what is known; nothing where that is open.
-fn outcome(known: News, story: News) -> Option<News> {
+/// Returns the record after applying an update, or `None` if the statement leaves it open.
+fn outcome(known: News, update: News) -> Option<News> {
     use State::{Alive, Dead, Left, Suspect};
-    let (new, old) = (story.incarnation, known.incarnation);
-    let wins = match (known.state, story.state) {
+    let (new, old) = (update.incarnation, known.incarnation);
+    let wins = match (known.state, update.state) {
         (_, Alive) => new > old,
         (Alive, Suspect) => new >= old,
         (Suspect, Suspect) => new > old,
         (Alive | Suspect, Dead | Left) if new >= old => true,
-        // Whether somebody can be declared dead by an older story is open; so are suspicions and declarations about those that are gone.
+        // Whether somebody can be declared dead by an older update is open; so are suspicions and
+        // declarations about those that are gone.
         (Alive | Suspect, Dead | Left) | (Dead | Left, Suspect | Dead | Left) => return None,
     };
-    Some(if wins { story } else { known })
+    Some(if wins { update } else { known })
 }
 
-/// Stories of one peer, after it has been met, each in a `Gossip` or a `Sync`, and what is then known.
-fn told_in_turn(stories: impl Strategy<Value = Vec<(State, u64)>>) -> impl Strategy<Value = Vec<Step>> {
-    (peer(), stories, vec(any::<bool>(), 8)).prop_map(|(peer, stories, syncs)| {
+/// Updates of one peer, after it has been met, each in a `Gossip` or a `Sync`, and what is then
+/// known.
+fn told_in_turn(updates: impl Strategy<Value = Vec<(State, u64)>>) -> impl Strategy<Value = Vec<Step>> {
+    (peer(), updates, vec(any::<bool>(), 8)).prop_map(|(peer, updates, syncs)| {
         let mut script = vec![sync(alive([peer])), members()];
-        for ((state, incarnation), is_sync) in stories.into_iter().zip(syncs) {
-            let story = news(peer, state, incarnation);
+        for ((state, incarnation), is_sync) in updates.into_iter().zip(syncs) {
+            let update = news(peer, state, incarnation);
             let telling = if is_sync {
-                within_sync(story)
+                within_sync(update)
             } else {
-                gossip(7, vec![story])
+                gossip(7, vec![update])
             };
             script.extend([telling, members()]);
         }
@@ -39,9 +41,9 @@ fn told_in_turn(stories: impl Strategy<Value = Vec<(State, u64)>>) -> impl Strat
     })
 }
 
-/// A story among the members of a `Sync`, which p7 sends.
-fn within_sync(story: News) -> Step {
-    sync(vec![news(7, State::Alive, 0), story])
+/// An update among the members of a `Sync`, which p7 sends.
+fn within_sync(update: News) -> Step {
+    sync(vec![news(7, State::Alive, 0), update])
 }
 
 /// Whether what is known follows from what was told.
@@ -50,12 +52,13 @@ fn follows(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
         match (step, seen) {
             (Step::sync { news } | Step::gossip { news, .. }, _) => {
-                for story in news {
+                for update in news {
                     is = match is {
-                        // Somebody unknown who is gone, and stories about oneself, are another matter.
-                        None if story.peer == SELF || !matches!(story.state, State::Alive) => return Ok(()),
-                        None => Some(*story),
-                        Some(known) if known.peer == story.peer => match outcome(known, *story) {
+                        // Somebody unknown who is gone, and updates about oneself, are another
+                        // matter.
+                        None if update.peer == SELF || !matches!(update.state, State::Alive) => return Ok(()),
+                        None => Some(*update),
+                        Some(known) if known.peer == update.peer => match outcome(known, *update) {
                             Some(known) => Some(known),
                             None => return Ok(()),
                         },
@@ -78,41 +81,41 @@ fn follows(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R6: news of a higher incarnation replace what is known.
 pub fn newer_incarnations_win(property: &mut PropertyRunner<Script>) -> Verdict {
     let state = select(vec![State::Alive, State::Suspect]);
-    let stories = vec(state, 1..6).prop_map(|states| states.into_iter().zip(1..).collect::<Vec<_>>());
+    let updates = vec(state, 1..6).prop_map(|states| states.into_iter().zip(1..).collect::<Vec<_>>());
     let last = (
-        stories,
+        updates,
         select(vec![State::Alive, State::Suspect, State::Dead, State::Left]),
     );
-    let stories = last.prop_map(|(mut stories, state)| {
-        stories.push((state, 9));
-        stories
+    let updates = last.prop_map(|(mut updates, state)| {
+        updates.push((state, 9));
+        updates
     });
-    property.cases(64).forall(told_in_turn(stories), follows)
+    property.cases(64).forall(told_in_turn(updates), follows)
 }
 
 /// R6: of one incarnation, `Suspect` replaces `Alive`, and `Dead` or `Left` replace both; `Alive` replaces nothing.
 pub fn of_equal_incarnations_the_worse_story_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     let state = select(vec![State::Alive, State::Suspect, State::Dead, State::Left]);
-    let stories = vec(state, 1..6).prop_map(|states| states.into_iter().map(|state| (state, 0)).collect::<Vec<_>>());
-    property.cases(96).forall(told_in_turn(stories), follows)
+    let updates = vec(state, 1..6).prop_map(|states| states.into_iter().map(|state| (state, 0)).collect::<Vec<_>>());
+    property.cases(96).forall(told_in_turn(updates), follows)
 }
 
 /// R6: news of a lower incarnation change nothing.
 pub fn old_stories_change_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = select(vec![State::Alive, State::Suspect]).prop_map(|state| (state, 5));
     let older = vec((select(vec![State::Alive, State::Suspect]), 0..5_u64), 1..5);
-    let stories = (first, older).prop_map(|(first, older)| [vec![first], older].concat());
-    property.cases(64).forall(told_in_turn(stories), follows)
+    let updates = (first, older).prop_map(|(first, older)| [vec![first], older].concat());
+    property.cases(64).forall(told_in_turn(updates), follows)
 }
 
 /// R6: who is dead or has left comes back with a higher incarnation only.
 pub fn nobody_comes_back_with_an_old_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let gone = select(vec![State::Dead, State::Left]);
-    let stories = (gone, 0..4_u64, vec(0..7_u64, 1..4)).prop_map(|(gone, at, later)| {
+    let updates = (gone, 0..4_u64, vec(0..7_u64, 1..4)).prop_map(|(gone, at, later)| {
         let later = later.into_iter().map(|incarnation| (State::Alive, incarnation));
         [(gone, at)].into_iter().chain(later).collect::<Vec<_>>()
     });
-    property.cases(64).forall(told_in_turn(stories), follows)
+    property.cases(64).forall(told_in_turn(updates), follows)
 }
 
 /// R7: who hears that it is itself suspect or dead tells others at once, in a gossip of a higher incarnation, that it is alive.

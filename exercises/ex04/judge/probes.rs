@@ -91,8 +91,8 @@ pub fn a_tick_probes_somebody_who_is_there(property: &mut PropertyRunner<Script>
 
 /// Some peers, one of which behaves; rounds pass, and what is then known is looked at after each few.
 fn watched(peers: u8, odd: Peer, answers: Answers, rounds: u16) -> Vec<Step> {
-    let looks = (0..rounds).flat_map(|_| [pass(1), members()]);
-    [vec![sync(alive(1..=peers)), behave(odd, answers)], looks.collect()].concat()
+    let queries = (0..rounds).flat_map(|_| [pass(1), members()]);
+    [vec![sync(alive(1..=peers)), behave(odd, answers)], queries.collect()].concat()
 }
 
 /// The first look at which somebody is known like this.
@@ -186,13 +186,13 @@ pub fn a_suspicion_lasts_its_time(property: &mut PropertyRunner<Script>) -> Verd
             suspicion,
             ..Tuning::default()
         };
-        let looks = (0..u16::from(suspicion) * 5 + 2).flat_map(|_| [pass(1), members()]);
+        let queries = (0..u16::from(suspicion) * 5 + 2).flat_map(|_| [pass(1), members()]);
         let accused = gossip(1, vec![news(1, State::Suspect, 0)]);
         // Whether an answer to a probe lifts a suspicion is open, so there is none.
         let silent = behave(1, Answers::Never);
         [
             vec![tuned(tuning), sync(alive(1..=peers)), silent, accused, members()],
-            looks.collect(),
+            queries.collect(),
         ]
         .concat()
     });
@@ -245,8 +245,8 @@ pub fn a_refutation_saves_in_time(property: &mut PropertyRunner<Script>) -> Verd
             gossip(1, vec![news(1, State::Suspect, 0)]),
             gossip(1, vec![news(1, State::Alive, 1)]),
         ];
-        let looks = (0..u16::from(suspicion) * 4 + 4).flat_map(|_| [pass(1), members()]);
-        [start, looks.collect()].concat()
+        let queries = (0..u16::from(suspicion) * 4 + 4).flat_map(|_| [pass(1), members()]);
+        [start, queries.collect()].concat()
     });
     property.cases(16).forall(script, |case| {
         if !first_is_met(case) {

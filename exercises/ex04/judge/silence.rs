@@ -1,10 +1,10 @@
-//! Members that do nothing. Laws about what must not happen hold for them, too.
+//! Guards against vacuous passes by members that do nothing.
 
 use ex04_protocol::{Response, Script, Step};
 use judge::{PropertyRunner, Verdict};
 
-/// The verdict on a law, unless that passed because there is nothing to judge: something has to come of this script, whatever it is.
-/// It asks for no more than the scripts of the law do, so that whoever lacks something else is judged as before.
+/// Fails a vacuous pass: the script must have some effect. It uses only steps that the property
+/// already needs.
 pub fn unless_silent(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
     let text = "nothing at all comes of this, no message and no member: until something happens, no rule is kept";
     property.require_progress(verdict, script, text, |seen| !is_silent(seen))

@@ -21,22 +21,22 @@ fn all(epoch: Epoch, infos: Vec<LockInfo>) -> Vec<Info> {
     infos
 }
 
-pub(super) fn info(world: &Driver, lock: &String) -> Timed<Option<Info>> {
-    let epoch = world.epoch;
-    epoch.timed(|| world.service.get_lock_info(lock).map(|info| told(epoch, info)))
+pub(super) fn info(driver: &Driver, lock: &String) -> Timed<Option<Info>> {
+    let epoch = driver.epoch;
+    epoch.timed(|| driver.service.get_lock_info(lock).map(|info| told(epoch, info)))
 }
 
-pub(super) fn metadata(world: &Driver, lock: &String) -> Timed<Option<BTreeMap<String, String>>> {
+pub(super) fn metadata(driver: &Driver, lock: &String) -> Timed<Option<BTreeMap<String, String>>> {
     let found = |info: LockInfo| info.metadata.into_iter().collect();
-    world.epoch.timed(|| world.service.get_lock_info(lock).map(found))
+    driver.epoch.timed(|| driver.service.get_lock_info(lock).map(found))
 }
 
-pub(super) fn list(world: &Driver) -> Timed<Vec<Info>> {
-    let epoch = world.epoch;
-    epoch.timed(|| all(epoch, world.service.list_locks()))
+pub(super) fn list(driver: &Driver) -> Timed<Vec<Info>> {
+    let epoch = driver.epoch;
+    epoch.timed(|| all(epoch, driver.service.list_locks()))
 }
 
-pub(super) fn list_client(world: &Driver, client: &String) -> Timed<Vec<Info>> {
-    let epoch = world.epoch;
-    epoch.timed(|| all(epoch, world.service.list_client_locks(client)))
+pub(super) fn list_client(driver: &Driver, client: &String) -> Timed<Vec<Info>> {
+    let epoch = driver.epoch;
+    epoch.timed(|| all(epoch, driver.service.list_client_locks(client)))
 }

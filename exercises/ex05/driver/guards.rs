@@ -6,35 +6,35 @@ use ex05_protocol::{At, Outlived, Settings, Slot, Term, Timed};
 use std::thread;
 use std::time::{Duration, Instant};
 
-pub(super) fn acquire(world: &mut Driver, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
-    world.guards.remove(&g);
+pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
+    driver.guards.remove(&g);
     let term = if term == Term::Default { Term::Hours(1) } else { term };
     let (client, time) = (LockClient::new(client), term.duration().unwrap_or_default());
-    let service = &mut world.service;
+    let service = &mut driver.service;
     let mut guard = None;
-    let answer = world.epoch.timed(|| {
+    let answer = driver.epoch.timed(|| {
         guard = client.acquire_with_auto_renew(service, lock, time).ok();
         guard.is_some()
     });
-    world.guards.extend(guard.map(|guard| (g, guard)));
-    world.note(term);
+    driver.guards.extend(guard.map(|guard| (g, guard)));
+    driver.note(term);
     answer
 }
 
-pub(super) fn token(world: &mut Driver, g: Slot) -> Timed<Option<u64>> {
-    let guard = world.guards.get(&g);
-    let token = world.epoch.timed(|| guard.map(|guard| guard.fencing_token().0));
-    world.tokens.extend(token.value.map(|token| (g, token)));
+pub(super) fn token(driver: &mut Driver, g: Slot) -> Timed<Option<u64>> {
+    let guard = driver.guards.get(&g);
+    let token = driver.epoch.timed(|| guard.map(|guard| guard.fencing_token().0));
+    driver.tokens.extend(token.value.map(|token| (g, token)));
     token
 }
 
-pub(super) fn lock(world: &Driver, g: Slot) -> Option<String> {
-    world.guards.get(&g).map(|guard| guard.lock_id().clone())
+pub(super) fn lock(driver: &Driver, g: Slot) -> Option<String> {
+    driver.guards.get(&g).map(|guard| guard.lock_id().clone())
 }
 
-pub(super) fn remaining(world: &Driver, g: Slot) -> Timed<Option<At>> {
-    let guard = world.guards.get(&g);
-    world.epoch.timed(|| guard.map(|guard| At::of(guard.time_remaining())))
+pub(super) fn remaining(driver: &Driver, g: Slot) -> Timed<Option<At>> {
+    let guard = driver.guards.get(&g);
+    driver.epoch.timed(|| guard.map(|guard| At::of(guard.time_remaining())))
 }
 
 /// The leases that guards are to outlive, one guard after the other, in milliseconds. A machine that stands still may cost one of them

@@ -27,15 +27,15 @@ fn hours(hours: u16) -> Option<Duration> {
 }
 
 pub(super) fn acquire(
-    world: &mut Driver,
+    driver: &mut Driver,
     t: Slot,
     lock: String,
     client: String,
     term: Term,
     metadata: BTreeMap<String, String>,
 ) -> Timed<Answer> {
-    let (epoch, metadata): (_, HashMap<String, String>) = (world.epoch, metadata.into_iter().collect());
-    let service = &mut world.service;
+    let (epoch, metadata): (_, HashMap<String, String>) = (driver.epoch, metadata.into_iter().collect());
+    let service = &mut driver.service;
     let answer = epoch.timed(|| match service.try_acquire(lock, client, term.duration(), metadata) {
         Ok(AcquireResult::Acquired {
             fencing_token,
@@ -52,51 +52,51 @@ pub(super) fn acquire(
         Err(_) => Answer::Error,
     });
     if let Answer::Acquired { token, .. } = answer.value {
-        world.tokens.insert(t, token);
+        driver.tokens.insert(t, token);
     }
-    world.note(term);
+    driver.note(term);
     answer
 }
 
-pub(super) fn ask_for_hours(world: &mut Driver, lock: String, client: String, asked: u16) -> Timed<Asked> {
-    let (epoch, service) = (world.epoch, &mut world.service);
+pub(super) fn ask_for_hours(driver: &mut Driver, lock: String, client: String, asked: u16) -> Timed<Asked> {
+    let (epoch, service) = (driver.epoch, &mut driver.service);
     epoch.timed(|| {
         let answer = service.try_acquire(lock, client, hours(asked), HashMap::new());
         answer.map_or_else(too_long, |_| Asked::Allowed)
     })
 }
 
-pub(super) fn release(world: &mut Driver, lock: &String, client: &String, token: Token) -> Timed<Result<(), Refusal>> {
-    let (epoch, token) = (world.epoch, world.token(token));
-    epoch.timed(|| world.service.release(lock, client, token).map_err(refusal))
+pub(super) fn release(driver: &mut Driver, lock: &String, client: &String, token: Token) -> Timed<Result<(), Refusal>> {
+    let (epoch, token) = (driver.epoch, driver.token(token));
+    epoch.timed(|| driver.service.release(lock, client, token).map_err(refusal))
 }
 
 pub(super) fn renew(
-    world: &mut Driver,
+    driver: &mut Driver,
     lock: &String,
     client: &String,
     token: Token,
     term: Term,
 ) -> Timed<Result<At, Refusal>> {
-    let (epoch, token) = (world.epoch, world.token(token));
-    let service = &mut world.service;
+    let (epoch, token) = (driver.epoch, driver.token(token));
+    let service = &mut driver.service;
     let answer = epoch.timed(|| {
         let renewed = service.renew(lock, client, token, term.duration());
         renewed.map(|until| epoch.at(until)).map_err(refusal)
     });
-    world.note(term);
+    driver.note(term);
     answer
 }
 
 pub(super) fn renew_for_hours(
-    world: &mut Driver,
+    driver: &mut Driver,
     lock: &String,
     client: &String,
     token: Token,
     asked: u16,
 ) -> Timed<Asked> {
-    let (epoch, token) = (world.epoch, world.token(token));
-    let service = &mut world.service;
+    let (epoch, token) = (driver.epoch, driver.token(token));
+    let service = &mut driver.service;
     epoch.timed(|| {
         let answer = service.renew(lock, client, token, hours(asked));
         answer.map_or_else(too_long, |_| Asked::Allowed)

@@ -10,13 +10,13 @@ fn sorted<T: Ord>(mut timed: Timed<Vec<T>>) -> Timed<Vec<T>> {
     timed
 }
 
-pub(super) fn cleanup(world: &mut Driver) -> Timed<Vec<String>> {
-    let service = &mut world.service;
-    sorted(world.epoch.timed(|| service.cleanup_expired()))
+pub(super) fn cleanup(driver: &mut Driver) -> Timed<Vec<String>> {
+    let service = &mut driver.service;
+    sorted(driver.epoch.timed(|| service.cleanup_expired()))
 }
 
-pub(super) fn expired(world: &mut Driver) -> Timed<Vec<(String, String)>> {
-    let service = &mut world.service;
+pub(super) fn expired(driver: &mut Driver) -> Timed<Vec<(String, String)>> {
+    let service = &mut driver.service;
     let told = |event| {
         if let LockServiceEvent::LockExpired { lock_id, holder } = event {
             Some((lock_id, holder))
@@ -25,14 +25,14 @@ pub(super) fn expired(world: &mut Driver) -> Timed<Vec<(String, String)>> {
         }
     };
     sorted(
-        world
+        driver
             .epoch
             .timed(|| service.tick().into_iter().filter_map(told).collect()),
     )
 }
 
-pub(super) fn soon(world: &mut Driver) -> Timed<Vec<(String, String, At)>> {
-    let service = &mut world.service;
+pub(super) fn soon(driver: &mut Driver) -> Timed<Vec<(String, String, At)>> {
+    let service = &mut driver.service;
     let told = |event| {
         if let LockServiceEvent::LockExpiringSoon {
             lock_id,
@@ -46,7 +46,7 @@ pub(super) fn soon(world: &mut Driver) -> Timed<Vec<(String, String, At)>> {
         }
     };
     sorted(
-        world
+        driver
             .epoch
             .timed(|| service.tick().into_iter().filter_map(told).collect()),
     )

@@ -5,7 +5,8 @@ use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{
-    Aspect, LOCKS, after, client, everything_held, law, lock, long, script, short, slot, some_expired, token, waiting,
+    Aspect, LOCKS, after, client, everything_held, lock, long, predicate, script, short, slot, some_expired, token,
+    waiting,
 };
 
 /// R6: a lock whose lease is over is granted to who asks, without a cleanup; one whose lease is not is not.
@@ -104,5 +105,5 @@ pub fn a_renewed_lease_outlives_its_first_end(property: &mut PropertyRunner<Scri
         [script, rest].concat()
     });
     let wanted = &[Aspect::Renew, Aspect::Valid, Aspect::CleanupOther, Aspect::Grant];
-    property.cases(3).forall(scripts, law(wanted))
+    property.cases(3).forall(scripts, predicate(wanted))
 }

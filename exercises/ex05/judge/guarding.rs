@@ -6,7 +6,7 @@ use ex05_protocol::{Outlived, Response, Script, Slot, Step, Term, Token, steps::
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::judge::{Aspect, after, always, client, law, lock, long, script, slot};
+use crate::judge::{Aspect, after, always, client, lock, long, predicate, script, slot};
 
 /// Scripts of a check with guards.
 const CASES: u32 = 20;
@@ -35,7 +35,7 @@ pub fn a_guard_holds_its_lock(property: &mut PropertyRunner<Script>) -> Verdict 
     let scripts = after(script(acquiring(), 4), guarded(acquiring(), 8));
     property
         .cases(CASES)
-        .forall(scripts, law(&[Aspect::Guard, Aspect::Grant]))
+        .forall(scripts, predicate(&[Aspect::Guard, Aspect::Grant]))
 }
 
 /// R2, R5, R10: a guard tells its lock and the token of its grant, which is valid, and new.
@@ -63,7 +63,7 @@ pub fn a_guard_tells_what_remains(property: &mut PropertyRunner<Script>) -> Verd
             info(lock),
         ]
     });
-    property.cases(4).forall(scripts, law(&[Aspect::Remaining]))
+    property.cases(4).forall(scripts, predicate(&[Aspect::Remaining]))
 }
 
 /// R10: at the tick after its guard was dropped, a lock is free.
@@ -73,7 +73,9 @@ pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> 
         2 => Just(tick_expired()),
         3 => acquiring(),
     ];
-    property.cases(CASES).forall(guarded(steps, 12), law(&[Aspect::Grant]))
+    property
+        .cases(CASES)
+        .forall(guarded(steps, 12), predicate(&[Aspect::Grant]))
 }
 
 /// R10: a guard whose lock has another holder by now frees nothing when it is dropped.
@@ -96,7 +98,7 @@ pub fn a_late_drop_frees_nobody_else(property: &mut PropertyRunner<Script>) -> V
     });
     property
         .cases(CASES)
-        .forall(scripts, law(&[Aspect::Valid, Aspect::Invalid, Aspect::Grant]))
+        .forall(scripts, predicate(&[Aspect::Valid, Aspect::Invalid, Aspect::Grant]))
 }
 
 /// R10: a guard holds its lock for longer than its lease, if the service ticks.

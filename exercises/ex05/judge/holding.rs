@@ -5,12 +5,12 @@ use judge::{PropertyRunner, Verdict};
 use proptest::prelude::*;
 
 use crate::judge::{
-    Aspect, acquiring, after, always, client, everything_held, law, lock, long, releasing, script, slot, token,
+    Aspect, acquiring, after, always, client, everything_held, lock, long, predicate, releasing, script, slot, token,
 };
 
 /// R1: a lock that nobody holds is granted, and one that somebody holds is granted to nobody else.
 pub fn one_client_at_a_time_holds_a_lock(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(script(acquiring(), 16), law(&[Aspect::Grant]))
+    property.forall(script(acquiring(), 16), predicate(&[Aspect::Grant]))
 }
 
 /// R1: a client that is refused learns who holds the lock, and until when.
@@ -51,7 +51,7 @@ pub fn a_lease_beyond_the_maximum_is_refused(property: &mut PropertyRunner<Scrip
             script(prop_oneof![2 => asking, 1 => taking], 10),
         )
     });
-    property.forall(scripts, law(&[Aspect::Maximum, Aspect::Grant]))
+    property.forall(scripts, predicate(&[Aspect::Maximum, Aspect::Grant]))
 }
 
 /// R1, R5: a client that asks for a lock that it holds, however it is answered, still holds it.
@@ -65,7 +65,10 @@ pub fn a_holder_that_asks_again_keeps_its_lock(property: &mut PropertyRunner<Scr
         1 => asking(client().boxed()),
         2 => slot().prop_map(|t| is_valid("orders".to_owned(), Token::Of(t))),
     ];
-    property.forall(script(steps, 14), law(&[Aspect::Grant, Aspect::Valid, Aspect::Invalid]))
+    property.forall(
+        script(steps, 14),
+        predicate(&[Aspect::Grant, Aspect::Valid, Aspect::Invalid]),
+    )
 }
 
 /// R2: tokens rise from 1 on, over all locks and clients.
@@ -100,13 +103,13 @@ fn two_clients() -> impl Strategy<Value = Step> {
 
 /// R3: its holder can release a lock, and from then on it is free.
 pub fn a_released_lock_is_free_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(script(two_clients(), 16), law(&[Aspect::Release, Aspect::Grant]))
+    property.forall(script(two_clients(), 16), predicate(&[Aspect::Release, Aspect::Grant]))
 }
 
 /// R3: a client that does not hold the lock cannot release it, even by the right token.
 pub fn another_client_cannot_release(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => acquiring(), 3 => releasing()];
-    property.forall(script(steps, 16), law(&[Aspect::ReleaseClient, Aspect::Grant]))
+    property.forall(script(steps, 16), predicate(&[Aspect::ReleaseClient, Aspect::Grant]))
 }
 
 /// R3: the holder cannot release its lock by another token, smaller or greater.
@@ -116,13 +119,16 @@ pub fn another_token_cannot_release(property: &mut PropertyRunner<Script>) -> Ve
     let steps = prop_oneof![1 => acquiring(), 3 => releasing];
     property.forall(
         after(beginning, script(steps, 12)),
-        law(&[Aspect::ReleaseToken, Aspect::Grant]),
+        predicate(&[Aspect::ReleaseToken, Aspect::Grant]),
     )
 }
 
 /// R3: releasing again by the same token is no error while nobody else has the lock, and never frees another's lock.
 pub fn releasing_again_is_no_error(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(script(two_clients(), 20), law(&[Aspect::ReleaseAgain, Aspect::Grant]))
+    property.forall(
+        script(two_clients(), 20),
+        predicate(&[Aspect::ReleaseAgain, Aspect::Grant]),
+    )
 }
 
 /// R5: of all tokens, only that of the holder is valid.

@@ -188,8 +188,8 @@ pub(super) struct Model<'w> {
     pub told: BTreeMap<String, (u32, At)>,
 }
 
-/// The law of a check that is about these aspects.
-pub fn law(wanted: &'static [Aspect]) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+/// The property of a check that is about these aspects.
+pub fn predicate(wanted: &'static [Aspect]) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let mut model = Model::new(wanted);
         for (at, step, seen) in case.steps() {
@@ -372,7 +372,7 @@ impl<'w> Model<'w> {
             (Step::guard_lock { g }, Response::guard_lock(answer)) => self.guard_lock(*g, answer.as_deref()),
             (Step::remaining { g }, Response::remaining(answer)) => self.remains(*g, answer),
             (Step::drop_guard { g }, _) => self.drop_guard(*g),
-            // Waiting shows in the moments; the others have laws of their own.
+            // Waiting shows in the moments; the others have properties of their own.
             _ => {}
         }
     }

@@ -1,23 +1,23 @@
-//! Services that never grant a lock. Most laws are about locks that are held, so they hold for whoever holds none.
+//! Guards against vacuous passes by services that never grant a lock.
 
 use ex05_protocol::{Answer, Response, Script, Step, Term, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::prelude::*;
 
-use crate::judge::model::{Aspect, law};
+use crate::judge::model::{Aspect, predicate};
 
-/// Runs scripts under a law about these aspects; then some lock has to be granted. A law about [`Aspect::Grant`] sees that by itself.
+/// Runs scripts under a property about these aspects; then some lock has to be granted. A property
+/// about [`Aspect::Grant`] sees that by itself.
 pub fn always(
     property: &mut PropertyRunner<Script>,
     scripts: impl Strategy<Value = Vec<Step>>,
     wanted: &'static [Aspect],
 ) -> Verdict {
-    let verdict = property.forall(scripts, law(wanted));
+    let verdict = property.forall(scripts, predicate(wanted));
     unless_silent(property, verdict)
 }
 
-/// The verdict on a law, unless that passed because there is nothing to judge. Three clients ask a new service for a lock each, and for
-/// leases of all kinds: whoever grants one of them does something, whatever else may be wrong.
+/// Fails a vacuous pass: a new service must grant at least one of three different requests.
 fn unless_silent(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let ask =
         |(t, lock, client, term): (u8, &str, &str, Term)| try_acquire(t, lock.to_owned(), client.to_owned(), term);

@@ -2,7 +2,7 @@
 
 use super::{Driver, Who, acks, group_refusal};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
-use ex06_protocol::{Letter, Record, Refusal, Semantics, Slot, consumer, group, topic};
+use ex06_protocol::{Envelope, Record, Refusal, Semantics, Slot, consumer, group, topic};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -14,54 +14,54 @@ fn semantics_of(semantics: Semantics) -> DeliverySemantics {
     }
 }
 
-pub(super) fn join(world: &mut Driver, who: Who, topics: &[Slot], semantics: Semantics) -> Result<(), Refusal> {
-    let topics: BTreeSet<Slot> = topics.iter().copied().filter(|t| world.created.contains(t)).collect();
-    if topics.is_empty() || world.members.contains_key(&who) {
+pub(super) fn join(driver: &mut Driver, who: Who, topics: &[Slot], semantics: Semantics) -> Result<(), Refusal> {
+    let topics: BTreeSet<Slot> = topics.iter().copied().filter(|t| driver.created.contains(t)).collect();
+    if topics.is_empty() || driver.members.contains_key(&who) {
         return Ok(());
     }
     let names = topics.iter().map(|t| topic(*t)).collect();
     let (g, c) = (group(who.0), consumer(who.1));
-    let joined = world.broker.join_group(g, c, names, semantics_of(semantics));
+    let joined = driver.broker.join_group(g, c, names, semantics_of(semantics));
     joined.map_err(group_refusal)?;
-    world.members.insert(who, (topics.into_iter().collect(), semantics));
+    driver.members.insert(who, (topics.into_iter().collect(), semantics));
     Ok(())
 }
 
-pub(super) fn leave(world: &mut Driver, who: Who) -> Result<(), Refusal> {
+pub(super) fn leave(driver: &mut Driver, who: Who) -> Result<(), Refusal> {
     let (g, c) = (group(who.0), consumer(who.1));
-    let left = world.broker.leave_group(&g, &c);
-    world.members.remove(&who);
-    world.held.remove(&who);
+    let left = driver.broker.leave_group(&g, &c);
+    driver.members.remove(&who);
+    driver.held.remove(&who);
     left.map_err(group_refusal)
 }
 
 /// Leaves, lets something happen, and joins again as before.
 pub(super) fn come_back(
-    world: &mut Driver,
+    driver: &mut Driver,
     who: Who,
     meanwhile: impl FnOnce(&mut Driver) -> Result<(), Refusal>,
 ) -> Result<(), Refusal> {
-    let Some((topics, semantics)) = world.members.get(&who).cloned() else {
+    let Some((topics, semantics)) = driver.members.get(&who).cloned() else {
         return Ok(());
     };
-    leave(world, who)?;
-    meanwhile(world)?;
-    join(world, who, &topics, semantics)
+    leave(driver, who)?;
+    meanwhile(driver)?;
+    join(driver, who, &topics, semantics)
 }
 
 /// Polls once, without waiting.
-fn get(world: &mut Driver, (g, c): (&str, &str), max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
-    world.broker.poll(&g.to_owned(), &c.to_owned(), max, Duration::ZERO)
+fn get(driver: &mut Driver, (g, c): (&str, &str), max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
+    driver.broker.poll(&g.to_owned(), &c.to_owned(), max, Duration::ZERO)
 }
 
-pub(super) fn poll(world: &mut Driver, who: Who, max: u8) -> Result<Vec<Record>, Refusal> {
+pub(super) fn poll(driver: &mut Driver, who: Who, max: u8) -> Result<Vec<Record>, Refusal> {
     let (g, c) = (group(who.0), consumer(who.1));
-    let messages = match get(world, (&g, &c), usize::from(max)) {
+    let messages = match get(driver, (&g, &c), usize::from(max)) {
         Ok(messages) => messages,
         Err(BrokerError::TooManyUnacked) => Vec::new(),
         Err(error) => return Err(group_refusal(error)),
     };
-    let held = world.held.entry(who).or_default();
+    let held = driver.held.entry(who).or_default();
     let mut records = Vec::new();
     for message in messages {
         let place = (message.topic.clone(), message.partition);
@@ -78,10 +78,10 @@ pub(super) fn poll(world: &mut Driver, who: Who, max: u8) -> Result<Vec<Record>,
     Ok(records)
 }
 
-pub(super) fn read_letters(world: &mut Driver, who: Who, max: u8) -> Vec<Letter> {
+pub(super) fn read_letters(driver: &mut Driver, who: Who, max: u8) -> Vec<Envelope> {
     let (g, c) = (group(who.0), consumer(who.1));
-    let messages = get(world, (&g, &c), usize::from(max)).unwrap_or_default();
-    let letter = |message: ConsumedMessage| Letter {
+    let messages = get(driver, (&g, &c), usize::from(max)).unwrap_or_default();
+    let letter = |message: ConsumedMessage| Envelope {
         key: message.message.key,
         payload: message.message.payload,
         headers: message.message.headers.into_iter().collect(),
@@ -89,17 +89,17 @@ pub(super) fn read_letters(world: &mut Driver, who: Who, max: u8) -> Vec<Letter>
     messages.into_iter().map(letter).collect()
 }
 
-pub(super) fn dead_letters(world: &mut Driver, t: Slot) -> Vec<String> {
+pub(super) fn dead_letters(driver: &mut Driver, t: Slot) -> Vec<String> {
     let (g, c) = (format!("undertakers-{t}"), "undertaker".to_owned());
     // The first time only; later it belongs to the group.
-    if world.letters.get(&t) == Some(&false) {
+    if driver.letters.get(&t) == Some(&false) {
         let letters = vec![format!("{}.dlq", topic(t))];
-        let joined = world
+        let joined = driver
             .broker
             .join_group(g.clone(), c.clone(), letters, DeliverySemantics::AtMostOnce);
-        world.letters.insert(t, joined.is_ok());
+        driver.letters.insert(t, joined.is_ok());
     }
-    let messages = get(world, (&g, &c), 255).unwrap_or_default();
+    let messages = get(driver, (&g, &c), 255).unwrap_or_default();
     messages.into_iter().map(|message| message.message.id).collect()
 }
 
@@ -108,13 +108,13 @@ const KEYS: u32 = 512;
 const SWEEPS: usize = 8;
 
 /// Lets every member read what there is and acknowledge it, and says from which partitions of `topic` it came.
-fn sweep(world: &mut Driver, members: &[Who], topic: &str) -> Vec<(Slot, Vec<u32>)> {
+fn sweep(driver: &mut Driver, members: &[Who], topic: &str) -> Vec<(Slot, Vec<u32>)> {
     let mut read = BTreeMap::<Slot, BTreeSet<u32>>::new();
     for who in members {
         let partitions = read.entry(who.1).or_default();
         for _ in 0..SWEEPS {
-            let records = poll(world, *who, u8::MAX).unwrap_or_default();
-            let _ = acks::acknowledge(world, *who);
+            let records = poll(driver, *who, u8::MAX).unwrap_or_default();
+            let _ = acks::acknowledge(driver, *who);
             if records.is_empty() {
                 break;
             }
@@ -128,34 +128,34 @@ fn sweep(world: &mut Driver, members: &[Who], topic: &str) -> Vec<(Slot, Vec<u32
 }
 
 /// How many partitions a topic has.
-fn partitions(world: &Driver, name: &String) -> u32 {
-    let config: Option<TopicConfig> = world.broker.get_topic_config(name);
+fn partitions(driver: &Driver, name: &String) -> u32 {
+    let config: Option<TopicConfig> = driver.broker.get_topic_config(name);
     config.map_or(0, |config| config.partitions)
 }
 
-pub(super) fn owners(world: &mut Driver, g: Slot, t: Slot) -> Vec<(Slot, Vec<u32>)> {
+pub(super) fn owners(driver: &mut Driver, g: Slot, t: Slot) -> Vec<(Slot, Vec<u32>)> {
     let name = topic(t);
-    let members: Vec<Who> = world.members.keys().copied().filter(|who| who.0 == g).collect();
-    sweep(world, &members, &name);
-    let mut missing: BTreeSet<u32> = (0..partitions(world, &name)).collect();
+    let members: Vec<Who> = driver.members.keys().copied().filter(|who| who.0 == g).collect();
+    sweep(driver, &members, &name);
+    let mut missing: BTreeSet<u32> = (0..partitions(driver, &name)).collect();
     for number in 0..KEYS {
         if missing.is_empty() {
             break;
         }
-        let message = world.message(Some(format!("user-{number}").into_bytes()));
-        if let Ok(result) = world.broker.publish(&name, message) {
+        let message = driver.message(Some(format!("user-{number}").into_bytes()));
+        if let Ok(result) = driver.broker.publish(&name, message) {
             missing.remove(&result.partition);
         }
     }
-    sweep(world, &members, &name)
+    sweep(driver, &members, &name)
 }
 
-pub(super) fn refuse(world: &mut Driver, who: Who, times: u8) -> Vec<String> {
+pub(super) fn refuse(driver: &mut Driver, who: Who, times: u8) -> Vec<String> {
     let mut came = Vec::new();
     for _ in 0..times {
-        let records = poll(world, who, 1).unwrap_or_default();
+        let records = poll(driver, who, 1).unwrap_or_default();
         came.extend(records.into_iter().map(|record| record.message));
-        if acks::nack(world, who).is_err() {
+        if acks::nack(driver, who).is_err() {
             break;
         }
     }

@@ -6,21 +6,21 @@ use ex06::BrokerError;
 use ex06_protocol::{Refusal, Slot, consumer, group, topic};
 use std::collections::{BTreeMap, HashMap};
 
-pub(super) fn commit_at(world: &mut Driver, who: Who, place: Place, offset: u64) -> Result<(), Refusal> {
+pub(super) fn commit_at(driver: &mut Driver, who: Who, place: Place, offset: u64) -> Result<(), Refusal> {
     let (g, c) = (group(who.0), consumer(who.1));
     let offsets = HashMap::from([(place, offset)]);
-    world.broker.commit_offsets(&g, &c, offsets).map_err(group_refusal)
+    driver.broker.commit_offsets(&g, &c, offsets).map_err(group_refusal)
 }
 
-pub(super) fn commit(world: &mut Driver, who: Who, number: u8) -> Option<u64> {
-    let (place, offset) = nth(world, who, number)?;
-    release(world, who, &place, offset);
-    commit_at(world, who, place, offset).ok()?;
+pub(super) fn commit(driver: &mut Driver, who: Who, number: u8) -> Option<u64> {
+    let (place, offset) = nth(driver, who, number)?;
+    release(driver, who, &place, offset);
+    commit_at(driver, who, place, offset).ok()?;
     Some(offset)
 }
 
-pub(super) fn committed(world: &Driver, g: Slot) -> Vec<(String, u32, u64)> {
-    let offsets: BTreeMap<Place, u64> = world.broker.get_committed_offsets(&group(g)).into_iter().collect();
+pub(super) fn committed(driver: &Driver, g: Slot) -> Vec<(String, u32, u64)> {
+    let offsets: BTreeMap<Place, u64> = driver.broker.get_committed_offsets(&group(g)).into_iter().collect();
     let offsets = offsets.into_iter().filter(|(_, offset)| *offset > 0);
     offsets
         .map(|((topic, partition), offset)| (topic, partition, offset))
@@ -37,24 +37,24 @@ fn place_refusal(error: BrokerError) -> Refusal {
 }
 
 /// How many messages were published to a partition.
-pub(super) fn end(world: &Driver, t: Slot, partition: u8) -> u64 {
+pub(super) fn end(driver: &Driver, t: Slot, partition: u8) -> u64 {
     let place = (topic(t), u32::from(partition));
-    world.published.get(&place).copied().unwrap_or_default()
+    driver.published.get(&place).copied().unwrap_or_default()
 }
 
 /// What a consumer held of a partition it holds no more: it went on from elsewhere.
-fn moved(world: &mut Driver, who: Who, t: Slot, partition: u8) {
-    if let Some(held) = world.held.get_mut(&who) {
+fn moved(driver: &mut Driver, who: Who, t: Slot, partition: u8) {
+    if let Some(held) = driver.held.get_mut(&who) {
         held.remove(&(topic(t), u32::from(partition)));
     }
 }
 
-pub(super) fn seek(world: &mut Driver, who: Who, t: Slot, partition: u8, offset: u64) -> Result<(), Refusal> {
+pub(super) fn seek(driver: &mut Driver, who: Who, t: Slot, partition: u8, offset: u64) -> Result<(), Refusal> {
     let (g, c, name) = (group(who.0), consumer(who.1), topic(t));
-    let end = end(world, t, partition);
-    let sought = world.broker.seek(&g, &c, &name, u32::from(partition), offset);
+    let end = end(driver, t, partition);
+    let sought = driver.broker.seek(&g, &c, &name, u32::from(partition), offset);
     if sought.is_ok() {
-        moved(world, who, t, partition);
+        moved(driver, who, t, partition);
     }
     sought.map_err(|error| match error {
         BrokerError::InvalidOffset { requested, min, max } => {
@@ -66,20 +66,20 @@ pub(super) fn seek(world: &mut Driver, who: Who, t: Slot, partition: u8, offset:
     })
 }
 
-pub(super) fn seek_to_beginning(world: &mut Driver, who: Who, t: Slot, partition: u8) -> Result<(), Refusal> {
+pub(super) fn seek_to_beginning(driver: &mut Driver, who: Who, t: Slot, partition: u8) -> Result<(), Refusal> {
     let (g, c, name) = (group(who.0), consumer(who.1), topic(t));
-    let sought = world.broker.seek_to_beginning(&g, &c, &name, u32::from(partition));
+    let sought = driver.broker.seek_to_beginning(&g, &c, &name, u32::from(partition));
     if sought.is_ok() {
-        moved(world, who, t, partition);
+        moved(driver, who, t, partition);
     }
     sought.map_err(place_refusal)
 }
 
-pub(super) fn seek_to_end(world: &mut Driver, who: Who, t: Slot, partition: u8) -> Result<(), Refusal> {
+pub(super) fn seek_to_end(driver: &mut Driver, who: Who, t: Slot, partition: u8) -> Result<(), Refusal> {
     let (g, c, name) = (group(who.0), consumer(who.1), topic(t));
-    let sought = world.broker.seek_to_end(&g, &c, &name, u32::from(partition));
+    let sought = driver.broker.seek_to_end(&g, &c, &name, u32::from(partition));
     if sought.is_ok() {
-        moved(world, who, t, partition);
+        moved(driver, who, t, partition);
     }
     sought.map_err(place_refusal)
 }

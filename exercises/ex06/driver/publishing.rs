@@ -2,7 +2,7 @@
 
 use super::{Driver, topic_refusal};
 use ex06::{BrokerError, Message, PublishResult};
-use ex06_protocol::{Letter, Record, Refusal, Slot, topic};
+use ex06_protocol::{Envelope, Record, Refusal, Slot, topic};
 use std::collections::BTreeSet;
 
 fn size_refusal(error: BrokerError) -> Refusal {
@@ -17,9 +17,9 @@ fn key(number: u8) -> Vec<u8> {
 }
 
 /// Counts a message that was published, and says where it is.
-fn record(world: &mut Driver, result: PublishResult) -> Record {
+fn record(driver: &mut Driver, result: PublishResult) -> Record {
     let place = (result.topic.clone(), result.partition);
-    *world.published.entry(place).or_default() += 1;
+    *driver.published.entry(place).or_default() += 1;
     Record {
         topic: result.topic,
         partition: result.partition,
@@ -28,53 +28,56 @@ fn record(world: &mut Driver, result: PublishResult) -> Record {
     }
 }
 
-pub(super) fn publish(world: &mut Driver, t: Slot, number: Option<u8>) -> Result<Record, Refusal> {
-    let message = world.message(number.map(key));
-    let result = world.broker.publish(&topic(t), message).map_err(topic_refusal)?;
-    Ok(record(world, result))
+pub(super) fn publish(driver: &mut Driver, t: Slot, number: Option<u8>) -> Result<Record, Refusal> {
+    let message = driver.message(number.map(key));
+    let result = driver.broker.publish(&topic(t), message).map_err(topic_refusal)?;
+    Ok(record(driver, result))
 }
 
-pub(super) fn publish_batch(world: &mut Driver, t: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
-    let messages = keys.into_iter().map(|number| world.message(number.map(key)));
+pub(super) fn publish_batch(driver: &mut Driver, t: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
+    let messages = keys.into_iter().map(|number| driver.message(number.map(key)));
     let messages: Vec<Message> = messages.collect();
-    let results = world.broker.publish_batch(&topic(t), messages).map_err(topic_refusal)?;
-    Ok(results.into_iter().map(|result| record(world, result)).collect())
+    let results = driver
+        .broker
+        .publish_batch(&topic(t), messages)
+        .map_err(topic_refusal)?;
+    Ok(results.into_iter().map(|result| record(driver, result)).collect())
 }
 
-fn sized(world: &mut Driver, bytes: u16) -> Message {
+fn sized(driver: &mut Driver, bytes: u16) -> Message {
     Message {
         payload: vec![0; usize::from(bytes)],
-        ..world.message(None)
+        ..driver.message(None)
     }
 }
 
-pub(super) fn publish_sized(world: &mut Driver, t: Slot, bytes: u16) -> Result<(), Refusal> {
-    let message = sized(world, bytes);
-    let result = world.broker.publish(&topic(t), message);
+pub(super) fn publish_sized(driver: &mut Driver, t: Slot, bytes: u16) -> Result<(), Refusal> {
+    let message = sized(driver, bytes);
+    let result = driver.broker.publish(&topic(t), message);
     result.map(drop).map_err(size_refusal)
 }
 
-pub(super) fn publish_batch_sized(world: &mut Driver, t: Slot, bytes: Vec<u16>) -> Result<(), Refusal> {
-    let messages: Vec<Message> = bytes.into_iter().map(|bytes| sized(world, bytes)).collect();
-    let results = world.broker.publish_batch(&topic(t), messages);
+pub(super) fn publish_batch_sized(driver: &mut Driver, t: Slot, bytes: Vec<u16>) -> Result<(), Refusal> {
+    let messages: Vec<Message> = bytes.into_iter().map(|bytes| sized(driver, bytes)).collect();
+    let results = driver.broker.publish_batch(&topic(t), messages);
     results.map(drop).map_err(size_refusal)
 }
 
-pub(super) fn publish_letter(world: &mut Driver, t: Slot, letter: Letter) -> bool {
+pub(super) fn publish_letter(driver: &mut Driver, t: Slot, letter: Envelope) -> bool {
     let message = Message {
         payload: letter.payload,
         headers: letter.headers.into_iter().collect(),
-        ..world.message(letter.key)
+        ..driver.message(letter.key)
     };
-    world.broker.publish(&topic(t), message).is_ok()
+    driver.broker.publish(&topic(t), message).is_ok()
 }
 
-pub(super) fn spread(world: &mut Driver, t: Slot, keys: u16) -> Vec<u32> {
+pub(super) fn spread(driver: &mut Driver, t: Slot, keys: u16) -> Vec<u32> {
     let mut reached = BTreeSet::new();
     for number in 0..keys {
-        let message = world.message(Some(format!("user-{number}").into_bytes()));
-        if let Ok(result) = world.broker.publish(&topic(t), message) {
-            reached.insert(record(world, result).partition);
+        let message = driver.message(Some(format!("user-{number}").into_bytes()));
+        if let Ok(result) = driver.broker.publish(&topic(t), message) {
+            reached.insert(record(driver, result).partition);
         }
     }
     reached.into_iter().collect()

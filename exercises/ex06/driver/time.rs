@@ -12,7 +12,7 @@ const SHORT: Duration = Duration::from_millis(3);
 /// How long messages are kept that shall become too old.
 const RETENTION: Duration = Duration::from_millis(60);
 /// How long a consumer has that shall be too slow.
-const PATIENCE: Duration = Duration::from_millis(30);
+const ACK_TIMEOUT: Duration = Duration::from_millis(30);
 /// What is waited longer than that.
 const MARGIN: Duration = Duration::from_millis(10);
 /// How often such a time is doubled at most.
@@ -23,21 +23,21 @@ pub(super) fn wait() {
 }
 
 /// A broker with one topic of one partition, and one consumer.
-fn start(world: &mut Driver, set: impl FnOnce(&mut BrokerConfig)) {
-    world.restart(set);
+fn start(driver: &mut Driver, set: impl FnOnce(&mut BrokerConfig)) {
+    driver.restart(set);
     // If this is refused nothing will be polled, which says enough.
-    let _ = topics::create(world, 0, 1, None, None);
-    let _ = groups::join(world, (0, 0), &[0], Semantics::AtLeastOnce);
+    let _ = topics::create(driver, 0, 1, None, None);
+    let _ = groups::join(driver, (0, 0), &[0], Semantics::AtLeastOnce);
 }
 
-fn publish(world: &mut Driver, messages: u8) {
+fn publish(driver: &mut Driver, messages: u8) {
     for _ in 0..messages {
-        let _ = publishing::publish(world, 0, None);
+        let _ = publishing::publish(driver, 0, None);
     }
 }
 
-fn offsets_polled(world: &mut Driver) -> Vec<u64> {
-    let records = groups::poll(world, (0, 0), u8::MAX).unwrap_or_default();
+fn offsets_polled(driver: &mut Driver) -> Vec<u64> {
+    let records = groups::poll(driver, (0, 0), u8::MAX).unwrap_or_default();
     records.into_iter().map(|record| record.offset).collect()
 }
 
@@ -46,17 +46,17 @@ fn in_time<T>(time: Duration, attempt: impl FnMut(Duration) -> Option<T>) -> Opt
     (0..=DOUBLED).map(|times| time * 2_u32.pow(times)).find_map(attempt)
 }
 
-pub(super) fn age(world: &mut Driver, old: u8, young: u8) -> Option<Aged> {
+pub(super) fn age(driver: &mut Driver, old: u8, young: u8) -> Option<Aged> {
     in_time(RETENTION, |retention| {
-        start(world, |config| config.retention_ms = retention.as_millis() as u64);
-        publish(world, old);
+        start(driver, |config| config.retention_ms = retention.as_millis() as u64);
+        publish(driver, old);
         sleep(retention + MARGIN);
         let made = Instant::now();
-        publish(world, young);
-        let removed = world.broker.cleanup_expired();
-        let sought = offsets::seek(world, (0, 0), 0, 0, 0);
-        let _ = offsets::seek_to_beginning(world, (0, 0), 0, 0);
-        let offsets = offsets_polled(world);
+        publish(driver, young);
+        let removed = driver.broker.cleanup_expired();
+        let sought = offsets::seek(driver, (0, 0), 0, 0, 0);
+        let _ = offsets::seek_to_beginning(driver, (0, 0), 0, 0);
+        let offsets = offsets_polled(driver);
         (made.elapsed() < retention).then_some(Aged {
             removed,
             offsets,
@@ -65,19 +65,19 @@ pub(super) fn age(world: &mut Driver, old: u8, young: u8) -> Option<Aged> {
     })
 }
 
-pub(super) fn neglect(world: &mut Driver, messages: u8, acknowledged: u8) -> Option<Vec<u64>> {
-    in_time(PATIENCE, |patience| {
-        start(world, |config| config.ack_timeout_ms = patience.as_millis() as u64);
-        publish(world, messages);
+pub(super) fn neglect(driver: &mut Driver, messages: u8, acknowledged: u8) -> Option<Vec<u64>> {
+    in_time(ACK_TIMEOUT, |ack_timeout| {
+        start(driver, |config| config.ack_timeout_ms = ack_timeout.as_millis() as u64);
+        publish(driver, messages);
         let got = Instant::now();
-        offsets_polled(world);
+        offsets_polled(driver);
         if acknowledged > 0 {
-            let _ = acks::acknowledge_up_to(world, (0, 0), acknowledged - 1);
+            let _ = acks::acknowledge_up_to(driver, (0, 0), acknowledged - 1);
         }
-        if got.elapsed() >= patience {
+        if got.elapsed() >= ack_timeout {
             return None;
         }
-        sleep(patience + MARGIN);
-        Some(offsets_polled(world))
+        sleep(ack_timeout + MARGIN);
+        Some(offsets_polled(driver))
     })
 }

@@ -14,19 +14,19 @@ fn config(name: String, partitions: u32) -> TopicConfig {
 }
 
 pub(super) fn create(
-    world: &mut Driver,
+    driver: &mut Driver,
     t: Slot,
     partitions: u8,
     retention_ms: Option<u32>,
     max_size: Option<u16>,
 ) -> Result<(), Refusal> {
-    let created = world.broker.create_topic(TopicConfig {
+    let created = driver.broker.create_topic(TopicConfig {
         retention_ms: retention_ms.map(u64::from),
         max_message_size: max_size.map(usize::from),
         ..config(topic(t), u32::from(partitions))
     });
     if created.is_ok() {
-        world.created.insert(t);
+        driver.created.insert(t);
     }
     created.map_err(|error| match error {
         BrokerError::TopicAlreadyExists(topic) => Refusal::TopicAlreadyExists(topic),
@@ -34,30 +34,30 @@ pub(super) fn create(
     })
 }
 
-pub(super) fn create_dead_letters(world: &mut Driver, t: Slot) -> bool {
+pub(super) fn create_dead_letters(driver: &mut Driver, t: Slot) -> bool {
     let letters = format!("{}.dlq", topic(t));
-    let created = world.broker.create_topic(config(letters, 1)).is_ok();
+    let created = driver.broker.create_topic(config(letters, 1)).is_ok();
     if created {
-        world.letters.insert(t, false);
+        driver.letters.insert(t, false);
     }
     created
 }
 
-pub(super) fn delete(world: &mut Driver, t: Slot) -> Result<(), Refusal> {
+pub(super) fn delete(driver: &mut Driver, t: Slot) -> Result<(), Refusal> {
     let name = topic(t);
-    let deleted = world.broker.delete_topic(&name);
+    let deleted = driver.broker.delete_topic(&name);
     if deleted.is_ok() {
-        world.created.remove(&t);
-        world.published.retain(|(topic, _), _| *topic != name);
-        world.held.iter_mut().for_each(|(_, held)| {
+        driver.created.remove(&t);
+        driver.published.retain(|(topic, _), _| *topic != name);
+        driver.held.iter_mut().for_each(|(_, held)| {
             held.retain(|(topic, _), _| *topic != name);
         });
     }
     deleted.map_err(super::topic_refusal)
 }
 
-pub(super) fn described(world: &Driver, t: Slot) -> Option<Described> {
-    let config = world.broker.get_topic_config(&topic(t))?;
+pub(super) fn described(driver: &Driver, t: Slot) -> Option<Described> {
+    let config = driver.broker.get_topic_config(&topic(t))?;
     Some(Described {
         name: config.name,
         partitions: config.partitions,

@@ -45,7 +45,8 @@ impl Reader {
     }
 }
 
-/// The law of one consumer: it gets each partition in order, as much at once as there is, and goes on where the script left it.
+/// The property of one consumer: it gets each partition in order, as much at once as there is, and
+/// goes on where the script left it.
 pub fn follows_the_logs(case: &Case<'_>) -> Result<(), Violation> {
     let mut ledger = Ledger::default();
     for (at, step, seen) in case.steps() {

@@ -1,6 +1,6 @@
 //! Reading: what arrives, in which order, and how much at once.
 
-use ex06_protocol::{Letter, Script, Step, steps::*};
+use ex06_protocol::{Envelope, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{
     collection::{btree_map, vec},
@@ -19,7 +19,7 @@ pub fn messages_arrive_as_they_were_published(property: &mut PropertyRunner<Scri
         bytes(),
         btree_map("[a-z]{1,3}", "[a-zé ]{0,4}", 0..3),
     );
-    let letter = letter.prop_map(|(key, payload, headers)| Letter { key, payload, headers });
+    let letter = letter.prop_map(|(key, payload, headers)| Envelope { key, payload, headers });
     let steps = prop_oneof![
         2 => letter.prop_map(|letter| publish_letter(0, letter)),
         1 => some().prop_map(|max| read_letters(0, 0, max)),

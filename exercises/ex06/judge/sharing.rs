@@ -140,8 +140,9 @@ fn lost(case: &Case<'_>, missing: Option<(Slot, &Message)>) -> Result<(), Violat
     }
 }
 
-/// The law of groups in which nothing fails, for scripts that end with everybody's poll: each message of its topics comes to
-/// each group once, to a member that reads the topic, in the order of its partition, and none is missing in the end.
+/// The property of groups in which nothing fails, for scripts that end with everybody's poll: each
+/// message of its topics comes to each group once, to a member that reads the topic, in the order
+/// of its partition, and none is missing in the end.
 pub fn each_message_once(case: &Case<'_>) -> Result<(), Violation> {
     let mut groups = Groups::default();
     let mut last = BTreeMap::<(Slot, String, u32), u64>::new();
@@ -179,7 +180,7 @@ pub fn each_message_once(case: &Case<'_>) -> Result<(), Violation> {
     lost(case, groups.missing(got))
 }
 
-/// The law of at most once: nothing comes twice to a group.
+/// The property of at most once: nothing comes twice to a group.
 pub fn nothing_twice(case: &Case<'_>) -> Result<(), Violation> {
     let mut groups = Groups::default();
     for (at, step, seen) in case.steps() {
@@ -194,8 +195,9 @@ pub fn nothing_twice(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// The law of at least once, for scripts that end with the only member's poll: each message was acknowledged by somebody, or that
-/// member holds it; and what was acknowledged by the owner of its partition does not come again.
+/// The property of at least once, for scripts that end with the only member's poll: each message
+/// was acknowledged by somebody, or that member holds it; and what was acknowledged by the owner of
+/// its partition does not come again.
 pub fn nothing_lost(case: &Case<'_>) -> Result<(), Violation> {
     let mut groups = Groups::default();
     for (at, step, seen) in case.steps() {

@@ -1,9 +1,9 @@
-//! Brokers that say nothing. Most laws forbid something, so they hold for whoever keeps and delivers nothing.
+//! Guards against vacuous passes by brokers that store and deliver nothing.
 
 use ex06_protocol::{Response, Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 
-/// The verdict on a law about what consumers get, unless it passed because nobody ever gets anything.
+/// Fails a vacuous pass: some message must be delivered.
 pub fn unless_nothing_comes(property: &mut PropertyRunner<Script>, semantics: Semantics, verdict: Verdict) -> Verdict {
     let script = [
         create(0, 1),
@@ -15,7 +15,7 @@ pub fn unless_nothing_comes(property: &mut PropertyRunner<Script>, semantics: Se
     property.require_progress(verdict, &script, text, is_something)
 }
 
-/// The verdict on a law about places, unless it passed because `publish` has the same answer for all messages.
+/// Fails a vacuous pass: `publish` must not return the same position for every message.
 pub fn unless_nothing_is_kept(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let messages = (0..8).map(|number| publish(0, Some(number % 6)));
     let script: Vec<Step> = [create(0, 4)].into_iter().chain(messages).collect();

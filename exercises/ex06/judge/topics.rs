@@ -91,11 +91,11 @@ pub fn totals_count_what_is_there(property: &mut PropertyRunner<Script>) -> Verd
         1 => t().prop_map(delete),
         3 => total,
     ];
-    property.forall(after(vec![create(0, 2)], steps, 20), same_but_for_places)
+    property.forall(after(vec![create(0, 2)], steps, 20), matches_ignoring_positions)
 }
 
 /// Compares with the reference, but not where messages are.
-fn same_but_for_places(case: &Case<'_>) -> Result<(), Violation> {
+fn matches_ignoring_positions(case: &Case<'_>) -> Result<(), Violation> {
     let differ = |seen: &Response, expected: &Response| match (seen, expected) {
         (Response::publish(seen), Response::publish(expected)) => seen.is_ok() != expected.is_ok(),
         _ => seen != expected,
@@ -105,10 +105,7 @@ fn same_but_for_places(case: &Case<'_>) -> Result<(), Violation> {
         .zip(case.expected())
         .find(|((_, _, seen), expected)| differ(seen, expected))
     {
-        Some(((at, _, _), _)) => Err(Violation::at(
-            at,
-            "the call returned a different value than expected",
-        )),
+        Some(((at, _, _), _)) => Err(Violation::at(at, "the call returned a different value than expected")),
         None => Ok(()),
     }
 }

@@ -160,10 +160,7 @@ fn nothing_is_exported_of_no_tracer(case: &Case<'_, Script>) -> Result<(), Viola
             (Step::attributes { .. } | Step::events { .. }, seen)
                 if owned.is_empty() && *seen != case.expected()[at] =>
             {
-                return Err(Violation::at(
-                    at,
-                    "the call returned a different value than expected",
-                ));
+                return Err(Violation::at(at, "the call returned a different value than expected"));
             }
             _ => {}
         }

@@ -1,4 +1,4 @@
-//! Submissions that say nothing. They read no header and sample no trace, and so break none of the laws about which.
+//! Guards against vacuous passes by submissions that parse no header and sample no trace.
 
 use ex07_protocol::{Response, Script, steps::*};
 use judge::{PropertyRunner, Verdict};
@@ -27,7 +27,7 @@ pub fn unless_no_trace_is_sampled(property: &mut PropertyRunner<Script>, verdict
     property.require_progress(verdict, &[count_sampled(900, 0, 64)], text, is_something)
 }
 
-/// The same for a law about the spans that a tracer exports.
+/// The same for a property about the spans that a tracer exports.
 pub fn unless_no_span_is_exported(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let text = "of 64 traces nine in ten are to be exported, and none is: there is no trace yet that could have holes";
     property.require_progress(verdict, &[count_recorded(900, 64)], text, is_something)

@@ -9,10 +9,10 @@ use std::pin::Pin;
 use std::sync::Arc;
 use tokio::time::timeout;
 
-/// Patience ran out.
+/// Polling gave up.
 pub(super) struct Silence;
 
-/// The next response, waited for with patience; something may be done after each look.
+/// Polls for the next response, with an optional action after each poll.
 pub(super) fn next(
     runtime: &Runtime,
     handle: &mut WatchHandle,

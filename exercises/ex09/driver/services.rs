@@ -92,7 +92,8 @@ fn meant(status: Status) -> ServiceStatus {
     }
 }
 
-/// What the filter finds, between two looks at the statuses that agree: one that is probed may change at any time.
+/// What the filter finds, between two readings of the statuses that agree: one that is probed may
+/// change at any time.
 pub(super) fn discover_status(
     world: &Driver,
     name: &str,

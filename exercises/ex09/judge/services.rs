@@ -140,7 +140,8 @@ fn right(open: &Open, checks: &[Knock]) -> Option<Vec<Status>> {
     }
 }
 
-/// The law of services with active checks: each comes to have the status that its checks give it.
+/// The property of services with active checks: each comes to have the status that its checks give
+/// it.
 fn fares_as_its_checks(case: &Case<'_, Script>) -> Result<(), Violation> {
     let (mut open, mut services, mut probing) = (Open::new(), BTreeMap::new(), false);
     for (at, step, seen) in case.steps() {

@@ -77,41 +77,41 @@ pub(super) fn outcome(answer: Result<(), FailpointError>) -> Outcome {
     }
 }
 
-pub(super) fn register(world: &Driver, name: String, what: Action, when: Option<Condition>, count: Option<u8>) {
+pub(super) fn register(driver: &Driver, name: String, what: Action, when: Option<Condition>, count: Option<u8>) {
     let failpoint = Failpoint {
         name,
-        action: action(&world.calls, what),
+        action: action(&driver.calls, what),
         condition: when.map(condition),
         count: count.map(u32::from),
     };
-    world.runtime.block_on(world.registry.register(failpoint));
+    driver.runtime.block_on(driver.registry.register(failpoint));
 }
 
-pub(super) fn time_check(world: &Driver, name: &str, most: u32) -> Option<u64> {
-    world.runtime.block_on(async {
+pub(super) fn time_check(driver: &Driver, name: &str, most: u32) -> Option<u64> {
+    driver.runtime.block_on(async {
         let started = tokio::time::Instant::now();
         let most = Duration::from_millis(u64::from(most));
-        let _ = timeout(most, world.registry.check(name)).await.ok()?;
+        let _ = timeout(most, driver.registry.check(name)).await.ok()?;
         Some(millis(started.elapsed()))
     })
 }
 
-pub(super) fn check_beside(world: &Driver, sleeper: String, name: &str) -> Option<Outcome> {
-    let registry = Arc::clone(&world.registry);
-    world.runtime.block_on(async {
+pub(super) fn check_beside(driver: &Driver, sleeper: String, name: &str) -> Option<Outcome> {
+    let registry = Arc::clone(&driver.registry);
+    driver.runtime.block_on(async {
         let asleep = tokio::spawn(async move { registry.check(&sleeper).await.is_ok() });
         tokio::task::yield_now().await;
-        let answer = timeout(Duration::from_secs(1), world.registry.check(name)).await;
+        let answer = timeout(Duration::from_secs(1), driver.registry.check(name)).await;
         asleep.abort();
         Some(outcome(answer.ok()?))
     })
 }
 
-pub(super) fn failures(world: &Driver, name: &str, times: u16) -> u32 {
-    world.runtime.block_on(async {
+pub(super) fn failures(driver: &Driver, name: &str, times: u16) -> u32 {
+    driver.runtime.block_on(async {
         let mut failures = 0;
         for _ in 0..times {
-            failures += u32::from(world.registry.maybe_fail(name).await.is_err());
+            failures += u32::from(driver.registry.maybe_fail(name).await.is_err());
         }
         failures
     })

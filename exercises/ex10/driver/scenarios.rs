@@ -63,27 +63,27 @@ fn is_there() {
     let _ = violation("", String::new());
 }
 
-pub(super) fn invariant(world: &Driver, name: String, answers: Vec<bool>) {
+pub(super) fn invariant(driver: &Driver, name: String, answers: Vec<bool>) {
     is_there();
     let scripted = Scripted {
         name: name.clone(),
         answers,
         asked: AtomicUsize::new(0),
     };
-    world
+    driver
         .runtime
-        .block_on(world.runner().register_invariant(&name, scripted));
+        .block_on(driver.runner().register_invariant(&name, scripted));
 }
 
-pub(super) fn blocking_invariant(world: &Driver, name: String, holds: bool) {
+pub(super) fn blocking_invariant(driver: &Driver, name: String, holds: bool) {
     is_there();
     let blocking = Blocking {
         name: name.clone(),
         holds: Arc::new(RwLock::new(holds)),
     };
-    world
+    driver
         .runtime
-        .block_on(world.runner().register_invariant(&name, blocking));
+        .block_on(driver.runner().register_invariant(&name, blocking));
 }
 
 /// An event as it is told. Of the steps, only actions are told: their names begin with `act`.
@@ -105,10 +105,10 @@ fn is_action(details: &str) -> bool {
     details.len() == 4 && details.starts_with("act")
 }
 
-pub(super) fn run(world: &Driver, name: String, plan: Vec<Plan>) -> Option<Report> {
+pub(super) fn run(driver: &Driver, name: String, plan: Vec<Plan>) -> Option<Report> {
     let steps = faults::steps(plan);
     let scenario = ChaosScenario { name, steps };
-    let report = world.runtime.block_on(world.runner().run(scenario)).ok()?;
+    let report = driver.runtime.block_on(driver.runner().run(scenario)).ok()?;
     Some(Report {
         name: report.scenario_name,
         events: report.events.iter().filter_map(told).collect(),
@@ -123,8 +123,8 @@ pub(super) fn run(world: &Driver, name: String, plan: Vec<Plan>) -> Option<Repor
     })
 }
 
-pub(super) fn log(world: &Driver) -> Vec<Event> {
-    let events = world.runtime.block_on(world.runner().event_log());
+pub(super) fn log(driver: &Driver) -> Vec<Event> {
+    let events = driver.runtime.block_on(driver.runner().event_log());
     events.iter().filter_map(told).collect()
 }
 

@@ -54,11 +54,11 @@ pub(super) fn partition(a: Vec<Node>, b: Vec<Node>, cut: Kind, life: Life) -> Ne
     }
 }
 
-pub(super) fn reach(world: &Driver) -> Vec<(Node, Node)> {
-    world.runtime.block_on(async {
+pub(super) fn reach(driver: &Driver) -> Vec<(Node, Node)> {
+    driver.runtime.block_on(async {
         let mut pairs = Vec::new();
         for (from, to) in (0..5).flat_map(|from| (0..5).map(move |to| (from, to))) {
-            if from != to && world.network.can_communicate(&name(from), &name(to)).await {
+            if from != to && driver.network.can_communicate(&name(from), &name(to)).await {
                 pairs.push((from, to));
             }
         }
@@ -81,43 +81,43 @@ pub(super) fn latency(delay: Delay) -> LatencyConfig {
     }
 }
 
-pub(super) fn delay(world: &Driver, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
+pub(super) fn delay(driver: &Driver, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
     let rule = LatencyRule {
         from: from.map(name),
         to: to.map(name),
         latency: latency(delay),
         probability: rate(percent),
     };
-    world.runtime.block_on(world.network.add_latency(rule));
+    driver.runtime.block_on(driver.network.add_latency(rule));
 }
 
-pub(super) fn lose(world: &Driver, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
+pub(super) fn lose(driver: &Driver, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
     let rule = DropRule {
         from: from.map(name),
         to: to.map(name),
         drop_rate: rate(dropped),
         corrupt_rate: rate(corrupted),
     };
-    world.runtime.block_on(world.network.add_drop_rule(rule));
+    driver.runtime.block_on(driver.network.add_drop_rule(rule));
 }
 
-pub(super) fn latencies(world: &Driver, from: Node, to: Node, times: u16) -> Vec<u64> {
+pub(super) fn latencies(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<u64> {
     let (from, to) = (name(from), name(to));
-    world.runtime.block_on(async {
+    driver.runtime.block_on(async {
         let mut all = Vec::new();
         for _ in 0..times {
-            all.push(world.network.get_latency(&from, &to).await.as_micros() as u64);
+            all.push(driver.network.get_latency(&from, &to).await.as_micros() as u64);
         }
         all
     })
 }
 
-pub(super) fn traffic(world: &Driver, from: Node, to: Node, times: u16) -> Vec<Sent> {
+pub(super) fn traffic(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<Sent> {
     let (from, to) = (name(from), name(to));
-    world.runtime.block_on(async {
+    driver.runtime.block_on(async {
         let mut all = Vec::new();
         for message in 0..times {
-            all.push(match world.network.send(&from, &to, message).await {
+            all.push(match driver.network.send(&from, &to, message).await {
                 Ok(arrived) if arrived == message => Sent::Arrived,
                 Ok(_) => Sent::Changed,
                 Err(NetworkError::Partitioned { from: a, to: b }) if a == from && b == to => Sent::Partitioned,

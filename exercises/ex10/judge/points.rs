@@ -143,7 +143,7 @@ pub fn every_call_is_a_hit(property: &mut PropertyRunner<Script>) -> Verdict {
         script
     });
     // The hits of an unknown failpoint are open: a script that is cut down must not ask for them.
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         let mut known = BTreeSet::new();
         let mut is_determined = |step: &Step| match step {
             Step::register { name, .. } => known.insert(name.clone()),
@@ -156,7 +156,7 @@ pub fn every_call_is_a_hit(property: &mut PropertyRunner<Script>) -> Verdict {
             Ok(())
         }
     };
-    property.cases(96).forall(script, law)
+    property.cases(96).forall(script, predicate)
 }
 
 /// R2, R3: `Probability` and `WithProbability` let a failpoint act in as many cases as they say.

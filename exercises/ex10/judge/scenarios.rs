@@ -106,7 +106,8 @@ pub fn conditions_choose_the_way(property: &mut PropertyRunner<Script>) -> Verdi
             run("scenario".to_owned(), plan),
         ]
     });
-    // What the log says of the looks at a condition is open, and so is the message of a later look.
+    // What the log says of the evaluations of a condition is open, and so is the message of a later
+    // look.
     property.cases(64).forall(script, |case: &Case<'_, Script>| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             let acts = |seen: &Response| match seen {
@@ -127,19 +128,19 @@ fn answers() -> impl Strategy<Value = Vec<bool>> {
 
 /// R11: each `CheckInvariant` is an event, each violation is in the report, and with one the run is no success.
 pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict {
-    let looks = prop_oneof![2 => named(&["one", "two"]).prop_map(Plan::Check), 1 => act()];
-    let script = (answers(), answers(), plan_of(looks)).prop_map(|(one, two, plan)| {
+    let queries = prop_oneof![2 => named(&["one", "two"]).prop_map(Plan::Check), 1 => act()];
+    let script = (answers(), answers(), plan_of(queries)).prop_map(|(one, two, plan)| {
         vec![
             invariant("one".to_owned(), one),
             invariant("two".to_owned(), two),
             run("scenario".to_owned(), plan),
         ]
     });
-    property.cases(96).forall(script, same_but_for_strangers)
+    property.cases(96).forall(script, matches_for_known_invariants)
 }
 
 /// Compares as long as only registered invariants are looked at: a look at another one is open.
-fn same_but_for_strangers(case: &Case<'_, Script>) -> Result<(), Violation> {
+fn matches_for_known_invariants(case: &Case<'_, Script>) -> Result<(), Violation> {
     let count = case
         .steps()
         .filter(|(_, step, _)| matches!(step, Step::invariant { .. }))
@@ -199,13 +200,13 @@ pub fn invariants_may_block(property: &mut PropertyRunner<Script>) -> Verdict {
             check_all(),
         ]
     });
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         let known = case
             .steps()
             .any(|(_, step, _)| matches!(step, Step::blocking_invariant { .. }));
         if known { matches_reference(case) } else { Ok(()) }
     };
-    property.cases(12).forall(script, law)
+    property.cases(12).forall(script, predicate)
 }
 
 fn kind() -> impl Strategy<Value = Kind> {
@@ -248,13 +249,13 @@ fn breaking(
 }
 
 /// What can be seen of the network, one clock and the failpoints.
-fn looks() -> Vec<Step> {
-    let mut looks = vec![reach()];
+fn queries() -> Vec<Step> {
+    let mut queries = vec![reach()];
     for node in 0..3 {
-        looks.extend([latencies(node, node + 1, 1), traffic(node, node + 1, 2), now_of(node)]);
+        queries.extend([latencies(node, node + 1, 1), traffic(node, node + 1, 2), now_of(node)]);
     }
-    looks.extend(["f0", "f1", "f2"].map(|id| failures(id.to_owned(), 1)));
-    looks
+    queries.extend(["f0", "f1", "f2"].map(|id| failures(id.to_owned(), 1)));
+    queries
 }
 
 fn broken(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Vec<Step>> {
@@ -263,16 +264,16 @@ fn broken(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Vec<S
             // The second run does not inject again what the first did.
             let fresh = |step: &Plan| at == 0 || !matches!(step, Plan::Inject(..));
             let plan = plan.into_iter().filter(fresh).collect();
-            [vec![run("breaks".to_owned(), plan)], looks()].concat()
+            [vec![run("breaks".to_owned(), plan)], queries()].concat()
         });
         runs.collect()
     })
 }
 
-/// A law of faults that come for certain, one for each id. Scripts are made so; when a failing one is cut down it has to
-/// stay so, or its answer is open.
+/// A property of faults that come for certain, one for each id. Scripts are made so; when a failing
+/// one is cut down it has to stay so, or its answer is open.
 fn certainly(
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case: &Case<'_, Script>| {
         let mut ids = BTreeSet::new();
@@ -281,7 +282,7 @@ fn certainly(
             _ => true,
         };
         if reports(case).all(|(_, plan, _)| plan.iter().all(&mut certain)) {
-            law(case)
+            predicate(case)
         } else {
             Ok(())
         }
@@ -313,7 +314,7 @@ pub fn local_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdic
         ]
     });
     let script = (broken(breaking(local, Just(None))), slow).prop_map(|(script, slow)| [script, slow].concat());
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             let well = match (seen, expected) {
                 (Response::time_check(Some(seen)), Response::time_check(Some(expected))) => {
@@ -327,7 +328,7 @@ pub fn local_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdic
         }
         Ok(())
     };
-    property.cases(48).forall(script, certainly(law))
+    property.cases(48).forall(script, certainly(predicate))
 }
 
 /// R12: a fault with a duration ends by itself on the simulated clock.
@@ -340,7 +341,7 @@ pub fn faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
         plan
     });
     // When exactly the end is told is open, and with it the order of what ends and what happens at the same time.
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
             let sorted = |seen: &Response| match seen {
                 Response::run(Some(report)) => {
@@ -367,7 +368,7 @@ pub fn faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
         }
         Ok(())
     };
-    property.cases(64).forall(broken(ended), certainly(law))
+    property.cases(64).forall(broken(ended), certainly(predicate))
 }
 
 /// R12: a fault of probability 0 is never injected, the others as often as their probability says.

@@ -28,8 +28,8 @@ pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> 
     let step = prop_oneof![network(), writes(), reads(&STRONG)].boxed();
     let script = history(Kind::CP, step).prop_map(|steps| {
         // Whichever side the client was on when the partition ended, nothing is lost.
-        let looks = ["x", "y"].map(|key| read(key.to_owned(), Level::Linearizable));
-        [steps, vec![heal()], looks.to_vec()].concat()
+        let queries = ["x", "y"].map(|key| read(key.to_owned(), Level::Linearizable));
+        [steps, vec![heal()], queries.to_vec()].concat()
     });
     property.forall(script, matches_reference)
 }
@@ -63,8 +63,8 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
     let step = prop_oneof![2 => network(), 3 => writes()].boxed();
     let script = (history(Kind::AP, step), 0..5_u8, 1..31_u8).prop_map(|(steps, node, side)| {
         // Another partition shows what a few replicas hold.
-        let looks = ["x", "y"].map(|key| read(key.to_owned(), Level::Eventual));
-        fitted([steps, vec![heal(), partition(side), connect(node)], looks.to_vec()].concat())
+        let queries = ["x", "y"].map(|key| read(key.to_owned(), Level::Eventual));
+        fitted([steps, vec![heal(), partition(side), connect(node)], queries.to_vec()].concat())
     });
     property.forall(script, matches_reference)
 }

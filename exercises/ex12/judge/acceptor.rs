@@ -147,20 +147,21 @@ fn ballot(memory: &Memory, offered: Number, vote: Vote) -> Result<(), String> {
         .ok_or_else(|| format!("bound to {:?}, offered {offered:?}: {vote:?}", memory.promised))
 }
 
-/// Walks through the answers, with what the acceptors have to remember by the contract, until a law objects.
-fn remember(case: &Case<'_, Script>, law: impl Fn(Answer<'_>) -> Result<(), String>) -> Result<(), Violation> {
+/// Walks through the answers, with what the acceptors have to remember by the contract, until a
+/// property is violated.
+fn remember(case: &Case<'_, Script>, predicate: impl Fn(Answer<'_>) -> Result<(), String>) -> Result<(), Violation> {
     let mut memories = BTreeMap::<Slot, Memory>::new();
     for (at, step, seen) in case.steps() {
         let violation = match (step, seen) {
             (Step::receive_prepare { a, number }, Response::receive_prepare(reply)) => {
                 let memory = memories.entry(*a).or_default();
-                let said = law(Answer::Reply(memory, *number, *reply));
+                let said = predicate(Answer::Reply(memory, *number, *reply));
                 memory.promised = memory.promised.max(Some(*number));
                 said
             }
             (Step::receive_accept { a, number }, Response::receive_accept(vote)) => {
                 let memory = memories.entry(*a).or_default();
-                let said = law(Answer::Vote(memory, *number, *vote));
+                let said = predicate(Answer::Vote(memory, *number, *vote));
                 if memory.promised <= Some(*number) {
                     memory.promised = Some(*number);
                     memory.accepted = Some((*number, word_of(*number)));

@@ -1,4 +1,4 @@
-//! Schedules of a cluster, and how laws walk through what happened.
+//! Schedules of a cluster, and how properties walk through what happened.
 
 use ex12_protocol::{Happening, PROPOSERS, Place, Reach, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
@@ -25,15 +25,18 @@ pub fn size(acceptors: u8) -> usize {
 pub fn always(
     property: &mut PropertyRunner<Script>,
     schedules: u32,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    property.cases(schedules).forall(schedule(select(vec![3, 4, 5])), law)
+    property
+        .cases(schedules)
+        .forall(schedule(select(vec![3, 4, 5])), predicate)
 }
 
-/// Walks through what happened in the cluster, with the number of its acceptors, until a law objects.
+/// Walks through what happened in the cluster, with the number of its acceptors, until a property
+/// is violated.
 pub fn follow(
     case: &Case<'_, Script>,
-    mut law: impl FnMut(usize, &Happening) -> Result<(), String>,
+    mut predicate: impl FnMut(usize, &Happening) -> Result<(), String>,
 ) -> Result<(), Violation> {
     let mut total = DEFAULT;
     for (at, step, seen) in case.steps() {
@@ -41,7 +44,7 @@ pub fn follow(
             total = size(*acceptors);
         }
         for happening in events(seen) {
-            law(total, happening).map_err(|text| Violation::at(at, text))?;
+            predicate(total, happening).map_err(|text| Violation::at(at, text))?;
         }
     }
     Ok(())

@@ -111,7 +111,7 @@ fn troubled(questions: fn(Slot) -> Vec<Step>) -> impl Strategy<Value = Vec<Step>
     })
 }
 
-/// What a law looks at.
+/// The aspect that a property checks.
 #[derive(Clone, Copy, PartialEq)]
 enum Topic {
     Decisions,
@@ -299,7 +299,8 @@ fn is_rival(decision: Decision, leader: u8) -> bool {
     matches!(decision, Decision::Conflict(number) if number.proposer != u64::from(leader))
 }
 
-/// Walks through what was done with logs, and compares what the law is about with what the contract permits.
+/// Walks through what was done with logs, and compares what the property is about with what the
+/// contract permits.
 fn keep(case: &Case<'_, Script>, topics: &[Topic]) -> Result<(), Violation> {
     let mut logs = BTreeMap::<Slot, Known>::new();
     for (at, step, seen) in case.steps() {

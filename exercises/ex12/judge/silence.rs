@@ -1,11 +1,11 @@
-//! Roles that say nothing. Most laws compare what was said, so they hold for whoever promises, offers and learns nothing.
+//! Guards against vacuous passes by roles that never promise, propose or learn.
 
 use ex12_protocol::{Decision, Happening, Number, Reply, Response, Script, Step, Vote, steps::*};
 use judge::{PropertyRunner, Verdict};
 
 use crate::judge::cluster::events;
 
-/// What a law is about: what has to happen at least once for the law to say anything.
+/// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 pub enum About {
     /// An acceptor takes part in something.
@@ -68,7 +68,7 @@ impl About {
     }
 }
 
-/// The verdict on a law, unless it passed because there is nothing that it could be about.
+/// Returns `verdict`, or a failure if the property passed vacuously.
 pub fn unless_silent(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let (script, text) = about.script();
     property.require_progress(verdict, &script, text, is_something)

@@ -1,6 +1,6 @@
 //! A cluster of up to five nodes, at most one of them away at a time.
 
-use super::{PATIENCE, answered, founded, outcome};
+use super::{TIMEOUT, answered, founded, outcome};
 use ex13::{MemStorage, RaftMetrics, RaftNode, RaftState, Request, Router};
 use ex13_protocol::{Look, Reply, Role, voters};
 use openraft::storage::RaftLogStorage;
@@ -160,7 +160,7 @@ impl Cluster {
 
     /// Waits until there is a leader, then for a while until all have applied what it has.
     pub(super) async fn settle(&self) -> Option<(u64, Arc<RaftNode>)> {
-        let given_up = Instant::now() + PATIENCE;
+        let given_up = Instant::now() + TIMEOUT;
         while self.leader().is_none() && Instant::now() < given_up {
             sleep(STEP).await;
         }
@@ -389,7 +389,7 @@ async fn is_purged(mut disk: MemStorage) -> bool {
 pub(super) async fn purged(slot: &mut Option<Cluster>) -> Vec<bool> {
     let cluster = of(slot).await;
     cluster.bring_back().await;
-    let given_up = Instant::now() + PATIENCE;
+    let given_up = Instant::now() + TIMEOUT;
     loop {
         let mut all = Vec::new();
         for id in cluster.members.iter() {

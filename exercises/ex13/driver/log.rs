@@ -1,6 +1,6 @@
 //! The log of one storage, by the course's methods and by the library's traits.
 
-use super::{Driver, PATIENCE};
+use super::{Driver, TIMEOUT};
 use ex13::{Entry, EntryPayload, LogId, Request, TypeConfig};
 use ex13_protocol::{Ends, Place, Record};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
@@ -51,29 +51,29 @@ fn record(entry: openraft::Entry<TypeConfig>) -> Record {
     (place(entry.log_id), value)
 }
 
-pub(super) fn append_to_log(world: &mut Driver, term: u64, values: Vec<Vec<u8>>) -> bool {
-    let places = world.track.append(term, values.len());
+pub(super) fn append_to_log(driver: &mut Driver, term: u64, values: Vec<Vec<u8>>) -> bool {
+    let places = driver.track.append(term, values.len());
     let entries = places.into_iter().zip(values).map(|(place, value)| Entry {
         log_id: local(place),
         payload: EntryPayload::Normal(request(value)),
     });
     let entries: Vec<Entry<TypeConfig>> = entries.collect();
     // Nobody appends nothing, here and below.
-    entries.is_empty() || world.runtime.block_on(world.storage.append_to_log(entries)).is_ok()
+    entries.is_empty() || driver.runtime.block_on(driver.storage.append_to_log(entries)).is_ok()
 }
 
-pub(super) fn delete_conflict_logs(world: &mut Driver, count: u8) -> bool {
-    match world.track.truncate(count) {
-        Some(first) => world
+pub(super) fn delete_conflict_logs(driver: &mut Driver, count: u8) -> bool {
+    match driver.track.truncate(count) {
+        Some(first) => driver
             .runtime
-            .block_on(world.storage.delete_conflict_logs(local(first)))
+            .block_on(driver.storage.delete_conflict_logs(local(first)))
             .is_ok(),
         None => true,
     }
 }
 
-pub(super) fn get_log_state(world: &mut Driver) -> Ends {
-    let state = world.runtime.block_on(world.storage.get_log_state());
+pub(super) fn get_log_state(driver: &mut Driver) -> Ends {
+    let state = driver.runtime.block_on(driver.storage.get_log_state());
     let state = state.expect("`get_log_state` fails");
     Ends {
         purged: state.last_purged_log_id.map(|id| (id.term, id.index)),
@@ -81,16 +81,16 @@ pub(super) fn get_log_state(world: &mut Driver) -> Ends {
     }
 }
 
-pub(super) fn try_get_log_entries(world: &mut Driver, from: u64, to: u64) -> Vec<Record> {
-    let entries = world
+pub(super) fn try_get_log_entries(driver: &mut Driver, from: u64, to: u64) -> Vec<Record> {
+    let entries = driver
         .runtime
-        .block_on(world.storage.try_get_log_entries(from..to.max(from)));
+        .block_on(driver.storage.try_get_log_entries(from..to.max(from)));
     let entries = entries.expect("`try_get_log_entries` fails");
     entries.into_iter().map(local_record).collect()
 }
 
-pub(super) fn append(world: &mut Driver, term: u64, values: Vec<Vec<u8>>) -> bool {
-    let places = world.track.append(term, values.len());
+pub(super) fn append(driver: &mut Driver, term: u64, values: Vec<Vec<u8>>) -> bool {
+    let places = driver.track.append(term, values.len());
     let entries = places.into_iter().zip(values).map(|(place, value)| openraft::Entry {
         log_id: id(place),
         payload: openraft::EntryPayload::Normal(request(value)),
@@ -100,35 +100,35 @@ pub(super) fn append(world: &mut Driver, term: u64, values: Vec<Vec<u8>>) -> boo
         return true;
     }
     // It waits for the storage to call back.
-    let appending = world.storage.blocking_append(entries);
-    let appended = world.runtime.block_on(async { timeout(PATIENCE, appending).await });
+    let appending = driver.storage.blocking_append(entries);
+    let appended = driver.runtime.block_on(async { timeout(TIMEOUT, appending).await });
     matches!(appended, Ok(Ok(())))
 }
 
-pub(super) fn truncate(world: &mut Driver, count: u8) -> bool {
-    match world.track.truncate(count) {
+pub(super) fn truncate(driver: &mut Driver, count: u8) -> bool {
+    match driver.track.truncate(count) {
         Some(first) => {
-            let truncating = RaftLogStorage::truncate(&mut world.storage, id(first));
-            world.runtime.block_on(truncating).is_ok()
+            let truncating = RaftLogStorage::truncate(&mut driver.storage, id(first));
+            driver.runtime.block_on(truncating).is_ok()
         }
         None => true,
     }
 }
 
-pub(super) fn purge(world: &mut Driver, count: u8) -> bool {
-    match world.track.purge(count) {
+pub(super) fn purge(driver: &mut Driver, count: u8) -> bool {
+    match driver.track.purge(count) {
         Some(last) => {
-            let purging = RaftLogStorage::purge(&mut world.storage, id(last));
-            world.runtime.block_on(purging).is_ok()
+            let purging = RaftLogStorage::purge(&mut driver.storage, id(last));
+            driver.runtime.block_on(purging).is_ok()
         }
         None => true,
     }
 }
 
-pub(super) fn ends(world: &mut Driver) -> Ends {
-    let state = world
+pub(super) fn ends(driver: &mut Driver) -> Ends {
+    let state = driver
         .runtime
-        .block_on(RaftLogStorage::get_log_state(&mut world.storage));
+        .block_on(RaftLogStorage::get_log_state(&mut driver.storage));
     let state = state.expect("`get_log_state` fails");
     Ends {
         purged: state.last_purged_log_id.map(place),
@@ -136,33 +136,33 @@ pub(super) fn ends(world: &mut Driver) -> Ends {
     }
 }
 
-pub(super) fn read(world: &mut Driver, from: u64, to: u64) -> Vec<Record> {
-    let reading = RaftLogReader::try_get_log_entries(&mut world.storage, from..=to.max(from));
-    let entries = world.runtime.block_on(reading).expect("`try_get_log_entries` fails");
+pub(super) fn read(driver: &mut Driver, from: u64, to: u64) -> Vec<Record> {
+    let reading = RaftLogReader::try_get_log_entries(&mut driver.storage, from..=to.max(from));
+    let entries = driver.runtime.block_on(reading).expect("`try_get_log_entries` fails");
     entries.into_iter().map(record).collect()
 }
 
-pub(super) fn read_apart(world: &mut Driver, from: u64) -> Vec<Record> {
-    let entries = world.runtime.block_on(async {
-        let mut reader = RaftLogStorage::get_log_reader(&mut world.storage).await;
+pub(super) fn read_apart(driver: &mut Driver, from: u64) -> Vec<Record> {
+    let entries = driver.runtime.block_on(async {
+        let mut reader = RaftLogStorage::get_log_reader(&mut driver.storage).await;
         RaftLogReader::try_get_log_entries(&mut reader, from..).await
     });
     let entries = entries.expect("`try_get_log_entries` fails");
     entries.into_iter().map(record).collect()
 }
 
-pub(super) fn save_vote(world: &mut Driver, term: u64, node: u64, committed: bool) -> bool {
+pub(super) fn save_vote(driver: &mut Driver, term: u64, node: u64, committed: bool) -> bool {
     let vote = if committed {
         Vote::new_committed(term, node)
     } else {
         Vote::new(term, node)
     };
-    let saving = RaftLogStorage::save_vote(&mut world.storage, &vote);
-    world.runtime.block_on(saving).is_ok()
+    let saving = RaftLogStorage::save_vote(&mut driver.storage, &vote);
+    driver.runtime.block_on(saving).is_ok()
 }
 
-pub(super) fn read_vote(world: &mut Driver) -> Option<(u64, u64, bool)> {
-    let vote = world.runtime.block_on(RaftLogStorage::read_vote(&mut world.storage));
+pub(super) fn read_vote(driver: &mut Driver) -> Option<(u64, u64, bool)> {
+    let vote = driver.runtime.block_on(RaftLogStorage::read_vote(&mut driver.storage));
     let vote = vote.expect("`read_vote` fails")?;
     Some((vote.leader_id.term, vote.leader_id.node_id, vote.committed))
 }

@@ -112,13 +112,13 @@ impl Machine {
     }
 }
 
-pub(super) fn apply(world: &mut Driver, m: Slot, ops: Vec<Op>) -> Vec<Reply> {
+pub(super) fn apply(driver: &mut Driver, m: Slot, ops: Vec<Op>) -> Vec<Reply> {
     // The library never does that.
     if ops.is_empty() {
         return Vec::new();
     }
-    world.runtime.block_on(async {
-        let machine = world.machines.at(m).await;
+    driver.runtime.block_on(async {
+        let machine = driver.machines.at(m).await;
         let first = machine.at + 1;
         machine.log.extend((first..).zip(ops.clone()));
         machine.at += ops.len() as u64;
@@ -126,21 +126,21 @@ pub(super) fn apply(world: &mut Driver, m: Slot, ops: Vec<Op>) -> Vec<Reply> {
     })
 }
 
-pub(super) fn value(world: &mut Driver, m: Slot, key: &str) -> Option<Vec<u8>> {
-    world
+pub(super) fn value(driver: &mut Driver, m: Slot, key: &str) -> Option<Vec<u8>> {
+    driver
         .runtime
-        .block_on(async { world.machines.at(m).await.machine.get(key).await })
+        .block_on(async { driver.machines.at(m).await.machine.get(key).await })
 }
 
-pub(super) fn applied_state(world: &mut Driver, m: Slot) -> Progress {
-    world
+pub(super) fn applied_state(driver: &mut Driver, m: Slot) -> Progress {
+    driver
         .runtime
-        .block_on(async { world.machines.at(m).await.progress().await })
+        .block_on(async { driver.machines.at(m).await.progress().await })
 }
 
-pub(super) fn build_snapshot(world: &mut Driver, m: Slot, s: Slot) -> Progress {
-    world.runtime.block_on(async {
-        let machine = world.machines.at(m).await;
+pub(super) fn build_snapshot(driver: &mut Driver, m: Slot, s: Slot) -> Progress {
+    driver.runtime.block_on(async {
+        let machine = driver.machines.at(m).await;
         let at = machine.at;
         // The library asks for a snapshot of something only.
         if at == 0 {
@@ -152,17 +152,17 @@ pub(super) fn build_snapshot(world: &mut Driver, m: Slot, s: Slot) -> Progress {
         let data = bytes(&mut snapshot).await;
         let told = of_meta(&snapshot.meta);
         let meta = snapshot.meta;
-        world.machines.snapshots.insert(s, Sent { meta, data, at });
+        driver.machines.snapshots.insert(s, Sent { meta, data, at });
         told
     })
 }
 
-pub(super) fn install_snapshot(world: &mut Driver, m: Slot, s: Slot) -> bool {
-    world.runtime.block_on(async {
-        let Some(sent) = world.machines.snapshots.remove(&s) else {
+pub(super) fn install_snapshot(driver: &mut Driver, m: Slot, s: Slot) -> bool {
+    driver.runtime.block_on(async {
+        let Some(sent) = driver.machines.snapshots.remove(&s) else {
             return false;
         };
-        let machine = world.machines.at(m).await;
+        let machine = driver.machines.at(m).await;
         let newer = sent.at > machine.at;
         if newer {
             let receiving = machine.machine.begin_receiving_snapshot().await;
@@ -173,23 +173,23 @@ pub(super) fn install_snapshot(world: &mut Driver, m: Slot, s: Slot) -> bool {
             installed.expect("`install_snapshot` fails");
             (machine.at, machine.kept) = (sent.at, sent.at);
         }
-        world.machines.snapshots.insert(s, sent);
+        driver.machines.snapshots.insert(s, sent);
         newer
     })
 }
 
-pub(super) fn current_snapshot(world: &mut Driver, m: Slot) -> Option<Progress> {
-    world.runtime.block_on(async {
-        let machine = &mut world.machines.at(m).await.machine;
+pub(super) fn current_snapshot(driver: &mut Driver, m: Slot) -> Option<Progress> {
+    driver.runtime.block_on(async {
+        let machine = &mut driver.machines.at(m).await.machine;
         let snapshot = machine.get_current_snapshot().await;
         let snapshot = snapshot.expect("`get_current_snapshot` fails");
         snapshot.map(|snapshot| of_meta(&snapshot.meta))
     })
 }
 
-pub(super) fn reopen(world: &mut Driver, m: Slot) -> Progress {
-    world.runtime.block_on(async {
-        let machine = world.machines.at(m).await;
+pub(super) fn reopen(driver: &mut Driver, m: Slot) -> Progress {
+    driver.runtime.block_on(async {
+        let machine = driver.machines.at(m).await;
         machine.machine = open(&machine.storage).await;
         let known = machine.progress().await.index.unwrap_or(0);
         // What the snapshot holds was purged from the log.

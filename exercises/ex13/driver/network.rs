@@ -2,7 +2,7 @@
 //!
 //! Whatever the network makes to reach a peer, the reference's `Connection` or another type, is only used by its trait.
 
-use super::{Driver, PATIENCE};
+use super::{Driver, TIMEOUT};
 use ex13::{MemStorage, NodeInfo, RaftNode, Router};
 use ex13_protocol::Called;
 use openraft::error::RPCError;
@@ -32,14 +32,14 @@ impl Peers {
     }
 }
 
-pub(super) fn call(world: &mut Driver, from: u8, to: u8, term: u64) -> Called {
+pub(super) fn call(driver: &mut Driver, from: u8, to: u8, term: u64) -> Called {
     // Whether the network would carry it is open: nobody is there to call.
-    if world.peers.stopped.contains(&from) {
+    if driver.peers.stopped.contains(&from) {
         return Called::Lost;
     }
-    world.runtime.block_on(async {
-        world.peers.begin().await;
-        let mut network = world.peers.router.connect(from.into());
+    driver.runtime.block_on(async {
+        driver.peers.begin().await;
+        let mut network = driver.peers.router.connect(from.into());
         let info = NodeInfo {
             id: to.into(),
             addr: format!("node {to}"),
@@ -51,7 +51,7 @@ pub(super) fn call(world: &mut Driver, from: u8, to: u8, term: u64) -> Called {
         };
         let calling = connection.vote(request, RPCOption::new(Duration::from_secs(1)));
         let called_at = Instant::now();
-        match timeout(PATIENCE, calling).await {
+        match timeout(TIMEOUT, calling).await {
             Ok(Ok(answer)) if answer.vote_granted => Called::Granted,
             Ok(Ok(_)) => Called::Refused,
             // `Unreachable` makes the library wait, and so does `RemoteError` of a node that was shut down.
@@ -61,19 +61,19 @@ pub(super) fn call(world: &mut Driver, from: u8, to: u8, term: u64) -> Called {
     })
 }
 
-pub(super) fn cut(world: &mut Driver, n: u8) {
-    world.peers.router.isolate(n.into());
+pub(super) fn cut(driver: &mut Driver, n: u8) {
+    driver.peers.router.isolate(n.into());
 }
 
-pub(super) fn mend(world: &mut Driver, n: u8) {
-    world.peers.router.reconnect(n.into());
+pub(super) fn mend(driver: &mut Driver, n: u8) {
+    driver.peers.router.reconnect(n.into());
 }
 
-pub(super) fn halt(world: &mut Driver, n: u8) {
-    world.peers.stopped.insert(n);
-    world.runtime.block_on(async {
-        world.peers.begin().await;
-        if let Some(node) = world.peers.nodes.get(&n.into()) {
+pub(super) fn halt(driver: &mut Driver, n: u8) {
+    driver.peers.stopped.insert(n);
+    driver.runtime.block_on(async {
+        driver.peers.begin().await;
+        if let Some(node) = driver.peers.nodes.get(&n.into()) {
             let _ = node.shutdown().await;
         }
     });

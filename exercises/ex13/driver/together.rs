@@ -79,8 +79,8 @@ async fn perform(shared: &Shared, act: Act) -> Answered {
     Answered { deed, reply }
 }
 
-pub(super) fn together(world: &mut Driver, programs: Vec<Vec<Act>>) -> Vec<Call<Answered>> {
-    let cluster = world.runtime.block_on(Cluster::found(3, 0));
+pub(super) fn together(driver: &mut Driver, programs: Vec<Vec<Act>>) -> Vec<Call<Answered>> {
+    let cluster = driver.runtime.block_on(Cluster::found(3, 0));
     let shared = Arc::new(Shared {
         cluster,
         isolated: Mutex::new(None),
@@ -90,5 +90,5 @@ pub(super) fn together(world: &mut Driver, programs: Vec<Vec<Act>>) -> Vec<Call<
         Box::new(move || Box::pin(async move { perform(&shared, act).await }))
     };
     let tasks = programs.into_iter().map(|acts| acts.into_iter().map(task).collect());
-    world.runtime.together(tasks.collect())
+    driver.runtime.together(tasks.collect())
 }

@@ -103,14 +103,11 @@ pub fn each_entry_has_its_response(property: &mut PropertyRunner<Script>) -> Ver
 }
 
 /// Each step but `apply` returns what the reference returns.
-fn same_but_responses(case: &Case<'_, Script>) -> Result<(), Violation> {
+fn matches_except_apply(case: &Case<'_, Script>) -> Result<(), Violation> {
     let expected = case.expected();
     let wrong = |at: &usize, seen: &Response| !matches!(seen, Response::apply(_)) && *seen != expected[*at];
     match case.steps().find(|(at, _, seen)| wrong(at, seen)) {
-        Some((at, _, _)) => Err(Violation::at(
-            at,
-            "the call returned a different value than expected",
-        )),
+        Some((at, _, _)) => Err(Violation::at(at, "the call returned a different value than expected")),
         None => Ok(()),
     }
 }
@@ -120,7 +117,7 @@ pub fn progress_is_told(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => applying_any(), 1 => machine().prop_map(applied_state)];
     property
         .cases(CASES)
-        .forall(script(vec![], steps, 12, vec![]), same_but_responses)
+        .forall(script(vec![], steps, 12, vec![]), matches_except_apply)
 }
 
 /// R7: a snapshot carries the whole map, the last entry and the voters to an empty machine.
@@ -135,10 +132,10 @@ pub fn a_snapshot_carries_everything(property: &mut PropertyRunner<Script>) -> V
         ];
         [carried.to_vec(), look_everywhere()].concat()
     });
-    property.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, matches_except_apply)
 }
 
-/// Machines that apply entries, build snapshots and install each other's, with looks of some kind between.
+/// Machines that apply entries, build snapshots and install each other's, with queries between.
 fn exchanges(looking: impl Strategy<Value = Step>, ending: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
     let carried = (machine(), vec(any_op(), 1..6)).prop_map(|(m, ops)| {
         // Machine `m` has applied more than the other before it hands over, or the other would not need it.
@@ -161,17 +158,17 @@ fn exchanges(looking: impl Strategy<Value = Step>, ending: Vec<Step>) -> impl St
 /// R7: an installed snapshot leaves nothing of what was there, and the machine goes on from it.
 pub fn an_installed_snapshot_replaces_everything(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = exchanges(machine().prop_map(applied_state), look_everywhere());
-    property.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, matches_except_apply)
 }
 
 /// R7: the snapshot that was built or installed last is the current one.
 pub fn the_last_snapshot_is_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = exchanges(machine().prop_map(current_snapshot), vec![]);
-    property.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, matches_except_apply)
 }
 
 /// R7, R8: a machine that is opened on its storage begins with its last snapshot, so the log before it is not needed.
 pub fn a_machine_is_opened_at_its_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = exchanges(machine().prop_map(reopen), look_everywhere());
-    property.cases(CASES).forall(scripts, same_but_responses)
+    property.cases(CASES).forall(scripts, matches_except_apply)
 }

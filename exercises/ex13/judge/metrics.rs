@@ -6,32 +6,35 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{each, operation, script};
 
-/// The looks of a case and where they were taken.
-fn looks<'c>(case: &'c Case<'_, Script>) -> impl Iterator<Item = (usize, &'c Vec<Look>)> {
+/// The observations of a case and where they were taken.
+fn observations<'c>(case: &'c Case<'_, Script>) -> impl Iterator<Item = (usize, &'c Vec<Look>)> {
     case.steps().filter_map(|(at, _, seen)| match seen {
-        Response::look(looks) => Some((at, looks)),
+        Response::look(observations) => Some((at, observations)),
         _ => None,
     })
 }
 
 /// What is wrong with what the nodes of a quiet cluster say.
-fn contradiction(looks: &[Look], voters: &[u64]) -> Option<&'static str> {
-    let Some(first) = looks.first() else {
+fn contradiction(observations: &[Look], voters: &[u64]) -> Option<&'static str> {
+    let Some(first) = observations.first() else {
         return Some("there is no node");
     };
-    let leaders = looks.iter().filter(|look| look.role == Role::Leader).count();
+    let leaders = observations.iter().filter(|look| look.role == Role::Leader).count();
     let named = |look: &Look| look.leader == first.leader && look.current_leader == first.leader;
     let itself =
         |look: &Look| look.is_leader == (look.role == Role::Leader) && look.is_leader == (look.leader == Some(look.id));
-    if leaders != 1 || !looks.iter().all(named) {
+    if leaders != 1 || !observations.iter().all(named) {
         Some("the nodes do not agree on one leader")
-    } else if !looks.iter().all(itself) {
+    } else if !observations.iter().all(itself) {
         Some("a node's role, `is_leader` and the leader it names do not fit together")
-    } else if looks.iter().any(|look| look.term != first.term || look.term == 0) {
+    } else if observations
+        .iter()
+        .any(|look| look.term != first.term || look.term == 0)
+    {
         Some("the nodes are not in one term")
-    } else if looks.iter().any(|look| look.voters != voters) {
+    } else if observations.iter().any(|look| look.voters != voters) {
         Some("the nodes do not tell the members of the cluster")
-    } else if looks
+    } else if observations
         .iter()
         .any(|look| look.last_applied != look.last_log || look.last_log != first.last_log)
     {
@@ -55,12 +58,12 @@ pub fn all_nodes_tell_the_same_story(property: &mut PropertyRunner<Script>) -> V
             for (at, step, seen) in case.steps() {
                 match (step, seen) {
                     (Step::change { named }, _) => voters = ex13_protocol::voters(named),
-                    (_, Response::look(looks)) => {
-                        let ids: Vec<u64> = looks.iter().map(|look| look.id).collect();
+                    (_, Response::look(observations)) => {
+                        let ids: Vec<u64> = observations.iter().map(|look| look.id).collect();
                         if ids != voters {
                             return Err(Violation::at(at, "a node does not tell its own id"));
                         }
-                        if let Some(text) = contradiction(looks, &voters) {
+                        if let Some(text) = contradiction(observations, &voters) {
                             return Err(Violation::at(at, text));
                         }
                     }
@@ -79,8 +82,8 @@ pub fn terms_rise_with_each_election(property: &mut PropertyRunner<Script>) -> V
     });
     property.cases(6).forall(scripts, |case| {
         let mut before: Option<(u64, Option<u64>)> = None;
-        for (at, looks) in looks(case) {
-            let now = looks.first().map(|look| (look.term, look.leader));
+        for (at, observations) in observations(case) {
+            let now = observations.first().map(|look| (look.term, look.leader));
             if let (Some((old, led)), Some((term, leads))) = (before, now)
                 && (term < old || (term == old && leads != led))
             {
@@ -104,8 +107,11 @@ pub fn writes_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
         for (at, _, seen) in case.steps() {
             match seen {
                 Response::fill(count) => written += u64::from(*count),
-                Response::look(looks) => {
-                    let end = looks.iter().map(|look| look.last_log.min(look.last_applied)).min();
+                Response::look(observations) => {
+                    let end = observations
+                        .iter()
+                        .map(|look| look.last_log.min(look.last_applied))
+                        .min();
                     if let (Some(least), Some(end)) = (least, end)
                         && end < least + written
                     {

@@ -21,7 +21,7 @@ fn calling() -> impl Strategy<Value = Step> {
 /// Calls come to what they come to in the reference, and who cannot be reached is left alone for a while.
 ///
 /// Otherwise the library does nothing but try again: virtual time stands still, and clusters only show that as silence.
-fn same_without_haste(case: &Case<'_, Script>) -> Result<(), Violation> {
+fn matches_without_busy_retry(case: &Case<'_, Script>) -> Result<(), Violation> {
     let hasty = |seen: &Response| *seen == Response::call(Called::LostAtOnce);
     match case.steps().find(|(_, _, seen)| hasty(seen)) {
         Some((at, _, _)) => {
@@ -44,7 +44,7 @@ pub fn an_isolated_node_is_alone(property: &mut PropertyRunner<Script>) -> Verdi
     let steps = prop_oneof![4 => calling(), 1 => node().prop_map(cut), 1 => node().prop_map(mend)];
     property
         .cases(24)
-        .forall(script(vec![], steps, 16, vec![]), same_without_haste)
+        .forall(script(vec![], steps, 16, vec![]), matches_without_busy_retry)
 }
 
 /// R9: a node that was stopped, or that never was, is not answered for.
@@ -56,5 +56,5 @@ pub fn nobody_answers_for_an_absent_node(property: &mut PropertyRunner<Script>) 
     ];
     property
         .cases(24)
-        .forall(script(vec![], steps, 12, vec![]), same_without_haste)
+        .forall(script(vec![], steps, 12, vec![]), matches_without_busy_retry)
 }

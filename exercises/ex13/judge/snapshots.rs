@@ -30,7 +30,7 @@ pub fn a_full_log_is_cut(property: &mut PropertyRunner<Script>) -> Verdict {
         Response::purged(purged) => !purged.is_empty() && purged.iter().all(|purged| *purged),
         _ => true,
     };
-    let law = each(
+    let predicate = each(
         cut,
         "the configuration asks for snapshots, and a node's log was never purged",
     );
@@ -43,7 +43,7 @@ pub fn a_full_log_is_cut(property: &mut PropertyRunner<Script>) -> Verdict {
             .steps()
             .next()
             .is_some_and(|(_, step, _)| matches!(step, Step::found { every: EVERY, .. }));
-        if filled && founded { law(case) } else { Ok(()) }
+        if filled && founded { predicate(case) } else { Ok(()) }
     })
 }
 

@@ -17,13 +17,16 @@ fn looking(size: u16) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Every lookup in the network that the script begins with.
-fn each(case: &Case<'_, Script>, law: impl Fn(u16, u16, &Id, &Found) -> Result<(), String>) -> Result<(), Violation> {
+fn each(
+    case: &Case<'_, Script>,
+    predicate: impl Fn(u16, u16, &Id, &Found) -> Result<(), String>,
+) -> Result<(), Violation> {
     let Some(size) = size(case) else { return Ok(()) };
     for (at, step, seen) in case.steps() {
         if let (Step::find { n, target }, Response::find(found)) = (step, seen)
             && *n < size
         {
-            law(size, *n, target, found).map_err(|text| Violation::at(at, text))?;
+            predicate(size, *n, target, found).map_err(|text| Violation::at(at, text))?;
         }
     }
     Ok(())

@@ -43,7 +43,7 @@ pub fn the_local_node_is_no_contact(property: &mut PropertyRunner<Script>) -> Ve
             .collect::<Vec<Step>>()
     });
     property.cases(64).forall(script, |case: &Case<'_, Script>| {
-        // A story has to say who the local node is.
+        // A counterexample has to say who the local node is.
         match case.steps().next() {
             Some((_, Step::table { .. }, _)) => matches_reference(case),
             _ => Ok(()),
@@ -58,7 +58,8 @@ pub fn each_prefix_length_has_a_bucket(property: &mut PropertyRunner<Script>) ->
         [table(LOCAL, 20)].into_iter().chain(asking).collect::<Vec<Step>>()
     });
     property.cases(96).forall(script, |case: &Case<'_, Script>| {
-        // A story has to say who the local node is. Any numbers do, such as the length of the distance, up to 256.
+        // A counterexample has to say who the local node is. Any numbers do, such as the length of
+        // the distance, up to 256.
         let Some((_, Step::table { .. }, _)) = case.steps().next() else {
             return Ok(());
         };

@@ -60,7 +60,7 @@ impl Member {
 
     /// Hears a node every half second and one and a half in turn, then no more, and looks for it: how long it has been silent when it is
     /// found, in milliseconds.
-    pub fn patience(mut self) -> Option<u32> {
+    pub fn detection_delay(mut self) -> Option<u32> {
         for millis in [500, 1500].repeat(100) {
             self.now += Duration::from_millis(millis);
             self.beat(1);

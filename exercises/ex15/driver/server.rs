@@ -11,7 +11,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 /// How long a probe waits for a server that answers: longer than any machine is slow.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 /// How long it waits for one that does not.
 const SHORT: Duration = Duration::from_millis(60);
 
@@ -72,7 +72,7 @@ fn accept(listener: &TcpListener, answers: &Answers, is_over: &AtomicBool) {
 
 /// Answers the request of a connection. None, if it is not to be answered.
 fn serve(stream: &TcpStream, answers: &Answers) -> Option<()> {
-    let _ = stream.set_read_timeout(Some(PATIENCE));
+    let _ = stream.set_read_timeout(Some(TIMEOUT));
     let mut lines = BufReader::new(stream.take(8192)).lines().map_while(Result::ok);
     let request = lines.next().unwrap_or_default();
     let _headers = lines.take_while(|line| !line.is_empty()).count();
@@ -128,7 +128,7 @@ fn health(probes: &HealthProbes) -> Health {
 
 pub(super) fn probe(live: Answer, ready: Answer) -> Health {
     let server = Server::new(Some(live), Some(ready));
-    health(&ask(server.addr, PATIENCE))
+    health(&ask(server.addr, TIMEOUT))
 }
 
 pub(super) fn probe_mute(is_live_mute: bool) -> Health {
@@ -157,13 +157,13 @@ pub(super) fn probe_nobody() -> Health {
     socket
         .bind(SocketAddr::from(([127, 0, 0, 1], 0)))
         .expect("a loopback has free ports");
-    health(&ask(socket.local_addr().expect("it is bound"), PATIENCE))
+    health(&ask(socket.local_addr().expect("it is bound"), TIMEOUT))
 }
 
 pub(super) fn is_dated() -> bool {
     let well = Answer::Status(200);
     let server = Server::new(Some(well), Some(well));
     let before = Instant::now();
-    let probes = ask(server.addr, PATIENCE);
+    let probes = ask(server.addr, TIMEOUT);
     before <= probes.last_check && probes.last_check <= Instant::now()
 }

@@ -1,7 +1,8 @@
-//! The detector, by laws that any distribution of intervals obeys which knows a mean and a deviation: the normal one, its
-//! logistic approximation, with a least deviation of up to 200 ms or a part of the mean, with made-up intervals until real
-//! ones take their place. So levels are compared only once the window has been filled and three intervals more. A window has
-//! room for three intervals at least: with fewer, a detector may wait for more.
+//! The detector, by properties that any distribution of intervals obeys which knows a mean and a
+//! deviation: the normal one, its logistic approximation, with a least deviation of up to 200 ms or
+//! a part of the mean, with made-up intervals until real ones take their place. So levels are
+//! compared only once the window has been filled and three intervals more. A window has room for
+//! three intervals at least: with fewer, a detector may wait for more.
 
 use std::collections::BTreeMap;
 
@@ -88,7 +89,9 @@ fn levels(case: &Case<'_, Script>) -> Result<Vec<Level>, Violation> {
     Ok(levels)
 }
 
-fn law(fine: impl Fn(&Level, &Level) -> Result<(), String>) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+fn predicate(
+    fine: impl Fn(&Level, &Level) -> Result<(), String>,
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let levels = levels(case)?;
         for (now, later) in levels.iter().enumerate() {
@@ -145,7 +148,7 @@ pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict 
     });
     let verdict = property.cases(96).forall(
         scripts,
-        law(|one, other| {
+        predicate(|one, other| {
             let is_same = one.told.intervals == other.told.intervals;
             let falls = is_same && one.silence < other.silence && one.phi > other.phi + 1e-6;
             let text = || {
@@ -208,7 +211,7 @@ pub fn the_usual_rhythm_is_not_suspicious(property: &mut PropertyRunner<Script>)
     });
     let verdict = property.cases(96).forall(
         scripts,
-        law(|level, _| {
+        predicate(|level, _| {
             let least = level.told.window().and_then(|window| window.iter().min());
             match least {
                 Some(least) if level.silence <= *least && level.phi >= 1.0 => Err(format!(
@@ -267,7 +270,7 @@ pub fn a_slower_rhythm_is_allowed_more(property: &mut PropertyRunner<Script>) ->
     });
     property.cases(64).forall(
         scripts,
-        law(|quick, slow| {
+        predicate(|quick, slow| {
             let (Some(a), Some(b)) = (quick.told.beat(), slow.told.beat()) else { return Ok(()) };
             let is_about = a >= 500 && b >= 3 * a && quick.silence == 2 * a && slow.silence == 2 * a;
             if is_about && quick.phi < slow.phi + 0.2 {
@@ -296,7 +299,7 @@ pub fn an_irregular_rhythm_is_allowed_more(property: &mut PropertyRunner<Script>
     });
     property.cases(48).forall(
         scripts,
-        law(|even, odd| {
+        predicate(|even, odd| {
             let (Some(beat), Some(window)) = (even.told.beat(), odd.told.window()) else { return Ok(()) };
             let is_odd = window.len() % 2 == 0 && window.windows(2).all(|two| two[0].abs_diff(two[1]) == beat);
             let is_mean = window.iter().take(2).sum::<u32>() == 2 * beat;
@@ -329,7 +332,7 @@ pub fn only_the_last_intervals_count(property: &mut PropertyRunner<Script>) -> V
     );
     let verdict = property.cases(64).forall(
         scripts,
-        law(|one, other| {
+        predicate(|one, other| {
             let (Some(a), Some(b)) = (one.told.window(), other.told.window()) else {
                 return Ok(());
             };
@@ -362,7 +365,7 @@ pub fn all_of_the_last_intervals_count(property: &mut PropertyRunner<Script>) ->
     });
     property.cases(16).forall(
         scripts,
-        law(|one, other| {
+        predicate(|one, other| {
             let (Some(window), Some(1000)) = (one.told.window(), other.told.beat()) else {
                 return Ok(());
             };

@@ -186,11 +186,11 @@ pub fn each_member_has_its_own_rhythm(property: &mut PropertyRunner<Script>) -> 
 
 /// R10: `phi_threshold` decides how long a member may be silent.
 pub fn the_configured_threshold_counts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (LOW, HIGH).prop_map(|(low, high)| vec![patience(low), patience(high)]);
+    let scripts = (LOW, HIGH).prop_map(|(low, high)| vec![detection_delay(low), detection_delay(high)]);
     property.cases(8).forall(scripts, |case| {
         let mut strict = None;
         for (at, step, seen) in case.steps() {
-            let (Step::patience { tenths }, Response::patience(silence)) = (step, seen) else {
+            let (Step::detection_delay { tenths }, Response::detection_delay(silence)) = (step, seen) else {
                 continue;
             };
             // A node that is never found was allowed more than any other.
@@ -253,7 +253,10 @@ fn looking(model: &mut Model, step: &Step, seen: &Response, wants_silence: bool)
         _ => return Ok(()),
     };
     let (present, changes) = ((model.is_in, model.present()), model.changes);
-    let before = (model.seen.insert(w, present.clone()), model.looks.insert(w, changes));
+    let before = (
+        model.seen.insert(w, present.clone()),
+        model.observed_changes.insert(w, changes),
+    );
     let Some(look) = look else { return Ok(()) };
     if let ((Some(_), Some(before)), true) = (&before, wants_silence) {
         let is_fine = *before != changes || !look.is_news;
@@ -286,14 +289,14 @@ fn looking(model: &mut Model, step: &Step, seen: &Response, wants_silence: bool)
 
 /// R11, R15: each subscriber, however late, sees the members that are there, and learns of each change.
 pub fn subscribers_see_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = certain(|model, step, seen, _| looking(model, step, seen, false));
-    property.cases(64).forall(watching(), law)
+    let predicate = certain(|model, step, seen, _| looking(model, step, seen, false));
+    property.cases(64).forall(watching(), predicate)
 }
 
 /// R11, R15: a heartbeat or a check that changes nothing announces nothing.
 pub fn nothing_is_announced_without_a_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = certain(|model, step, seen, _| looking(model, step, seen, true));
-    let verdict = property.cases(64).forall(watching(), law);
+    let predicate = certain(|model, step, seen, _| looking(model, step, seen, true));
+    let verdict = property.cases(64).forall(watching(), predicate);
     unless_still(property, About::Announcements, verdict)
 }
 
@@ -324,7 +327,7 @@ fn is_fair(held: usize, shards: u8, holders: usize) -> bool {
 
 /// R12: the members that are there hold all shards, each of them once, and as many as the others but for one.
 pub fn members_hold_all_shards(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = certain(|model, _, seen, _| {
+    let predicate = certain(|model, _, seen, _| {
         let (Response::spread(spread), Some(is_in)) = (seen, model.is_in) else {
             return Ok(());
         };
@@ -353,12 +356,12 @@ pub fn members_hold_all_shards(property: &mut PropertyRunner<Script>) -> Verdict
             format!("{} shards over {} members: {unfair:?}", model.shards, there.len())
         })
     });
-    property.cases(48).forall(spreading(spread()), law)
+    property.cases(48).forall(spreading(spread()), predicate)
 }
 
 /// R12: `my_shards` is the fair part of a node that is there, and nothing of one that is not.
 pub fn a_node_knows_its_own_shards(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = certain(|model, _, seen, _| {
+    let predicate = certain(|model, _, seen, _| {
         let (Response::my_shards(own), Some(is_in)) = (seen, model.is_in) else {
             return Ok(());
         };
@@ -375,7 +378,7 @@ pub fn a_node_knows_its_own_shards(property: &mut PropertyRunner<Script>) -> Ver
             false => demand(own.is_empty(), || format!("{} has left, and holds shards", model.id)),
         }
     });
-    property.cases(48).forall(spreading(my_shards()), law)
+    property.cases(48).forall(spreading(my_shards()), predicate)
 }
 
 /// R13, R15: the manager's node wins if it is alone, or the highest bully that is there; not if there is a higher one.
@@ -390,7 +393,7 @@ pub fn the_node_stands_for_election(property: &mut PropertyRunner<Script>) -> Ve
         script.extend([trigger(), head()]);
         script
     });
-    let law = certain(|model, _, seen, _| {
+    let predicate = certain(|model, _, seen, _| {
         let (Response::head(head), Some(true)) = (seen, model.is_in) else {
             return Ok(());
         };
@@ -409,11 +412,11 @@ pub fn the_node_stands_for_election(property: &mut PropertyRunner<Script>) -> Ve
     });
     // Nobody leads who has not stood.
     let scripts = prop_oneof![1 => alone, 3 => many];
-    let law = move |case: &Case<'_, Script>| match case.steps().any(|(_, step, _)| *step == trigger()) {
-        true => law(case),
+    let predicate = move |case: &Case<'_, Script>| match case.steps().any(|(_, step, _)| *step == trigger()) {
+        true => predicate(case),
         false => Ok(()),
     };
-    property.cases(48).forall(scripts, law)
+    property.cases(48).forall(scripts, predicate)
 }
 
 /// R9, R11: heartbeats of several threads at once are all heard, announced, and given shards.
@@ -430,7 +433,7 @@ pub fn threads_share_a_manager(property: &mut PropertyRunner<Script>) -> Verdict
             spread(),
         ]
     });
-    let law = certain(|model, step, seen, silent| match (seen, model.is_in) {
+    let predicate = certain(|model, step, seen, silent| match (seen, model.is_in) {
         (Response::look(_), _) => looking(model, step, seen, false),
         (Response::spread(spread), Some(true)) => {
             let all: usize = spread.iter().map(|(_, shards)| shards.len()).sum();
@@ -441,5 +444,5 @@ pub fn threads_share_a_manager(property: &mut PropertyRunner<Script>) -> Verdict
         }
         _ => states(model, step, seen, silent),
     });
-    property.cases(16).tries(2).forall(scripts, law)
+    property.cases(16).tries(2).forall(scripts, predicate)
 }

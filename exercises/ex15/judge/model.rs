@@ -56,7 +56,7 @@ pub struct Model {
     pub seen: BTreeMap<Slot, (Option<bool>, Vec<u64>)>,
     /// How often members may have been announced, and how often they had been when each subscriber looked.
     pub changes: u32,
-    pub looks: BTreeMap<Slot, u32>,
+    pub observed_changes: BTreeMap<Slot, u32>,
     /// Whether something was done of which nothing is certain. Then nothing is certain any longer.
     pub is_lost: bool,
 }
@@ -73,7 +73,7 @@ impl Model {
             others: BTreeMap::new(),
             seen: BTreeMap::new(),
             changes: 0,
-            looks: BTreeMap::new(),
+            observed_changes: BTreeMap::new(),
             is_lost: false,
         }
     }

@@ -56,7 +56,7 @@ fn unbalanced(owners: &Owners, nodes: &[u64]) -> Option<String> {
     (most > least + 1).then(|| format!("a node holds {most} shards, and another {least}"))
 }
 
-/// The law that after each assignment, or each rebalance, shards are balanced.
+/// The property that after each assignment, or each rebalance, shards are balanced.
 fn balance(wants_rebalance: bool) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let mut nodes: Option<&Vec<u64>> = None;

@@ -1,12 +1,12 @@
-//! Submissions in which nothing ever happens. Most laws forbid something, so they hold for whoever suspects nobody, spreads no
-//! shards and asks no server. A law that passes is followed by one plain script, in which something has to come of something.
+//! Guards against vacuous passes by submissions that suspect no node, assign no shard or probe no
+//! server.
 
 use std::mem::discriminant;
 
 use ex15_protocol::{Algorithm, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
 
-/// What a law is about: a mistake in one says nothing of the others.
+/// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 pub enum About {
     /// Levels of suspicion.
@@ -62,7 +62,7 @@ impl About {
     }
 }
 
-/// The verdict on a law, unless it passed because there is nothing that it could be about.
+/// Returns `verdict`, or a failure if the property passed vacuously.
 pub fn unless_still(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;

@@ -67,8 +67,8 @@ pub(super) fn parse(source: &str) -> Option<Vec<Method>> {
 }
 
 /// The file is in the directory for temporary ones, the only one that the process may write to.
-pub(super) fn compile(world: &Driver, source: &str) -> bool {
-    let name = format!("ex16-{}-{}.proto", std::process::id(), world.host);
+pub(super) fn compile(driver: &Driver, source: &str) -> bool {
+    let name = format!("ex16-{}-{}.proto", std::process::id(), driver.host);
     let path = std::env::temp_dir().join(name);
     std::fs::write(&path, source).expect("a temporary file can be written");
     let accepted = build::compile_protos(&path.to_string_lossy()).is_ok();

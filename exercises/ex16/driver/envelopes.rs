@@ -27,6 +27,6 @@ pub(super) fn response_metadata(key: &str, value: &str) -> (Option<String>, Opti
     (before, response.metadata().get(key).cloned())
 }
 
-pub(super) fn map(world: &mut Driver) -> &mut MetadataMap {
-    world.metadata.get_or_insert_with(MetadataMap::new)
+pub(super) fn map(driver: &mut Driver) -> &mut MetadataMap {
+    driver.metadata.get_or_insert_with(MetadataMap::new)
 }

@@ -38,9 +38,9 @@ async fn turn<T>(mut future: Pin<&mut (dyn Future<Output = T> + Send + '_)>) -> 
     .await
 }
 
-pub(super) fn create(world: &mut Driver, waits: u8, first: (Slot, Slot), second: (Slot, Slot)) -> (Answer, Answer) {
-    let service = service(world);
-    let (one, other) = world.runtime.block_on(async {
+pub(super) fn create(driver: &mut Driver, waits: u8, first: (Slot, Slot), second: (Slot, Slot)) -> (Answer, Answer) {
+    let service = service(driver);
+    let (one, other) = driver.runtime.block_on(async {
         let mut one = Box::pin(service.create_user(creation(first.0, first.1)));
         let mut other = Box::pin(service.create_user(creation(second.0, second.1)));
         yield_now().await;
@@ -74,6 +74,6 @@ pub(super) fn create(world: &mut Driver, waits: u8, first: (Slot, Slot), second:
             }
         )
     });
-    let one = created(world, None, first.1, one);
-    (one, created(world, None, second.1, other))
+    let one = created(driver, None, first.1, one);
+    (one, created(driver, None, second.1, other))
 }

@@ -41,8 +41,8 @@ pub(super) fn question(user_id: String) -> Request<GetUserRequest> {
 }
 
 /// The id that an e-mail got at a place, or one that nobody has.
-pub(super) fn id(world: &Driver, place: Option<Slot>, e: Slot) -> String {
-    let id = world.ids.get(&(place, e));
+pub(super) fn id(driver: &Driver, place: Option<Slot>, e: Slot) -> String {
+    let id = driver.ids.get(&(place, e));
     id.map_or_else(|| "nobody".to_owned(), Clone::clone)
 }
 
@@ -56,13 +56,13 @@ fn person(user: &User, id: &str) -> Person {
 
 /// What a creation says; the id is remembered.
 pub(super) fn created(
-    world: &mut Driver,
+    driver: &mut Driver,
     place: Option<Slot>,
     e: Slot,
     answer: Result<Response<CreateUserResponse>, Status>,
 ) -> Answer {
     let user = answer.map_err(|status| refusal(&status))?.into_inner().user;
-    world.ids.insert((place, e), user.id.clone());
+    driver.ids.insert((place, e), user.id.clone());
     Ok(person(&user, &user.id))
 }
 
@@ -77,38 +77,38 @@ pub(super) fn new_service(runtime: &Runtime) -> UserServiceServer {
     runtime.block_on(async { UserServiceServer::new() })
 }
 
-pub(super) fn service(world: &mut Driver) -> Arc<UserServiceServer> {
-    let runtime = &world.runtime;
-    let service = world.service.get_or_insert_with(|| Arc::new(new_service(runtime)));
+pub(super) fn service(driver: &mut Driver) -> Arc<UserServiceServer> {
+    let runtime = &driver.runtime;
+    let service = driver.service.get_or_insert_with(|| Arc::new(new_service(runtime)));
     Arc::clone(service)
 }
 
-pub(super) fn create(world: &mut Driver, n: Slot, e: Slot) -> Answer {
-    let service = service(world);
-    let answer = world.runtime.block_on(service.create_user(creation(n, e)));
-    created(world, None, e, answer)
+pub(super) fn create(driver: &mut Driver, n: Slot, e: Slot) -> Answer {
+    let service = service(driver);
+    let answer = driver.runtime.block_on(service.create_user(creation(n, e)));
+    created(driver, None, e, answer)
 }
 
-pub(super) fn get(world: &mut Driver, e: Slot) -> Answer {
-    let id = id(world, None, e);
-    get_id(world, id)
+pub(super) fn get(driver: &mut Driver, e: Slot) -> Answer {
+    let id = id(driver, None, e);
+    get_id(driver, id)
 }
 
-pub(super) fn get_id(world: &mut Driver, id: String) -> Answer {
-    let service = service(world);
-    let answer = world.runtime.block_on(service.get_user(question(id.clone())));
+pub(super) fn get_id(driver: &mut Driver, id: String) -> Answer {
+    let service = service(driver);
+    let answer = driver.runtime.block_on(service.get_user(question(id.clone())));
     found(&id, answer)
 }
 
-pub(super) fn get_elsewhere(world: &mut Driver, e: Slot) -> Answer {
-    let (id, elsewhere) = (id(world, None, e), new_service(&world.runtime));
-    let answer = world.runtime.block_on(elsewhere.get_user(question(id.clone())));
+pub(super) fn get_elsewhere(driver: &mut Driver, e: Slot) -> Answer {
+    let (id, elsewhere) = (id(driver, None, e), new_service(&driver.runtime));
+    let answer = driver.runtime.block_on(elsewhere.get_user(question(id.clone())));
     found(&id, answer)
 }
 
-pub(super) fn ids(world: &mut Driver, users: u16) -> usize {
-    let service = service(world);
-    world.runtime.block_on(async {
+pub(super) fn ids(driver: &mut Driver, users: u16) -> usize {
+    let service = service(driver);
+    driver.runtime.block_on(async {
         let mut ids = HashSet::new();
         for number in 0..usize::from(users) {
             if let Ok(answer) = service.create_user(another(number)).await {
@@ -132,10 +132,10 @@ pub(super) fn create_from_threads(users: u8) -> usize {
     calls.into_iter().filter(|call| call.value).count()
 }
 
-pub(super) fn correlate(world: &mut Driver, e: Slot, id: &str) -> Vec<Option<String>> {
+pub(super) fn correlate(driver: &mut Driver, e: Slot, id: &str) -> Vec<Option<String>> {
     const KEY: &str = "x-request-id";
-    let service = service(world);
-    world.runtime.block_on(async {
+    let service = service(driver);
+    driver.runtime.block_on(async {
         let mut creation = creation(1, e);
         creation.metadata_mut().insert(KEY, id);
         let Ok(answer) = service.create_user(creation).await else {

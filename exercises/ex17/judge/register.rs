@@ -115,8 +115,8 @@ fn shows_the_latest(at: usize, heard: &BTreeSet<Counts>, shown: &[String]) -> Re
 /// R9: a write takes the place of those that it has seen, entries of other actors included, and of no others.
 pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = history().prop_map(|writes| {
-        let looks = writes.into_iter().map(|counts| [mvreg_set(0, counts), mvreg_read(0)]);
-        looks.flatten().collect::<Vec<Step>>()
+        let queries = writes.into_iter().map(|counts| [mvreg_set(0, counts), mvreg_read(0)]);
+        queries.flatten().collect::<Vec<Step>>()
     });
     property.cases(192).forall(script, latest)
 }
@@ -124,10 +124,10 @@ pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>)
 /// R9: a write that an `MVReg` hears of late, or twice, changes nothing.
 pub fn late_writes_change_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (history(), vec(any::<Index>(), 2..12)).prop_map(|(writes, deliveries)| {
-        let looks = deliveries
+        let queries = deliveries
             .iter()
             .map(|at| [mvreg_set(0, at.get(&writes).clone()), mvreg_read(0)]);
-        looks.flatten().collect::<Vec<Step>>()
+        queries.flatten().collect::<Vec<Step>>()
     });
     property.cases(192).forall(script, latest)
 }

@@ -70,23 +70,23 @@ fn sink(works: bool) -> Sink<String> {
     }
 }
 
-pub(super) fn provide(world: &mut Driver, exporters: &[bool]) {
+pub(super) fn provide(driver: &mut Driver, exporters: &[bool]) {
     let mut builder = TracerProvider::builder();
-    world.recorders.clear();
+    driver.recorders.clear();
     for works in exporters {
         let sink = sink(*works);
-        world.recorders.push(Arc::clone(&sink.kept));
+        driver.recorders.push(Arc::clone(&sink.kept));
         builder = builder.with_exporter(sink);
     }
-    world.provider = Some(builder.build());
+    driver.provider = Some(builder.build());
 }
 
 /// The provider of a script; one with one exporter, if none was asked for.
-pub(super) fn provider(world: &mut Driver) -> &TracerProvider {
-    if world.provider.is_none() {
-        provide(world, &[true]);
+pub(super) fn provider(driver: &mut Driver) -> &TracerProvider {
+    if driver.provider.is_none() {
+        provide(driver, &[true]);
     }
-    world.provider.as_ref().expect("it was just made")
+    driver.provider.as_ref().expect("it was just made")
 }
 
 fn about(span: &Span) -> (Record, bool) {

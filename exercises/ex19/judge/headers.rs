@@ -63,7 +63,7 @@ pub fn tracestate_is_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(48).forall(script, matches_reference)
 }
 
-/// The verdict on a law about what is refused, unless it passed because everything is: of some good headers one has to be read.
+/// Fails a vacuous pass: at least one valid header must be accepted.
 fn unless_deaf(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let (trace, span) = CALLER;
     let good = ["00", "01"]

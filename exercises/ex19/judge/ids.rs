@@ -8,14 +8,14 @@ use std::collections::BTreeSet;
 const SAMPLE: usize = 512;
 
 /// Asks for traces, then for spans, and judges each list, whose identifiers have so many digits.
-fn judged(property: &mut PropertyRunner<Script>, law: fn(&[String], usize) -> Result<(), String>) -> Verdict {
+fn judged(property: &mut PropertyRunner<Script>, predicate: fn(&[String], usize) -> Result<(), String>) -> Verdict {
     let each = (SAMPLE / 4) as u16;
     let scripts = vec![vec![trace_ids(4, each)], vec![span_ids(4, each)]];
     property.every(scripts, |case: &Case<'_, Script>| {
         for (at, _, seen) in case.steps() {
             let judged = match seen {
-                Response::trace_ids(ids) => law(ids, 32),
-                Response::span_ids(ids) => law(ids, 16),
+                Response::trace_ids(ids) => predicate(ids, 32),
+                Response::span_ids(ids) => predicate(ids, 16),
                 _ => continue,
             };
             judged.map_err(|text| Violation::at(at, text))?;

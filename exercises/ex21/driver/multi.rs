@@ -23,45 +23,45 @@ fn tick() {
     }
 }
 
-pub(super) fn regions(world: &mut Driver, rule: Rule, leaders: u8) {
-    world.multi.cluster = Some(world.run(async { conflicts::cluster(rule) }));
-    world.multi.leaders.clear();
+pub(super) fn regions(driver: &mut Driver, rule: Rule, leaders: u8) {
+    driver.multi.cluster = Some(driver.run(async { conflicts::cluster(rule) }));
+    driver.multi.leaders.clear();
     for l in 0..leaders {
-        join_region(world, l);
+        join_region(driver, l);
     }
 }
 
-pub(super) fn join_region(world: &mut Driver, l: Slot) {
-    let is_new = world.multi.leaders.insert(l);
-    if let Some(cluster) = world.multi.cluster.as_ref().filter(|_| is_new) {
-        world.run(cluster.add_leader(&name('l', l), &format!("region{l}")));
+pub(super) fn join_region(driver: &mut Driver, l: Slot) {
+    let is_new = driver.multi.leaders.insert(l);
+    if let Some(cluster) = driver.multi.cluster.as_ref().filter(|_| is_new) {
+        driver.run(cluster.add_leader(&name('l', l), &format!("region{l}")));
     }
 }
 
-pub(super) fn map(world: &mut Driver) -> Vec<(String, String)> {
-    let Some(cluster) = &world.multi.cluster else {
+pub(super) fn map(driver: &mut Driver) -> Vec<(String, String)> {
+    let Some(cluster) = &driver.multi.cluster else {
         return Vec::new();
     };
-    let leaders = world.run(cluster.leaders());
+    let leaders = driver.run(cluster.leaders());
     let mut map: Vec<(String, String)> = leaders.into_iter().map(|leader| (leader.id, leader.region)).collect();
     map.sort();
     map
 }
 
-pub(super) fn put_at(world: &mut Driver, l: Slot, key: Slot) -> Option<Answer> {
-    let value = world.next_value();
-    let cluster = world.multi.cluster.as_ref()?;
-    let written = world.run(cluster.write(&name('l', l), name('k', key), value));
+pub(super) fn put_at(driver: &mut Driver, l: Slot, key: Slot) -> Option<Answer> {
+    let value = driver.next_value();
+    let cluster = driver.multi.cluster.as_ref()?;
+    let written = driver.run(cluster.write(&name('l', l), name('k', key), value));
     tick();
     Some(answer(written))
 }
 
-pub(super) fn views(world: &mut Driver, key: Slot) -> Copies {
-    let Some(cluster) = &world.multi.cluster else {
+pub(super) fn views(driver: &mut Driver, key: Slot) -> Copies {
+    let Some(cluster) = &driver.multi.cluster else {
         return Copies::new();
     };
     let key = name('k', key);
-    world.run(async {
+    driver.run(async {
         let mut views = Copies::new();
         for leader in cluster.leaders().await {
             if let Some(held) = leader.data.read().await.get(&key) {
@@ -72,8 +72,8 @@ pub(super) fn views(world: &mut Driver, key: Slot) -> Copies {
     })
 }
 
-pub(super) fn replicate(world: &mut Driver) {
-    if let Some(cluster) = &world.multi.cluster {
-        world.run(cluster.replicate());
+pub(super) fn replicate(driver: &mut Driver) {
+    if let Some(cluster) = &driver.multi.cluster {
+        driver.run(cluster.replicate());
     }
 }

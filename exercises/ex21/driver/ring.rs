@@ -16,87 +16,87 @@ pub struct Ring {
 }
 
 /// A cluster, unless making it panics.
-fn make(world: &Driver, n: u8, r: u8, w: u8) -> Option<LeaderlessCluster> {
+fn make(driver: &Driver, n: u8, r: u8, w: u8) -> Option<LeaderlessCluster> {
     let make = || LeaderlessCluster::new(usize::from(n), usize::from(r), usize::from(w));
-    world.run(async { catch_unwind(AssertUnwindSafe(make)).ok() })
+    driver.run(async { catch_unwind(AssertUnwindSafe(make)).ok() })
 }
 
-pub(super) fn possible(world: &mut Driver, n: u8, r: u8, w: u8) -> bool {
-    make(world, n, r, w).is_some()
+pub(super) fn possible(driver: &mut Driver, n: u8, r: u8, w: u8) -> bool {
+    make(driver, n, r, w).is_some()
 }
 
-pub(super) fn ring(world: &mut Driver, n: u8, r: u8, w: u8, nodes: u8) {
-    world.ring.nodes.clear();
-    world.ring.cluster = None;
+pub(super) fn ring(driver: &mut Driver, n: u8, r: u8, w: u8, nodes: u8) {
+    driver.ring.nodes.clear();
+    driver.ring.cluster = None;
     // What becomes of other clusters the statement leaves open.
     if r <= n && w <= n && r + w > n && (w..=n).contains(&nodes) {
-        world.ring.cluster = make(world, n, r, w).map(Arc::new);
+        driver.ring.cluster = make(driver, n, r, w).map(Arc::new);
     }
     for node in 0..nodes {
-        join_ring(world, node);
+        join_ring(driver, node);
     }
 }
 
-pub(super) fn join_ring(world: &mut Driver, node: Slot) {
-    let Some(cluster) = &world.ring.cluster else {
+pub(super) fn join_ring(driver: &mut Driver, node: Slot) {
+    let Some(cluster) = &driver.ring.cluster else {
         return;
     };
-    if world.ring.nodes.iter().all(|(known, _)| *known != node) {
-        world.run(cluster.add_node(&name('n', node)));
-        world.ring.nodes.push((node, true));
+    if driver.ring.nodes.iter().all(|(known, _)| *known != node) {
+        driver.run(cluster.add_node(&name('n', node)));
+        driver.ring.nodes.push((node, true));
     }
 }
 
-pub(super) fn set_available(world: &mut Driver, node: Slot, available: bool) {
+pub(super) fn set_available(driver: &mut Driver, node: Slot, available: bool) {
     let (Some(cluster), Some(at)) = (
-        &world.ring.cluster,
-        world.ring.nodes.iter().position(|(known, _)| *known == node),
+        &driver.ring.cluster,
+        driver.ring.nodes.iter().position(|(known, _)| *known == node),
     ) else {
         return;
     };
-    world.run(cluster.set_available(&name('n', node), available));
-    world.ring.nodes[at].1 = available;
+    driver.run(cluster.set_available(&name('n', node), available));
+    driver.ring.nodes[at].1 = available;
 }
 
-pub(super) fn away(world: &mut Driver, nodes: Vec<Slot>) {
+pub(super) fn away(driver: &mut Driver, nodes: Vec<Slot>) {
     for node in &nodes {
-        set_available(world, *node, false);
+        set_available(driver, *node, false);
     }
-    for (node, is_there) in world.ring.nodes.clone() {
+    for (node, is_there) in driver.ring.nodes.clone() {
         if !is_there && !nodes.contains(&node) {
-            set_available(world, node, true);
+            set_available(driver, node, true);
         }
     }
 }
 
-pub(super) fn present(world: &mut Driver) -> Vec<String> {
-    let Some(cluster) = &world.ring.cluster else {
+pub(super) fn present(driver: &mut Driver) -> Vec<String> {
+    let Some(cluster) = &driver.ring.cluster else {
         return Vec::new();
     };
-    let nodes = world.run(cluster.nodes());
+    let nodes = driver.run(cluster.nodes());
     let present = nodes.into_iter().filter(|node| node.available);
     let mut names: Vec<String> = present.map(|node| node.id).collect();
     names.sort();
     names
 }
 
-pub(super) fn store(world: &mut Driver, key: Slot) -> Option<Answer> {
-    let value = world.next_value();
-    let cluster = world.ring.cluster.as_ref()?;
-    Some(answer(world.run(cluster.write(name('k', key), value))))
+pub(super) fn store(driver: &mut Driver, key: Slot) -> Option<Answer> {
+    let value = driver.next_value();
+    let cluster = driver.ring.cluster.as_ref()?;
+    Some(answer(driver.run(cluster.write(name('k', key), value))))
 }
 
-pub(super) fn load(world: &mut Driver, key: Slot) -> Option<String> {
-    let cluster = world.ring.cluster.as_ref()?;
-    world.run(cluster.read(&name('k', key)))
+pub(super) fn load(driver: &mut Driver, key: Slot) -> Option<String> {
+    let cluster = driver.ring.cluster.as_ref()?;
+    driver.run(cluster.read(&name('k', key)))
 }
 
-pub(super) fn held(world: &mut Driver, key: Slot) -> Copies {
-    let Some(cluster) = &world.ring.cluster else {
+pub(super) fn held(driver: &mut Driver, key: Slot) -> Copies {
+    let Some(cluster) = &driver.ring.cluster else {
         return Copies::new();
     };
     let key = name('k', key);
-    world.run(async {
+    driver.run(async {
         let mut copies = Copies::new();
         for node in cluster.nodes().await {
             if let Some(held) = node.data.read().await.get(&key) {
@@ -107,10 +107,10 @@ pub(super) fn held(world: &mut Driver, key: Slot) -> Copies {
     })
 }
 
-pub(super) fn held_version(world: &mut Driver, key: Slot) -> Option<u64> {
-    let cluster = world.ring.cluster.as_ref()?;
+pub(super) fn held_version(driver: &mut Driver, key: Slot) -> Option<u64> {
+    let cluster = driver.ring.cluster.as_ref()?;
     let key = name('k', key);
-    world.run(async {
+    driver.run(async {
         let mut largest = None;
         for node in cluster.nodes().await {
             largest = largest.max(node.data.read().await.get(&key).map(|held| held.version));
@@ -119,11 +119,11 @@ pub(super) fn held_version(world: &mut Driver, key: Slot) -> Option<u64> {
     })
 }
 
-pub(super) fn hints(world: &mut Driver) -> Vec<Hint> {
-    let Some(cluster) = &world.ring.cluster else {
+pub(super) fn hints(driver: &mut Driver) -> Vec<Hint> {
+    let Some(cluster) = &driver.ring.cluster else {
         return Vec::new();
     };
-    let newest = world.run(async {
+    let newest = driver.run(async {
         let mut newest: BTreeMap<_, _> = BTreeMap::new();
         for node in cluster.nodes().await.into_iter().filter(|node| node.available) {
             for hint in node.hints.read().await.iter() {
@@ -139,14 +139,14 @@ pub(super) fn hints(world: &mut Driver) -> Vec<Hint> {
     hints.collect()
 }
 
-pub(super) fn repair(world: &mut Driver) {
-    if let Some(cluster) = &world.ring.cluster {
-        world.run(cluster.anti_entropy());
+pub(super) fn repair(driver: &mut Driver) {
+    if let Some(cluster) = &driver.ring.cluster {
+        driver.run(cluster.anti_entropy());
     }
 }
 
-pub(super) fn repair_together(world: &mut Driver, tasks: u8, times: u8) {
-    let Some(cluster) = &world.ring.cluster else {
+pub(super) fn repair_together(driver: &mut Driver, tasks: u8, times: u8) {
+    let Some(cluster) = &driver.ring.cluster else {
         return;
     };
     let task = |_| {
@@ -159,12 +159,12 @@ pub(super) fn repair_together(world: &mut Driver, tasks: u8, times: u8) {
         });
         task
     };
-    world.together((0..tasks).map(task).collect());
+    driver.together((0..tasks).map(task).collect());
 }
 
-pub(super) fn store_together(world: &mut Driver, key: Slot, tasks: u8, times: u8) -> u32 {
-    let values = world.next_values(tasks, times);
-    let Some(cluster) = &world.ring.cluster else {
+pub(super) fn store_together(driver: &mut Driver, key: Slot, tasks: u8, times: u8) -> u32 {
+    let values = driver.next_values(tasks, times);
+    let Some(cluster) = &driver.ring.cluster else {
         return 0;
     };
     let task = |values: Vec<String>| {
@@ -178,5 +178,5 @@ pub(super) fn store_together(world: &mut Driver, key: Slot, tasks: u8, times: u8
         });
         task
     };
-    world.together(values.into_iter().map(task).collect())
+    driver.together(values.into_iter().map(task).collect())
 }

@@ -15,7 +15,7 @@ pub struct Single {
     nodes: BTreeSet<Slot>,
 }
 
-pub(super) fn lead_nobody(world: &mut Driver, mode: Mode) {
+pub(super) fn lead_nobody(driver: &mut Driver, mode: Mode) {
     let mode = match mode {
         Mode::Synchronous => ReplicationMode::Synchronous,
         Mode::Asynchronous => ReplicationMode::Asynchronous,
@@ -23,75 +23,75 @@ pub(super) fn lead_nobody(world: &mut Driver, mode: Mode) {
             min_acks: usize::from(acks),
         },
     };
-    let cluster = world.run(async { SingleLeaderCluster::new(mode) });
-    world.single.cluster = Some(Arc::new(cluster));
-    world.single.nodes.clear();
+    let cluster = driver.run(async { SingleLeaderCluster::new(mode) });
+    driver.single.cluster = Some(Arc::new(cluster));
+    driver.single.nodes.clear();
 }
 
-pub(super) fn lead(world: &mut Driver, mode: Mode, lags: Vec<u16>) {
-    lead_nobody(world, mode);
-    join(world, 0, 0);
-    elect(world);
+pub(super) fn lead(driver: &mut Driver, mode: Mode, lags: Vec<u16>) {
+    lead_nobody(driver, mode);
+    join(driver, 0, 0);
+    elect(driver);
     for (node, lag) in (1..).zip(lags) {
-        join(world, node, lag);
+        join(driver, node, lag);
     }
 }
 
-pub(super) fn join(world: &mut Driver, node: Slot, lag: u16) {
-    let is_new = world.single.nodes.insert(node);
-    if let Some(cluster) = world.single.cluster.as_ref().filter(|_| is_new) {
-        world.run(cluster.add_node(&name('n', node), u64::from(lag)));
+pub(super) fn join(driver: &mut Driver, node: Slot, lag: u16) {
+    let is_new = driver.single.nodes.insert(node);
+    if let Some(cluster) = driver.single.cluster.as_ref().filter(|_| is_new) {
+        driver.run(cluster.add_node(&name('n', node), u64::from(lag)));
     }
 }
 
-pub(super) fn lose(world: &mut Driver, node: Slot) {
-    let was_there = world.single.nodes.remove(&node);
-    if let Some(cluster) = world.single.cluster.as_ref().filter(|_| was_there) {
-        world.run(cluster.remove_node(&name('n', node)));
+pub(super) fn lose(driver: &mut Driver, node: Slot) {
+    let was_there = driver.single.nodes.remove(&node);
+    if let Some(cluster) = driver.single.cluster.as_ref().filter(|_| was_there) {
+        driver.run(cluster.remove_node(&name('n', node)));
     }
 }
 
-pub(super) fn set_lag(world: &mut Driver, node: Slot, lag: u16) {
-    let is_there = world.single.nodes.contains(&node);
-    if let Some(cluster) = world.single.cluster.as_ref().filter(|_| is_there) {
-        world.run(cluster.set_lag(&name('n', node), u64::from(lag)));
+pub(super) fn set_lag(driver: &mut Driver, node: Slot, lag: u16) {
+    let is_there = driver.single.nodes.contains(&node);
+    if let Some(cluster) = driver.single.cluster.as_ref().filter(|_| is_there) {
+        driver.run(cluster.set_lag(&name('n', node), u64::from(lag)));
     }
 }
 
-pub(super) fn elect(world: &mut Driver) -> Option<String> {
-    let cluster = world.single.cluster.as_ref()?;
-    world.run(cluster.elect_leader())
+pub(super) fn elect(driver: &mut Driver) -> Option<String> {
+    let cluster = driver.single.cluster.as_ref()?;
+    driver.run(cluster.elect_leader())
 }
 
-pub(super) fn leaders(world: &mut Driver) -> Vec<String> {
-    let Some(cluster) = &world.single.cluster else {
+pub(super) fn leaders(driver: &mut Driver) -> Vec<String> {
+    let Some(cluster) = &driver.single.cluster else {
         return Vec::new();
     };
-    let nodes = world.run(cluster.nodes());
+    let nodes = driver.run(cluster.nodes());
     let leaders = nodes.into_iter().filter(|node| node.is_leader);
     let mut names: Vec<String> = leaders.map(|node| node.id).collect();
     names.sort();
     names
 }
 
-pub(super) fn lags(world: &mut Driver) -> Vec<(String, u64)> {
-    let Some(cluster) = &world.single.cluster else {
+pub(super) fn lags(driver: &mut Driver) -> Vec<(String, u64)> {
+    let Some(cluster) = &driver.single.cluster else {
         return Vec::new();
     };
-    let nodes = world.run(cluster.nodes());
+    let nodes = driver.run(cluster.nodes());
     let mut lags: Vec<(String, u64)> = nodes.into_iter().map(|node| (node.id, node.replication_lag)).collect();
     lags.sort();
     lags
 }
 
-pub(super) fn put(world: &mut Driver, key: Slot) -> Option<Answer> {
-    put_timed(world, key).map(|written| written.answer)
+pub(super) fn put(driver: &mut Driver, key: Slot) -> Option<Answer> {
+    put_timed(driver, key).map(|written| written.answer)
 }
 
-pub(super) fn put_timed(world: &mut Driver, key: Slot) -> Option<Written> {
-    let value = world.next_value();
-    let cluster = world.single.cluster.as_ref()?;
-    Some(world.run(async {
+pub(super) fn put_timed(driver: &mut Driver, key: Slot) -> Option<Written> {
+    let value = driver.next_value();
+    let cluster = driver.single.cluster.as_ref()?;
+    Some(driver.run(async {
         let called = Instant::now();
         let answer = answer(cluster.write(name('k', key), value).await);
         let milliseconds = called.elapsed().as_millis() as u64;
@@ -99,17 +99,17 @@ pub(super) fn put_timed(world: &mut Driver, key: Slot) -> Option<Written> {
     }))
 }
 
-pub(super) fn get(world: &mut Driver, key: Slot) -> Option<String> {
-    let cluster = world.single.cluster.as_ref()?;
-    world.run(cluster.read_from_leader(&name('k', key)))
+pub(super) fn get(driver: &mut Driver, key: Slot) -> Option<String> {
+    let cluster = driver.single.cluster.as_ref()?;
+    driver.run(cluster.read_from_leader(&name('k', key)))
 }
 
-pub(super) fn copies(world: &mut Driver, key: Slot) -> Copies {
-    let Some(cluster) = &world.single.cluster else {
+pub(super) fn copies(driver: &mut Driver, key: Slot) -> Copies {
+    let Some(cluster) = &driver.single.cluster else {
         return Copies::new();
     };
     let key = name('k', key);
-    world.run(async {
+    driver.run(async {
         let mut copies = Copies::new();
         for node in cluster.nodes().await {
             if let Some(held) = node.data.read().await.get(&key) {
@@ -120,10 +120,10 @@ pub(super) fn copies(world: &mut Driver, key: Slot) -> Copies {
     })
 }
 
-pub(super) fn version(world: &mut Driver, key: Slot) -> Option<u64> {
-    let cluster = world.single.cluster.as_ref()?;
+pub(super) fn version(driver: &mut Driver, key: Slot) -> Option<u64> {
+    let cluster = driver.single.cluster.as_ref()?;
     let key = name('k', key);
-    world.run(async {
+    driver.run(async {
         let mut largest = None;
         for node in cluster.nodes().await {
             largest = largest.max(node.data.read().await.get(&key).map(|held| held.version));
@@ -132,8 +132,8 @@ pub(super) fn version(world: &mut Driver, key: Slot) -> Option<u64> {
     })
 }
 
-pub(super) fn elect_together(world: &mut Driver, tasks: u8, times: u8) {
-    let Some(cluster) = &world.single.cluster else {
+pub(super) fn elect_together(driver: &mut Driver, tasks: u8, times: u8) {
+    let Some(cluster) = &driver.single.cluster else {
         return;
     };
     let task = |_| {
@@ -146,12 +146,12 @@ pub(super) fn elect_together(world: &mut Driver, tasks: u8, times: u8) {
         });
         task
     };
-    world.together((0..tasks).map(task).collect());
+    driver.together((0..tasks).map(task).collect());
 }
 
-pub(super) fn put_together(world: &mut Driver, key: Slot, tasks: u8, times: u8) -> u32 {
-    let values = world.next_values(tasks, times);
-    let Some(cluster) = &world.single.cluster else {
+pub(super) fn put_together(driver: &mut Driver, key: Slot, tasks: u8, times: u8) -> u32 {
+    let values = driver.next_values(tasks, times);
+    let Some(cluster) = &driver.single.cluster else {
         return 0;
     };
     let task = |values: Vec<String>| {
@@ -165,5 +165,5 @@ pub(super) fn put_together(world: &mut Driver, key: Slot, tasks: u8, times: u8) 
         });
         task
     };
-    world.together(values.into_iter().map(task).collect())
+    driver.together(values.into_iter().map(task).collect())
 }

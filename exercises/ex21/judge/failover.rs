@@ -4,11 +4,11 @@ use ex21_protocol::{Mode, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::modes::{acks, any_mode, same_if_enough, some_lags};
+use crate::judge::modes::{acks, any_mode, matches_if_enough_followers, some_lags};
 use crate::judge::{Case, LONG};
 
 /// Nothing is asked if so many nodes were lost that a confirmed write may have been lost with them.
-fn same_if_confirmed(case: &Case<'_>) -> Result<(), Violation> {
+fn matches_if_confirmed(case: &Case<'_>) -> Result<(), Violation> {
     let (mut can_lose, mut lost) = (0, 0);
     for (_, step, _) in case.steps() {
         match step {
@@ -17,7 +17,11 @@ fn same_if_confirmed(case: &Case<'_>) -> Result<(), Violation> {
             _ => {}
         }
     }
-    if lost > can_lose { Ok(()) } else { same_if_enough(case) }
+    if lost > can_lose {
+        Ok(())
+    } else {
+        matches_if_enough_followers(case)
+    }
 }
 
 /// Followers of which some are far behind.
@@ -45,7 +49,7 @@ pub fn an_election_keeps_confirmed_writes(property: &mut PropertyRunner<Script>)
     });
     property
         .cases(64)
-        .forall_then(script, &[elect(), get(0), get(1)], same_if_confirmed)
+        .forall_then(script, &[elect(), get(0), get(1)], matches_if_confirmed)
 }
 
 /// R7, R9: a new leader takes writes, and the others follow it.
@@ -56,7 +60,7 @@ pub fn a_new_leader_goes_on(property: &mut PropertyRunner<Script>) -> Verdict {
     });
     property
         .cases(64)
-        .forall_then(script, &[wait(LONG), copies(0), copies(1)], same_if_confirmed)
+        .forall_then(script, &[wait(LONG), copies(0), copies(1)], matches_if_confirmed)
 }
 
 /// R7: a node that is added when there is data gets it.
@@ -73,5 +77,5 @@ pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> 
     });
     property
         .cases(48)
-        .forall_then(script, &[wait(LONG), copies(0), copies(1)], same_if_enough)
+        .forall_then(script, &[wait(LONG), copies(0), copies(1)], matches_if_enough_followers)
 }

@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::after;
-use crate::judge::quorums::{quorums, same_if_sloppy, some_of, with_outages};
+use crate::judge::quorums::{matches_if_sloppy, quorums, some_of, with_outages};
 
 fn writing() -> BoxedStrategy<Step> {
     (0..2_u8).prop_map(store).boxed()
@@ -33,14 +33,16 @@ pub fn one_node_is_enough_to_write(property: &mut PropertyRunner<Script>) -> Ver
 /// R17: a sloppy write is kept by the nodes that are there, like any other.
 pub fn those_who_are_there_keep_the_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![writing(), (0..2_u8).prop_map(held)];
-    property.cases(48).forall(almost_alone(steps.boxed()), same_if_sloppy)
+    property
+        .cases(48)
+        .forall(almost_alone(steps.boxed()), matches_if_sloppy)
 }
 
 /// R18: for each node that is away and each key that it missed, somebody who is there keeps a hint, until that node is back.
 pub fn hints_wait_for_the_absent(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (almost_alone(writing()), vec(0..5_u8, 0..3))
         .prop_map(|(script, back)| [script, back.into_iter().map(come_back).collect()].concat());
-    property.cases(64).forall_then(script, &[hints()], same_if_sloppy)
+    property.cases(64).forall_then(script, &[hints()], matches_if_sloppy)
 }
 
 /// R18: a node that comes back has what it missed, before anybody reads.
@@ -48,7 +50,7 @@ pub fn hints_are_handed_over(property: &mut PropertyRunner<Script>) -> Verdict {
     let ending = [away(Vec::new()), held(0), held(1)];
     property
         .cases(64)
-        .forall_then(almost_alone(writing()), &ending, same_if_sloppy)
+        .forall_then(almost_alone(writing()), &ending, matches_if_sloppy)
 }
 
 /// R3, R18: hints that arrive late, since who kept them was away too, replace nothing newer; and when all are back the last write

@@ -91,7 +91,7 @@ pub fn are_enough(case: &Case<'_>) -> bool {
 }
 
 /// Where every write finds enough followers all is determined, but who is elected.
-pub fn same_if_enough(case: &Case<'_>) -> Result<(), Violation> {
+pub fn matches_if_enough_followers(case: &Case<'_>) -> Result<(), Violation> {
     if !are_enough(case) {
         return Ok(());
     }
@@ -99,10 +99,7 @@ pub fn same_if_enough(case: &Case<'_>) -> Result<(), Violation> {
     // Where several nodes have all writes any of them may lead.
     let mut steps = case.steps().filter(|(_, step, _)| !matches!(step, Step::elect {}));
     match steps.find(|(at, _, seen)| **seen != expected[*at]) {
-        Some((at, _, _)) => Err(Violation::at(
-            at,
-            "the call returned a different value than expected",
-        )),
+        Some((at, _, _)) => Err(Violation::at(at, "the call returned a different value than expected")),
         None => Ok(()),
     }
 }
@@ -237,5 +234,7 @@ pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     ];
     let ending = [wait(LONG), copies(0), copies(1)];
     let script = within(any_mode(), some_lags(2..4), steps, 8);
-    property.cases(64).forall_then(script, &ending, same_if_enough)
+    property
+        .cases(64)
+        .forall_then(script, &ending, matches_if_enough_followers)
 }

@@ -62,13 +62,13 @@ fn quorums_reached(case: &Case<'_>) -> Vec<bool> {
 }
 
 /// Where every write found `W` nodes all is determined.
-pub fn same_if_strict(case: &Case<'_>) -> Result<(), Violation> {
+pub fn matches_if_strict(case: &Case<'_>) -> Result<(), Violation> {
     let is_strict = quorums_reached(case).into_iter().all(|reached| reached);
     if is_strict { matches_reference(case) } else { Ok(()) }
 }
 
 /// Where no write found `W` nodes hints are left for every absent node.
-pub fn same_if_sloppy(case: &Case<'_>) -> Result<(), Violation> {
+pub fn matches_if_sloppy(case: &Case<'_>) -> Result<(), Violation> {
     let is_sloppy = quorums_reached(case).into_iter().all(|reached| !reached);
     if is_sloppy { matches_reference(case) } else { Ok(()) }
 }
@@ -115,7 +115,7 @@ pub fn reads_and_writes_overlap(property: &mut PropertyRunner<Script>) -> Verdic
         let steps = prop_oneof![2 => Just(store(0)), 1 => Just(load(0))];
         with_outages((n, r, w), n - r.max(w), steps)
     });
-    property.cases(128).forall(script, same_if_strict)
+    property.cases(128).forall(script, matches_if_strict)
 }
 
 /// R16: fewer than `R` nodes answer no read.
@@ -124,7 +124,7 @@ pub fn too_few_nodes_answer_no_read(property: &mut PropertyRunner<Script>) -> Ve
         let steps = prop_oneof![1 => Just(store(0)), 2 => Just(load(0))];
         with_outages((n, n, 1), n - 1, steps)
     });
-    property.cases(48).forall(script, same_if_strict)
+    property.cases(48).forall(script, matches_if_strict)
 }
 
 /// R15, R21: when tasks write to a key at the same time, all nodes hold the same afterwards.

@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
 use crate::judge::after;
-use crate::judge::quorums::{quorums, same_if_strict, with_outages};
+use crate::judge::quorums::{matches_if_strict, quorums, with_outages};
 
 fn writing() -> impl Strategy<Value = Step> {
     (0..2_u8).prop_map(store)
@@ -15,7 +15,7 @@ fn writing() -> impl Strategy<Value = Step> {
 pub fn a_read_repairs_nodes_that_are_behind(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = quorums().prop_flat_map(|(n, r, w)| with_outages((n, r, w), n - w, writing()));
     let ending = [away(Vec::new()), load(0), held(0), load(1), held(1)];
-    property.cases(96).forall_then(script, &ending, same_if_strict)
+    property.cases(96).forall_then(script, &ending, matches_if_strict)
 }
 
 /// R19: a read gives the value to nodes that never had the key, too.
@@ -32,7 +32,7 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
     let newcomer = after(vec![ring(3, 2, 2, 2)], writing(), 6).prop_map(|script| [script, vec![join_ring(2)]].concat());
     let script = prop_oneof![3 => outages, 1 => newcomer];
     let ending = [away(Vec::new()), repair(), held(0), held(1), held(2), held(3)];
-    property.cases(96).forall_then(script, &ending, same_if_strict)
+    property.cases(96).forall_then(script, &ending, matches_if_strict)
 }
 
 /// R20, R21: nodes that are repaired by several tasks at the same time do not wait for each other for ever.

@@ -6,7 +6,7 @@ use ex21_protocol::{Answer, Mode, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::prelude::*;
 
-use crate::judge::modes::{any_mode, are_enough, same_if_enough, some_lags};
+use crate::judge::modes::{any_mode, are_enough, matches_if_enough_followers, some_lags};
 use crate::judge::{Case, LONG, after};
 
 /// The largest version of a key is larger than before as soon as the key was written again.
@@ -65,7 +65,7 @@ pub fn the_leader_reads_what_was_written(property: &mut PropertyRunner<Script>) 
         let steps = steps.clone();
         after(vec![lead(mode, lags)], steps, 12)
     });
-    property.cases(64).forall(script, same_if_enough)
+    property.cases(64).forall(script, matches_if_enough_followers)
 }
 
 /// R3, R21: when tasks write to a key at the same time, one of the writes is the last one, and in the end every node has it.

@@ -83,8 +83,8 @@ fn message(message: &GossipMessage) -> Message {
     }
 }
 
-pub(super) fn new_node(world: &Driver, wanted: Mode) -> (u64, u32, Mode, u32) {
-    wait(&world.runtime, async {
+pub(super) fn new_node(driver: &Driver, wanted: Mode) -> (u64, u32, Mode, u32) {
+    wait(&driver.runtime, async {
         let node = GossipProtocol::new(name(SELF), mode(wanted));
         let mode = match &node.mode {
             GossipMode::Push => Mode::Push,
@@ -106,41 +106,41 @@ pub(super) fn node(runtime: &Runtime, wanted: Mode, fanout: u8) -> GossipProtoco
 }
 
 /// The node, a new one if there is none yet.
-fn of(world: &mut Driver) -> (&Runtime, &GossipProtocol) {
-    let Driver { runtime, node: own, .. } = world;
+fn of(driver: &mut Driver) -> (&Runtime, &GossipProtocol) {
+    let Driver { runtime, node: own, .. } = driver;
     let own = own.get_or_insert_with(|| node(runtime, Mode::PushPull, 3));
     (runtime, own)
 }
 
-pub(super) fn announce(world: &mut Driver, port: u16) {
-    let (runtime, node) = of(world);
+pub(super) fn announce(driver: &mut Driver, port: u16) {
+    let (runtime, node) = of(driver);
     wait(runtime, node.announce(format!("127.0.0.1:{port}")));
 }
 
-pub(super) fn push(world: &mut Driver, news: Vec<News>) -> Message {
-    let (runtime, node) = of(world);
+pub(super) fn push(driver: &mut Driver, news: Vec<News>) -> Message {
+    let (runtime, node) = of(driver);
     let news = news.into_iter().map(info).collect();
     message(&wait(runtime, node.handle_data(GossipMessage::Push(news))))
 }
 
-pub(super) fn pull(world: &mut Driver) -> Message {
-    let (runtime, node) = of(world);
+pub(super) fn pull(driver: &mut Driver) -> Message {
+    let (runtime, node) = of(driver);
     message(&wait(runtime, node.handle_data(GossipMessage::Pull)))
 }
 
-pub(super) fn push_pull(world: &mut Driver, news: Vec<News>) -> Message {
-    let (runtime, node) = of(world);
+pub(super) fn push_pull(driver: &mut Driver, news: Vec<News>) -> Message {
+    let (runtime, node) = of(driver);
     let news = news.into_iter().map(info).collect();
     message(&wait(runtime, node.handle_data(GossipMessage::PushPull(news))))
 }
 
-pub(super) fn members(world: &mut Driver) -> Vec<News> {
-    let (runtime, node) = of(world);
+pub(super) fn members(driver: &mut Driver) -> Vec<News> {
+    let (runtime, node) = of(driver);
     others(&wait(runtime, node.members()))
 }
 
-pub(super) fn own(world: &mut Driver) -> Option<Own> {
-    let (runtime, node) = of(world);
+pub(super) fn own(driver: &mut Driver) -> Option<Own> {
+    let (runtime, node) = of(driver);
     let members = wait(runtime, node.members());
     let own = members.iter().find(|info| info.id == name(SELF))?;
     let port = own.address.strip_prefix("127.0.0.1:");
@@ -151,14 +151,14 @@ pub(super) fn own(world: &mut Driver) -> Option<Own> {
     })
 }
 
-pub(super) fn peers(world: &mut Driver) -> Vec<Node> {
-    let (runtime, node) = of(world);
+pub(super) fn peers(driver: &mut Driver) -> Vec<Node> {
+    let (runtime, node) = of(driver);
     let peers = wait(runtime, node.select_peers());
     peers.iter().map(|peer| numbered(&peer.id)).collect()
 }
 
-pub(super) fn draws(world: &mut Driver, times: u16) -> Vec<(Node, u32)> {
-    let (runtime, node) = of(world);
+pub(super) fn draws(driver: &mut Driver, times: u16) -> Vec<(Node, u32)> {
+    let (runtime, node) = of(driver);
     let mut counts: BTreeMap<Node, u32> = BTreeMap::new();
     wait(runtime, async {
         for _ in 0..times {
@@ -192,17 +192,17 @@ fn told(before: Option<u64>, messages: &[GossipMessage]) -> (Vec<Message>, bool)
     (messages.iter().map(message).collect(), fresh)
 }
 
-pub(super) fn round(world: &mut Driver) -> (Vec<Message>, bool) {
-    let (runtime, node) = of(world);
+pub(super) fn round(driver: &mut Driver) -> (Vec<Message>, bool) {
+    let (runtime, node) = of(driver);
     wait(runtime, async {
         let before = beat(&node.members().await);
         told(before, &node.gossip_round().await)
     })
 }
 
-pub(super) fn round_in_a_task(world: &mut Driver) -> (Vec<Message>, bool) {
-    of(world);
-    let Driver { runtime, node, .. } = world;
+pub(super) fn round_in_a_task(driver: &mut Driver) -> (Vec<Message>, bool) {
+    of(driver);
+    let Driver { runtime, node, .. } = driver;
     let own = node.take().expect("it was made just now");
     let (back, seen) = wait(runtime, async {
         let before = beat(&own.members().await);
@@ -217,8 +217,8 @@ pub(super) fn round_in_a_task(world: &mut Driver) -> (Vec<Message>, bool) {
     seen
 }
 
-pub(super) fn addressed_round(world: &mut Driver) -> (Vec<(Node, Message)>, bool) {
-    let (runtime, node) = of(world);
+pub(super) fn addressed_round(driver: &mut Driver) -> (Vec<(Node, Message)>, bool) {
+    let (runtime, node) = of(driver);
     wait(runtime, async {
         let before = beat(&node.members().await);
         let mut round = node.gossip_to_peers().await;
@@ -229,8 +229,8 @@ pub(super) fn addressed_round(world: &mut Driver) -> (Vec<(Node, Message)>, bool
     })
 }
 
-pub(super) fn last_seen(world: &mut Driver) -> Vec<(Node, u64)> {
-    let (runtime, node) = of(world);
+pub(super) fn last_seen(driver: &mut Driver) -> Vec<(Node, u64)> {
+    let (runtime, node) = of(driver);
     let members = wait(runtime, node.members());
     let mut seen: Vec<(Node, u64)> = members
         .iter()
@@ -241,7 +241,7 @@ pub(super) fn last_seen(world: &mut Driver) -> Vec<(Node, u64)> {
     seen
 }
 
-pub(super) fn detect(world: &mut Driver, timeout: u32) {
-    let (runtime, node) = of(world);
+pub(super) fn detect(driver: &mut Driver, timeout: u32) {
+    let (runtime, node) = of(driver);
     wait(runtime, node.detect_failures(Duration::from_millis(u64::from(timeout))));
 }

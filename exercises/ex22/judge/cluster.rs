@@ -67,14 +67,15 @@ pub fn newcomers_meet_everybody(property: &mut PropertyRunner<Script>) -> Verdic
 }
 
 /// As long as news may take.
-fn patience(nodes: u8) -> u32 {
+fn failure_timeout(nodes: u8) -> u32 {
     (rounds(u64::from(nodes)) * INTERVAL) as u32
 }
 
 /// R9, R10: as long as everybody gossips, nobody is suspected.
 pub fn nobody_is_suspected_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = sizes(&[3, 5, 8]);
-    let script = script.prop_map(|(nodes, _)| vec![cluster(nodes, Mode::PushPull, 3), watch(20, patience(nodes))]);
+    let script =
+        script.prop_map(|(nodes, _)| vec![cluster(nodes, Mode::PushPull, 3), watch(20, failure_timeout(nodes))]);
     let verdict = property.cases(3).forall(script, |case: &Case<'_, Script>| {
         let Some(nodes) = size(case) else { return Ok(()) };
         for (at, step, seen) in case.steps() {
@@ -95,7 +96,7 @@ pub fn nobody_is_suspected_without_loss(property: &mut PropertyRunner<Script>) -
 pub fn who_stops_is_dead_to_all(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = sizes(&[3, 5, 8]).prop_map(|(nodes, node)| {
         let mode = Mode::PushPull;
-        let timeout = patience(nodes);
+        let timeout = failure_timeout(nodes);
         vec![
             cluster(nodes, mode, 3),
             watch(3, timeout),

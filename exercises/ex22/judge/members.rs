@@ -55,16 +55,17 @@ pub fn a_new_address_comes_with_a_later_heartbeat(property: &mut PropertyRunner<
     unless_silent(property, About::Oneself, verdict)
 }
 
-/// R3: of two stories about a member, that of the later heartbeat is believed, and a stranger is a member from then on.
+/// R3: of two updates about a member, that of the later heartbeat is believed, and a stranger is a
+/// member from then on.
 pub fn later_heartbeats_win(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => some_news().prop_map(hear), 2 => Just(members())];
     property.cases(96).forall(vec(step, 1..10), matches_reference)
 }
 
-/// R3: of two stories of the same heartbeat the worse one is believed, whatever comes first.
+/// R3: of two updates of the same heartbeat the worse one is believed, whatever comes first.
 pub fn of_equal_heartbeats_the_worse_story_wins(property: &mut PropertyRunner<Script>) -> Verdict {
-    let story = (1..3_u8, 3..5_u64, any_state()).prop_map(|(node, heartbeat, state)| News { node, heartbeat, state });
-    let step = prop_oneof![3 => vec(story, 1..3).prop_map(hear), 2 => Just(members())];
+    let update = (1..3_u8, 3..5_u64, any_state()).prop_map(|(node, heartbeat, state)| News { node, heartbeat, state });
+    let step = prop_oneof![3 => vec(update, 1..3).prop_map(hear), 2 => Just(members())];
     property.cases(96).forall(vec(step, 2..10), matches_reference)
 }
 

@@ -1,11 +1,11 @@
-//! Nodes that know nothing. Some laws look only at what a node says of members or keys, so they hold for whoever knows none.
+//! Guards against vacuous passes by nodes that report no members or keys.
 
 use ex22_protocol::{Mode, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 
 use crate::judge::alive;
 
-/// What a law is about: what has to be known at least once for the law to say anything.
+/// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 pub enum About {
     /// The node itself, once it is announced.
@@ -21,8 +21,8 @@ pub enum About {
 }
 
 impl About {
-    /// The plainest script in which it is known, and what is to be said if it is not. No script needs a method that the laws about it do
-    /// not need.
+    /// The plainest script in which it is known, and what is to be said if it is not. No script
+    /// needs a method that the properties about it do not need.
     fn script(self) -> (Vec<Step>, &'static str) {
         match self {
             Self::Oneself => (
@@ -50,7 +50,7 @@ impl About {
     }
 }
 
-/// The verdict on a law, unless it passed because there is nothing that it could be about.
+/// Returns `verdict`, or a failure if the property passed vacuously.
 pub fn unless_silent(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let (script, text) = about.script();
     property.require_progress(verdict, &script, text, is_something)

@@ -33,7 +33,8 @@ fn parts(seen: &Response) -> Option<&[Part]> {
     }
 }
 
-/// Judges each step whose partitions before it are known. There is one at least: without any, most laws would hold.
+/// Judges each step whose partitions before it are known. There is one at least: without any, most
+/// properties would hold.
 fn changes(
     case: &Case<'_, Script>,
     law: impl Fn(&Step, &Response, &Change<'_>) -> Result<(), String>,

@@ -1,4 +1,4 @@
-//! Requests and messages as the script language has them.
+//! Requests and messages as the protocol has them.
 
 use ex24::PbftMessage;
 use ex24_protocol::{EMPTY, Log, NO_WORD, Said, Voice, Word, request, word};

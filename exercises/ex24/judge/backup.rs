@@ -108,7 +108,8 @@ impl Books {
     }
 }
 
-/// Walks through a script with the books as they were before each step, until a law objects.
+/// Walks through a script with the books as they were before each step, until a property is
+/// violated.
 pub fn follow(
     case: &Case<'_, Script>,
     mut law: impl FnMut(&Books, &Step, &Response) -> Result<(), String>,

@@ -1,4 +1,4 @@
-//! How laws look at a group: what each honest replica has executed, step by step.
+//! How properties look at a group: what each honest replica has executed, step by step.
 
 use std::collections::BTreeMap;
 
@@ -82,7 +82,8 @@ pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Violation> {
                 return Err(Violation::at(at, "r0 leads the view, and gives the request no number"));
             }
             if right.iter().any(|(_, had)| had == word) {
-                // Only a story that is being shortened has a request twice. Whether that is executed twice is left open.
+                // Only a counterexample that is being shortened has a request twice. Whether that
+                // is executed twice is left open.
                 return Ok(());
             }
             right.push((right.len() as u64 + 1, *word));

@@ -1,4 +1,4 @@
-//! Replicas that say nothing. Most laws forbid something, so they hold for whoever never answers, executes or changes its view.
+//! Guards against vacuous passes by replicas that never reply, execute or change views.
 
 use ex24_protocol::{Lie, Name, Response, Script, Step, Traitors, Usurpation, steps::*};
 use judge::{PropertyRunner, Verdict};
@@ -6,7 +6,7 @@ use judge::{PropertyRunner, Verdict};
 use crate::judge::backup::{after_pre_prepare, voice};
 use crate::judge::group::{ALL, change_view, change_view_with_a_traitor};
 
-/// What a law is about: what has to happen at least once for the law to say anything.
+/// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 pub enum About {
     /// A backup answers the primary.
@@ -26,8 +26,9 @@ pub enum About {
 }
 
 impl About {
-    /// The plainest script in which it happens, and what is to be said if it does not. Everybody speaks in it, traitors too, and says
-    /// what is right: so it happens even where voices are counted wrongly. Only steps are used that all laws about it use.
+    /// The plainest script in which it happens, and what is to be said if it does not. Everybody
+    /// speaks in it, traitors too, and says what is right: so it happens even where voices are
+    /// counted wrongly. Only steps are used that all properties about it use.
     fn script(self) -> (Vec<Step>, &'static str) {
         let all = [0, 1, 2, 3];
         let prepared = || after_pre_prepare(1, &all, 1);
@@ -102,7 +103,7 @@ fn new_views() -> Vec<Step> {
     [honest.as_slice(), &[view(0), view(1), view(2)], &other, &begun].concat()
 }
 
-/// The verdict on a law, unless it passed because there is nothing that it could be about.
+/// Returns `verdict`, or a failure if the property passed vacuously.
 pub fn unless_silent(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let (script, text) = about.script();
     property.require_progress(verdict, &script, text, |seen| about.happens(seen))

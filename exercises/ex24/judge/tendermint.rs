@@ -54,8 +54,9 @@ pub fn a_new_height_is_free(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// These steps return what the reference returns, in stories that can happen. While one is shortened, rounds may run into each other: then a
-/// replica gets two proposals in a round, or one that had its polka in a round to come, and what it answers is left open.
+/// These steps return what the reference returns, in counterexamples that can happen. While one is
+/// shortened, rounds may run into each other: then a replica gets two proposals in a round, or one
+/// that had its polka in a round to come, and what it answers is left open.
 fn as_settled(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) -> Result<(), Violation> {
     let (mut round, mut has_proposal) = (0, false);
     let mut polkas = BTreeMap::<u32, Word>::new();

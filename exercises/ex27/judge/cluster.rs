@@ -43,7 +43,8 @@ fn new(node: Place) -> View {
     }
 }
 
-/// Walks through the steps of the cluster, with what is known of its nodes, until a law objects.
+/// Walks through the steps of the cluster, with what is known of its nodes, until a property is
+/// violated.
 pub fn follow(
     case: &Case<'_, Script>,
     mut law: impl FnMut(&Moment<'_>) -> Result<(), String>,

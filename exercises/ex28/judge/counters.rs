@@ -24,10 +24,10 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 
 /// Compares each answer that `wanted` is about with the model.
 fn model(property: &mut PropertyRunner<Script>, wanted: fn(&Step) -> bool) -> Verdict {
-    let looks: Vec<Step> = (0..3)
+    let queries: Vec<Step> = (0..3)
         .flat_map(|c| [value(c), counts(c), equal(c, (c + 1) % 3)])
         .collect();
-    property.cases(96).forall_then(steps(), &looks, |case| {
+    property.cases(96).forall_then(steps(), &queries, |case| {
         let mut known: BTreeMap<Slot, Counts> = BTreeMap::new();
         for (at, step, seen) in case.steps() {
             let of = |c: &Slot| known.get(c).copied().unwrap_or_default();
@@ -64,8 +64,8 @@ fn model(property: &mut PropertyRunner<Script>, wanted: fn(&Step) -> bool) -> Ve
 pub fn counters_count_by_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let alone = (0..3_u8, 0..NODES).prop_map(|(c, node)| count(c, node));
     let script = vec(alone, 1..12).prop_map(|steps| {
-        let looks: Vec<Step> = (0..3).flat_map(|c| [value(c), counts(c)]).collect();
-        [steps, looks].concat()
+        let queries: Vec<Step> = (0..3).flat_map(|c| [value(c), counts(c)]).collect();
+        [steps, queries].concat()
     });
     property.cases(48).forall(script, judge::matches_reference)
 }

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! `--load` keeps the other cores busy and `--load-all` every core; `--wipe` makes the load evict
-//! CPU caches. `--batch-us N`, `--looks N`, `--warm-up-percent N`, `--warmings N` and `--two-cores`
+//! CPU caches. `--batch-us N`, `--calibrations N`, `--warm-up-percent N`, `--warmings N` and `--two-cores`
 //! weaken individual precautions. The program also acts as its own runner.
 
 use std::collections::BTreeMap;
@@ -96,7 +96,7 @@ fn main() -> ExitCode {
     };
     settings.batch = number("--batch-us").map_or(settings.batch, |us| Duration::from_micros(us.into()));
     settings.calibration_runs =
-        number("--looks").map_or(settings.calibration_runs, |calibration_runs| calibration_runs as usize);
+        number("--calibrations").map_or(settings.calibration_runs, |calibration_runs| calibration_runs as usize);
     settings.warm_up = number("--warm-up-percent").map_or(settings.warm_up, |percent| f64::from(percent) / 100.0);
     settings.cold_retries = number("--warmings").unwrap_or(settings.cold_retries);
     let cores = thread::available_parallelism().map_or(1, usize::from);

@@ -178,7 +178,7 @@ fn a_long_message_is_cut() {
 }
 
 #[test]
-fn a_panic_that_panics_is_only_a_panic() {
+fn a_panicking_payload_is_reported_as_a_panic() {
     let (verdict, _, lines) = check("panics_twice", "");
     assert_eq!((verdict, lines.len()), (Status::Failed, 1));
 }
@@ -208,7 +208,7 @@ fn an_abort_is_a_crash_at_its_step() {
 }
 
 #[test]
-fn a_stack_overflow_is_called_by_its_name() {
+fn a_stack_overflow_is_reported_as_such() {
     let detail = "stack overflow (look for endless or very deep recursion)";
     expect(
         "recurses",
@@ -358,10 +358,10 @@ fn host_failures_are_errors() {
     assert_eq!(judge_error(launcher(""), "nothing"), "there is no check `nothing`\n");
     let missing = vec!["/does/not/exist".to_owned()];
     assert!(judge_error(missing, "sums").starts_with("cannot start `/does/not/exist`: "));
-    let failing = ["sh", "-c", "echo 'no such jail' >&2; exit 125"]
+    let failing = ["sh", "-c", "echo 'no such sandbox' >&2; exit 125"]
         .map(str::to_owned)
         .to_vec();
-    let text = "the runner failed to start: the process exited with status 125: no such jail\n";
+    let text = "the runner failed to start: the process exited with status 125: no such sandbox\n";
     assert_eq!(judge_error(failing, "sums"), text);
 }
 

@@ -81,7 +81,7 @@ impl Runtime {
     }
 
     fn inner(&self) -> &tokio::runtime::Runtime {
-        self.inner.as_ref().expect("it is taken by drop alone")
+        self.inner.as_ref().expect("only `drop` takes the runtime")
     }
 
     /// Runs sequences of operations concurrently and records their history.

@@ -4,9 +4,9 @@
 //! ```
 //! use runner::polling;
 //!
-//! fn came_true(mut look: impl FnMut() -> bool) -> bool {
+//! fn came_true(mut poll: impl FnMut() -> bool) -> bool {
 //!     for _ in 0..polling::looks() {
-//!         if look() {
+//!         if poll() {
 //!             return true;
 //!         }
 //!         std::thread::sleep(polling::LOOK);

@@ -35,7 +35,7 @@ macro_rules! protocol {
 
         /// Step constructors.
         pub mod steps {
-            #[allow(unused_imports, reason = "a language may use no type of its own")]
+            #[allow(unused_imports, reason = "a protocol may use no type of its own")]
             use super::*;
             $( $(#[$doc])* #[must_use] pub fn $step($($arg: $ty),*) -> Step { Step::$step { $($arg),* } } )*
         }

@@ -93,7 +93,7 @@ impl VectorClock {
         self.tick(local_node);
         debug_assert!(
             matches!(other.compare(self), CausalOrder::Before | CausalOrder::Equal),
-            "all that the message knew is known now"
+            "the merged clock dominates the received one"
         );
     }
 

@@ -12,13 +12,13 @@ impl<C: Clone + PartialEq> RaftCore<C> {
             return Vec::new();
         }
         self.term += 1;
-        self.follow();
+        self.become_follower();
         self.state = RaftState::Candidate;
         self.leader = None;
         self.voted_for = Some(self.config.node_id);
         self.votes.insert(self.config.node_id);
         if self.votes.len() >= self.config.majority() {
-            return self.lead();
+            return self.become_leader();
         }
         let request = RequestVoteRequest {
             term: self.term,
@@ -66,7 +66,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         }
         self.votes.insert(from);
         if self.votes.len() >= self.config.majority() {
-            self.lead()
+            self.become_leader()
         } else {
             outputs
         }
@@ -80,7 +80,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
 
     /// Becomes leader and sends heartbeats immediately to prevent another election. Replication to
     /// each follower starts at the end of the leader's log.
-    fn lead(&mut self) -> Vec<RaftOutput<C>> {
+    fn become_leader(&mut self) -> Vec<RaftOutput<C>> {
         self.state = RaftState::Leader;
         self.leader = Some(self.config.node_id);
         let unknown = Progress {

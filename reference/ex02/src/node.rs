@@ -127,12 +127,12 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         self.term = term;
         self.voted_for = None;
         self.leader = None;
-        self.follow();
+        self.become_follower();
         timer.into_iter().collect()
     }
 
     /// Becomes a follower of the current term.
-    pub(crate) fn follow(&mut self) {
+    pub(crate) fn become_follower(&mut self) {
         self.state = RaftState::Follower;
         self.votes.clear();
     }
@@ -147,7 +147,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         self.commit_index = self.commit_index.max(index);
         debug_assert!(
             self.commit_index <= self.log.last_index(),
-            "only what is there can be committed"
+            "the commit index is within the log"
         );
         if self.last_applied == self.commit_index {
             return None;

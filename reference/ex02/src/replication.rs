@@ -11,7 +11,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
             return Vec::new();
         }
         // A single-node cluster receives no responses, so it has to commit here.
-        let mut outputs: Vec<_> = self.commit_what_a_majority_holds().into_iter().collect();
+        let mut outputs: Vec<_> = self.advance_commit_index().into_iter().collect();
         outputs.extend(
             self.progress
                 .iter()
@@ -38,7 +38,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         }
         self.observe_term(request.term);
         debug_assert!(self.state != RaftState::Leader, "there is one leader a term");
-        self.follow();
+        self.become_follower();
         self.leader = Some(request.leader_id);
         let mut outputs = vec![self.schedule_election(self.term)];
 
@@ -78,9 +78,9 @@ impl<C: Clone + PartialEq> RaftCore<C> {
                 matched: last,
             };
             self.progress.insert(from, whole);
-            self.commit_what_a_majority_holds().into_iter().collect()
+            self.advance_commit_index().into_iter().collect()
         } else {
-            let next = Self::retreat(progress.next, &response);
+            let next = Self::backtrack_index(progress.next, &response);
             let earlier = Progress { next, ..progress };
             self.progress.insert(from, earlier);
             vec![self.append_to(from, earlier)]
@@ -89,7 +89,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
 
     /// Returns the index to resend from after a mismatch. Uses the follower's hint to skip a whole
     /// term (end of section 5.3). Moves back by at least one entry, but never below index 1.
-    fn retreat(next: LogIndex, response: &AppendEntriesResponse) -> LogIndex {
+    fn backtrack_index(next: LogIndex, response: &AppendEntriesResponse) -> LogIndex {
         let back = next.saturating_sub(1);
         response.conflict_index.unwrap_or(back).min(back).max(1)
     }
@@ -113,7 +113,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
     ///
     /// Entries from older terms are committed only indirectly, because they can be overwritten even
     /// when a majority stores them (section 5.4.2, figure 8).
-    fn commit_what_a_majority_holds(&mut self) -> Option<RaftOutput<C>> {
+    fn advance_commit_index(&mut self) -> Option<RaftOutput<C>> {
         let mut held: Vec<LogIndex> = self.progress.values().map(|progress| progress.matched).collect();
         held.push(self.log.last_index());
         held.sort_unstable_by(|left, right| right.cmp(left));

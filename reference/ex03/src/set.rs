@@ -34,7 +34,7 @@ pub struct ORSet<T: Clone + Eq + Hash> {
     /// The live tags of each value. No list is empty.
     elements: HashMap<T, Vec<Timestamp>>,
     /// The version vector: the number of observed insertions per replica, including removed ones.
-    heard: HashMap<ReplicaId, u64>,
+    version_vector: HashMap<ReplicaId, u64>,
     /// The local replica's ID.
     replica_id: ReplicaId,
 }
@@ -48,7 +48,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
     pub fn new(replica_id: ReplicaId) -> Self {
         Self {
             elements: HashMap::new(),
-            heard: HashMap::new(),
+            version_vector: HashMap::new(),
             replica_id,
         }
     }
@@ -62,7 +62,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
     /// assert!(set.contains(&"x"));
     /// ```
     pub fn insert(&mut self, value: T) {
-        let count = self.heard.entry(self.replica_id.clone()).or_insert(0);
+        let count = self.version_vector.entry(self.replica_id.clone()).or_insert(0);
         *count += 1;
         let tag = Timestamp {
             time: *count,
@@ -128,23 +128,25 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
     }
 
     /// Returns whether the insertion `tag` was observed, even if it was later removed.
-    fn has_heard_of(&self, tag: &Timestamp) -> bool {
-        self.heard.get(&tag.replica).is_some_and(|count| tag.time <= *count)
+    fn has_observed(&self, tag: &Timestamp) -> bool {
+        self.version_vector
+            .get(&tag.replica)
+            .is_some_and(|count| tag.time <= *count)
     }
 
     /// Returns whether `tag` is a live tag of `value`.
-    fn holds(&self, value: &T, tag: &Timestamp) -> bool {
+    fn has_tag(&self, value: &T, tag: &Timestamp) -> bool {
         self.elements.get(value).is_some_and(|tags| tags.contains(tag))
     }
 
     /// Returns the live insertions that `other` has not observed.
-    fn news_for(&self, other: &Self) -> Vec<Tagged<T>> {
+    fn unobserved_by(&self, other: &Self) -> Vec<Tagged<T>> {
         let insertions = self
             .elements
             .iter()
             .flat_map(|(value, tags)| tags.iter().map(move |tag| (value, tag)));
         insertions
-            .filter(|(_, tag)| !other.has_heard_of(tag))
+            .filter(|(_, tag)| !other.has_observed(tag))
             .map(|(value, tag)| Tagged {
                 value: value.clone(),
                 tag: tag.clone(),
@@ -157,23 +159,23 @@ impl<T: Clone + Eq + Hash> CRDT for ORSet<T> {
     /// Applies the removals and insertions of `other`, then merges the version vectors.
     fn merge(&mut self, other: &Self) {
         self.elements.retain(|value, tags| {
-            tags.retain(|tag| !other.has_heard_of(tag) || other.holds(value, tag));
+            tags.retain(|tag| !other.has_observed(tag) || other.has_tag(value, tag));
             !tags.is_empty()
         });
-        for Tagged { value, tag } in other.news_for(self) {
+        for Tagged { value, tag } in other.unobserved_by(self) {
             self.elements.entry(value).or_default().push(tag);
         }
-        for (replica, &theirs) in &other.heard {
-            match self.heard.get_mut(replica) {
+        for (replica, &theirs) in &other.version_vector {
+            match self.version_vector.get_mut(replica) {
                 Some(mine) => *mine = theirs.max(*mine),
                 None => {
-                    self.heard.insert(replica.clone(), theirs);
+                    self.version_vector.insert(replica.clone(), theirs);
                 }
             }
         }
         debug_assert!(
-            self.elements.values().flatten().all(|tag| self.has_heard_of(tag)),
-            "a tag that is held was heard of"
+            self.elements.values().flatten().all(|tag| self.has_observed(tag)),
+            "the version vector covers every live tag"
         );
     }
 }
@@ -234,7 +236,11 @@ mod tests {
             a.merge(&b);
         }
         assert!(a.elements.is_empty() && b.elements.is_empty());
-        assert_eq!((a.heard.len(), b.heard.len()), (1, 1), "one number a replica");
-        assert_eq!(a.heard["A"], 200);
+        assert_eq!(
+            (a.version_vector.len(), b.version_vector.len()),
+            (1, 1),
+            "one number a replica"
+        );
+        assert_eq!(a.version_vector["A"], 200);
     }
 }

@@ -9,14 +9,14 @@ use crate::{MemberId, MemberUpdate};
 pub(crate) struct Rumours {
     rumours: HashMap<MemberId, Rumour>,
     /// A sequence counter that records the arrival order of updates.
-    heard: u64,
+    arrivals: u64,
 }
 
 #[derive(Debug)]
 struct Rumour {
     update: MemberUpdate,
     rounds: u32,
-    heard: u64,
+    arrivals: u64,
 }
 
 /// Returns the number of rounds to gossip an update in a cluster of `cluster` members.
@@ -27,11 +27,11 @@ fn rounds(cluster: usize) -> u32 {
 
 impl Rumours {
     /// Queues an update, replacing any queued update for the same member.
-    pub(crate) fn hear(&mut self, update: MemberUpdate) {
-        self.heard += 1;
+    pub(crate) fn receive_update(&mut self, update: MemberUpdate) {
+        self.arrivals += 1;
         let rumour = Rumour {
             rounds: 0,
-            heard: self.heard,
+            arrivals: self.arrivals,
             update,
         };
         self.rumours.insert(rumour.update.id.clone(), rumour);
@@ -43,7 +43,7 @@ impl Rumours {
         let limit = rounds(cluster);
         self.rumours.retain(|_, rumour| rumour.rounds < limit);
         let mut fresh: Vec<&mut Rumour> = self.rumours.values_mut().collect();
-        fresh.sort_by_key(|rumour| (rumour.rounds, rumour.heard));
+        fresh.sort_by_key(|rumour| (rumour.rounds, rumour.arrivals));
         let told = fresh.into_iter().take(most).map(|rumour| {
             rumour.rounds += 1;
             rumour.update.clone()

@@ -23,7 +23,7 @@ pub enum MemberState {
 
 impl MemberState {
     /// Returns whether members in this state are active, that is, receive probes and gossip.
-    pub(crate) fn takes_part(self) -> bool {
+    pub(crate) fn is_active(self) -> bool {
         matches!(self, Self::Alive | Self::Suspect)
     }
 }

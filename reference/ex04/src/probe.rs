@@ -10,7 +10,7 @@ use crate::MemberId;
 
 /// A probe that has not been acknowledged yet.
 #[derive(Debug)]
-pub(crate) enum Awaited {
+pub(crate) enum PendingProbe {
     /// A probe started by the local member.
     Own(MemberId),
     /// A probe sent on behalf of another member.
@@ -18,7 +18,7 @@ pub(crate) enum Awaited {
         /// The probed member.
         target: MemberId,
         /// The address to relay the `Ack` to.
-        asker: SocketAddr,
+        requester: SocketAddr,
         /// The requester's sequence number.
         seq: u64,
     },
@@ -30,20 +30,20 @@ pub(crate) enum Awaited {
 pub(crate) struct Prober {
     turn: Vec<MemberId>,
     seq: u64,
-    awaited: BTreeMap<u64, Awaited>,
+    awaited: BTreeMap<u64, PendingProbe>,
     /// The sequence number of the pending local probe for each target.
     open: HashMap<MemberId, u64>,
 }
 
 /// The maximum number of pending probes. Beyond it, the oldest is assumed lost and dropped.
-const MOST: usize = 1024;
+const MAX_PENDING: usize = 1024;
 
 impl Prober {
-    /// Returns the next probe target, skipping members for which `takes_part` is false.
+    /// Returns the next probe target, skipping members for which `is_active` is false.
     pub(crate) fn next(
         &mut self,
         active: &[MemberId],
-        takes_part: impl Fn(&MemberId) -> bool,
+        is_active: impl Fn(&MemberId) -> bool,
         rng: &mut StdRng,
     ) -> Option<MemberId> {
         loop {
@@ -55,31 +55,31 @@ impl Prober {
                 self.turn.shuffle(rng);
             }
             match self.turn.pop() {
-                Some(next) if takes_part(&next) => return Some(next),
+                Some(next) if is_active(&next) => return Some(next),
                 _ => {}
             }
         }
     }
 
     /// Registers a pending probe and returns its sequence number.
-    pub(crate) fn ask(&mut self, awaited: Awaited) -> u64 {
+    pub(crate) fn start_probe(&mut self, awaited: PendingProbe) -> u64 {
         self.seq += 1;
-        if let Awaited::Own(target) = &awaited {
+        if let PendingProbe::Own(target) = &awaited {
             // A new probe replaces any pending probe of the same target.
             if let Some(old) = self.open.insert(target.clone(), self.seq) {
                 self.awaited.remove(&old);
             }
         }
         self.awaited.insert(self.seq, awaited);
-        if self.awaited.len() > MOST {
+        if self.awaited.len() > MAX_PENDING {
             self.awaited.pop_first();
         }
         self.seq
     }
 
     /// Removes and returns the pending probe that matches an `Ack`, if any.
-    pub(crate) fn answered(&mut self, seq: u64, from: &MemberId) -> Option<Awaited> {
-        let (Awaited::Own(target) | Awaited::Relayed { target, .. }) = self.awaited.get(&seq)?;
+    pub(crate) fn acknowledge(&mut self, seq: u64, from: &MemberId) -> Option<PendingProbe> {
+        let (PendingProbe::Own(target) | PendingProbe::Relayed { target, .. }) = self.awaited.get(&seq)?;
         if target != from {
             return None;
         }
@@ -88,12 +88,12 @@ impl Prober {
     }
 
     /// Returns the sequence number of the pending local probe of `target`, if any.
-    pub(crate) fn unanswered(&self, target: &MemberId) -> Option<u64> {
+    pub(crate) fn pending_seq(&self, target: &MemberId) -> Option<u64> {
         self.open.get(target).copied()
     }
 
     /// Cancels the pending local probe of `target`.
-    pub(crate) fn give_up(&mut self, target: &MemberId) {
+    pub(crate) fn cancel(&mut self, target: &MemberId) {
         if let Some(seq) = self.open.remove(target) {
             self.awaited.remove(&seq);
         }

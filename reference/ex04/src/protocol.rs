@@ -11,7 +11,7 @@ use rand::rngs::StdRng;
 use rand::seq::index;
 
 use crate::gossip::Rumours;
-use crate::probe::{Awaited, Prober};
+use crate::probe::{PendingProbe, Prober};
 use crate::roster::Roster;
 use crate::{GossipAction, GossipConfig, GossipMessage, Member, MemberId, MemberState, MemberUpdate};
 
@@ -84,11 +84,11 @@ impl GossipProtocol {
             return Vec::new();
         }
         let mut actions = Vec::new();
-        let takes_part = |id: &MemberId| self.roster.get(id).is_some_and(|member| member.state.takes_part());
-        if let Some(target) = self.prober.next(self.roster.active(), takes_part, self.rng.get_mut()) {
+        let is_active = |id: &MemberId| self.roster.get(id).is_some_and(|member| member.state.is_active());
+        if let Some(target) = self.prober.next(self.roster.active(), is_active, self.rng.get_mut()) {
             self.probe(&target, &mut actions);
         }
-        let updates = self.rumours.next(self.config.max_piggyback, self.everybody());
+        let updates = self.rumours.next(self.config.max_piggyback, self.active_count());
         self.spread(&updates, &mut actions);
         actions
     }
@@ -102,19 +102,19 @@ impl GossipProtocol {
                 actions.push(send(from, GossipMessage::Ack { seq, from: from_us }));
             }
             GossipMessage::Ack { seq, from: who } => {
-                if let Some(Awaited::Relayed { asker, seq, .. }) = self.prober.answered(seq, &who) {
-                    actions.push(send(asker, GossipMessage::Ack { seq, from: who }));
+                if let Some(PendingProbe::Relayed { requester, seq, .. }) = self.prober.acknowledge(seq, &who) {
+                    actions.push(send(requester, GossipMessage::Ack { seq, from: who }));
                 }
             }
             GossipMessage::PingReq { seq, target, .. } => self.probe_for(from, seq, &target, &mut actions),
             GossipMessage::Gossip { updates } => {
                 for update in updates {
-                    self.hear(&update, from, &mut actions);
+                    self.receive_update(&update, from, &mut actions);
                 }
             }
             GossipMessage::Sync { members } => {
                 for member in &members {
-                    self.hear(&MemberUpdate::from(member), from, &mut actions);
+                    self.receive_update(&MemberUpdate::from(member), from, &mut actions);
                 }
             }
             GossipMessage::SyncRequest { from: who } => {
@@ -125,7 +125,7 @@ impl GossipProtocol {
                     address: Some(from),
                     metadata: None,
                 };
-                self.hear(&newcomer, from, &mut actions);
+                self.receive_update(&newcomer, from, &mut actions);
                 let members = self.roster.all().chain([&self.local]).cloned().collect();
                 actions.push(send(from, GossipMessage::Sync { members }));
             }
@@ -140,7 +140,7 @@ impl GossipProtocol {
         if let Some(target) = of(PROBE) {
             self.probe_timed_out(&target, &mut actions);
         } else if let Some(target) = of(INDIRECT) {
-            if self.prober.unanswered(&target).is_some() {
+            if self.prober.pending_seq(&target).is_some() {
                 self.suspect(&target, &mut actions);
             }
         } else if let Some(target) = of(SUSPICION) {
@@ -148,7 +148,7 @@ impl GossipProtocol {
                 self.declare(&target, MemberState::Dead, &mut actions);
             }
         } else if let Some(target) = of(RETENTION)
-            && self.state(&target).is_some_and(|state| !state.takes_part())
+            && self.state(&target).is_some_and(|state| !state.is_active())
         {
             self.roster.remove(&target);
         }
@@ -215,24 +215,24 @@ impl GossipProtocol {
         let Some(address) = self.roster.get(target).map(|member| member.address) else {
             return;
         };
-        let seq = self.prober.ask(Awaited::Own(target.clone()));
+        let seq = self.prober.start_probe(PendingProbe::Own(target.clone()));
         let from = self.local.id.clone();
         actions.push(send(address, GossipMessage::Ping { seq, from }));
         actions.push(timer(PROBE, target, Duration::from_millis(self.config.probe_timeout)));
     }
 
-    /// Probes `target` on behalf of `asker`. The `Ack` is relayed when it arrives.
-    fn probe_for(&mut self, asker: SocketAddr, seq: u64, target: &MemberId, actions: &mut Vec<GossipAction>) {
+    /// Probes `target` on behalf of `requester`. The `Ack` is relayed when it arrives.
+    fn probe_for(&mut self, requester: SocketAddr, seq: u64, target: &MemberId, actions: &mut Vec<GossipAction>) {
         if *target == self.local.id {
             let from = self.local.id.clone();
-            actions.push(send(asker, GossipMessage::Ack { seq, from }));
+            actions.push(send(requester, GossipMessage::Ack { seq, from }));
         } else if let Some(address) = self.roster.get(target).map(|member| member.address) {
-            let relayed = Awaited::Relayed {
+            let relayed = PendingProbe::Relayed {
                 target: target.clone(),
-                asker,
+                requester,
                 seq,
             };
-            let seq = self.prober.ask(relayed);
+            let seq = self.prober.start_probe(relayed);
             let from = self.local.id.clone();
             actions.push(send(address, GossipMessage::Ping { seq, from }));
         }
@@ -241,7 +241,7 @@ impl GossipProtocol {
     /// Starts indirect probes after a direct probe times out. Suspects `target` immediately if no
     /// other member is available.
     fn probe_timed_out(&mut self, target: &MemberId, actions: &mut Vec<GossipAction>) {
-        let Some(seq) = self.prober.unanswered(target) else {
+        let Some(seq) = self.prober.pending_seq(target) else {
             return;
         };
         let exclude = HashSet::from([target.clone()]);
@@ -263,7 +263,7 @@ impl GossipProtocol {
     }
 
     fn suspect(&mut self, target: &MemberId, actions: &mut Vec<GossipAction>) {
-        self.prober.give_up(target);
+        self.prober.cancel(target);
         if self.state(target) == Some(MemberState::Alive) {
             self.declare(target, MemberState::Suspect, actions);
         }
@@ -281,7 +281,7 @@ impl GossipProtocol {
     }
 
     /// Handles a received update. Refutes it if it marks the local member as suspected or dead.
-    fn hear(&mut self, update: &MemberUpdate, from: SocketAddr, actions: &mut Vec<GossipAction>) {
+    fn receive_update(&mut self, update: &MemberUpdate, from: SocketAddr, actions: &mut Vec<GossipAction>) {
         if update.id != self.local.id {
             self.take(update, actions);
             return;
@@ -300,7 +300,7 @@ impl GossipProtocol {
             return;
         };
         if let Some(member) = self.roster.get(&update.id) {
-            self.rumours.hear(MemberUpdate::from(member));
+            self.rumours.receive_update(MemberUpdate::from(member));
         }
         if change.old != Some(change.new) {
             actions.push(GossipAction::MembershipChange {
@@ -314,7 +314,7 @@ impl GossipProtocol {
             MemberState::Alive => {}
             MemberState::Suspect => actions.push(timer(SUSPICION, &update.id, self.suspicion())),
             MemberState::Dead | MemberState::Left => {
-                self.prober.give_up(&update.id);
+                self.prober.cancel(&update.id);
                 let delay = Duration::from_millis(self.config.dead_retention);
                 actions.push(timer(RETENTION, &update.id, delay));
             }
@@ -322,14 +322,14 @@ impl GossipProtocol {
     }
 
     /// Returns the number of active members, including the local one.
-    fn everybody(&self) -> usize {
+    fn active_count(&self) -> usize {
         self.roster.active().len() + 1
     }
 
     /// Returns the suspicion timeout. It grows with cluster size, because refutations take longer
     /// to spread.
     fn suspicion(&self) -> Duration {
-        let members = self.everybody() as f64;
+        let members = self.active_count() as f64;
         let interval = Duration::from_millis(self.config.probe_interval);
         (interval * self.config.suspicion_multiplier).mul_f64(members.log10().max(1.0))
     }
@@ -339,7 +339,7 @@ impl GossipProtocol {
     fn announce(&mut self, otherwise: SocketAddr) -> Vec<GossipAction> {
         self.local.last_update = Instant::now();
         let update = MemberUpdate::from(&self.local);
-        self.rumours.hear(update.clone());
+        self.rumours.receive_update(update.clone());
         let mut actions = Vec::new();
         self.spread(std::slice::from_ref(&update), &mut actions);
         if actions.is_empty() {

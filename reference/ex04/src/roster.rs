@@ -26,7 +26,7 @@ pub(crate) struct Change {
 
 /// Returns whether `update` overrides `known`. At equal incarnations the more severe state wins, so
 /// only the member itself can refute it, by raising its incarnation.
-fn is_news(known: &Member, update: &MemberUpdate) -> bool {
+fn overrides(known: &Member, update: &MemberUpdate) -> bool {
     use MemberState::{Alive, Dead, Left, Suspect};
     let (new, old) = (update.incarnation, known.incarnation);
     match (known.state, update.state) {
@@ -59,7 +59,7 @@ impl Roster {
     pub(crate) fn take(&mut self, update: &MemberUpdate) -> Option<Change> {
         let change = match self.members.get_mut(&update.id) {
             Some(known) => {
-                if !is_news(known, update) {
+                if !overrides(known, update) {
                     return None;
                 }
                 let old = known.state;
@@ -78,7 +78,7 @@ impl Roster {
                 }
             }
             None => {
-                let address = update.address.filter(|_| update.state.takes_part())?;
+                let address = update.address.filter(|_| update.state.is_active())?;
                 self.insert(update, address);
                 Change {
                     old: None,
@@ -86,7 +86,7 @@ impl Roster {
                 }
             }
         };
-        self.list(&update.id, update.state.takes_part());
+        self.list(&update.id, update.state.is_active());
         Some(change)
     }
 
@@ -108,9 +108,9 @@ impl Roster {
         self.members.insert(update.id.clone(), member);
     }
 
-    /// Adds `id` to the active list or removes it, depending on `takes_part`.
-    fn list(&mut self, id: &MemberId, takes_part: bool) {
-        match (self.places.get(id).copied(), takes_part) {
+    /// Adds `id` to the active list or removes it, depending on `is_active`.
+    fn list(&mut self, id: &MemberId, is_active: bool) {
+        match (self.places.get(id).copied(), is_active) {
             (None, true) => {
                 self.places.insert(id.clone(), self.active.len());
                 self.active.push(id.clone());

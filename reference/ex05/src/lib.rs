@@ -72,9 +72,9 @@
 //! # Ok::<(), ex05::LockError>(())
 //! ```
 
-mod agenda;
 mod client;
 mod config;
+mod deadline_queue;
 mod error;
 mod lock;
 mod service;

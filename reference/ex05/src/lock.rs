@@ -32,7 +32,7 @@ pub struct LockInfo {
 
 impl LockInfo {
     /// Returns whether the lease is valid at `now`. It is already expired at exactly `expires_at`.
-    pub(crate) fn is_in_force(&self, now: Instant) -> bool {
+    pub(crate) fn is_valid_at(&self, now: Instant) -> bool {
         now < self.expires_at
     }
 }

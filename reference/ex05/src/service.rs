@@ -126,13 +126,13 @@ impl LockService {
 
     /// Returns all held locks, in arbitrary order.
     pub fn list_locks(&self) -> Vec<LockInfo> {
-        self.shared.table().in_force(Instant::now()).cloned().collect()
+        self.shared.table().unexpired(Instant::now()).cloned().collect()
     }
 
     /// Returns the locks held by `client_id`, in arbitrary order.
     pub fn list_client_locks(&self, client_id: &ClientId) -> Vec<LockInfo> {
         let table = self.shared.table();
-        let locks = table.in_force(Instant::now());
+        let locks = table.unexpired(Instant::now());
         locks.filter(|info| info.holder == *client_id).cloned().collect()
     }
 

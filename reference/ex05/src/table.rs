@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::iter;
 use std::time::{Duration, Instant};
 
-use crate::agenda::Agenda;
+use crate::deadline_queue::DeadlineQueue;
 use crate::{AcquireResult, ClientId, FencingToken, LockError, LockId, LockInfo, LockServiceConfig, LockServiceEvent};
 
 /// All locks of a service.
@@ -16,9 +16,9 @@ pub(crate) struct Table {
     /// Held locks, and expired locks that have not been cleaned up yet.
     locks: HashMap<LockId, Lock>,
     /// Locks ordered by expiry time.
-    deadlines: Agenda,
+    deadlines: DeadlineQueue,
     /// Locks ordered by the time at which renewal is due. `tick` removes due entries.
-    margins: Agenda,
+    margins: DeadlineQueue,
     /// Expired locks that were removed but not yet reported.
     lapsed: Vec<(LockId, ClientId)>,
     last_cleanup: Instant,
@@ -59,8 +59,8 @@ impl Table {
             config,
             last_token: 0,
             locks: HashMap::new(),
-            deadlines: Agenda::default(),
-            margins: Agenda::default(),
+            deadlines: DeadlineQueue::default(),
+            margins: DeadlineQueue::default(),
             lapsed: Vec::new(),
             last_cleanup: now,
         }
@@ -81,8 +81,8 @@ impl Table {
         self.last_token += 1;
         let (fencing_token, expires_at) = (FencingToken(self.last_token), now + lease);
         let margin_at = expires_at - self.config.margin(lease);
-        self.deadlines.enter(expires_at, fencing_token, &lock_id);
-        self.margins.enter(margin_at, fencing_token, &lock_id);
+        self.deadlines.schedule(expires_at, fencing_token, &lock_id);
+        self.margins.schedule(margin_at, fencing_token, &lock_id);
         let info = LockInfo {
             lock_id: lock_id.clone(),
             holder: request.client_id,
@@ -144,7 +144,7 @@ impl Table {
         };
         authorize(info, client_id, token)?;
         let expires_at = info.expires_at.max(now + extension);
-        self.prolong(lock_id, expires_at, expires_at - now);
+        self.extend_lease(lock_id, expires_at, expires_at - now);
         Ok(expires_at)
     }
 
@@ -153,15 +153,15 @@ impl Table {
         self.locks
             .get(lock_id)
             .map(|lock| &lock.info)
-            .filter(|info| info.is_in_force(now))
+            .filter(|info| info.is_valid_at(now))
     }
 
     /// Yields all unexpired locks, in arbitrary order.
-    pub(crate) fn in_force(&self, now: Instant) -> impl Iterator<Item = &LockInfo> {
+    pub(crate) fn unexpired(&self, now: Instant) -> impl Iterator<Item = &LockInfo> {
         self.locks
             .values()
             .map(|lock| &lock.info)
-            .filter(move |info| info.is_in_force(now))
+            .filter(move |info| info.is_valid_at(now))
     }
 
     /// Removes expired locks and returns the lock ID and holder of each unreported expiry.
@@ -182,13 +182,13 @@ impl Table {
         }
         let due: Vec<LockId> = iter::from_fn(|| self.margins.next_due(now)).collect();
         for lock_id in due {
-            let Some(lock) = self.locks.get(&lock_id).filter(|lock| lock.info.is_in_force(now)) else {
+            let Some(lock) = self.locks.get(&lock_id).filter(|lock| lock.info.is_valid_at(now)) else {
                 continue;
             };
             match lock.renewal {
                 Renewal::Automatic => {
                     let lease = lock.lease;
-                    self.prolong(&lock_id, now + lease, lease);
+                    self.extend_lease(&lock_id, now + lease, lease);
                 }
                 Renewal::ByHolder => events.push(LockServiceEvent::LockExpiringSoon {
                     holder: lock.info.holder.clone(),
@@ -211,7 +211,7 @@ impl Table {
         Ok(lease)
     }
 
-    fn prolong(&mut self, lock_id: &LockId, expires_at: Instant, lease: Duration) {
+    fn extend_lease(&mut self, lock_id: &LockId, expires_at: Instant, lease: Duration) {
         let Some(lock) = self.locks.get_mut(lock_id) else {
             return;
         };
@@ -221,8 +221,8 @@ impl Table {
         lock.info.expires_at = expires_at;
         lock.lease = lease;
         lock.margin_at = expires_at - self.config.margin(lease);
-        self.deadlines.enter(expires_at, token, lock_id);
-        self.margins.enter(lock.margin_at, token, lock_id);
+        self.deadlines.schedule(expires_at, token, lock_id);
+        self.margins.schedule(lock.margin_at, token, lock_id);
     }
 
     /// Removes an expired lock and queues it for reporting.

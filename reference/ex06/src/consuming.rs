@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// The suffix appended to a topic's name to get its dead-letter topic.
-const DEAD_LETTERS: &str = ".dlq";
+const DEAD_LETTER_SUFFIX: &str = ".dlq";
 
 impl MessageBroker {
     /// Adds a consumer to a group, creating the group if needed, and rebalances.
@@ -55,10 +55,10 @@ impl MessageBroker {
         max_messages: usize,
         _timeout: Duration,
     ) -> Result<Vec<ConsumedMessage>, BrokerError> {
-        let (now, patience) = (Instant::now(), Duration::from_millis(self.config.ack_timeout_ms));
+        let (now, ack_timeout) = (Instant::now(), Duration::from_millis(self.config.ack_timeout_ms));
         let group = self.groups.get_mut(group_id);
         let group = group.ok_or_else(|| BrokerError::GroupNotFound(group_id.clone()))?;
-        let (member, cursors) = group.at_work(consumer_id)?;
+        let (member, cursors) = group.member_and_cursors(consumer_id)?;
         let semantics = member.semantics;
         let mut unacked = 0;
         for place in &member.owned {
@@ -73,13 +73,13 @@ impl MessageBroker {
             room => max_messages.min(room),
         };
         let mut messages = Vec::new();
-        for place in member.take_turns() {
+        for place in member.rotate_partitions() {
             let (topic, partition) = place;
             let (Some(found), Some(cursor)) = (self.topics.get(topic), cursors.get_mut(place)) else {
                 continue;
             };
             let log = found.log(*partition)?;
-            let offsets = cursor.deliver(log, wanted, semantics, (now, patience));
+            let offsets = cursor.deliver(log, wanted, semantics, (now, ack_timeout));
             wanted -= offsets.len();
             messages.extend(offsets.into_iter().filter_map(|offset| {
                 Some(ConsumedMessage {
@@ -101,7 +101,7 @@ impl MessageBroker {
         consumer_id: &ConsumerId,
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError> {
-        let (member, cursors) = self.group(group_id)?.at_work(consumer_id)?;
+        let (member, cursors) = self.group(group_id)?.member_and_cursors(consumer_id)?;
         for place in &member.owned {
             if let (Some(offset), Some(cursor)) = (offsets.get(place), cursors.get_mut(place)) {
                 cursor.acknowledge(*offset);
@@ -118,7 +118,7 @@ impl MessageBroker {
         consumer_id: &ConsumerId,
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError> {
-        let (member, cursors) = self.group(group_id)?.at_work(consumer_id)?;
+        let (member, cursors) = self.group(group_id)?.member_and_cursors(consumer_id)?;
         let mut refused_too_often = Vec::new();
         for place in &member.owned {
             if let (Some(offset), Some(cursor)) = (offsets.get(place), cursors.get_mut(place))
@@ -128,7 +128,7 @@ impl MessageBroker {
             }
         }
         for ((topic, partition), offset) in refused_too_often {
-            self.bury(group_id, (topic, partition), offset)?;
+            self.move_to_dead_letters(group_id, (topic, partition), offset)?;
         }
         Ok(())
     }
@@ -140,7 +140,7 @@ impl MessageBroker {
         consumer_id: &ConsumerId,
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError> {
-        let (member, cursors) = self.group(group_id)?.at_work(consumer_id)?;
+        let (member, cursors) = self.group(group_id)?.member_and_cursors(consumer_id)?;
         for place in &member.owned {
             if let (Some(offset), Some(cursor)) = (offsets.get(place), cursors.get_mut(place)) {
                 cursor.commit(*offset);
@@ -235,13 +235,13 @@ impl MessageBroker {
 
     /// Copies a message to the dead-letter topic and stops delivering it to the group. Does nothing
     /// if that topic does not exist.
-    fn bury(
+    fn move_to_dead_letters(
         &mut self,
         group_id: &ConsumerGroupId,
         (topic, partition): (TopicId, PartitionId),
         offset: Offset,
     ) -> Result<(), BrokerError> {
-        let letters = format!("{topic}{DEAD_LETTERS}");
+        let letters = format!("{topic}{DEAD_LETTER_SUFFIX}");
         let letter = match self.topics.get(&topic) {
             Some(found) => found.log(partition)?.get(offset).cloned(),
             None => None,
@@ -249,7 +249,10 @@ impl MessageBroker {
         if let (Some(letter), Some(letters)) = (letter, self.topics.get_mut(&letters)) {
             letters.append(letter);
             let cursors = &mut self.group(group_id)?.cursors;
-            cursors.entry((topic, partition)).or_default().give_up(offset);
+            cursors
+                .entry((topic, partition))
+                .or_default()
+                .mark_dead_lettered(offset);
         }
         Ok(())
     }

@@ -19,7 +19,7 @@ use crate::log::Log;
 use crate::{DeliverySemantics, Offset};
 
 /// The number of rejections after which a message goes to the dead-letter topic.
-const REFUSALS: u32 = 5;
+const MAX_REJECTIONS: u32 = 5;
 
 /// A group's delivery state in one partition.
 #[derive(Debug, Default)]
@@ -37,7 +37,7 @@ pub(crate) struct Cursor {
     /// The rejection count of each unacknowledged offset.
     refusals: BTreeMap<Offset, u32>,
     /// Offsets sent to the dead-letter topic.
-    given_up: BTreeSet<Offset>,
+    dead_lettered: BTreeSet<Offset>,
 }
 
 /// The result of rejecting a message.
@@ -80,7 +80,7 @@ impl Cursor {
         log: &Log,
         max: usize,
         semantics: DeliverySemantics,
-        (now, patience): (Instant, Duration),
+        (now, ack_timeout): (Instant, Duration),
     ) -> Vec<Offset> {
         let mut delivered = Vec::new();
         while delivered.len() < max
@@ -89,7 +89,7 @@ impl Cursor {
             if semantics == DeliverySemantics::AtMostOnce {
                 self.committed = self.committed.max(offset + 1);
             } else {
-                let deadline = now + patience;
+                let deadline = now + ack_timeout;
                 self.in_flight.insert(offset, deadline);
                 self.deadlines.push_back((deadline, offset));
             }
@@ -107,7 +107,7 @@ impl Cursor {
             }
         }
         self.next = self.next.max(log.first());
-        while self.given_up.contains(&self.next) {
+        while self.dead_lettered.contains(&self.next) {
             self.next += 1;
         }
         let offset = self.next;
@@ -137,7 +137,7 @@ impl Cursor {
         self.returned.insert(offset);
         let refusals = self.refusals.entry(offset).or_default();
         *refusals += 1;
-        if *refusals < REFUSALS {
+        if *refusals < MAX_REJECTIONS {
             Refused::Returned
         } else {
             Refused::TooOften
@@ -145,9 +145,9 @@ impl Cursor {
     }
 
     /// Excludes a message from future deliveries.
-    pub(crate) fn give_up(&mut self, offset: Offset) {
+    pub(crate) fn mark_dead_lettered(&mut self, offset: Offset) {
         self.returned.remove(&offset);
-        self.given_up.insert(offset);
+        self.dead_lettered.insert(offset);
     }
 
     /// Sets the committed offset.
@@ -164,7 +164,7 @@ impl Cursor {
     }
 
     /// Resets the read position to the committed offset when the partition is reassigned.
-    pub(crate) fn hand_over(&mut self) {
+    pub(crate) fn rewind_to_committed(&mut self) {
         self.seek(self.committed);
     }
 }
@@ -176,7 +176,7 @@ mod tests {
     use super::*;
     use crate::Message;
 
-    const PATIENCE: Duration = Duration::from_secs(30);
+    const ACK_TIMEOUT: Duration = Duration::from_secs(30);
 
     fn log(messages: usize) -> Log {
         let mut log = Log::default();
@@ -199,7 +199,7 @@ mod tests {
         let deliver = |cursor: &mut Cursor, max, seconds| {
             let now = start + Duration::from_secs(seconds);
             cursor.expire(now);
-            cursor.deliver(&log, max, DeliverySemantics::AtLeastOnce, (now, PATIENCE))
+            cursor.deliver(&log, max, DeliverySemantics::AtLeastOnce, (now, ACK_TIMEOUT))
         };
         assert_eq!(deliver(&mut cursor, 2, 0), [0, 1]);
         cursor.acknowledge(0);
@@ -213,13 +213,13 @@ mod tests {
     fn an_end_of_time_that_was_put_off_means_nothing() {
         let (log, start) = (log(1), Instant::now());
         let mut cursor = Cursor::default();
-        let late = start + PATIENCE / 2;
-        cursor.deliver(&log, 1, DeliverySemantics::AtLeastOnce, (start, PATIENCE));
+        let late = start + ACK_TIMEOUT / 2;
+        cursor.deliver(&log, 1, DeliverySemantics::AtLeastOnce, (start, ACK_TIMEOUT));
         assert_eq!(cursor.refuse(0), Refused::Returned);
-        cursor.deliver(&log, 1, DeliverySemantics::AtLeastOnce, (late, PATIENCE));
-        cursor.expire(start + PATIENCE);
+        cursor.deliver(&log, 1, DeliverySemantics::AtLeastOnce, (late, ACK_TIMEOUT));
+        cursor.expire(start + ACK_TIMEOUT);
         assert_eq!(cursor.unacked(), 1);
-        cursor.expire(late + PATIENCE);
+        cursor.expire(late + ACK_TIMEOUT);
         assert_eq!(cursor.unacked(), 0);
     }
 
@@ -227,7 +227,7 @@ mod tests {
     fn an_old_acknowledgement_takes_nothing_back() {
         let (log, now) = (log(3), Instant::now());
         let mut cursor = Cursor::default();
-        cursor.deliver(&log, 3, DeliverySemantics::AtLeastOnce, (now, PATIENCE));
+        cursor.deliver(&log, 3, DeliverySemantics::AtLeastOnce, (now, ACK_TIMEOUT));
         cursor.acknowledge(2);
         cursor.acknowledge(0);
         assert_eq!(cursor.committed(), 3);

@@ -7,14 +7,14 @@ use crate::topic::Topic;
 use crate::{BrokerError, ConsumerId, DeliverySemantics, PartitionId, TopicId};
 
 /// A partition of a topic.
-pub(crate) type Place = (TopicId, PartitionId);
+pub(crate) type PartitionKey = (TopicId, PartitionId);
 
 /// A group's members and its read position in each partition.
 #[derive(Debug, Default)]
 pub(crate) struct Group {
     members: BTreeMap<ConsumerId, Member>,
     /// The delivery state of each partition. Kept when members leave.
-    pub(crate) cursors: BTreeMap<Place, Cursor>,
+    pub(crate) cursors: BTreeMap<PartitionKey, Cursor>,
 }
 
 /// A consumer that belongs to the group.
@@ -23,7 +23,7 @@ pub(crate) struct Member {
     topics: BTreeSet<TopicId>,
     pub(crate) semantics: DeliverySemantics,
     /// The partitions assigned to this member.
-    pub(crate) owned: Vec<Place>,
+    pub(crate) owned: Vec<PartitionKey>,
     /// The index in `owned` at which the next poll starts. Rotates so that a busy partition cannot
     /// starve the others.
     turn: usize,
@@ -31,7 +31,7 @@ pub(crate) struct Member {
 
 impl Member {
     /// Yields the assigned partitions, rotating the starting partition on each call.
-    pub(crate) fn take_turns(&mut self) -> impl Iterator<Item = &Place> + use<'_> {
+    pub(crate) fn rotate_partitions(&mut self) -> impl Iterator<Item = &PartitionKey> + use<'_> {
         let start = self.turn % self.owned.len().max(1);
         self.turn = start + 1;
         let (before, after) = self.owned.split_at(start);
@@ -47,10 +47,10 @@ impl Group {
     }
 
     /// Mutably borrows a member and the group's cursors at the same time.
-    pub(crate) fn at_work(
+    pub(crate) fn member_and_cursors(
         &mut self,
         consumer: &ConsumerId,
-    ) -> Result<(&mut Member, &mut BTreeMap<Place, Cursor>), BrokerError> {
+    ) -> Result<(&mut Member, &mut BTreeMap<PartitionKey, Cursor>), BrokerError> {
         let member = self.members.get_mut(consumer);
         let member = member.ok_or_else(|| BrokerError::ConsumerNotRegistered(consumer.clone()))?;
         Ok((member, &mut self.cursors))
@@ -82,7 +82,7 @@ impl Group {
         let member = self.members.remove(consumer);
         let member = member.ok_or_else(|| BrokerError::ConsumerNotRegistered(consumer.clone()))?;
         for place in &member.owned {
-            self.cursors.entry(place.clone()).or_default().hand_over();
+            self.cursors.entry(place.clone()).or_default().rewind_to_committed();
         }
         Ok(())
     }
@@ -107,7 +107,7 @@ impl Group {
             let place = (topic.clone(), partition);
             let cursor = self.cursors.entry(place.clone()).or_default();
             if owners.get(&place) != Some(consumer) {
-                cursor.hand_over();
+                cursor.rewind_to_committed();
             }
             member.owned.push(place);
         }

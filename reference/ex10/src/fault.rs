@@ -75,7 +75,7 @@ impl FaultTarget {
     }
 
     /// Resolves the target to a list of nodes. `Random` and `All` select from `known`.
-    pub(crate) fn among(&self, known: &BTreeSet<NodeId>, rng: &mut rand::rngs::StdRng) -> Vec<NodeId> {
+    pub(crate) fn resolve(&self, known: &BTreeSet<NodeId>, rng: &mut rand::rngs::StdRng) -> Vec<NodeId> {
         match self {
             Self::Random { count } => {
                 let all: Vec<NodeId> = known.iter().cloned().collect();

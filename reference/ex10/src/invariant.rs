@@ -34,7 +34,7 @@ pub(crate) async fn check(invariant: std::sync::Arc<dyn Invariant>) -> Result<()
     checked.unwrap_or_else(|error| {
         Err(InvariantViolation {
             invariant: name,
-            message: format!("the check did not end: {error}"),
+            message: format!("the check did not complete: {error}"),
             context: HashMap::new(),
         })
     })

@@ -1,6 +1,6 @@
 //! Message latency rules and distributions.
 
-use crate::node::{NodeId, concerns};
+use crate::node::{NodeId, matches_route};
 use rand::{Rng, rngs::StdRng};
 use std::time::Duration;
 
@@ -46,7 +46,7 @@ pub enum LatencyConfig {
 impl LatencyRule {
     /// Samples the extra delay for a message. Returns zero if the rule does not apply.
     pub(crate) fn delay(&self, from: &NodeId, to: &NodeId, rng: &mut StdRng) -> Duration {
-        if concerns(&self.from, &self.to, from, to) && chance(self.probability, rng) {
+        if matches_route(&self.from, &self.to, from, to) && chance(self.probability, rng) {
             self.latency.draw(rng)
         } else {
             Duration::ZERO

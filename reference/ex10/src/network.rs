@@ -1,7 +1,7 @@
 //! A simulated network with partitions, message loss, corruption and latency.
 
 use crate::latency::{LatencyRule, chance};
-use crate::node::{NodeId, concerns};
+use crate::node::{NodeId, matches_route};
 use crate::sync::lock;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use std::collections::HashSet;
@@ -95,16 +95,16 @@ pub enum NetworkError {
 
 /// A rule and the ID of the fault that installed it, if any.
 #[derive(Debug)]
-struct Ruled<T> {
+struct InstalledRule<T> {
     rule: T,
     fault: Option<String>,
 }
 
 #[derive(Debug)]
 struct State {
-    partitions: Vec<Ruled<NetworkPartition>>,
-    latencies: Vec<Ruled<LatencyRule>>,
-    drops: Vec<Ruled<DropRule>>,
+    partitions: Vec<InstalledRule<NetworkPartition>>,
+    latencies: Vec<InstalledRule<LatencyRule>>,
+    drops: Vec<InstalledRule<DropRule>>,
     rng: StdRng,
 }
 
@@ -189,15 +189,15 @@ impl NetworkSimulator {
     }
 
     pub(crate) fn cut(&self, rule: NetworkPartition, fault: Option<String>) {
-        lock(&self.state).partitions.push(Ruled { rule, fault });
+        lock(&self.state).partitions.push(InstalledRule { rule, fault });
     }
 
     pub(crate) fn delay(&self, rule: LatencyRule, fault: Option<String>) {
-        lock(&self.state).latencies.push(Ruled { rule, fault });
+        lock(&self.state).latencies.push(InstalledRule { rule, fault });
     }
 
     pub(crate) fn lose(&self, rule: DropRule, fault: Option<String>) {
-        lock(&self.state).drops.push(Ruled { rule, fault });
+        lock(&self.state).drops.push(InstalledRule { rule, fault });
     }
 
     /// Removes the partitions and rules installed by `fault`.
@@ -226,8 +226,8 @@ impl State {
         if chance(config.base_drop_rate, &mut self.rng) {
             return Err(NetworkError::Dropped);
         }
-        for Ruled { rule, .. } in &self.drops {
-            if !concerns(&rule.from, &rule.to, from, to) {
+        for InstalledRule { rule, .. } in &self.drops {
+            if !matches_route(&rule.from, &rule.to, from, to) {
                 continue;
             }
             if chance(rule.drop_rate, &mut self.rng) {
@@ -244,7 +244,7 @@ impl State {
         let least = config.base_latency.saturating_sub(config.jitter);
         let most = config.base_latency.saturating_add(config.jitter);
         let mut latency = self.rng.gen_range(least..=most);
-        for Ruled { rule, .. } in &self.latencies {
+        for InstalledRule { rule, .. } in &self.latencies {
             latency = latency.saturating_add(rule.delay(from, to, &mut self.rng));
         }
         latency

@@ -97,7 +97,7 @@ impl ChaosRunner {
     pub async fn run(&self, scenario: ChaosScenario) -> Result<ChaosReport, ChaosError> {
         let seed = self.config.seed.unwrap_or_else(rand::random);
         let mut nodes = BTreeSet::new();
-        scenario.steps.iter().for_each(|step| step.name_nodes(&mut nodes));
+        scenario.steps.iter().for_each(|step| step.collect_nodes(&mut nodes));
         let run = Run {
             runner: self,
             nodes,
@@ -106,9 +106,9 @@ impl ChaosRunner {
             violations: Mutex::default(),
         };
         let started = self.clock.reading();
-        run.tell(ChaosEventType::ScenarioStarted, &scenario.name);
+        run.log_event(ChaosEventType::ScenarioStarted, &scenario.name);
         run.steps(&scenario.steps, started).await;
-        run.tell(ChaosEventType::ScenarioCompleted, &scenario.name);
+        run.log_event(ChaosEventType::ScenarioCompleted, &scenario.name);
         let violations = std::mem::take(&mut *lock(&run.violations));
         let events = std::mem::take(&mut *lock(&run.events));
         Ok(ChaosReport {
@@ -224,7 +224,7 @@ fn local_failure(fault: &FaultType) -> FailpointAction {
 }
 
 impl Run<'_> {
-    fn tell(&self, event_type: ChaosEventType, details: &str) {
+    fn log_event(&self, event_type: ChaosEventType, details: &str) {
         let event = ChaosEvent {
             timestamp: self.runner.clock.reading(),
             event_type,
@@ -255,21 +255,21 @@ impl Run<'_> {
             ChaosStep::Wait(time) => {
                 now = from.saturating_add(*time);
                 self.wait_until(now).await;
-                self.tell(ChaosEventType::StepExecuted, "");
+                self.log_event(ChaosEventType::StepExecuted, "");
             }
             ChaosStep::InjectFault(fault) => {
                 self.inject(fault).await;
-                self.tell(ChaosEventType::StepExecuted, "");
+                self.log_event(ChaosEventType::StepExecuted, "");
             }
             ChaosStep::RemoveFault(id) => {
                 self.remove(id).await;
-                self.tell(ChaosEventType::StepExecuted, "");
+                self.log_event(ChaosEventType::StepExecuted, "");
             }
             ChaosStep::CheckInvariant(name) => {
                 self.check(name).await;
-                self.tell(ChaosEventType::StepExecuted, "");
+                self.log_event(ChaosEventType::StepExecuted, "");
             }
-            ChaosStep::Action(name) => self.tell(ChaosEventType::StepExecuted, name),
+            ChaosStep::Action(name) => self.log_event(ChaosEventType::StepExecuted, name),
             ChaosStep::If { condition, then, else_ } => {
                 let way = if self.holds(condition).await { then } else { else_ };
                 now = self.steps(way, now).await;
@@ -279,13 +279,13 @@ impl Run<'_> {
                     now = self.steps(steps, now).await;
                 }
             }
-            ChaosStep::Parallel(branches) => now = self.together(branches, now).await,
+            ChaosStep::Parallel(branches) => now = self.run_parallel(branches, now).await,
         }
         now
     }
 
     /// Runs branches concurrently and returns the latest end time.
-    async fn together(&self, branches: &[ChaosStep], from: Duration) -> Duration {
+    async fn run_parallel(&self, branches: &[ChaosStep], from: Duration) -> Duration {
         let last = Mutex::new(from);
         let branch = |step| -> Boxed<'_, ()> {
             let last = &last;
@@ -302,13 +302,13 @@ impl Run<'_> {
     /// Advances time to `moment`, removing faults as they expire.
     async fn wait_until(&self, moment: Duration) {
         while let Some((end, _)) = self.runner.next_end(moment) {
-            self.pass_to(end).await;
+            self.advance_to(end).await;
             self.end_faults(end.max(self.runner.clock.reading())).await;
         }
-        self.pass_to(moment).await;
+        self.advance_to(moment).await;
     }
 
-    async fn pass_to(&self, moment: Duration) {
+    async fn advance_to(&self, moment: Duration) {
         let time = moment.saturating_sub(self.runner.clock.reading());
         if self.runner.config.mode == SimulationMode::RealTime {
             let before = self.runner.clock.reading();
@@ -332,7 +332,7 @@ impl Run<'_> {
             if !chance(fault.probability, &mut rng) {
                 return;
             }
-            fault.target.among(&self.nodes, &mut rng)
+            fault.target.resolve(&self.nodes, &mut rng)
         };
         // Replace any active fault with the same ID.
         self.remove(&fault.id).await;
@@ -349,12 +349,12 @@ impl Run<'_> {
             ends: fault.duration.map(|duration| now.saturating_add(duration)),
         };
         lock(&self.runner.active).insert(fault.id.clone(), active);
-        self.tell(ChaosEventType::FaultInjected, &fault.id);
+        self.log_event(ChaosEventType::FaultInjected, &fault.id);
     }
 
     async fn remove(&self, id: &str) {
         if self.runner.remove(id).await {
-            self.tell(ChaosEventType::FaultRemoved, id);
+            self.log_event(ChaosEventType::FaultRemoved, id);
         }
     }
 
@@ -364,9 +364,9 @@ impl Run<'_> {
             return;
         };
         let checked = invariant::check(found).await;
-        self.tell(ChaosEventType::InvariantChecked, name);
+        self.log_event(ChaosEventType::InvariantChecked, name);
         if let Err(violation) = checked {
-            self.tell(ChaosEventType::InvariantViolated, name);
+            self.log_event(ChaosEventType::InvariantViolated, name);
             lock(&self.violations).push(violation);
         }
     }

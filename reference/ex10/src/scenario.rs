@@ -49,11 +49,11 @@ pub enum ChaosStep {
 
 impl ChaosStep {
     /// Adds every node named by this step or its nested steps to `nodes`.
-    pub(crate) fn name_nodes(&self, nodes: &mut BTreeSet<NodeId>) {
+    pub(crate) fn collect_nodes(&self, nodes: &mut BTreeSet<NodeId>) {
         match self {
             Self::InjectFault(fault) => nodes.extend(fault.target.named()),
-            Self::If { then, else_, .. } => then.iter().chain(else_).for_each(|step| step.name_nodes(nodes)),
-            Self::Loop { steps, .. } | Self::Parallel(steps) => steps.iter().for_each(|step| step.name_nodes(nodes)),
+            Self::If { then, else_, .. } => then.iter().chain(else_).for_each(|step| step.collect_nodes(nodes)),
+            Self::Loop { steps, .. } | Self::Parallel(steps) => steps.iter().for_each(|step| step.collect_nodes(nodes)),
             Self::Wait(_) | Self::RemoveFault(_) | Self::CheckInvariant(_) | Self::Action(_) => {}
         }
     }

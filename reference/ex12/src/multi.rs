@@ -10,7 +10,7 @@ use crate::{ConsensusResult, Learner, Phase1Message, ProposalNumber, Proposer, V
 
 /// Phase 1 attempts per election. If the first is rejected, the second uses a number above the one
 /// reported in the rejection.
-const ATTEMPTS: usize = 2;
+const MAX_ATTEMPTS: usize = 2;
 
 /// A replicated log.
 #[derive(Debug)]
@@ -139,16 +139,16 @@ impl MultiPaxos {
     fn elect(&mut self, leader: u64) -> Result<ProposalNumber, ConsensusResult> {
         let total = self.replicas.len();
         let proposer = self.proposers.entry(leader).or_insert_with(|| Proposer::new(leader));
-        for _ in 0..ATTEMPTS {
+        for _ in 0..MAX_ATTEMPTS {
             self.prepares += 1;
             let proposal = proposer.begin();
             for (id, replica) in (0..).zip(&mut self.replicas).filter(|(_, it)| !it.stopped) {
                 proposer.receive_promise(id, replica.receive_prepare(proposal, self.chosen.len()));
             }
             if proposer.has_promise_quorum(total) {
-                let told = proposer.told();
+                let highest_accepted = proposer.highest_accepted();
                 self.leads.insert(leader, proposal);
-                return match told.map(|value| self.choose(proposal, value)) {
+                return match highest_accepted.map(|value| self.choose(proposal, value)) {
                     None | Some(ConsensusResult::Chosen(_)) => Ok(proposal),
                     Some(other) => Err(other),
                 };

@@ -79,13 +79,13 @@ impl Proposer {
     /// the same value, even if more promises arrive.
     pub fn accept(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
         let proposal = self.current_proposal.filter(|_| self.has_promise_quorum(total))?;
-        let value = self.offered.take().or_else(|| self.told()).unwrap_or(own);
+        let value = self.offered.take().or_else(|| self.highest_accepted()).unwrap_or(own);
         self.offered = Some(value.clone());
         Some(Phase2Message::Accept { proposal, value })
     }
 
     /// Returns the highest-numbered accepted value reported in the current promises.
-    pub(crate) fn told(&self) -> Option<Value> {
+    pub(crate) fn highest_accepted(&self) -> Option<Value> {
         let highest = self.promises.values().flatten().max_by_key(|(number, _)| *number);
         highest.map(|(_, value)| value.clone())
     }

@@ -27,8 +27,8 @@ struct Links {
 
 /// The error returned when either node is isolated or the target is not registered.
 #[derive(Debug, thiserror::Error)]
-#[error("no way from node {from} to node {to}")]
-struct NoWay {
+#[error("no route from node {from} to node {to}")]
+struct NoRoute {
     from: u64,
     to: u64,
 }
@@ -72,11 +72,11 @@ impl Router {
     }
 
     /// Returns a handle to node `to` if it is reachable from `from`.
-    fn way(&self, from: u64, to: u64) -> Result<Raft<TypeConfig>, Unreachable> {
+    fn route(&self, from: u64, to: u64) -> Result<Raft<TypeConfig>, Unreachable> {
         let links = self.read();
         let cut = links.isolated.contains(&from) || links.isolated.contains(&to);
         let node = links.nodes.get(&to).filter(|_| !cut);
-        node.cloned().ok_or_else(|| Unreachable::new(&NoWay { from, to }))
+        node.cloned().ok_or_else(|| Unreachable::new(&NoRoute { from, to }))
     }
 
     fn read(&self) -> RwLockReadGuard<'_, Links> {
@@ -118,12 +118,12 @@ impl RaftNetworkFactory<TypeConfig> for NetworkImpl {
 impl Connection {
     /// Looks up the target node. The handle is not cached because the node may restart.
     fn peer<E: std::error::Error>(&self) -> Result<Raft<TypeConfig>, Failed<E>> {
-        self.router.way(self.from, self.to).map_err(RPCError::Unreachable)
+        self.router.route(self.from, self.to).map_err(RPCError::Unreachable)
     }
 
     /// Returns the peer's reply, or a network error if the link went down during the call.
     fn answer<T, E: std::error::Error>(&self, answer: Result<T, RaftError<u64, E>>) -> Result<T, Failed<E>> {
-        if let Err(lost) = self.router.way(self.from, self.to) {
+        if let Err(lost) = self.router.route(self.from, self.to) {
             return Err(RPCError::Network(NetworkError::new(&lost)));
         }
         answer.map_err(|error| RPCError::RemoteError(RemoteError::new(self.to, error)))

@@ -67,7 +67,7 @@ impl NodeId {
     }
 
     /// Returns an ID that shares exactly `prefix` leading bits with this one.
-    pub(crate) fn parting_after(&self, prefix: usize) -> Self {
+    pub(crate) fn with_common_prefix(&self, prefix: usize) -> Self {
         let mut distance = Self([0; 32]);
         distance.0[prefix / 8] = 0x80 >> (prefix % 8);
         self.xor_distance(&distance)

@@ -44,7 +44,7 @@ impl Lookup<'_> {
     /// replied or one returns the value.
     pub(crate) async fn run(&self, known: Vec<NodeAddr>) -> Found {
         let mut candidates = Candidates::new();
-        self.hear_of(&mut candidates, known);
+        self.add_candidates(&mut candidates, known);
         let mut asked: JoinSet<([u8; 32], Result<KademliaMessage, DhtError>)> = JoinSet::new();
         let mut value = None;
         loop {
@@ -58,7 +58,7 @@ impl Lookup<'_> {
             let Ok((distance, answer)) = answer else { continue };
             let progress = match answer {
                 Ok(KademliaMessage::NodesFound { nodes } | KademliaMessage::ValueNotFound { closer_nodes: nodes }) => {
-                    self.hear_of(&mut candidates, nodes);
+                    self.add_candidates(&mut candidates, nodes);
                     Progress::Answered
                 }
                 Ok(KademliaMessage::ValueFound { value: found }) => {
@@ -80,7 +80,7 @@ impl Lookup<'_> {
         }
     }
 
-    fn hear_of(&self, candidates: &mut Candidates, nodes: Vec<NodeAddr>) {
+    fn add_candidates(&self, candidates: &mut Candidates, nodes: Vec<NodeAddr>) {
         for node in nodes.into_iter().filter(|node| node.id != self.local.id) {
             let distance = node.id.xor_distance(&self.target).0;
             candidates.entry(distance).or_insert((node, Progress::Heard));

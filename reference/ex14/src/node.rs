@@ -87,19 +87,19 @@ impl KademliaNode {
             ping.await.map_err(|_| DhtError::BootstrapFailed)?;
         }
         self.routing_table.add(bootstrap);
-        self.get_to_know(self.local.id).await;
+        self.discover_contacts(self.local.id).await;
         let neighbours = self.routing_table.closest(&self.local.id, 1);
         let nearest = neighbours
             .first()
             .map_or(0, |node| self.routing_table.bucket_index(&node.id));
         for prefix in 0..nearest {
-            self.get_to_know(self.local.id.parting_after(prefix)).await;
+            self.discover_contacts(self.local.id.with_common_prefix(prefix)).await;
         }
         Ok(())
     }
 
     /// Looks up `target` and adds every node that replies to the routing table.
-    async fn get_to_know(&mut self, target: NodeId) {
+    async fn discover_contacts(&mut self, target: NodeId) {
         let found = self.lookup(target, KademliaMessage::FindNode { target }).await;
         for node in found.answered {
             self.routing_table.add(node);
@@ -162,7 +162,7 @@ impl KademliaNode {
             requests.next().map(|request| asked.spawn(request));
         }
         if !is_kept {
-            return Err(DhtError::Network("no node keeps the value".into()));
+            return Err(DhtError::Network("no node stored the value".into()));
         }
         Ok(())
     }

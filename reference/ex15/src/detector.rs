@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 /// The minimum standard deviation, in seconds. Without it, a tiny delay after very regular
 /// heartbeats would cause suspicion.
-const LEAST_DEVIATION: f64 = 0.1;
+const MIN_DEVIATION: f64 = 0.1;
 
 /// Computes a suspicion level, `phi`, from the time since the last heartbeat. `phi` is 1 if a live
 /// node has a 10% chance of being this late, 2 for a 1% chance, and so on.
@@ -66,11 +66,11 @@ impl PhiAccrualDetector {
     /// long gap, phi is infinite.
     #[must_use]
     pub fn phi(&self, now: Instant, last_heartbeat: Instant) -> f64 {
-        let Some((mean, deviation)) = self.rhythm() else {
+        let Some((mean, deviation)) = self.interval_stats() else {
             return 0.0;
         };
         let silence = now.saturating_duration_since(last_heartbeat).as_secs_f64();
-        let z = (silence - mean) / deviation.max(LEAST_DEVIATION);
+        let z = (silence - mean) / deviation.max(MIN_DEVIATION);
         let x = z * (1.5976 + 0.070_566 * z * z);
         x.exp().ln_1p() / std::f64::consts::LN_10
     }
@@ -82,7 +82,7 @@ impl PhiAccrualDetector {
     }
 
     /// Returns the mean and standard deviation of the intervals, in seconds.
-    fn rhythm(&self) -> Option<(f64, f64)> {
+    fn interval_stats(&self) -> Option<(f64, f64)> {
         if self.intervals.is_empty() {
             let expected = self.expected?.as_secs_f64();
             return Some((expected, expected / 4.0));

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::NodeId;
 
 /// Outgoing messages, as `(recipient, message)` pairs.
-type Post = Vec<(NodeId, ElectionMessage)>;
+type Outbox = Vec<(NodeId, ElectionMessage)>;
 
 /// How a leader is elected.
 #[derive(Debug, Clone, Copy)]
@@ -61,9 +61,9 @@ pub struct LeaderElection {
     /// Bully: whether a node with a higher ID has replied.
     is_overruled: bool,
     /// Raft: the candidate this node voted for.
-    voice: Option<NodeId>,
+    voted_for: Option<NodeId>,
     /// Raft: the nodes that voted for this node.
-    voices: BTreeSet<NodeId>,
+    votes_received: BTreeSet<NodeId>,
 }
 
 impl LeaderElection {
@@ -77,8 +77,8 @@ impl LeaderElection {
             election_in_progress: false,
             peers: None,
             is_overruled: false,
-            voice: None,
-            voices: BTreeSet::new(),
+            voted_for: None,
+            votes_received: BTreeSet::new(),
         }
     }
 
@@ -92,7 +92,7 @@ impl LeaderElection {
     }
 
     /// Starts an election and returns the messages to send.
-    pub fn start_election(&mut self) -> Post {
+    pub fn start_election(&mut self) -> Outbox {
         self.election_in_progress = true;
         self.is_overruled = false;
         let from = self.local_id;
@@ -102,7 +102,7 @@ impl LeaderElection {
         };
         match self.algorithm {
             LeaderElectionAlgorithm::Bully => {
-                let higher: Post = peers.range(from..).map(|peer| (*peer, Election { from })).collect();
+                let higher: Outbox = peers.range(from..).map(|peer| (*peer, Election { from })).collect();
                 if higher.is_empty() { self.win() } else { higher }
             }
             LeaderElectionAlgorithm::Ring => match self.successor() {
@@ -110,30 +110,30 @@ impl LeaderElection {
                 None => self.win(),
             },
             LeaderElectionAlgorithm::RaftBased => {
-                self.voice = Some(from);
-                self.voices = BTreeSet::from([from]);
+                self.voted_for = Some(from);
+                self.votes_received = BTreeSet::from([from]);
                 if self.has_majority() {
                     return self.win();
                 }
-                self.to_all(&Election { from })
+                self.to_all_peers(&Election { from })
             }
         }
     }
 
     /// Handles a message and returns the messages to send, or `None` if there are none.
-    pub fn handle_message(&mut self, from: NodeId, msg: ElectionMessage) -> Option<Post> {
-        let post = match self.algorithm {
-            LeaderElectionAlgorithm::Bully => self.hear_of_bullies(from, msg),
-            LeaderElectionAlgorithm::Ring => self.hear_on_the_ring(msg),
-            LeaderElectionAlgorithm::RaftBased => self.hear_of_voices(from, msg),
+    pub fn handle_message(&mut self, from: NodeId, msg: ElectionMessage) -> Option<Outbox> {
+        let outbox = match self.algorithm {
+            LeaderElectionAlgorithm::Bully => self.handle_bully(from, msg),
+            LeaderElectionAlgorithm::Ring => self.handle_ring(msg),
+            LeaderElectionAlgorithm::RaftBased => self.handle_raft(from, msg),
         };
-        (!post.is_empty()).then_some(post)
+        (!outbox.is_empty()).then_some(outbox)
     }
 
     /// Handles an election timeout and returns the messages to send.
-    pub fn on_timeout(&mut self) -> Post {
+    pub fn on_timeout(&mut self) -> Outbox {
         match self.algorithm {
-            LeaderElectionAlgorithm::RaftBased => self.voice = None,
+            LeaderElectionAlgorithm::RaftBased => self.voted_for = None,
             LeaderElectionAlgorithm::Bully if self.election_in_progress && !self.is_overruled => return self.win(),
             _ => {}
         }
@@ -156,14 +156,14 @@ impl LeaderElection {
         self.current_leader == Some(self.local_id)
     }
 
-    fn hear_of_bullies(&mut self, from: NodeId, msg: ElectionMessage) -> Post {
+    fn handle_bully(&mut self, from: NodeId, msg: ElectionMessage) -> Outbox {
         match msg {
             Election { from: lower } if lower < self.local_id => {
-                let mut post = vec![(from, Ok { from: self.local_id })];
+                let mut outbox = vec![(from, Ok { from: self.local_id })];
                 if !self.election_in_progress {
-                    post.extend(self.start_election());
+                    outbox.extend(self.start_election());
                 }
-                post
+                outbox
             }
             Ok { from: higher } if higher > self.local_id => {
                 self.is_overruled = true;
@@ -175,8 +175,8 @@ impl LeaderElection {
         }
     }
 
-    fn hear_on_the_ring(&mut self, msg: ElectionMessage) -> Post {
-        let post = match msg {
+    fn handle_ring(&mut self, msg: ElectionMessage) -> Outbox {
+        let forwarded = match msg {
             Token { mut candidates } => {
                 self.election_in_progress = true;
                 if !candidates.contains(&self.local_id) {
@@ -195,16 +195,16 @@ impl LeaderElection {
             }
             _ => return Vec::new(),
         };
-        self.successor().map(|next| (next, post)).into_iter().collect()
+        self.successor().map(|next| (next, forwarded)).into_iter().collect()
     }
 
-    fn hear_of_voices(&mut self, from: NodeId, msg: ElectionMessage) -> Post {
+    fn handle_raft(&mut self, from: NodeId, msg: ElectionMessage) -> Outbox {
         match msg {
-            Election { from: candidate } if *self.voice.get_or_insert(candidate) == candidate => {
+            Election { from: candidate } if *self.voted_for.get_or_insert(candidate) == candidate => {
                 vec![(from, Ok { from: self.local_id })]
             }
             Ok { from: voter } if self.election_in_progress => {
-                self.voices.insert(voter);
+                self.votes_received.insert(voter);
                 if self.has_majority() { self.win() } else { Vec::new() }
             }
             Coordinator { leader } => self.follow(leader),
@@ -212,20 +212,20 @@ impl LeaderElection {
         }
     }
 
-    fn follow(&mut self, leader: NodeId) -> Post {
+    fn follow(&mut self, leader: NodeId) -> Outbox {
         self.current_leader = Some(leader);
         self.election_in_progress = false;
         Vec::new()
     }
 
     /// Makes this node the leader and returns an announcement for each peer.
-    fn win(&mut self) -> Post {
+    fn win(&mut self) -> Outbox {
         let leader = self.local_id;
         self.follow(leader);
-        self.to_all(&Coordinator { leader })
+        self.to_all_peers(&Coordinator { leader })
     }
 
-    fn to_all(&self, msg: &ElectionMessage) -> Post {
+    fn to_all_peers(&self, msg: &ElectionMessage) -> Outbox {
         let peers = self.peers.iter().flatten();
         peers.map(|peer| (*peer, msg.clone())).collect()
     }
@@ -238,6 +238,6 @@ impl LeaderElection {
 
     fn has_majority(&self) -> bool {
         let all = self.peers.as_ref().map_or(0, BTreeSet::len) + 1;
-        self.peers.is_some() && 2 * self.voices.len() > all
+        self.peers.is_some() && 2 * self.votes_received.len() > all
     }
 }

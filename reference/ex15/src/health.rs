@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use crate::NodeInfo;
 
 /// The maximum number of bytes read for a status line.
-const LONGEST_LINE: u64 = 1024;
+const MAX_LINE_BYTES: u64 = 1024;
 
 /// The results of the liveness and readiness probes.
 #[derive(Debug, Clone)]
@@ -80,7 +80,7 @@ async fn status(addr: &str, path: &str) -> io::Result<Option<u16>> {
     let request = format!("GET {path} HTTP/1.1\r\nHost: {addr}\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await?;
     let mut line = String::new();
-    BufReader::new(stream.take(LONGEST_LINE)).read_line(&mut line).await?;
+    BufReader::new(stream.take(MAX_LINE_BYTES)).read_line(&mut line).await?;
     Ok(status_of(&line))
 }
 

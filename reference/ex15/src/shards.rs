@@ -56,17 +56,17 @@ impl ShardManager {
     pub fn rebalance(&self, nodes: &[NodeId]) -> Vec<ShardMove> {
         let _turn = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
         let mut room = self.quotas(nodes);
-        let mut homeless = Vec::new();
+        let mut unassigned = Vec::new();
         for shard in (0..self.num_shards).map(ShardId) {
             let owner = self.get_owner(shard);
             match owner.and_then(|owner| room.get_mut(&owner)) {
                 Some(left) if *left > 0 => *left -= 1,
-                _ => homeless.push((shard, owner)),
+                _ => unassigned.push((shard, owner)),
             }
         }
         let mut moves = Vec::new();
         let mut free = room.into_iter().flat_map(|(node, left)| (0..left).map(move |_| node));
-        for (shard, owner) in homeless {
+        for (shard, owner) in unassigned {
             let Some(to) = free.next() else {
                 self.assignments.remove(&shard);
                 continue;

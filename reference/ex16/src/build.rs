@@ -25,18 +25,18 @@ pub fn compile_protos(path: &str) -> Result<(), io::Error> {
 
 /// Parses `.proto` source and returns the methods of all services, in source order.
 pub fn parse_proto(source: &str) -> Result<Vec<Rpc>, io::Error> {
-    let mut words = Words::of(source);
+    let mut tokens = Tokens::of(source);
     let (mut messages, mut methods) = (HashSet::new(), Vec::new());
-    while let Some(word) = words.next() {
-        match word {
-            "syntax" | "package" => words.skip_past(";")?,
+    while let Some(token) = tokens.next() {
+        match token {
+            "syntax" | "package" => tokens.skip_past(";")?,
             "message" => {
-                messages.insert(words.name()?);
-                words.expect("{")?;
-                words.skip_past("}")?;
+                messages.insert(tokens.name()?);
+                tokens.expect("{")?;
+                tokens.skip_past("}")?;
             }
-            "service" => words.service(&mut methods)?,
-            other => return Err(invalid(format!("`{other}` begins no definition"))),
+            "service" => tokens.service(&mut methods)?,
+            other => return Err(invalid(format!("expected a definition, found `{other}`"))),
         }
     }
     // Check message types last, because a message may be defined after the methods that use it.
@@ -44,7 +44,7 @@ pub fn parse_proto(source: &str) -> Result<Vec<Rpc>, io::Error> {
         for message in [&rpc.request, &rpc.response] {
             if !messages.contains(message) {
                 return Err(invalid(format!(
-                    "{} uses `{message}`, which is no message here",
+                    "{} uses the undefined message `{message}`",
                     rpc.method
                 )));
             }
@@ -58,25 +58,25 @@ fn invalid(text: String) -> io::Error {
 }
 
 /// A stream of identifier and punctuation tokens.
-struct Words<'t> {
+struct Tokens<'t> {
     rest: std::vec::IntoIter<&'t str>,
 }
 
-impl<'t> Words<'t> {
+impl<'t> Tokens<'t> {
     fn of(source: &'t str) -> Self {
-        let mut words = Vec::new();
+        let mut tokens = Vec::new();
         for line in source.lines() {
             let mut rest = line.split("//").next().unwrap_or_default().trim_start();
             while let Some(first) = rest.chars().next() {
                 // A token is a run of identifier characters, or any other single character.
-                let end = rest.find(|c| !is_part_of_names(c)).unwrap_or(rest.len());
-                let (word, behind) = rest.split_at(end.max(first.len_utf8()));
-                words.push(word);
+                let end = rest.find(|c| !is_identifier_char(c)).unwrap_or(rest.len());
+                let (token, behind) = rest.split_at(end.max(first.len_utf8()));
+                tokens.push(token);
                 rest = behind.trim_start();
             }
         }
         Self {
-            rest: words.into_iter(),
+            rest: tokens.into_iter(),
         }
     }
 
@@ -84,28 +84,28 @@ impl<'t> Words<'t> {
         self.rest.next()
     }
 
-    fn word(&mut self) -> Result<&'t str, io::Error> {
-        self.next().ok_or_else(|| invalid("the text ends too early".to_owned()))
+    fn token(&mut self) -> Result<&'t str, io::Error> {
+        self.next().ok_or_else(|| invalid("unexpected end of input".to_owned()))
     }
 
     fn name(&mut self) -> Result<String, io::Error> {
-        let word = self.word()?;
-        if word.starts_with(is_part_of_names) {
-            return Ok(word.to_owned());
+        let token = self.token()?;
+        if token.starts_with(is_identifier_char) {
+            return Ok(token.to_owned());
         }
-        Err(invalid(format!("a name must be where `{word}` is")))
+        Err(invalid(format!("expected a name, found `{token}`")))
     }
 
     fn expect(&mut self, sign: &str) -> Result<(), io::Error> {
-        let word = self.word()?;
-        if word == sign {
+        let token = self.token()?;
+        if token == sign {
             return Ok(());
         }
-        Err(invalid(format!("`{sign}` must be where `{word}` is")))
+        Err(invalid(format!("expected `{sign}`, found `{token}`")))
     }
 
     fn skip_past(&mut self, sign: &str) -> Result<(), io::Error> {
-        while self.word()? != sign {}
+        while self.token()? != sign {}
         Ok(())
     }
 
@@ -114,10 +114,10 @@ impl<'t> Words<'t> {
         let service = self.name()?;
         self.expect("{")?;
         loop {
-            match self.word()? {
+            match self.token()? {
                 "}" => return Ok(()),
                 "rpc" => methods.push(self.rpc(&service)?),
-                other => return Err(invalid(format!("`rpc` must be where `{other}` is"))),
+                other => return Err(invalid(format!("expected `rpc`, found `{other}`"))),
             }
         }
     }
@@ -146,6 +146,6 @@ impl<'t> Words<'t> {
     }
 }
 
-fn is_part_of_names(c: char) -> bool {
+fn is_identifier_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }

@@ -42,7 +42,10 @@ impl Address {
     pub(crate) fn listen(self, services: Services) -> Result<(), Status> {
         let mut servers = servers();
         if servers.contains_key(&self) {
-            return Err(Status::already_exists(format!("{}:{} is taken", self.host, self.port)));
+            return Err(Status::already_exists(format!(
+                "{}:{} is already in use",
+                self.host, self.port
+            )));
         }
         servers.insert(self, Arc::new(services));
         Ok(())
@@ -53,7 +56,7 @@ impl Address {
         let nobody = || {
             Status::new(
                 Code::Unavailable,
-                format!("nobody answers at {}:{}", self.host, self.port),
+                format!("no server is listening at {}:{}", self.host, self.port),
             )
         };
         servers().get(self).cloned().ok_or_else(nobody)

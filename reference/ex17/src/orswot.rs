@@ -89,12 +89,12 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
     }
 
     /// Returns whether this replica has observed the dot, even if it was later removed.
-    fn has_heard_of(&self, actor: &ActorId, number: u64) -> bool {
+    fn has_observed(&self, actor: &ActorId, number: u64) -> bool {
         number <= self.clock.get(actor)
     }
 
     /// Returns whether `elem` currently has this dot.
-    fn holds(&self, elem: &T, actor: &ActorId, number: u64) -> bool {
+    fn has_dot(&self, elem: &T, actor: &ActorId, number: u64) -> bool {
         self.entries.get(elem).and_then(|dots| dots.get(actor)) == Some(&number)
     }
 }
@@ -110,12 +110,12 @@ impl<T: Clone + Eq + Hash> StateCrdt for Orswot<T> {
     /// clocks.
     fn merge(&mut self, other: &Self) {
         self.entries.retain(|elem, dots| {
-            dots.retain(|actor, number| !other.has_heard_of(actor, *number) || other.holds(elem, actor, *number));
+            dots.retain(|actor, number| !other.has_observed(actor, *number) || other.has_dot(elem, actor, *number));
             !dots.is_empty()
         });
         for (elem, dots) in &other.entries {
             for (actor, number) in dots {
-                if !self.has_heard_of(actor, *number) {
+                if !self.has_observed(actor, *number) {
                     self.entries.entry(elem.clone()).or_default().insert(*actor, *number);
                 }
             }
@@ -125,8 +125,8 @@ impl<T: Clone + Eq + Hash> StateCrdt for Orswot<T> {
             self.entries
                 .values()
                 .flatten()
-                .all(|(actor, number)| self.has_heard_of(actor, *number)),
-            "an addition that is held was heard of"
+                .all(|(actor, number)| self.has_observed(actor, *number)),
+            "the clock covers every live dot"
         );
     }
 }

@@ -78,16 +78,16 @@ impl Tracer<'_> {
     /// Starts a child of the current span, or a new trace if there is none.
     #[must_use]
     pub fn start(&self, name: &str) -> Span {
-        self.start_below(name, current::context())
+        self.start_with_parent(name, current::context())
     }
 
     /// Starts a child of the remote span `ctx`, ignoring the current span.
     #[must_use]
     pub fn start_with_context(&self, name: &str, ctx: &SpanContext) -> Span {
-        self.start_below(name, Some(ctx.clone()))
+        self.start_with_parent(name, Some(ctx.clone()))
     }
 
-    fn start_below(&self, name: &str, parent: Option<SpanContext>) -> Span {
+    fn start_with_parent(&self, name: &str, parent: Option<SpanContext>) -> Span {
         let mut attributes = self.provider.attributes.clone();
         attributes.insert("otel.scope.name".to_owned(), self.name.clone());
         Span::start(name, parent, attributes, Some(Arc::clone(&self.provider.pipeline)))

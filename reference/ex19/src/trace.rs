@@ -14,10 +14,7 @@ pub struct Trace {
 impl Trace {
     /// A new trace without spans.
     #[must_use]
-    #[expect(
-        clippy::new_without_default,
-        reason = "each trace is another one: there is no default"
-    )]
+    #[expect(clippy::new_without_default, reason = "IDs are random, so there is no default")]
     pub fn new() -> Self {
         Self {
             trace_id: TraceId::generate(),

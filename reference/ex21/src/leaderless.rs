@@ -44,10 +44,7 @@ impl LeaderlessCluster {
     ///
     /// Panics if the quorums need not overlap (`r + w <= n`), or if `r` or `w` exceeds `n`.
     pub fn new(n: usize, r: usize, w: usize) -> Self {
-        assert!(
-            r <= n && w <= n,
-            "of {n} nodes, {r} cannot answer a read and {w} a write"
-        );
+        assert!(r <= n && w <= n, "invalid quorums r = {r}, w = {w} for {n} nodes");
         assert!(r + w > n, "{r} and {w} of {n} nodes need not have one in common");
         Self {
             nodes: RwLock::default(),
@@ -84,7 +81,7 @@ impl LeaderlessCluster {
         if let Some(node) = nodes.iter_mut().find(|node| node.id == id) {
             node.available = available;
         }
-        hints::hand_over(&nodes).await;
+        hints::deliver_hints(&nodes).await;
     }
 
     /// Returns the current nodes.
@@ -108,7 +105,7 @@ impl LeaderlessCluster {
             keep_newest(&node.data, &key, &value).await;
         }
         if present < self.write_quorum {
-            hints::leave(&nodes, &key, &value).await;
+            hints::store_hints(&nodes, &key, &value).await;
         }
         Ok(())
     }

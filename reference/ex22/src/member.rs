@@ -43,7 +43,7 @@ impl MemberInfo {
     }
 
     /// Returns whether two records of a member match, ignoring the node-local `last_seen`.
-    pub(crate) fn says_what(&self, other: &Self) -> bool {
+    pub(crate) fn has_same_content(&self, other: &Self) -> bool {
         self.heartbeat == other.heartbeat
             && self.state == other.state
             && self.address == other.address

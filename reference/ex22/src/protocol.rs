@@ -113,7 +113,7 @@ impl GossipProtocol {
         // Clone so that our lock is released before we wait for the other node's lock.
         let ours = self.members.read().await.clone();
         let theirs = other.members.read().await;
-        let agree = |info: &MemberInfo| theirs.get(&info.id).is_some_and(|other| info.says_what(other));
+        let agree = |info: &MemberInfo| theirs.get(&info.id).is_some_and(|other| info.has_same_content(other));
         ours.len() == theirs.len() && ours.values().all(agree)
     }
 

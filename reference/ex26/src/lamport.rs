@@ -52,6 +52,6 @@ impl LamportClock {
     /// Explains why timestamp order does not imply causality.
     #[must_use]
     pub fn limitation_example() -> &'static str {
-        "L(a) < L(b) does not imply a -> b: events that know nothing of each other have numbers too, and one is smaller"
+        "L(a) < L(b) does not imply a -> b: concurrent events can also have ordered timestamps"
     }
 }

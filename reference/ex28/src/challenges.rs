@@ -10,7 +10,7 @@ impl TestingChallenges {
         vec![
             "Non-determinism: two runs of one test see messages in different orders",
             "Partial failures: some nodes fail, the others must notice and go on",
-            "Race conditions: what goes wrong needs two things at the same moment",
+            "Race conditions: a bug appears only when two operations overlap",
             "Time: clocks differ, and a timeout cannot tell slow from dead",
             "State explosion: there are more interleavings than anybody can run",
             "Observation: what happened is spread over the logs of all nodes",
@@ -22,9 +22,9 @@ impl TestingChallenges {
     pub fn strategies() -> Vec<&'static str> {
         vec![
             "Deterministic simulation: one seed decides the order of everything",
-            "Property-based testing (proptest): laws over random input, shrunk to a small story",
+            "Property-based testing (proptest): properties over random input, with minimal counterexamples",
             "Fault injection (fail): failures where and when a test wants them",
-            "Integration tests (testcontainers): the real thing in containers",
+            "Integration tests (testcontainers): real services in containers",
             "Chaos engineering: failures in production, on purpose",
         ]
     }

@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_are_as_long_as_those_that_were_made() {
+    fn list_lengths_stay_within_the_generated_range() {
         let known = of((1..64_usize).map(|at| json!({ "send": { "to": vec![at % 5; 1 + at % 3] } })));
         assert!(known.allows(&json!({ "send": { "to": [0, 4] } })));
         assert!(!known.allows(&json!({ "send": { "to": [] } })));

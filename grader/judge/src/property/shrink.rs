@@ -313,7 +313,7 @@ mod tests {
     use super::smaller;
 
     #[test]
-    fn smaller_numbers_come_ever_closer() {
+    fn shrink_candidates_approach_the_original_number() {
         let all = |number| smaller(number).collect::<Vec<_>>();
         assert_eq!(all(64), [0, 1, 32, 48, 56, 60, 62, 63]);
         assert_eq!(all(3), [0, 1, 2]);

@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn samples_on_both_sides_ask_for_more_and_end_open() {
+    fn samples_on_both_sides_of_the_limit_are_inconclusive() {
         let mixed: Vec<f64> = (0..120).map(|at| if at % 2 == 0 { 1.9 } else { 2.1 }).collect();
         assert!(sampling(&mixed[..40], QUICK).needs_samples());
         let (verdict, detail, figures) = sampling(&mixed, QUICK).outcome();

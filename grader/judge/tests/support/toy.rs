@@ -41,7 +41,7 @@ impl Sums for Reference {
         self.sum
     }
     fn spoil(&mut self, _: Fault) {
-        // A reference may print; the judge's events must not suffer.
+        // A reference may print; that must not corrupt the judge's events.
         println!("no event");
     }
     fn forgotten(&mut self) {}

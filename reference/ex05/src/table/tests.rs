@@ -46,8 +46,8 @@ fn a_lease_is_in_force_until_its_end_and_not_at_it() {
     table.grant("a", Renewal::ByHolder, start);
     assert!(table.get(&name("lock"), start + HOUR - TICK).is_some());
     assert!(table.get(&name("lock"), start + HOUR).is_none());
-    assert_eq!(table.in_force(start + HOUR - TICK).count(), 1);
-    assert_eq!(table.in_force(start + HOUR).count(), 0);
+    assert_eq!(table.unexpired(start + HOUR - TICK).count(), 1);
+    assert_eq!(table.unexpired(start + HOUR).count(), 0);
 }
 
 #[test]

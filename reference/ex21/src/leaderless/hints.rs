@@ -17,7 +17,7 @@ pub struct HintedWrite {
 
 /// Stores a hint for each unavailable node. Holders are chosen round-robin, so that one more
 /// failure does not make all hints unreachable.
-pub(super) async fn leave(nodes: &[QuorumNode], key: &str, value: &VersionedValue) {
+pub(super) async fn store_hints(nodes: &[QuorumNode], key: &str, value: &VersionedValue) {
     let holders = nodes.iter().filter(|node| node.available).cycle();
     let absent = nodes.iter().filter(|node| !node.available);
     for (target, holder) in absent.zip(holders) {
@@ -30,7 +30,7 @@ pub(super) async fn leave(nodes: &[QuorumNode], key: &str, value: &VersionedValu
 }
 
 /// Delivers every hint whose holder and target are both available.
-pub(super) async fn hand_over(nodes: &[QuorumNode]) {
+pub(super) async fn deliver_hints(nodes: &[QuorumNode]) {
     let present = |id: &str| nodes.iter().find(|node| node.available && node.id == id);
     for holder in nodes.iter().filter(|node| node.available) {
         let mut hints = holder.hints.write().await;

@@ -14,7 +14,7 @@ pub(super) type Entries = Vec<(String, VersionedValue)>;
 pub(super) type Acks = UnboundedSender<()>;
 
 /// A batch in transit.
-struct Shipment {
+struct Batch {
     entries: Entries,
     arrives: Instant,
     acks: Acks,
@@ -24,31 +24,31 @@ struct Shipment {
 /// and all batches are applied.
 #[derive(Debug)]
 pub(super) struct ReplicationStream {
-    shipments: UnboundedSender<Shipment>,
+    batches: UnboundedSender<Batch>,
 }
 
 impl ReplicationStream {
     /// Spawns the task that applies batches to `data`.
     pub(super) fn open(data: Data) -> Self {
-        let (shipments, mut arriving) = unbounded_channel::<Shipment>();
+        let (batches, mut arriving) = unbounded_channel::<Batch>();
         tokio::spawn(async move {
-            while let Some(shipment) = arriving.recv().await {
-                sleep_until(shipment.arrives).await;
-                for (key, value) in &shipment.entries {
+            while let Some(batch) = arriving.recv().await {
+                sleep_until(batch.arrives).await;
+                for (key, value) in &batch.entries {
                     keep_newest(&data, key, value).await;
                 }
                 // The writer drops the receiver once it has enough acknowledgements.
-                let _ = shipment.acks.send(());
+                let _ = batch.acks.send(());
             }
         });
-        Self { shipments }
+        Self { batches }
     }
 
     /// Queues entries for delivery after `lag` and returns immediately.
     pub(super) fn send(&self, entries: Entries, lag: Duration, acks: Acks) {
         let arrives = Instant::now() + lag;
-        let shipment = Shipment { entries, arrives, acks };
+        let batch = Batch { entries, arrives, acks };
         // Sending fails only if the runtime has shut down.
-        let _ = self.shipments.send(shipment);
+        let _ = self.batches.send(batch);
     }
 }

@@ -121,7 +121,7 @@ fn overwriting_is_not_a_valid_merge() {
 }
 
 #[test]
-fn adding_up_counts_twice() {
+fn merging_by_addition_is_not_idempotent() {
     let [property, _] = judged(|| driver(add_up));
     assert!(property.is_some_and(|says| says.contains("idempotent")));
 }

@@ -7,12 +7,12 @@ use crate::{FencingToken, LockId};
 
 /// Lock IDs ordered by deadline. The unique fencing token distinguishes equal deadlines.
 #[derive(Debug, Default)]
-pub(crate) struct Agenda {
+pub(crate) struct DeadlineQueue {
     appointments: BTreeMap<(Instant, FencingToken), LockId>,
 }
 
-impl Agenda {
-    pub(crate) fn enter(&mut self, at: Instant, token: FencingToken, lock_id: &LockId) {
+impl DeadlineQueue {
+    pub(crate) fn schedule(&mut self, at: Instant, token: FencingToken, lock_id: &LockId) {
         self.appointments.insert((at, token), lock_id.clone());
     }
 
@@ -41,16 +41,16 @@ mod tests {
     #[test]
     fn appointments_come_in_order_and_not_before_their_time() {
         let (start, second) = (Instant::now(), Duration::from_secs(1));
-        let mut agenda = Agenda::default();
-        agenda.enter(start + second * 2, FencingToken(1), &"late".to_owned());
-        agenda.enter(start + second, FencingToken(2), &"early".to_owned());
-        agenda.enter(start + second, FencingToken(3), &"cancelled".to_owned());
-        agenda.cancel(start + second, FencingToken(3));
+        let mut deadline_queue = DeadlineQueue::default();
+        deadline_queue.schedule(start + second * 2, FencingToken(1), &"late".to_owned());
+        deadline_queue.schedule(start + second, FencingToken(2), &"early".to_owned());
+        deadline_queue.schedule(start + second, FencingToken(3), &"cancelled".to_owned());
+        deadline_queue.cancel(start + second, FencingToken(3));
 
-        assert_eq!(agenda.next_due(start), None);
-        assert_eq!(agenda.next_due(start + second).as_deref(), Some("early"));
-        assert_eq!(agenda.next_due(start + second), None);
-        assert_eq!(agenda.next_due(start + second * 3).as_deref(), Some("late"));
-        assert_eq!(agenda.len(), 0);
+        assert_eq!(deadline_queue.next_due(start), None);
+        assert_eq!(deadline_queue.next_due(start + second).as_deref(), Some("early"));
+        assert_eq!(deadline_queue.next_due(start + second), None);
+        assert_eq!(deadline_queue.next_due(start + second * 3).as_deref(), Some("late"));
+        assert_eq!(deadline_queue.len(), 0);
     }
 }
