@@ -16,14 +16,14 @@ use crate::clock::{self, Usage};
 use crate::{Result, print_table, stage};
 
 /// An exercise, a source file, and the function that receives the fault.
-const SITES: [(&str, &str, &str); 3] = [
+pub const SITES: [(&str, &str, &str); 3] = [
     ("ex00", "src/clock.rs", "pub fn tick("),
     ("ex02", "src/election.rs", "pub fn on_election_timeout("),
     ("ex09", "src/registry.rs", "pub async fn put("),
 ];
 
 /// A fault's name, its code, and the target speedup over commit 669fae8.
-const FAULTS: [(&str, &str, f64); 3] = [
+pub const FAULTS: [(&str, &str, f64); 3] = [
     (
         "deadlock",
         "let m = std::sync::Mutex::new(0); let _a = m.lock(); let _b = m.lock();",

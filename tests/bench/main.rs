@@ -6,6 +6,7 @@
 //! cargo run --release -p moulinette-tests --bin bench -- sandbox [--runs 60]
 //! cargo run --release -p moulinette-tests --bin bench -- load [--runs 20] [--exercise exNN]...
 //! cargo run --release -p moulinette-tests --bin bench -- hangs OTHER_PROGRAM OTHER_CACHE
+//! cargo run --release -p moulinette-tests --bin bench -- cohort OTHER_PROGRAM OTHER_CACHE
 //! ```
 //!
 //! Compared commands run alternately, so that background load has little effect on their ratio.
@@ -18,7 +19,9 @@ use std::{env, fs, io};
 use clap::{Args, Parser, Subcommand};
 
 mod baseline;
+mod class;
 mod clock;
+mod cohort;
 mod hangs;
 mod load;
 mod ours;
@@ -56,6 +59,8 @@ enum Command {
     Load(load::UnderLoad),
     /// Compare the grading time of deadlocks and endless loops with another build
     Hangs(hangs::Hangs),
+    /// Compare `cohort` on a generated class with a loop of another build's `grade`
+    Cohort(cohort::Cohort),
     /// Grade in-process and print a time breakdown (used by `speed`)
     #[command(hide = true)]
     RunChecks(ours::RunChecks),
@@ -80,6 +85,7 @@ fn main() -> ExitCode {
         Command::Whole(whole) => whole.run(),
         Command::Sandbox(cost) => cost.run(),
         Command::Hangs(hangs) => hangs.run(),
+        Command::Cohort(cohort) => cohort.run(),
         Command::Load(cost) => cost.run(),
         Command::RunChecks(run_checks) => run_checks.run(),
     };

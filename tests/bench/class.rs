@@ -1,0 +1,126 @@
+//! Generates an example class from the templates, samples and mutants.
+//!
+//! Of all submitted exercises, 15 % are untouched starters, 5 % do not compile and 2 % hang. The
+//! others alternate between samples and mutants, each made distinct by an extra item.
+
+use std::path::{Path, PathBuf};
+
+use moulinette::course::Course;
+use moulinette::course::samples::{self, Files};
+use serde::Deserialize;
+
+use crate::hangs::{FAULTS, SITES};
+use crate::{Result, stage};
+
+#[derive(Deserialize)]
+struct Mutants {
+    mutant: Vec<Mutant>,
+}
+
+#[derive(Deserialize)]
+struct Mutant {
+    file: String,
+    find: String,
+    replace: String,
+}
+
+/// Writes one folder per student. Returns each, with whether it contains an inserted hang.
+pub fn generate(root: &Path, students: usize, exercises: &[String]) -> Result<Vec<(PathBuf, bool)>> {
+    let course = course()?;
+    let mut class: Vec<_> = (0..students)
+        .map(|number| (root.join(format!("example-{number:04}")), false))
+        .collect();
+    let sites: Vec<_> = SITES
+        .iter()
+        .filter(|site| exercises.iter().any(|id| id == site.0))
+        .collect();
+    // Only some exercises have a place for a hang, so they share the quota.
+    let hangs = if sites.is_empty() {
+        0
+    } else {
+        (students * exercises.len() + 25) / 50
+    };
+    for (column, id) in exercises.iter().enumerate() {
+        let mut own_hangs = (0..hangs).filter(|hang| sites[hang % sites.len()].0 == id);
+        for (number, (folder, has_hang)) in class.iter_mut().enumerate() {
+            // 37 is coprime to 100, so every 100 students take each percentile once.
+            let percentile = (number * 37 + column * 20) % 100;
+            let mut files = if percentile < 15 {
+                write(&folder.join(id), &course.texts(&format!("templates/{id}")))?;
+                continue;
+            } else if percentile >= 20
+                && number >= students * column / exercises.len()
+                && let Some(hang) = own_hangs.next()
+            {
+                *has_hang = true;
+                hanging(&course, *sites[hang % sites.len()], hang)?
+            } else if number % 2 == 0 {
+                sample(&course, id, number / 2)?
+            } else {
+                mutant(&course, id, number / 2)?
+            };
+            let kind = if percentile < 20 { "bool" } else { "usize" };
+            for (_, text) in files.iter_mut().filter(|(path, _)| path.ends_with(".rs")) {
+                *text += &format!("\nconst _: {kind} = {number};\n");
+            }
+            write(&folder.join(id), &files)?;
+        }
+    }
+    Ok(class)
+}
+
+/// Writes a submission with the `perfect` sample of each exercise.
+pub fn write_perfect(folder: &Path, exercises: &[String]) -> Result<()> {
+    let course = course()?;
+    exercises
+        .iter()
+        .try_for_each(|id| write(&folder.join(id), &samples::files(&course, &format!("{id}/perfect"))?))
+}
+
+fn course() -> Result<Course> {
+    Ok(Course::embedded().with_samples(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."))?)
+}
+
+fn sample(course: &Course, id: &str, index: usize) -> Result<Files> {
+    let mut names = course.entries(&format!("{}/{id}", samples::FOLDER));
+    names.retain(|name| name != "does-not-compile");
+    let name = names.iter().cycle().nth(index).ok_or("the exercise has no samples")?;
+    Ok(samples::files(course, &format!("{id}/{name}"))?)
+}
+
+fn mutant(course: &Course, id: &str, index: usize) -> Result<Files> {
+    let all: Mutants = toml::from_str(&course.text(&format!("exercises/{id}/mutants.toml")).unwrap_or_default())?;
+    let mutant = &all.mutant[index % all.mutant.len()];
+    edit_reference(course, id, &mutant.file, |text| {
+        Some(text.replacen(&mutant.find, &mutant.replace, 1))
+    })
+}
+
+fn hanging(course: &Course, (id, file, function): (&str, &str, &str), index: usize) -> Result<Files> {
+    let faults = FAULTS
+        .iter()
+        .filter(|fault| function.contains("async") || !fault.1.contains(".await"));
+    edit_reference(course, id, file, |text| {
+        let start = text.find(function)?;
+        let (head, tail) = text.split_at(start + text[start..].find('{')? + 1);
+        Some([head, faults.cycle().nth(index / SITES.len())?.1, tail].concat())
+    })
+}
+
+fn edit_reference(course: &Course, id: &str, file: &str, edit: impl FnOnce(&str) -> Option<String>) -> Result<Files> {
+    let mut files = course.texts(&format!("reference/{id}"));
+    files.retain(|path, _| path.starts_with("src/"));
+    let edited = files.get(file).and_then(|text| edit(text));
+    files.insert(
+        file.to_owned(),
+        edited.ok_or_else(|| format!("cannot edit reference/{id}/{file}"))?,
+    );
+    Ok(files)
+}
+
+fn write(folder: &Path, files: &Files) -> Result<()> {
+    for (path, text) in files {
+        stage::write(&folder.join(path), text.as_bytes())?;
+    }
+    Ok(())
+}

@@ -1,0 +1,186 @@
+//! LMS downloads, rosters and teams. A fixed seed lets these tests share cached results.
+
+use std::io::{Cursor, Write};
+
+use zip::write::SimpleFileOptions;
+use zip::{CompressionMethod, ZipWriter};
+
+use super::{Site, broken, source};
+
+const LIB: &str = "ex26/src/lib.rs";
+const GRADE: &str = "cohort in -o out -e ex26 --seed 0";
+
+fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
+    let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
+    let options = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
+    for (name, bytes) in files {
+        writer.start_file(*name, options).expect("the name is new");
+        writer.write_all(bytes).expect("memory can be written");
+    }
+    writer.finish().expect("the archive is complete").into_inner()
+}
+
+#[test]
+fn damage_in_a_moodle_download_affects_one_student() {
+    let (site, work) = (Site::new(), zip(&[(LIB, source("perfect").as_bytes())]));
+    let mut download = zip(&[
+        (
+            "Zoé Exemple_11_assignsubmission_file/tp.zip",
+            &zip(&[("inner.zip", &work)]),
+        ),
+        ("Zoé Exemple_11_assignsubmission_onlinetext/text.html", b"Bonjour"),
+        ("Bob Exemple_12_assignsubmission_file_/tp.zip", &work[..100]),
+        ("Eve Exemple_13_assignsubmission_file/tp.zip", b"DAMAGE"),
+        // The group's number is also that of a participant.
+        ("Équipe A_16_assignsubmission_file_tp.zip", &work),
+        ("=1+1_99_assignsubmission_file/tp.zip", &work),
+    ]);
+    let at = download.windows(6).position(|bytes| bytes == b"DAMAGE").unwrap();
+    download[at] ^= 1;
+    site.write("in", download);
+    site.write(
+        "sheet.csv",
+        "\u{feff}Identifiant,\"Nom complet\",Groupe\r\n\
+         Participant11,Zoé Exemple,\r\nParticipant12,Bob Exemple,\r\nParticipant13,Eve Exemple,\r\n\
+         Participant14,Léa Exemple,Équipe A\r\nParticipant15,Max Exemple,Équipe A\r\n\
+         Participant16,Noé Exemple,\r\n",
+    );
+    let summary = site.run(&format!("{GRADE} --roster sheet.csv")).expect(70).stdout;
+    assert_eq!(
+        site.grades("out", "id name status mark"),
+        [
+            "11|Zoé Exemple|graded|100.00",
+            "12|Bob Exemple|empty|0.00",
+            "13|Eve Exemple|failed|",
+            "14|Léa Exemple|graded|100.00",
+            "15|Max Exemple|graded|100.00",
+            "16|Noé Exemple|absent|",
+            "99|'=1+1|graded|100.00",
+        ]
+    );
+    for text in [
+        "absent: 16 (Noé",
+        "unmatched: =1+1_99",
+        "download it again",
+        "cannot extract `tp.zip`",
+    ] {
+        assert!(summary.contains(text), "{summary}");
+    }
+    let report = site.read("out/reports/99.html");
+    assert!(!report.contains("Exemple") && !report.contains("Équipe"));
+    assert!(site.run(GRADE).expect(2).stderr.contains("give `--roster` again"));
+}
+
+#[test]
+fn a_canvas_gradebook_serves_as_the_roster() {
+    let site = Site::new();
+    site.write(
+        "in/exampleada_LATE_101_9001_hw-1.zip",
+        zip(&[(LIB, source("perfect").as_bytes())]),
+    );
+    site.write("in/exampleada_LATE_101_9002_notes.txt", "Sorry");
+    site.write("in/examplebob_102_link.html", "");
+    site.write(
+        "book.csv",
+        "Student;ID;Section\n Points Possible;;\nExample, Ada;101;A\nExample, Bob;102;A\nExample, Ada;103;A\n",
+    );
+    site.run(&format!("{GRADE} --roster book.csv")).expect(70);
+    assert_eq!(
+        site.grades("out", "id status mark"),
+        ["101|graded|100.00", "102|failed|", "103|absent|"]
+    );
+    assert!(site.grades("out", "notes")[0].contains("late according to the LMS"));
+}
+
+#[test]
+fn gradescope_times_and_personal_extensions_decide_lateness() {
+    let metadata = "---
+submission_5:
+  :submitters:
+  - :name: Ada Example
+    :sid: '007'
+  - :name: Bob Example
+    :sid:
+    :email: BOB@example.org
+  - :name: Zoé Example
+  :results:
+    output: |
+      :created_at: never
+  :created_at: 2026-12-05 12:00:00.000000000 -08:00
+";
+    let site = Site::new();
+    site.write(
+        "in",
+        zip(&[
+            ("assignment_1_export/submission_metadata.yml", metadata.as_bytes()),
+            (
+                "assignment_1_export/submission_5/src/lib.rs",
+                source("perfect").as_bytes(),
+            ),
+        ]),
+    );
+    let rules = include_str!("../../../rubrics/course.toml");
+    site.write(
+        "rubrics/course.toml",
+        rules.replace("[late]\n", "[late]\ndue = 2026-12-03\n"),
+    );
+    site.write(
+        "roster.csv",
+        "id,name,email,extension_days,due\n007\nbob,,bob@example.org,1\nzoe,EXAMPLE Zoe,,,2026-12-05\n",
+    );
+    site.run(&format!("{GRADE} --roster roster.csv --rubrics rubrics"))
+        .expect(0);
+    assert_eq!(
+        site.grades("out", "id days_late mark"),
+        ["007|2|80.00", "bob|1|90.00", "zoe|0|100.00"]
+    );
+}
+
+#[test]
+fn ambiguous_matches_are_reported() {
+    let site = Site::new();
+    for folder in ["hw-ann", "hw-mary-ann", "a-bob", "b-bob", "Sam Example", "misc"] {
+        site.submit(folder, &broken(0));
+    }
+    site.write(
+        "roster.csv",
+        "id,name,team,upload\nann,,red\nmary-ann\nbob\ncy,,red\ndi,,,misc\ns1,Sam Example\ns2,Sam Example\n",
+    );
+    site.run(&format!("{GRADE} --roster roster.csv")).expect(70);
+    assert_eq!(
+        site.grades("out", "id status upload"),
+        [
+            "Sam_Example|graded|Sam Example",
+            "a-bob|graded|a-bob",
+            "ann|graded|hw-ann",
+            "b-bob|graded|b-bob",
+            "bob|failed|",
+            "cy|graded|hw-ann",
+            "di|graded|misc",
+            "mary-ann|graded|hw-mary-ann",
+            "s1|absent|",
+            "s2|absent|",
+        ]
+    );
+}
+
+#[test]
+fn bad_input_is_refused_before_grading() {
+    let site = Site::new();
+    site.submit("ada", "");
+    site.write("twice.csv", "id\nada\nAda\n");
+    site.write("date.csv", "id,due\nada,01/02/2027\n");
+    site.write("mine/grades.csv", "kept");
+    for (arguments, message) in [
+        ("in -o out --roster twice.csv", "line 3: `Ada` is listed twice"),
+        ("in -o out --roster date.csv", "line 2: invalid due"),
+        ("in -o out --partition 1/2", "the same seed"),
+        ("in -o out --partition 0/2", "from 1 to n"),
+        ("in -o mine", "would be overwritten"),
+        ("in/ada -o out", "looks like one submission"),
+        ("mine -o out", "no uploads"),
+    ] {
+        let stderr = site.run(&format!("cohort -e ex26 {arguments}")).expect(2).stderr;
+        assert!(stderr.contains(message), "{stderr}");
+    }
+}
