@@ -12,7 +12,10 @@ fn test_clock_skew() {
     let remote = SystemTime::now();
     let skew = clock.calculate_skew(remote);
     // A machine that stands still in between is no skew.
-    assert!(skew < Duration::from_millis(10) + before.elapsed(), "{skew:?}");
+    assert!(
+        skew < Duration::from_millis(10) + before.elapsed(),
+        "the current time must have almost no skew"
+    );
     let day = Duration::from_secs(24 * 3600);
     let is_seen = |remote| clock.calculate_skew(remote) > Duration::ZERO;
     assert!(is_seen(remote + day) || is_seen(remote - day), "a day is a skew");
@@ -25,7 +28,10 @@ fn test_skew_is_a_distance() {
     let day = Duration::from_secs(24 * 3600);
     for remote in [clock.wall_time() + day, clock.wall_time() - day] {
         let off = clock.calculate_skew(remote).abs_diff(day);
-        assert!(off < Duration::from_secs(600), "{off:?}");
+        assert!(
+            off < Duration::from_secs(600),
+            "a clock that is a day ahead or behind must have a skew of one day"
+        );
     }
 }
 
@@ -52,7 +58,10 @@ async fn test_ntp_sync() {
         Ok(ahead) => ahead,
         Err(behind) => behind.duration(),
     };
-    assert!(apart < Duration::from_secs(1) + before.elapsed(), "{apart:?}");
+    assert!(
+        apart < Duration::from_secs(1) + before.elapsed(),
+        "the synchronized time must be within a second of the system time"
+    );
 }
 
 /// R7: the three rules of Lamport's clock.
