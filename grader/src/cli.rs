@@ -18,6 +18,7 @@ use sandbox::{LayerName, SandboxMode};
 mod catalog;
 mod cohort;
 mod doctor;
+mod export;
 mod gate;
 mod grade;
 mod handout;
@@ -27,6 +28,8 @@ mod kit;
 mod output;
 mod progress;
 mod report;
+mod rescore;
+mod rubric;
 mod sample;
 mod selection;
 mod session;
@@ -148,6 +151,20 @@ enum Command {
     Show {
         /// The exercise ID, such as ex07
         exercise: Option<ExerciseId>,
+    },
+    /// Recompute the marks of a class after editing rubrics or adjustments, without compiling
+    Rescore(rescore::RescoreArgs),
+    /// Compare two scorecards or two classes
+    Diff {
+        /// A JSON scorecard or a class directory
+        old: PathBuf,
+        /// The scorecard or class to compare it with
+        new: PathBuf,
+    },
+    /// Export, validate or show rubrics
+    Rubric {
+        #[command(subcommand)]
+        action: rubric::RubricAction,
     },
     /// Print the rules that submissions must follow
     Policy,
@@ -298,6 +315,9 @@ pub fn main() -> ExitCode {
         Command::Verify(args) => verify::run(&args, &common),
         Command::List => catalog::list(&common),
         Command::Show { exercise } => catalog::show(exercise, &common),
+        Command::Rescore(args) => rescore::run(&args, &common),
+        Command::Diff { old, new } => rescore::compare(&old, &new, &common),
+        Command::Rubric { action } => rubric::run(&action, &common),
         Command::Policy => output::print(&crate::submission::policy::guide()).map(|()| Exit::Done),
         Command::Init(args) => init::run(&args, &common),
         Command::Kit { action } => kit::run(&action, &common),

@@ -1,5 +1,6 @@
 //! Plain data types shared by the grading stages. This module does no I/O and reads no clock.
 
+pub mod adjustment;
 pub mod check;
 pub mod concepts;
 pub mod exercise;

@@ -6,6 +6,7 @@
 use crate::model::points::Points;
 use crate::model::scorecard::Scorecard;
 
+pub mod diff;
 mod escape;
 mod explain;
 mod failures;
@@ -24,6 +25,7 @@ mod view;
 mod tests;
 
 pub use explain::{ExplainError, explain};
+pub use view::count;
 
 /// The output format of a report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]

@@ -2,7 +2,7 @@
 
 use schemars::schema_for;
 
-use crate::course::config::{CourseFile, RubricFile};
+use crate::course::config::{AdjustmentsFile, CourseFile, RubricFile};
 use crate::model::exercise::Exercise;
 use crate::model::scorecard::Scorecard;
 
@@ -17,6 +17,8 @@ pub enum Kind {
     Exercise,
     /// rubrics/course.toml
     Course,
+    /// adjustments.toml in a class directory
+    Adjustments,
 }
 
 /// The JSON Schema of a format, as text that ends with a line break.
@@ -26,6 +28,7 @@ pub fn schema(kind: Kind) -> String {
         Kind::Rubric => schema_for!(RubricFile),
         Kind::Exercise => schema_for!(Exercise),
         Kind::Course => schema_for!(CourseFile),
+        Kind::Adjustments => schema_for!(AdjustmentsFile),
     };
     let text = serde_json::to_string_pretty(&schema).expect("a schema is plain JSON");
     text + "\n"

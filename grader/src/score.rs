@@ -18,12 +18,15 @@ use crate::model::rules::CourseRules;
 use crate::model::scorecard::{Audience, ConceptScore, ExerciseScore, Schema, Scorecard, State, Timing};
 use crate::model::verdict::Verdict;
 
+mod adjust;
 mod criteria;
 mod exercise;
 mod late;
 mod regressions;
 mod timing;
 
+pub use adjust::adjust;
+pub use criteria::shares;
 pub use regressions::regressions;
 
 #[cfg(test)]
@@ -59,6 +62,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
             .filter(|exercise| exercise.late.is_some())
             .map(|exercise| exercise.id.clone())
             .collect(),
+        adjustments: Vec::new(),
         notes: session.notes.clone(),
         ignored: session
             .ignored
@@ -101,6 +105,7 @@ fn mark(result: &ExerciseResult<'_>, rules: &CourseRules, submitted_at: Option<T
             criteria: Vec::new(),
             requirements: Vec::new(),
             checks: Vec::new(),
+            voided: Vec::new(),
             ..score
         };
     }

@@ -3,6 +3,7 @@
 //! ```text
 //! cargo run --release -p moulinette-tests --bin bench -- speed [--runs 5] [--exercise exNN]...
 //! cargo run --release -p moulinette-tests --bin bench -- whole [--runs 1]
+//! cargo run --release -p moulinette-tests --bin bench -- rescore [--students 1000]
 //! cargo run --release -p moulinette-tests --bin bench -- sandbox [--runs 60]
 //! cargo run --release -p moulinette-tests --bin bench -- load [--runs 20] [--exercise exNN]...
 //! cargo run --release -p moulinette-tests --bin bench -- hangs OTHER_PROGRAM OTHER_CACHE
@@ -25,6 +26,7 @@ mod cohort;
 mod hangs;
 mod load;
 mod ours;
+mod rescore;
 mod sandbox;
 mod stage;
 mod table;
@@ -53,6 +55,8 @@ enum Command {
     Speed(Speed),
     /// Compare grading the whole course with `cargo test` on every exercise
     Whole(whole::Whole),
+    /// Compare rescoring a large class with grading one submission
+    Rescore(rescore::Rescore),
     /// Measure the overhead of the sandbox per process
     Sandbox(sandbox::SandboxCost),
     /// Check that verdicts are the same on an idle and on a busy machine
@@ -83,6 +87,7 @@ fn main() -> ExitCode {
     let done = match Cli::parse().command {
         Command::Speed(speed) => measure(&speed),
         Command::Whole(whole) => whole.run(),
+        Command::Rescore(rescore) => rescore.run(),
         Command::Sandbox(cost) => cost.run(),
         Command::Hangs(hangs) => hangs.run(),
         Command::Cohort(cohort) => cohort.run(),

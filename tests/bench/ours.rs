@@ -36,9 +36,9 @@ const JOBS: &str = "2";
 
 /// The grader under test and its cache.
 pub struct Ours<'a> {
-    stage: &'a Stage,
-    program: PathBuf,
-    cache: PathBuf,
+    pub stage: &'a Stage,
+    pub program: PathBuf,
+    pub cache: PathBuf,
 }
 
 impl<'a> Ours<'a> {
@@ -127,13 +127,13 @@ impl<'a> Ours<'a> {
         Ok(clock::run(self.program(&["verify", "--quiet", "--no-cache"]).arg(exercise))?.0)
     }
 
-    fn program(&self, arguments: &[&str]) -> Command {
+    pub fn program(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(&self.program);
         command.args(arguments).arg("--cache-dir").arg(&self.cache);
         command
     }
 
-    fn choose(&self, command: &mut Command, exercise: Option<usize>) {
+    pub fn choose(&self, command: &mut Command, exercise: Option<usize>) {
         let exercises = &self.stage.exercises;
         for id in exercise.map_or(exercises.as_slice(), |at| std::slice::from_ref(&exercises[at])) {
             command.args(["--exercise", id]);

@@ -7,6 +7,8 @@ use std::sync::Arc;
 use clap::Args;
 use jiff::Timestamp;
 
+use super::export::{ExportArgs, Exports};
+use super::rescore::{keep_rubrics, with_applied_rubrics};
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::cohort::{self, Class, CohortError, Completion, Input, Manifest, Partition, Platform, Roster, Settings};
 use crate::course::Course;
@@ -41,8 +43,10 @@ pub struct CohortArgs {
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
     /// Grade only part I of N; `moulinette merge` then writes the grades
-    #[arg(long, value_name = "I/N", conflicts_with = "engine")]
+    #[arg(long, value_name = "I/N", conflicts_with_all = ["engine", "ExportArgs"])]
     partition: Option<Partition>,
+    #[command(flatten)]
+    exports: ExportArgs,
     #[command(flatten)]
     engine: engine::EngineArgs,
 }
@@ -56,13 +60,17 @@ pub struct MergeArgs {
     /// The class directory to create or update; it may be one of the parts
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
+    #[command(flatten)]
+    exports: ExportArgs,
 }
 
 /// Runs `moulinette cohort`.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
     args.engine.validate()?;
+    let exports = args.exports.open()?;
     let lock = lock(&args.output, common)?;
     let earlier = Class::open_if_present(&args.output)?;
+    let common = &with_applied_rubrics(common, &args.output);
     let course = session::course(common)?;
     let catalog = Arc::new(select(args, earlier.as_ref(), &course, common)?);
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
@@ -90,6 +98,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         .take_in(&input, roster.as_ref(), &catalog)
         .map_err(CohortError::Host)?;
     drop(input);
+    keep_rubrics(&class, common)?;
     display::warn_about_input(&class, &catalog, common);
 
     // Parts may share the directory: from here on they write only their own results.
@@ -108,7 +117,13 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         return Ok(Exit::Done);
     }
     // The marks that exist are written even if the engine failed.
-    graded.and(finish(&class, &catalog, "fix the cause and run the same command again"))
+    graded.and(finish(
+        &class,
+        &catalog,
+        &exports,
+        common,
+        "fix the cause and run the same command again",
+    ))
 }
 
 /// Runs `moulinette merge`.
@@ -119,6 +134,8 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
         .map(|dir| Class::open(dir))
         .collect::<Result<Vec<_>, _>>()?;
     let (first, others) = parts.split_first().expect("clap requires one part");
+    let exports = args.exports.open()?;
+    let common = &with_applied_rubrics(&with_applied_rubrics(common, &args.output), &first.dir);
     let catalog = selection::catalog(&session::course(common)?, &first.exercises(), common)?;
     let graded = &first.manifest.settings.exercises;
     if let Some((id, _)) = catalog
@@ -133,13 +150,27 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
     }
     let _lock = lock(&args.output, common)?;
     let class = first.merge(others, &args.output)?;
-    finish(&class, &catalog, "grade the missing parts and merge again")
+    keep_rubrics(&class, common)?;
+    finish(
+        &class,
+        &catalog,
+        &exports,
+        common,
+        "grade the missing parts and merge again",
+    )
 }
 
 /// Writes all outputs and prints a summary. Fails if an upload has no mark.
-fn finish(class: &Class, catalog: &Catalog, remedy: &str) -> Result<Exit, CliError> {
+fn finish(
+    class: &Class,
+    catalog: &Catalog,
+    exports: &Exports,
+    common: &Common,
+    remedy: &str,
+) -> Result<Exit, CliError> {
     let rows = cohort::write_outputs(class, catalog)?;
     output::print(&display::summary(class, &rows))?;
+    exports.write(class, &rows, common)?;
     match rows
         .iter()
         .filter(|row| row.student.upload.is_some() && row.mark.is_none())
@@ -153,7 +184,7 @@ fn finish(class: &Class, catalog: &Catalog, remedy: &str) -> Result<Exit, CliErr
     }
 }
 
-fn lock(dir: &Path, common: &Common) -> Result<File, CohortError> {
+pub(super) fn lock(dir: &Path, common: &Common) -> Result<File, CohortError> {
     Class::lock(dir, || {
         output::warn(
             &format!("waiting for another run that uses `{}`", dir.display()),

@@ -213,7 +213,7 @@ fn last_scorecard(common: &Common) -> Result<PathBuf, CliError> {
     Ok(root.join(format!("last-scorecard-{}.json", nix::unistd::geteuid())))
 }
 
-fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
+pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
     let path = given.map_or_else(|| last_scorecard(common), |path| Ok(path.to_owned()))?;
     let bytes = fs_err::read(&path).map_err(|error| {
         CliError::Usage(if given.is_none() && error.kind() == io::ErrorKind::NotFound {

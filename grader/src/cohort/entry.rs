@@ -6,7 +6,7 @@ use std::thread;
 
 use jiff::{Span, Timestamp};
 
-use super::{Class, Record, Student};
+use super::{Adjustments, Class, Record, Student};
 use crate::course::catalog::Catalog;
 use crate::grade::Grading;
 use crate::model::ids::ExerciseId;
@@ -14,6 +14,7 @@ use crate::model::points::Points;
 use crate::model::rules::CourseRules;
 use crate::model::run_results::RunResults;
 use crate::model::scorecard::{Scorecard, State};
+use crate::score;
 
 /// Bounds memory: each thread holds a few scorecards of some megabytes.
 const MAX_THREADS: usize = 8;
@@ -67,7 +68,7 @@ pub struct Row<'a> {
     pub passed: Option<bool>,
     /// The days by which the latest exercise was late.
     pub days_late: u32,
-    /// The percentages of the submitted exercises.
+    /// The percentages of the exercises that were submitted or marked by hand.
     pub exercises: BTreeMap<ExerciseId, Points>,
 }
 
@@ -141,9 +142,18 @@ fn extended_due(student: &Student, rules: &CourseRules, exercise: &ExerciseId) -
 }
 
 impl<'a> Entry<'a> {
+    /// Applies the manual adjustments of this student.
+    pub fn adjust(mut self, all: &Adjustments, rules: &CourseRules) -> Self {
+        if let (Some(card), Some(own)) = (&mut self.card, all.get(self.row.student.id.as_str())) {
+            score::adjust(card, own, &rules.letters);
+        }
+        Self::new(self.row.student, self.row.status, self.row.reason, self.card)
+    }
+
     fn new(student: &'a Student, status: Status, reason: String, card: Option<Scorecard>) -> Self {
         let exercises = card.iter().flat_map(|card| &card.exercises);
-        let submitted = exercises.filter(|exercise| exercise.state != State::Missing);
+        let submitted =
+            exercises.filter(|exercise| exercise.state != State::Missing || exercise.percentage > Points::ZERO);
         let late = submitted.clone().filter_map(|exercise| exercise.late.as_ref());
         let row = Row {
             student,

@@ -13,9 +13,15 @@ use crate::report::{self, Format, Options};
 
 /// Scores the class with the rubrics of `catalog`, writes all outputs, and returns the grades.
 pub fn write_outputs<'a>(class: &'a Class, catalog: &Catalog) -> Result<Vec<Row<'a>>, CohortError> {
+    let adjustments = class.adjustments()?;
     let mut rows = Vec::new();
     class.stream(
-        |student| write_student(class, class.entry(student, catalog)),
+        |student| {
+            write_student(
+                class,
+                class.entry(student, catalog).adjust(&adjustments, &catalog.rules),
+            )
+        },
         |entry| {
             let entry = entry?;
             rows.push(entry.row);

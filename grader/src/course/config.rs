@@ -2,6 +2,7 @@
 //!
 //! Each function takes the text of a file; `path` is only used in diagnostics.
 
+mod adjustments;
 mod concepts;
 mod course;
 mod exercise;
@@ -11,6 +12,7 @@ mod source;
 #[cfg(test)]
 mod tests;
 
+pub use adjustments::{AdjustmentsFile, adjustments};
 pub use concepts::concepts;
 pub use course::{CourseFile, course};
 pub use exercise::exercise;

@@ -80,6 +80,7 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
         "critical_cap": rubric.critical().cap,
         "criterion": tables,
         "penalties": rubric.penalties(),
+        "void": rubric.voided(),
     }))
 }
 
@@ -96,6 +97,10 @@ mod tests {
             let parse = |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default()).unwrap();
             let mut criteria = package.rubric.criteria().to_vec();
             assert_eq!(parse(&to_toml(&package.rubric, &criteria).unwrap()), package.rubric);
+
+            let void = [(package.checks[0].id.clone(), "Unfair".to_owned())];
+            let voided = package.rubric.clone().void(void.into()).unwrap();
+            assert_eq!(parse(&to_toml(&voided, voided.criteria()).unwrap()), voided);
 
             criteria[0].visibility = Visibility::Hidden;
             criteria[0].title = "Private title".to_owned();

@@ -12,6 +12,7 @@ use super::points::{Points, Weight};
 #[derive(Debug, Clone, PartialEq)]
 pub struct Rubric {
     exercise: ExerciseId,
+    voided: BTreeMap<CheckId, String>,
     criteria: Vec<Criterion>,
     penalties: Penalties,
     critical: Critical,
@@ -198,6 +199,7 @@ impl Rubric {
         if errors.is_empty() {
             Ok(Self {
                 exercise,
+                voided: BTreeMap::new(),
                 criteria,
                 penalties,
                 critical: Critical::default(),
@@ -252,12 +254,35 @@ impl Rubric {
         });
         let mut critical = self.critical.clone();
         critical.checks.retain(|id| !dropped.contains(id));
+        let mut voided = self.voided.clone();
+        voided.retain(|id, _| !dropped.contains(id));
         Some(Self {
             exercise: self.exercise.clone(),
+            voided,
             criteria: criteria.collect(),
             penalties: self.penalties,
             critical,
         })
+    }
+
+    /// Voids checks, each for a reason. Returns `None` if only bonus points would remain.
+    ///
+    /// A criterion keeps its points, which its other checks share. If it has no other check, the
+    /// remaining criteria are scaled to 100.
+    pub fn void(mut self, voided: BTreeMap<CheckId, String>) -> Option<Self> {
+        if voided.is_empty() {
+            return Some(self);
+        }
+        for criterion in &mut self.criteria {
+            criterion.checks.retain(|(id, _)| !voided.contains_key(id));
+        }
+        let rubric = self.without(&voided.keys().cloned().collect::<Vec<_>>())?;
+        Some(Self { voided, ..rubric })
+    }
+
+    /// Returns the voided checks and the reasons. They belong to no criterion.
+    pub fn voided(&self) -> &BTreeMap<CheckId, String> {
+        &self.voided
     }
 
     /// The exercise it marks.

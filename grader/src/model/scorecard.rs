@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::adjustment::AppliedAdjustment;
 use super::exercise::{Network, ProcessLimits};
 use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::points::{Points, Weight};
@@ -55,6 +56,9 @@ pub struct Scorecard {
     /// Messages about the upload: folders that were chosen, archives that could not be extracted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// Manual adjustments. The mark and the percentages include them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub adjustments: Vec<AppliedAdjustment>,
     /// The exercises, by id.
     pub exercises: Vec<ExerciseScore>,
     /// Results of the submitted exercises by concept code, such as `5.4.4.k`.
@@ -131,6 +135,9 @@ pub struct ExerciseScore {
     pub requirements: Vec<RequirementScore>,
     /// The checks: public, hidden, budgets.
     pub checks: Vec<CheckScore>,
+    /// The checks that the rubric voids. They are not in `checks` and affect no mark.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub voided: Vec<VoidedCheck>,
     /// The compiler's errors.
     pub errors: Vec<CompileError>,
     /// Warnings and notes, sorted by file and line.
@@ -244,6 +251,15 @@ pub struct CheckScore {
     /// Points earned and available, unless redacted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub worth: Option<Worth>,
+}
+
+/// A check that counts for nobody.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct VoidedCheck {
+    /// The instructor's explanation.
+    pub reason: String,
+    /// The check and its outcome.
+    pub check: CheckScore,
 }
 
 /// The results for one requirement.

@@ -38,7 +38,10 @@ struct Test {
 /// Renders the results, scaled so that the tests' maximum scores add up to `max_score`.
 pub fn render(card: &Scorecard, max_score: Points) -> String {
     let mut tests = weighted_tests(card, max_score);
-    let score = tests.iter().map(|test| test.score).sum();
+    let score = match card.adjustments.last() {
+        Some(applied) if applied.exercise.is_none() => max_score.share(applied.after.number() / 100.0),
+        _ => tests.iter().map(|test| test.score).sum(),
+    };
     let mut lines = vec![view::headline(card)];
     lines.extend(view::notices(card));
     if card.incomplete {

@@ -96,10 +96,31 @@ pub fn notices(card: &Scorecard) -> Vec<String> {
         let more = if card.ignored.len() > MAX_IGNORED { ", ..." } else { "" };
         lines.push(format!("Ignored (no exercise inside): {}{more}", names.join(", ")));
     }
+    for exercise in &card.exercises {
+        for voided in &exercise.voided {
+            lines.push(format!(
+                "Voided for everyone: {} {}: {}",
+                exercise.id, voided.check.id, voided.reason
+            ));
+        }
+    }
+    lines.extend(adjustments(card));
     if card.provisional {
         lines.push("Provisional: inconclusive checks count as passed; grade again to settle them".to_owned());
     }
     lines
+}
+
+/// Describes each manual adjustment.
+pub fn adjustments(card: &Scorecard) -> Vec<String> {
+    let lines = card.adjustments.iter().map(|applied| {
+        let subject = applied.exercise.as_ref().map_or("the mark", |id| id.as_str());
+        format!(
+            "Adjusted {subject} from {} to {}: {}",
+            applied.before, applied.after, applied.reason
+        )
+    });
+    lines.collect()
 }
 
 /// Returns the escaped ID and title of an exercise.

@@ -47,7 +47,7 @@ pub fn counts(verdict: Verdict) -> bool {
 }
 
 /// Splits the points by weight. Rounding the running total makes the shares add up exactly.
-fn shares(criterion: &Criterion) -> impl Iterator<Item = Points> {
+pub fn shares(criterion: &Criterion) -> impl Iterator<Item = Points> {
     let total: f64 = criterion.checks.iter().map(|(_, weight)| weight.number()).sum();
     let mut weights = 0.0;
     let mut given = Points::ZERO;

@@ -11,7 +11,7 @@ use crate::model::rubric::{Penalties, Penalty};
 use crate::model::run_results::{CheckRecord, RunResults};
 use crate::model::scorecard::{
     CapScore, CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, State, Trust, TrustScore,
-    Worth,
+    VoidedCheck, Worth,
 };
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
@@ -24,6 +24,7 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
         check.trust = trust_level(&check.id, result.exercise);
         check.critical = result.rubric.critical().checks.contains(&check.id);
     }
+    let voided = remove_voided(&mut checks, result.rubric.voided());
     let verdicts: BTreeMap<CheckId, Verdict> = checks.iter().map(|check| (check.id.clone(), check.verdict)).collect();
     let verdict = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
     let mut worth: BTreeMap<CheckId, (CriterionId, Worth)> = BTreeMap::new();
@@ -79,6 +80,7 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
         late: None,
         requirements: requirements(result, &checks),
         checks,
+        voided,
         errors: match &result.results {
             RunResults::Unbuildable { errors, .. } => errors.clone(),
             RunResults::Missing
@@ -105,6 +107,16 @@ fn cap(checks: &[CheckScore], uncapped: Points, limit: Points) -> Option<CapScor
         uncapped,
         checks,
     })
+}
+
+fn remove_voided(checks: &mut Vec<CheckScore>, reasons: &BTreeMap<CheckId, String>) -> Vec<VoidedCheck> {
+    let voided = checks.extract_if(.., |check| reasons.contains_key(&check.id));
+    voided
+        .map(|check| VoidedCheck {
+            reason: reasons[&check.id].clone(),
+            check,
+        })
+        .collect()
 }
 
 fn state(results: &RunResults) -> State {

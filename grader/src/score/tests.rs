@@ -434,3 +434,22 @@ fn only_checks_that_passed_before_can_regress() {
     );
     assert!(super::regressions(&before, &card(&[])).is_empty());
 }
+
+#[test]
+fn a_voided_check_neither_counts_nor_caps() {
+    let mark = |void: &[&str]| {
+        let first = criterion("first", 30.0, &["spec/a", "spec/b", "spec/c"]);
+        let mut subject = subject("ex00", vec![first, criterion("second", 70.0, &["spec/d"])]);
+        let mut critical = subject.rubric.critical().clone();
+        critical.checks.insert("spec/a".parse().unwrap());
+        let void = void.iter().map(|id| (id.parse().unwrap(), "Unfair".to_owned()));
+        subject.rubric = subject.rubric.with_critical(critical).void(void.collect())?;
+        let failed = [("spec/a", Verdict::Failed), ("spec/b", Verdict::Failed)];
+        let result = subject.examined(Verdict::Passed, &failed, Vec::new());
+        Some(super::exercise::score(&result).percentage.number())
+    };
+    assert_eq!(mark(&[]), Some(60.0));
+    assert_eq!(mark(&["spec/a"]), Some(85.0));
+    assert_eq!(mark(&["spec/a", "spec/d"]), Some(50.0));
+    assert_eq!(mark(&["spec/a", "spec/b", "spec/c", "spec/d"]), None);
+}

@@ -30,6 +30,9 @@ pub struct RubricFile {
     /// Penalties that differ from the defaults in course.toml.
     #[serde(default)]
     penalties: PenaltyOverrides,
+    /// Checks that count for nobody: the reason, which students see, by check ID.
+    #[serde(default)]
+    void: BTreeMap<CheckId, String>,
 }
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
@@ -126,7 +129,7 @@ pub fn rubric(
                 &format!("write `{exercise}`, or rename the file"),
             );
         }
-        let members = assign_checks(&file.criterion, checks, source);
+        let members = assign_checks(&file.criterion, checks, &file.void, source);
         let mut criteria = Vec::new();
         for (index, (table, members)) in file.criterion.into_iter().zip(members).enumerate() {
             source.require_line(&format!("criterion.{index}.title"), &table.title);
@@ -180,8 +183,34 @@ pub fn rubric(
             };
             source.report(&format!("criterion.{index}.{key}"), error, remedy);
         }
-        Some(rubric.ok()?.with_critical(critical))
+        void_checks(rubric.ok()?.with_critical(critical), file.void, checks, source)
     })
+}
+
+fn void_checks(
+    rubric: Rubric,
+    voided: BTreeMap<CheckId, String>,
+    checks: &[CheckInfo],
+    source: &mut Source<'_>,
+) -> Option<Rubric> {
+    for (id, reason) in &voided {
+        let path = format!("void.{id}");
+        source.require_line(&path, reason);
+        if checks.iter().all(|check| check.id != *id) {
+            let known = checks.iter().map(|check| &check.id);
+            let remedy = suggest(&id.to_string(), known, "`moulinette rubric show` lists the checks");
+            source.report(&path, format!("unknown check `{id}`"), &remedy);
+        }
+    }
+    let rubric = rubric.void(voided);
+    if rubric.is_none() {
+        source.report(
+            "void",
+            "no points remain",
+            "void fewer checks, or leave the exercise out",
+        );
+    }
+    rubric
 }
 
 /// Reports the selectors of the list at `path` that are repeated or match nothing.
@@ -208,6 +237,7 @@ fn validate_selectors(path: &str, selectors: &[String], checks: &[CheckInfo], so
 fn assign_checks<'c>(
     tables: &[CriterionTable],
     checks: &'c [CheckInfo],
+    voided: &BTreeMap<CheckId, String>,
     source: &mut Source<'_>,
 ) -> Vec<Vec<&'c CheckInfo>> {
     let mut selectors = Vec::new();
@@ -221,7 +251,7 @@ fn assign_checks<'c>(
     for check in checks {
         let mut owners = best_matches(check, selectors.iter().copied());
         owners.dedup();
-        if owners.is_empty() && report_leftovers {
+        if owners.is_empty() && report_leftovers && !voided.contains_key(&check.id) {
             source.report(
                 "",
                 format!("no criterion selects `{}`", check.id),

@@ -1,0 +1,54 @@
+//! Manual changes to a student's marks.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::ids::ExerciseId;
+use super::points::Points;
+
+/// A change that the instructor makes to one mark.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Adjustment {
+    /// The exercise, or `None` for the overall mark.
+    pub exercise: Option<ExerciseId>,
+    /// The effect on the mark.
+    pub change: Change,
+    /// The explanation, which the student sees.
+    pub reason: String,
+}
+
+/// An operation on a mark.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Change {
+    /// Adds points, up to 100. A mark that is already higher stays as it is.
+    Add(Points),
+    /// Subtracts points, down to 0.
+    Subtract(Points),
+    /// Replaces the mark.
+    Set(Points),
+}
+
+impl Change {
+    /// Returns the changed mark.
+    pub fn apply(self, mark: Points) -> Points {
+        match self {
+            Self::Add(points) => mark.plus(points).min(mark.max(Points::FULL)),
+            Self::Subtract(points) => mark.less(points),
+            Self::Set(points) => points,
+        }
+    }
+}
+
+/// The effect of a manual adjustment.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AppliedAdjustment {
+    /// The exercise. Absent if the overall mark was adjusted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exercise: Option<ExerciseId>,
+    /// The mark before the adjustment.
+    pub before: Points,
+    /// The mark after it.
+    pub after: Points,
+    /// The instructor's explanation.
+    pub reason: String,
+}

@@ -1,0 +1,263 @@
+//! Describes the differences between two scorecards or two classes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Deserialize;
+
+use super::{escape, sanitize, view};
+use crate::model::ids::{CheckId, ExerciseId};
+use crate::model::points::Points;
+use crate::model::scorecard::{ExerciseScore, Scorecard, State};
+
+/// Maximum number of exercises that are named on a student's line.
+const MAX_EXERCISES: usize = 5;
+
+/// The marks of a scorecard: small enough to keep in memory for a whole class.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Marks {
+    overall: Option<Points>,
+    letter: Option<String>,
+    passed: bool,
+    exercises: BTreeMap<ExerciseId, Points>,
+}
+
+impl Marks {
+    /// Reads the marks of a JSON scorecard, skipping the checks that make up most of it.
+    pub fn from_json(text: &str) -> serde_json::Result<Self> {
+        #[derive(Deserialize)]
+        struct Card {
+            mark: Option<Points>,
+            letter: Option<String>,
+            passed: bool,
+            exercises: Vec<Exercise>,
+        }
+        #[derive(Deserialize)]
+        struct Exercise {
+            id: ExerciseId,
+            state: State,
+            percentage: Points,
+        }
+
+        let card: Card = serde_json::from_str(text)?;
+        let graded = card
+            .exercises
+            .into_iter()
+            .filter(|exercise| exercise.state != State::Unfinished);
+        Ok(Self {
+            overall: card.mark,
+            letter: card.letter,
+            passed: card.passed,
+            exercises: graded.map(|exercise| (exercise.id, exercise.percentage)).collect(),
+        })
+    }
+}
+
+impl From<&Scorecard> for Marks {
+    fn from(card: &Scorecard) -> Self {
+        let graded = card
+            .exercises
+            .iter()
+            .filter(|exercise| exercise.state != State::Unfinished);
+        Self {
+            overall: card.mark,
+            letter: card.letter.clone(),
+            passed: card.passed,
+            exercises: graded
+                .map(|exercise| (exercise.id.clone(), exercise.percentage))
+                .collect(),
+        }
+    }
+}
+
+/// Lists the students whose marks differ, largest loss first, followed by totals.
+pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> String {
+    let (mut lines, mut changed) = (Vec::new(), Vec::new());
+    for (id, before, after) in differences(old, new) {
+        let id = escape::line(id);
+        match (before, after) {
+            (Some(before), Some(after)) => {
+                changed.push((gain(before.overall, after.overall).unwrap_or(0.0), id, before, after))
+            }
+            (Some(_), None) => lines.push(format!("{id}: only in the old class")),
+            (None, _) => lines.push(format!("{id}: only in the new class")),
+        }
+    }
+    changed.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let width = changed.iter().map(|(_, id, ..)| id.chars().count()).max().unwrap_or(0);
+    for (_, id, before, after) in &changed {
+        lines.push(format!(
+            "{id:width$}  {}{}",
+            overall(before, after),
+            exercises(before, after)
+        ));
+    }
+    let crossings = |passes| {
+        changed
+            .iter()
+            .filter(|(.., old, new)| crossing(old, new) == Some(passes))
+            .count()
+    };
+    lines.push(format!(
+        "Changed: {} of {}. Higher: {}. Lower: {}. Now passing: {}. Now failing: {}.",
+        changed.len(),
+        view::count(new.len(), "student"),
+        changed.iter().filter(|(gain, ..)| *gain > 0.0).count(),
+        changed.iter().filter(|(gain, ..)| *gain < 0.0).count(),
+        crossings(true),
+        crossings(false),
+    ));
+    lines.push(format!("Mean: {}", transition(mean(old), mean(new))));
+    sanitize(&lines.join("\n"))
+}
+
+/// Lists the marks, verdicts, deductions and adjustments that differ. Timings are ignored.
+pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
+    let (before, after) = (Marks::from(old), Marks::from(new));
+    let mut lines = line_changes(&view::adjustments(old), &view::adjustments(new));
+    let ids: BTreeSet<_> = old
+        .exercises
+        .iter()
+        .chain(&new.exercises)
+        .map(|exercise| &exercise.id)
+        .collect();
+    for id in ids {
+        let [from, to] = [&before, &after].map(|marks| marks.exercises.get(id).copied());
+        let details = match (old.exercise(id), new.exercise(id)) {
+            (Some(old), Some(new)) => details(old, new),
+            (Some(_), None) => vec!["  only in the old scorecard".to_owned()],
+            (None, _) => vec!["  only in the new scorecard".to_owned()],
+        };
+        if from != to || !details.is_empty() {
+            lines.push(format!("{id}: {}", transition(from, to)));
+            lines.extend(details);
+        }
+    }
+    if lines.is_empty() && before == after {
+        return "No differences in marks or verdicts.".to_owned();
+    }
+    if old.seed != new.seed {
+        lines.push("The seeds differ.".to_owned());
+    }
+    sanitize(&format!("Mark: {}\n{}", overall(&before, &after), lines.join("\n")))
+}
+
+fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
+    if old.state != new.state {
+        return vec![format!("  {} -> {}", view::summary(old), view::summary(new))];
+    }
+    let mut lines = Vec::new();
+    for (id, from, to) in differences(&verdicts(old), &verdicts(new)) {
+        let [from, to] = [from, to].map(|verdict| verdict.copied().unwrap_or("absent"));
+        lines.push(format!("  {id}: {from} -> {to}"));
+    }
+    if old.weight != new.weight {
+        lines.push(format!("  weight: {} -> {}", old.weight.number(), new.weight.number()));
+    }
+    lines.extend(line_changes(&view::lost_points(old), &view::lost_points(new)));
+    lines
+}
+
+fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
+    let counted = exercise.checks.iter().map(|check| (&check.id, check.verdict.as_str()));
+    counted
+        .chain(exercise.voided.iter().map(|voided| (&voided.check.id, "voided")))
+        .collect()
+}
+
+/// Returns the removed lines after a `-`, then the added ones after a `+`.
+fn line_changes(old: &[String], new: &[String]) -> Vec<String> {
+    let removed = old
+        .iter()
+        .filter(|line| !new.contains(line))
+        .map(|line| format!("  - {line}"));
+    let added = new
+        .iter()
+        .filter(|line| !old.contains(line))
+        .map(|line| format!("  + {line}"));
+    removed.chain(added).collect()
+}
+
+/// Returns the keys whose values differ, with the old and the new value.
+fn differences<'a, K: Ord, V: PartialEq>(
+    old: &'a BTreeMap<K, V>,
+    new: &'a BTreeMap<K, V>,
+) -> impl Iterator<Item = (&'a K, Option<&'a V>, Option<&'a V>)> {
+    let keys: BTreeSet<&K> = old.keys().chain(new.keys()).collect();
+    keys.into_iter()
+        .map(|key| (key, old.get(key), new.get(key)))
+        .filter(|(_, old, new)| old != new)
+}
+
+fn overall(old: &Marks, new: &Marks) -> String {
+    let mut text = transition(old.overall, new.overall);
+    if let (Some(from), Some(to)) = (&old.letter, &new.letter)
+        && from != to
+    {
+        text += &format!(", {from} -> {to}");
+    }
+    text + crossing(old, new).map_or("", |passes| if passes { ", NOW PASSES" } else { ", NOW FAILS" })
+}
+
+fn exercises(old: &Marks, new: &Marks) -> String {
+    let ids: Vec<_> = differences(&old.exercises, &new.exercises)
+        .map(|(id, ..)| id.as_str())
+        .collect();
+    match ids.len() {
+        0 => String::new(),
+        1..=MAX_EXERCISES => format!("  [{}]", ids.join(" ")),
+        count => format!("  [{count} exercises]"),
+    }
+}
+
+/// Returns whether the student now passes, if that changed. A missing mark is not a failure.
+fn crossing(old: &Marks, new: &Marks) -> Option<bool> {
+    (old.overall.is_some() && new.overall.is_some() && old.passed != new.passed).then_some(new.passed)
+}
+
+fn gain(old: Option<Points>, new: Option<Points>) -> Option<f64> {
+    Some(new?.number() - old?.number())
+}
+
+fn transition(old: Option<Points>, new: Option<Points>) -> String {
+    let [from, to] = [old, new].map(|mark| mark.map_or("no mark".to_owned(), |mark| format!("{:.2}", mark.number())));
+    let gain = gain(old, new).map(|gain| format!(" ({gain:+.2})"));
+    format!("{from} -> {to}{}", gain.unwrap_or_default())
+}
+
+fn mean(class: &BTreeMap<String, Marks>) -> Option<Points> {
+    let marks: Vec<Points> = class.values().filter_map(|marks| marks.overall).collect();
+    let count = marks.len();
+    (count > 0).then(|| marks.into_iter().sum::<Points>().share(1.0 / count as f64))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn class(ids: [&str; 5], marks: [Option<f64>; 5]) -> BTreeMap<String, Marks> {
+        let marks = marks.map(|mark| Marks {
+            overall: mark.map(Points::rounded),
+            passed: mark >= Some(50.0),
+            ..Marks::default()
+        });
+        ids.map(str::to_owned).into_iter().zip(marks).collect()
+    }
+
+    #[test]
+    fn losses_come_first_and_a_missing_mark_is_not_a_failure() {
+        let old = class(["a", "b", "c", "d", "e"], [40.0, 50.0, 60.0, 70.0, 80.0].map(Some));
+        let new = class(
+            ["a", "b", "c", "d", "f"],
+            [Some(55.0), Some(49.0), None, Some(70.0), None],
+        );
+        insta::assert_snapshot!(classes(&old, &new), @r"
+        e: only in the old class
+        f: only in the new class
+        b  50.00 -> 49.00 (-1.00), NOW FAILS
+        c  60.00 -> no mark
+        a  40.00 -> 55.00 (+15.00), NOW PASSES
+        Changed: 3 of 5 students. Higher: 1. Lower: 1. Now passing: 1. Now failing: 1.
+        Mean: 60.00 -> 58.00 (-2.00)
+        ");
+    }
+}

@@ -1,0 +1,115 @@
+//! Compares rescoring a large class with grading one submission.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use moulinette::cohort::{Class, Student, StudentId, Upload};
+
+use crate::ours::Ours;
+use crate::stage::Stage;
+use crate::{Result, clock, print_table};
+
+const MAX_MEMORY_MIB: f64 = 300.0;
+
+#[derive(Args)]
+pub struct Rescore {
+    /// The size of the class
+    #[arg(long, default_value_t = 1000)]
+    students: usize,
+    /// The exercises to measure [default: all]
+    #[arg(long = "exercise", value_name = "exNN")]
+    exercises: Vec<String>,
+    /// Measure this program instead of building one
+    #[arg(long, requires = "cache")]
+    program: Option<PathBuf>,
+    /// The cache directory for --program
+    #[arg(long, requires = "program")]
+    cache: Option<PathBuf>,
+}
+
+impl Rescore {
+    /// Measures and prints.
+    pub fn run(&self) -> Result<()> {
+        let stage = Stage::write(&crate::work()?, &self.exercises)?;
+        let ours = match self.program.clone().zip(self.cache.clone()) {
+            Some((program, cache)) => Ours {
+                stage: &stage,
+                program,
+                cache,
+            },
+            None => Ours::build(&stage)?,
+        };
+        let scratch = tempfile::tempdir_in(&stage.work)?;
+        let [input, class, rubrics] = ["input", "class", "rubrics"].map(|name| scratch.path().join(name));
+
+        eprintln!("grading a correct submission and the starter code");
+        for id in &stage.exercises {
+            stage.copy(
+                &format!("tests/submissions/{id}/perfect"),
+                &input.join("perfect").join(id),
+            )?;
+            stage.copy(&format!("templates/{id}"), &input.join("starter").join(id))?;
+        }
+        let mut cohort = ours.program(&["cohort", "--quiet"]);
+        ours.choose(cohort.arg(&input).arg("--output").arg(&class), None);
+        clock::run(&mut cohort)?;
+        let graded = ours.graded(None)?.wall;
+
+        eprintln!("replicating their results");
+        replicate(&class, self.students)?;
+        clock::run(ours.program(&["rescore", "--apply"]).arg(&class))?;
+        let mut rules = stage.manifest("rubrics/course.toml")?;
+        rules.insert("pass_mark".to_owned(), 0.into());
+        fs::create_dir(&rubrics)?;
+        fs::write(rubrics.join("course.toml"), rules.to_string())?;
+
+        let (students, exercises) = (self.students, stage.exercises.len());
+        let mut text = format!("{students} students, {exercises} exercises; grading one takes {graded:.2} s\n");
+        for command in [&["rescore"][..], &["rescore", "--apply"]] {
+            let (used, output) = clock::run(ours.program(command).arg(&class).arg("--rubrics").arg(&rubrics))?;
+            if !String::from_utf8(output)?.contains(&format!("Now passing: {}.", students.div_ceil(4))) {
+                return Err("the new pass mark did not affect every starter".into());
+            }
+            let (wall, ratio, memory) = (used.wall, used.wall / graded, used.own_memory);
+            let verdict = if ratio < 1.0 && memory < MAX_MEMORY_MIB {
+                "met"
+            } else {
+                "NOT MET"
+            };
+            text += &format!(
+                "  {:<16}{wall:7.2} s, ratio {ratio:.2} (< 1), {memory:.0} MiB (< {MAX_MEMORY_MIB})  {verdict}\n",
+                command.join(" ")
+            );
+        }
+        Ok(print_table(&text)?)
+    }
+}
+
+/// Gives each of `count` students a file of results. One in four gets those of the starter code,
+/// whose failures make for long reports.
+fn replicate(dir: &Path, count: usize) -> Result<()> {
+    let mut class = Class::open(dir)?;
+    let originals = std::mem::take(&mut class.manifest.students);
+    let records: Vec<_> = originals
+        .iter()
+        .filter_map(|student| class.record(student.upload.as_ref()?))
+        .collect();
+    let [perfect, starter] = &records[..] else {
+        return Err("expected the results of two students".into());
+    };
+    for index in 0..count {
+        let id = StudentId::new(&format!("example-{index:05}"));
+        let upload = Upload {
+            key: id.to_string(),
+            ..Upload::default()
+        };
+        class.store(&upload, if index % 4 == 0 { starter } else { perfect })?;
+        class.manifest.students.push(Student {
+            id,
+            upload: Some(upload),
+            ..Student::default()
+        });
+    }
+    Ok(class.save()?)
+}
