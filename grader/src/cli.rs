@@ -25,6 +25,7 @@ mod handout;
 mod init;
 mod keep;
 mod kit;
+mod new;
 mod output;
 mod progress;
 mod report;
@@ -170,6 +171,11 @@ enum Command {
     Policy,
     /// Create a course repository with starter crates, or add exercises to one
     Init(init::InitArgs),
+    /// Start a course of your own, or add an exercise to one
+    New {
+        #[command(subcommand)]
+        action: new::NewAction,
+    },
     /// Manage the kit: prebuilt crates, judges and baselines
     Kit {
         #[command(subcommand)]
@@ -320,6 +326,7 @@ pub fn main() -> ExitCode {
         Command::Rubric { action } => rubric::run(&action, &common),
         Command::Policy => output::print(&crate::submission::policy::guide()).map(|()| Exit::Done),
         Command::Init(args) => init::run(&args, &common),
+        Command::New { action } => new::run(&action, &common),
         Command::Kit { action } => kit::run(&action, &common),
         Command::Handout(args) => handout::run(&args, &common),
         Command::Sample { action } => sample::run(&action, &common),

@@ -2,6 +2,7 @@
 
 pub mod catalog;
 pub mod config;
+mod defaults;
 pub mod diagnostic;
 pub mod discovery;
 pub mod embedded;
@@ -9,6 +10,7 @@ mod files;
 pub mod handout;
 mod parts;
 pub mod samples;
+pub mod skeleton;
 pub(crate) mod source_edit;
 pub mod statement;
 

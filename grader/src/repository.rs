@@ -104,7 +104,11 @@ impl Ci {
 /// Writes the missing files into `root`, except the lockfile. `rust` is a release such as `1.95.0`.
 pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Option<Ci>) -> io::Result<Summary> {
     let mut summary = Summary::default();
-    let mut members = vec!["ex[0-9][0-9]".to_owned()];
+    let mut members = Vec::new();
+    // Cargo rejects a pattern that matches nothing.
+    if catalog.packages.keys().any(|id| id.number().is_some()) {
+        members.push("ex[0-9][0-9]".to_owned());
+    }
     for (id, package) in &catalog.packages {
         // The grader would prefer a new `exNN` to the folder with the student's work.
         if let Some(folder) = starter::find_renamed(root, id) {
@@ -113,6 +117,10 @@ pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Op
                 .push(format!("{id} is already in `{folder}`, so no starter was written"));
             members.push(folder);
             continue;
+        }
+        if id.number().is_none() {
+            members.push(id.to_string());
+            summary.add_member(root, id.as_str())?;
         }
         for (path, bytes) in starter::files(course, package) {
             let path = root.join(path);
@@ -128,11 +136,14 @@ pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Op
         "aarch64" => "arm64",
         other => other,
     };
+    let is_numbered = catalog.packages.keys().all(|id| id.number().is_some());
+    let placeholder = if is_numbered { "exNN" } else { "NAME" };
     let fill = |text: &str| {
         text.replace("@RUST@", rust)
             .replace("@ARCHITECTURE@", architecture)
             .replace("@PASS_MARK@", &catalog.rules.pass_mark.to_string())
             .replace("@MEMBERS@", &members)
+            .replace("exNN", placeholder)
     };
     for (name, text, required) in TEMPLATES.into_iter().chain(ci.map(Ci::template)) {
         let (path, required) = (root.join(name), fill(required));
@@ -147,6 +158,22 @@ pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Op
 }
 
 impl Summary {
+    /// Adds a crate to the workspace if one exists, as `cargo new` does.
+    fn add_member(&mut self, root: &Path, name: &str) -> io::Result<()> {
+        const MEMBERS: &str = "\nmembers = [";
+        let (path, quoted) = (root.join("Cargo.toml"), format!("{name:?}"));
+        match fs::read_to_string(&path).ok().filter(|text| !text.contains(&quoted)) {
+            Some(text) if text.contains(MEMBERS) => {
+                fs::write(path, text.replacen(MEMBERS, &format!("{MEMBERS}{quoted}, "), 1))?
+            }
+            Some(_) => self
+                .warnings
+                .push(format!("add {quoted} to the `members` of `Cargo.toml`")),
+            None => {}
+        }
+        Ok(())
+    }
+
     /// Writes a file unless its name is taken, even by a dangling link.
     fn create(&mut self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         path.parent().map_or(Ok(()), fs::create_dir_all)?;

@@ -169,6 +169,7 @@ impl RunChecks {
         let submission = load::read(
             &self.submission,
             &catalog.exercises(),
+            &catalog.rules.exercises,
             &self.exercises,
             &LoadLimits::default(),
         )?;

@@ -24,5 +24,6 @@ mod schema; // a reader of JSON Schemas, for the tests of cards
 mod signals; // graders that are interrupted or killed
 mod support; // the program, its cache, the repository
 mod tidy; // the rules of the repository that no lint knows
+mod tutorial; // a new course, outside the repository
 mod uploads; // wrapper folders, archives, empty uploads and stored scorecards
 mod verify; // proving a course again after a change

@@ -146,6 +146,17 @@ fn every_exercise_has_its_folders() {
     let catalog = Catalog::read(checkout(), &[]).expect("the course is valid");
     for package in catalog.packages.values() {
         assert_eq!(check_layout(checkout(), package), []);
+        // These parts are optional in other courses.
+        let (id, requirements) = (&package.exercise.id, &package.exercise.requirements);
+        let mutants = checkout()
+            .text(&format!("exercises/{id}/mutants.toml"))
+            .unwrap_or_default();
+        assert!(mutants.matches("[[mutant]]").count() >= 6, "{id} needs six mutants");
+        assert!(checkout().has_judge(id), "{id} needs hidden checks");
+        assert!(
+            requirements.iter().all(|it| !it.concepts.is_empty()),
+            "{id} has a requirement without a concept"
+        );
     }
 }
 

@@ -29,12 +29,13 @@ pub fn runner(exercise: &ExerciseId, driver: &[(String, String)], public: Option
         }
         checks.push(("spec.rs".to_owned(), public.text.clone()));
     }
+    let name = exercise.crate_name();
     let module = if public.is_some() { "mod spec;\n" } else { "" };
     let main = format!(
         "//! Generated: serves the driver and the public checks of {exercise}.\n\
          mod driver;\n{module}\
          static SPECS: &[(&str, fn())] = &[\n{table}];\n\
-         fn scripts() -> std::io::Result<()> {{ {exercise}_protocol::serve(|| Box::new(<driver::Driver as Default>::default())) }}\n\
+         fn scripts() -> std::io::Result<()> {{ {name}_protocol::serve(|| Box::new(<driver::Driver as Default>::default())) }}\n\
          fn main() -> std::process::ExitCode {{\n    \
              runner::run(&runner::Runner {{ scripts: Some(scripts), specs: SPECS, works: &[] }})\n\
          }}\n"

@@ -25,15 +25,17 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
             .collect();
         let count = |kind| package.checks.iter().filter(|check| check.id.kind() == kind).count();
         text += &format!(
-            "{id}  {}\n      {}\n      {} requirements, {} public and {} hidden checks, {} budgets\n      concepts {}\n",
+            "{id}  {}\n      {}\n      {} requirements, {} public and {} hidden checks, {} budgets\n",
             exercise.title,
             exercise.summary,
             exercise.requirements.len(),
             count(CheckKind::Spec),
             count(CheckKind::Hidden),
             count(CheckKind::Budget),
-            concepts.into_iter().collect::<Vec<_>>().join(" "),
         );
+        if !concepts.is_empty() {
+            text += &format!("      concepts {}\n", Vec::from_iter(concepts).join(" "));
+        }
     }
     output::print(&(text + &describe_assignments(&catalog.rules)))?;
     Ok(Exit::Done)
@@ -108,7 +110,10 @@ fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
             Some(concept) => format!("{} {code}", concept.title),
             None => code.clone(),
         });
-        text += &format!("\n{} ({})\n", requirement.id, concepts.collect::<Vec<_>>().join(", "));
+        text += &match concepts.collect::<Vec<_>>().join(", ").as_str() {
+            "" => format!("\n{}\n", requirement.id),
+            concepts => format!("\n{} ({concepts})\n", requirement.id),
+        };
         for check in package
             .checks
             .iter()

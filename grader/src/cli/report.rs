@@ -169,12 +169,20 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
 
 /// Runs `moulinette explain`.
 pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError> {
-    let (mut file, mut exercise, mut check) = (args.card.as_deref(), None, None);
-    for subject in &args.subjects {
+    let mut subjects: Vec<&String> = args.subjects.iter().collect();
+    let file = args.card.as_deref().or_else(|| {
+        let at = subjects.iter().position(|subject| subject.ends_with(".json"))?;
+        Some(Path::new(subjects.remove(at)))
+    });
+    let card = read_scorecard(file, common)?;
+    let (mut exercise, mut check) = (None, None);
+    for subject in subjects {
+        // Most check names are valid exercise IDs too.
         let is_repeated = match subject.trim_end_matches('/').parse::<ExerciseId>() {
-            Ok(id) => exercise.replace(id).is_some(),
-            Err(_) if subject.ends_with(".json") => file.replace(Path::new(subject)).is_some(),
-            Err(_) => check.replace(subject.as_str()).is_some(),
+            Ok(id) if id.number().is_some() || (exercise.is_none() && card.exercise(&id).is_some()) => {
+                exercise.replace(id).is_some()
+            }
+            _ => subject.ends_with(".json") || check.replace(subject.as_str()).is_some(),
         };
         if is_repeated {
             return Err(CliError::Usage(format!(
@@ -182,7 +190,6 @@ pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliEr
             )));
         }
     }
-    let card = read_scorecard(file, common)?;
     let options = Options {
         card_file: file.map(|path| path.display().to_string()),
         ..Options::default()

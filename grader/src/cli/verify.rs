@@ -31,6 +31,11 @@ pub struct VerifyArgs {
 
 /// Verifies exercises one after another and prints their problems.
 pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> {
+    // Inside a course, its author means the files on disk rather than the built-in course.
+    let common = &Common {
+        course: common.course.clone().or_else(super::new::enclosing_course),
+        ..common.clone()
+    };
     let course = super::sample::course_with_samples(common)?;
     if course.handout().is_some() {
         return Err(super::handout::needs_solutions("verify"));
@@ -77,10 +82,16 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     if selected.is_empty() {
         let coverage = Coverage::of(&catalog);
         valid &= coverage.problems.is_empty();
-        output::print(&coverage.to_string())?;
+        if coverage.total > 0 || !coverage.problems.is_empty() {
+            output::print(&coverage.to_string())?;
+        }
     }
     if !grader.env.course.has_samples() {
-        output::print(&format!("no samples were checked: {}", super::sample::NO_SAMPLES))?;
+        let reason = match common.course {
+            Some(_) => "the course has none in `tests/submissions`",
+            None => super::sample::NO_SAMPLES,
+        };
+        output::print(&format!("no samples were checked: {reason}"))?;
     }
     Ok(if valid { Exit::Done } else { Exit::Below })
 }

@@ -123,6 +123,7 @@ impl Input {
         &self,
         found: &Found,
         exercises: &BTreeMap<ExerciseId, Exercise>,
+        known: &[ExerciseId],
     ) -> io::Result<Result<Submission, String>> {
         if found.parts.is_empty() {
             return Ok(Err(
@@ -140,7 +141,7 @@ impl Input {
             Err(error) => return Ok(Err(format!("cannot extract the upload: {error}"))),
         };
         let wanted: Vec<_> = exercises.keys().cloned().collect();
-        match load::read(&path, exercises, &wanted, &LoadLimits::default()) {
+        match load::read(&path, exercises, known, &wanted, &LoadLimits::default()) {
             Ok(submission) => Ok(Ok(submission)),
             Err(LoadError::Extract(source) | LoadError::Unreadable { source, .. }) => blame(source),
         }

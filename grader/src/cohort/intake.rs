@@ -75,7 +75,9 @@ impl Class {
                 name: found.name.clone(),
                 ..Upload::default()
             };
-            let loaded = catch_unwind(AssertUnwindSafe(|| input.load(found, &exercises)));
+            let loaded = catch_unwind(AssertUnwindSafe(|| {
+                input.load(found, &exercises, &catalog.rules.exercises)
+            }));
             match loaded.unwrap_or_else(|_| Ok(Err(super::PANICKED.to_owned())))? {
                 Ok(submission) => {
                     let json = serde_json::to_vec(&submission)?;

@@ -91,12 +91,15 @@ impl Catalog {
         };
         let mut ids = Vec::new();
         for name in course.entries("exercises") {
-            let Ok(id) = name.parse::<ExerciseId>() else {
-                let remedy = "folders here are named `ex00` to `ex99`; move it elsewhere";
+            let Some(id) = name.parse::<ExerciseId>().ok().filter(|id| id.as_str() == name) else {
+                let message = name.parse::<ExerciseId>().map_or_else(
+                    |error| error.to_string(),
+                    |id| format!("the folder must be named `{id}`"),
+                );
                 problems.push(Diagnostic::about(
-                    format!("exercises/{name}"),
-                    "invalid exercise folder name",
-                    remedy,
+                    course.label(&format!("exercises/{name}")),
+                    message,
+                    "rename it, or move it elsewhere",
                 ));
                 continue;
             };
@@ -128,7 +131,7 @@ impl Catalog {
     }
 }
 
-/// Reads `course.toml` and `concepts.toml`.
+/// Reads `course.toml` and the optional `concepts.toml`.
 pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
     let known = course.handout().map_or_else(
         || course.entries("exercises"),
@@ -136,7 +139,7 @@ pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
     );
     let (rules, concepts) = ("rubrics/course.toml", "rubrics/concepts.toml");
     let rules = text(course, rules).and_then(|text| config::course(&course.label(rules), &text, &known));
-    let concepts = text(course, concepts).and_then(|text| config::concepts(&course.label(concepts), &text));
+    let concepts = config::concepts(&course.label(concepts), &course.text(concepts).unwrap_or_default());
     match (rules, concepts) {
         (Ok(rules), Ok(concepts)) => Ok(CourseRules { concepts, ..rules }),
         (rules, concepts) => Err(Invalid(
@@ -269,7 +272,7 @@ fn package(
     let specs = discovery::discover(&path("spec.rs"), &file("spec.rs")?).map_err(unparsed)?;
     let module = |file: &str| course.text(file).map(Cow::into_owned);
     let published = course.handout().and_then(|handout| handout.manifest.exercises.get(id));
-    let hidden = if published.is_some() {
+    let hidden = if published.is_some() || !course.has_judge(id) {
         Vec::new()
     } else {
         discovery::hidden_checks(&path("judge.rs"), &file("judge.rs")?, &module).map_err(unparsed)?

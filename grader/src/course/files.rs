@@ -8,9 +8,10 @@ use std::sync::Arc;
 
 use walkdir::WalkDir;
 
-use super::embedded;
 use super::handout::{Damaged, Handout};
 use super::parts::{PARTS, is_ignored};
+use super::{defaults, embedded};
+use crate::model::ids::ExerciseId;
 
 /// The folder of a checkout that holds the sample submissions.
 pub const SAMPLES: &str = "tests/submissions";
@@ -18,7 +19,7 @@ pub const SAMPLES: &str = "tests/submissions";
 /// A larger file is assumed to be in the course by mistake.
 const MAX_FILE_BYTES: u64 = 16 << 20;
 
-type Tree = BTreeMap<String, Cow<'static, [u8]>>;
+pub(super) type Tree = BTreeMap<String, Cow<'static, [u8]>>;
 
 /// The files of a course by path relative to its root, with `/` between folders.
 #[derive(Debug, Clone)]
@@ -44,8 +45,11 @@ pub enum Origin {
 #[derive(Debug, thiserror::Error)]
 pub enum CourseError {
     /// A required file or folder is missing.
-    #[error("`{0}` is not a course: it has no `{1}`; give the directory that holds `exercises/` and `Cargo.toml`")]
+    #[error("`{0}` is not a course: it has no `{1}`; give the directory that holds `exercises/` and `rubrics/`")]
     NotACourse(PathBuf, &'static str),
+    /// The course needs the built-in runtimes, which the program of a handout lacks.
+    #[error("a student handout cannot build the course in `{0}`; use the instructor's program")]
+    NoRuntimes(PathBuf),
     /// A file could not be read. The message includes its path.
     #[error(transparent)]
     Io(#[from] io::Error),
@@ -74,20 +78,28 @@ impl Course {
     /// Returns the course that this program was built with.
     pub fn embedded() -> Self {
         let files = embedded::files().map(|(path, bytes)| (path.to_owned(), Cow::Borrowed(bytes)));
-        Self::new(files.collect(), Origin::Embedded)
+        let mut files = files.collect();
+        defaults::add_exercise_files(&mut files);
+        Self::new(files, Origin::Embedded)
     }
 
-    /// Reads a course from a directory that is laid out like the repository.
+    /// Reads a course from a directory, and supplies the optional files that it leaves out.
     pub fn read(root: &Path) -> Result<Self, CourseError> {
         let mut files = Tree::new();
         for part in PARTS {
             if root.join(part).exists() {
                 files.append(&mut read_tree(root, &root.join(part))?);
-            } else if *part != "templates" {
-                // Grading needs every part but the templates.
+            } else if ["exercises", "reference", "rubrics"].contains(part) {
                 return Err(CourseError::NotACourse(root.to_owned(), part));
             }
         }
+        if !root.join("grader/runner").exists() {
+            if !embedded::is_present() {
+                return Err(CourseError::NoRuntimes(root.to_owned()));
+            }
+            defaults::add_runtimes(&mut files);
+        }
+        defaults::add_exercise_files(&mut files);
         Ok(Self::new(files, Origin::Directory(root.to_owned())))
     }
 
@@ -119,6 +131,12 @@ impl Course {
             }
         }
         Ok(self)
+    }
+
+    /// Returns `false` if the exercise has no hidden checks and uses the default judge.
+    pub fn has_judge(&self, id: &ExerciseId) -> bool {
+        self.text(&format!("exercises/{id}/judge.rs"))
+            .is_none_or(|text| text != defaults::judge(id))
     }
 
     /// Returns whether [`Self::with_samples`] added any samples.

@@ -73,11 +73,11 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
         (true, true) => " *(extension)*",
         (true, false) => " *(extension, 0 pt)*",
     };
-    format!(
-        "- **{id}.{title}**{tag} {} *({})*",
-        requirement.paragraph(),
-        requirement.concepts.join(", ")
-    )
+    let item = format!("- **{id}.{title}**{tag} {}", requirement.paragraph());
+    match requirement.concepts.as_slice() {
+        [] => item,
+        concepts => format!("{item} *({})*", concepts.join(", ")),
+    }
 }
 
 /// Returns the rows of the point table: the public criteria, then the cap.

@@ -26,6 +26,7 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
         None => load::read(
             &request.path,
             &catalog.exercises(),
+            &catalog.rules.exercises,
             &request.exercises,
             &LoadLimits::default(),
         )?,

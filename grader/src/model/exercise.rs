@@ -194,6 +194,7 @@ pub struct Requirement {
     /// The full wording: one paragraph of Markdown. Line breaks count as spaces.
     pub text: String,
     /// Codes of the concepts that it covers, such as `5.4.4.k`.
+    #[serde(default)]
     pub concepts: Vec<String>,
     /// Whether it needs API that the course text lacks. `extensions = false` in course.toml drops
     /// every check that names such a requirement.

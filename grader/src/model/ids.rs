@@ -6,7 +6,17 @@ use derive_more::{Display, Into};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// An exercise ID, `ex00` to `ex99`.
+/// The maximum length of an exercise ID, which is part of many file names.
+const MAX_EXERCISE_CHARS: usize = 40;
+
+/// An exercise ID names a crate, folders and a rubric, so it cannot be a keyword of Rust or a name
+/// that the grader uses for one of those.
+const RESERVED: &str = "abstract as async await become box break const continue crate do dyn else enum extern false \
+    final fn for gen if impl in let loop macro match mod move mut override priv pub ref return self static struct \
+    super trait true try type typeof unsafe unsized use virtual where while yield \
+    alloc core std test bench driver judge proptest runner serde spec workload concepts course lib src target tests";
+
+/// An exercise ID, such as `ex07` or `vector-clock`: a letter, then letters, digits, `-` and `_`.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display, Into)]
 #[serde(try_from = "String", into = "String")]
 pub struct ExerciseId(String);
@@ -15,8 +25,13 @@ pub struct ExerciseId(String);
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum IdError {
     /// Not an exercise id.
-    #[error("invalid exercise ID `{0}`: write `ex` and two digits, as in `ex07`")]
+    #[error(
+        "invalid exercise ID `{0}`: start with a letter and use up to {MAX_EXERCISE_CHARS} letters, digits, `-` and `_`"
+    )]
     Exercise(String),
+    /// An exercise id that would clash with another name.
+    #[error("invalid exercise ID `{0}`: Rust or the grader reserves this name; choose another")]
+    Reserved(String),
     /// Not a check id.
     #[error("invalid check ID `{0}`: write `spec/name`, `hidden/name` or `budget/name`")]
     Check(String),
@@ -31,10 +46,25 @@ impl ExerciseId {
         &self.0
     }
 
-    /// Extracts the ID from a folder name such as `ex07`, `EX07-tracing` or `ex07_tracing`.
+    /// Returns the name by which Rust code imports the exercise's library.
+    pub fn crate_name(&self) -> String {
+        self.0.replace('-', "_")
+    }
+
+    /// Returns the number of an ID of the form `ex07`.
+    pub fn number(&self) -> Option<u8> {
+        self.0
+            .strip_prefix("ex")
+            .filter(|digits| digits.len() == 2)?
+            .parse()
+            .ok()
+    }
+
+    /// Extracts a numbered ID from a folder name such as `ex07`, `EX07-tracing` or `ex07_tracing`.
     pub fn from_folder(name: &str) -> Option<Self> {
         let lower = name.to_ascii_lowercase();
-        let id = lower.get(..4)?.parse().ok()?;
+        let id: Self = lower.get(..4)?.parse().ok()?;
+        id.number()?;
         match lower.as_bytes().get(4) {
             None | Some(b'-' | b'_' | b' ' | b'.') => Some(id),
             Some(_) => None,
@@ -47,9 +77,15 @@ impl FromStr for ExerciseId {
 
     fn from_str(text: &str) -> Result<Self, IdError> {
         let lower = text.to_ascii_lowercase();
-        match lower.as_bytes() {
-            [b'e', b'x', tens, ones] if tens.is_ascii_digit() && ones.is_ascii_digit() => Ok(Self(lower)),
-            _ => Err(IdError::Exercise(text.to_owned())),
+        let is_slug = lower.len() <= MAX_EXERCISE_CHARS
+            && lower.starts_with(|c: char| c.is_ascii_lowercase())
+            && lower.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
+        if !is_slug {
+            Err(IdError::Exercise(text.to_owned()))
+        } else if RESERVED.split(' ').any(|word| word == lower) {
+            Err(IdError::Reserved(lower))
+        } else {
+            Ok(Self(lower))
         }
     }
 }
@@ -176,6 +212,17 @@ impl TryFrom<String> for CriterionId {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn exercise_ids_are_slugs_that_can_name_a_crate() {
+        assert_eq!(
+            "Vector-Clock2".parse::<ExerciseId>().unwrap().crate_name(),
+            "vector_clock2"
+        );
+        for text in ["", "2pc", "a/b", "a.b", "é", "match", "course", &"a".repeat(41)] {
+            assert!(text.parse::<ExerciseId>().is_err(), "{text}");
+        }
+    }
 
     #[test]
     fn folders_of_a_submission_are_recognised_in_every_usual_spelling() {

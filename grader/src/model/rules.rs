@@ -23,6 +23,8 @@ pub struct CourseRules {
     pub late: LatePolicy,
     /// Weights of exercises in the mean. Other exercises weigh 1.
     pub weights: BTreeMap<ExerciseId, Weight>,
+    /// All exercises of the course, selected or not.
+    pub exercises: Vec<ExerciseId>,
     /// The concepts by code.
     pub concepts: Concepts,
     /// The time zone in which late days are counted.
@@ -157,6 +159,7 @@ impl Default for CourseRules {
             letters: Letters(vec![letter("P", 50.0), letter("F", 0.0)]),
             late: LatePolicy::none(),
             weights: BTreeMap::new(),
+            exercises: Vec::new(),
             concepts: Concepts::new(),
             time_zone: TimeZone::UTC,
             extensions: true,

@@ -43,10 +43,9 @@ pub fn headline(card: &Scorecard) -> String {
 
 /// Lists the exercises that were not submitted, with long runs written as ranges.
 pub fn missing(card: &Scorecard) -> Option<String> {
-    let number = |exercise: &ExerciseScore| exercise.id.as_str().trim_start_matches("ex").parse::<u32>().ok();
     let runs = card
         .exercises
-        .chunk_by(|a, b| a.state == b.state && number(a).map(|n| n + 1) == number(b));
+        .chunk_by(|a, b| a.state == b.state && a.id.number().is_some_and(|n| b.id.number() == Some(n + 1)));
     let mut names = Vec::new();
     for run in runs.filter(|run| run[0].state == State::Missing) {
         match run {

@@ -30,7 +30,9 @@ pub(super) fn find_renamed(root: &Path, id: &ExerciseId) -> Option<String> {
             let package = toml::from_str::<cargo_toml::Manifest>(&text)
                 .ok()
                 .and_then(|manifest| manifest.package);
-            folder.to_lowercase().contains(id.as_str()) || package.is_some_and(|package| package.name == id.as_str())
+            // A slug may be part of another exercise's ID, so only its package name counts.
+            (id.number().is_some() && folder.to_lowercase().contains(id.as_str()))
+                || package.is_some_and(|package| package.name == id.as_str())
         })
     };
     let entries = root.read_dir().ok()?.flatten();

@@ -119,7 +119,7 @@ fn suspect_check(check: &CheckRecord) -> Option<Suspect> {
 
 fn build(context: &Context) -> Result<Arc<Executable>, RunError> {
     let exercise = &context.package.exercise;
-    let (id, limits) = (&exercise.id, exercise.limits.limits());
+    let (id, limits) = (exercise.id.crate_name(), exercise.limits.limits());
     let (bytes, threads) = (limits.memory / 2, (limits.tasks / 2).min(8));
     let loopback = exercise.network != Network::None;
     // rustc only loads the crates that are named.

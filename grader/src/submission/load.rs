@@ -35,7 +35,8 @@ pub struct Submission {
 
 /// Reads the submission at `path`: a folder or an archive with one or more exercises.
 ///
-/// `wanted` selects exercises of `course`; an empty slice selects all of them.
+/// `wanted` selects exercises of `course`; an empty slice selects all of them. `known` may name
+/// further exercises, whose folders are recognised but not read.
 ///
 /// # Errors
 ///
@@ -43,11 +44,12 @@ pub struct Submission {
 pub fn read(
     path: &Path,
     course: &BTreeMap<ExerciseId, Exercise>,
+    known: &[ExerciseId],
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
     let ids: Vec<ExerciseId> = course.keys().cloned().collect();
-    let layout = locate::locate(path, &ids, wanted)?;
+    let layout = locate::locate(path, &ids, known, wanted)?;
     let (mut exercises, mut folders) = (BTreeMap::new(), BTreeMap::new());
     for (id, candidates) in &layout.exercises {
         let loaded = match candidates.as_slice() {

@@ -62,17 +62,25 @@ pub struct Layout {
 }
 
 /// Finds the exercises of `course` in `upload`, or only the `wanted` ones if any are given.
-pub fn locate(upload: &Path, course: &[ExerciseId], wanted: &[ExerciseId]) -> Result<Layout, LoadError> {
+/// The folders of `known` exercises are never mistaken for those of others.
+pub fn locate(
+    upload: &Path,
+    course: &[ExerciseId],
+    known: &[ExerciseId],
+    wanted: &[ExerciseId],
+) -> Result<Layout, LoadError> {
     let path = upload.canonicalize().map_err(|source| LoadError::Unreadable {
         path: upload.to_owned(),
         source,
     })?;
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let named = ExerciseId::from_folder(archive::stem(&name).unwrap_or(&name));
+    let known = [course, known].concat();
+    let named = identify::by_name(archive::stem(&name).unwrap_or(&name), &known);
+    let named = named.and_then(|(id, quality)| (quality <= Match::Prefix).then_some(id));
     let mut graded = course.to_vec();
     graded.retain(|id| wanted.is_empty() || wanted.contains(id));
 
-    let mut search = search(path, named.clone(), &graded)?;
+    let mut search = search(path, named.clone(), &known, &graded)?;
     if let [id] = wanted {
         assume_exercise(&mut search.folders, id);
     }
@@ -104,7 +112,12 @@ pub fn locate(upload: &Path, course: &[ExerciseId], wanted: &[ExerciseId]) -> Re
 }
 
 /// Walks the upload. Archives in it are opened only if its folders lack some exercise.
-fn search(path: PathBuf, named: Option<ExerciseId>, graded: &[ExerciseId]) -> Result<Search, LoadError> {
+fn search(
+    path: PathBuf,
+    named: Option<ExerciseId>,
+    known: &[ExerciseId],
+    graded: &[ExerciseId],
+) -> Result<Search, LoadError> {
     let root = Folder {
         path,
         name: String::new(),
@@ -117,7 +130,7 @@ fn search(path: PathBuf, named: Option<ExerciseId>, graded: &[ExerciseId]) -> Re
             depth: 0,
         }),
     };
-    let mut search = Search::default();
+    let mut search = Search::new(known);
     if root.path.is_file() {
         search.open(root)?;
     } else {

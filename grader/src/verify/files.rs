@@ -8,7 +8,7 @@ use crate::course::catalog::Package;
 use crate::course::{discovery, samples, statement};
 use crate::model::ids::CheckKind;
 
-/// The files that every exercise has. One with budgets also has `workload.rs`.
+/// The files that every exercise has, its own or by default. Budgets add `workload.rs`.
 const REQUIRED: &[&str] = &[
     "Cargo.toml",
     "exercise.toml",
@@ -18,13 +18,12 @@ const REQUIRED: &[&str] = &[
     "driver.rs",
     "judge.rs",
     "main.rs",
-    "mutants.toml",
 ];
 
 /// The other files and folders that an exercise may have.
-const OPTIONAL: &[&str] = &["driver", "judge", "notes.md", "protocol", "shims.rs"];
+const OPTIONAL: &[&str] = &["driver", "judge", "mutants.toml", "notes.md", "protocol", "shims.rs"];
 
-/// The samples that every exercise has.
+/// The samples that an exercise must have if it has any.
 const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compile"];
 
 /// Returns the path of each missing or unexpected file of an exercise, with a message.
@@ -38,7 +37,7 @@ pub fn check_layout(course: &Course, package: &Package) -> Vec<(String, &'static
     required.push(format!("reference/{id}/{}", package.exercise.entry));
     required.push(format!("templates/{id}/Cargo.toml"));
     required.push(format!("rubrics/{id}.toml"));
-    if course.has_samples() {
+    if !course.entries(&format!("{}/{id}", samples::FOLDER)).is_empty() {
         let path = |name| format!("{}/{id}/{name}/{}", samples::FOLDER, samples::EXPECTED);
         required.extend(REQUIRED_SAMPLES.iter().map(path));
     }
@@ -78,7 +77,9 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
         }
     }
     requirements(package, &mut report);
-    steps(course, package, &mut report);
+    if course.has_judge(&package.exercise.id) {
+        steps(course, package, &mut report);
+    }
     items(course, package, &mut report);
     found
 }
@@ -127,17 +128,6 @@ fn requirements(package: &Package, report: &mut impl FnMut(String, String)) {
         report(
             format!("exercises/{id}/exercise.toml"),
             format!("no check covers `{requirement}`; write one, or drop the requirement"),
-        );
-    }
-    for requirement in package
-        .exercise
-        .requirements
-        .iter()
-        .filter(|requirement| requirement.concepts.is_empty())
-    {
-        report(
-            format!("exercises/{id}/exercise.toml"),
-            format!("`{}` names no concept of the course", requirement.id),
         );
     }
 }

@@ -61,9 +61,6 @@ struct Mutant {
     caught_by: Vec<CheckId>,
 }
 
-/// The minimum number of mutants per exercise.
-const MIN_MUTANTS: usize = 6;
-
 /// Returns the mutants of an exercise as cases, or the problems in its mutants.toml.
 pub(super) fn cases<'p>(
     course: &Course,
@@ -74,15 +71,6 @@ pub(super) fn cases<'p>(
     let text = course.text(&location).unwrap_or_default();
     let file: File = toml::from_str(&text).map_err(|error| vec![(location.clone(), error.to_string())])?;
     let mut problems = Vec::new();
-    if file.mutant.len() < MIN_MUTANTS {
-        problems.push((
-            location.clone(),
-            format!(
-                "has {} mutants; write at least {MIN_MUTANTS} that model typical mistakes",
-                file.mutant.len()
-            ),
-        ));
-    }
     let mut cases = Vec::new();
     for mutant in file.mutant {
         let mut report =

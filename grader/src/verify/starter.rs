@@ -52,12 +52,18 @@ fn compare(course: &Course, allowed: &[String], starter: &str) -> Result<Vec<Str
             .iter()
             .filter(|locked| locked.name == *name)
             .map(|locked| &locked.version);
+        // A crate that the course adds to the built-in ones has an exact version in place of a lock.
+        let pinned = expected
+            .try_req()
+            .ok()
+            .and_then(|req| req.to_string().strip_prefix('=')?.parse::<Version>().ok());
         let Some(version) = versions
+            .chain(&pinned)
             .filter(|version| expected.try_req().is_ok_and(|req| req.matches(version)))
             .max()
         else {
             problems.push(format!(
-                "`{name}` is not in the course's Cargo.lock; run `cargo check` in the course"
+                "`{name}` is not locked; give it an exact version, such as `=1.2.3`, in the course's Cargo.toml"
             ));
             continue;
         };

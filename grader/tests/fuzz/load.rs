@@ -104,7 +104,7 @@ fn course() -> BTreeMap<ExerciseId, Exercise> {
 }
 
 fn read_all(root: &Path, limits: &LoadLimits) -> Submission {
-    read(root, &course(), &[], limits).unwrap()
+    read(root, &course(), &[], &[], limits).unwrap()
 }
 
 fn sensible(submission: &Submission, limits: &LoadLimits) -> Result<(), TestCaseError> {

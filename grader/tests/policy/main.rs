@@ -47,7 +47,7 @@ impl Fixture {
                     allowed_lints = ['non_camel_case_types']";
         let exercise: Exercise = toml::from_str(text).unwrap();
         let course = BTreeMap::from([(exercise.id.clone(), exercise.clone())]);
-        let mut loaded = load::read(submission.path(), &course, &[], &LoadLimits::default()).unwrap();
+        let mut loaded = load::read(submission.path(), &course, &[], &[], &LoadLimits::default()).unwrap();
         let Some(LoadOutcome::Received(sources)) = loaded.exercises.remove(&exercise.id) else {
             panic!("not loaded")
         };

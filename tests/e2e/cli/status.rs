@@ -33,7 +33,7 @@ fn invalid_arguments_exit_2() {
     );
     let calls: &[(&str, &[&str])] = &[
         ("unknown-exercise", &["grade", dir, "--exercise", "ex99"]),
-        ("no-exercise-id", &["grade", dir, "--exercise", "vector-clock"]),
+        ("no-exercise-id", &["grade", dir, "--exercise", "vector/clock"]),
         ("unknown-option", &["grade", dir, "--exercize", "ex00"]),
         ("unknown-command", &["grad", dir]),
         ("unknown-format", &["grade", dir, "--format", "pdf"]),

@@ -67,7 +67,8 @@ impl Build<'_> {
         let allowed = dependencies(&metadata, package(&format!("{}-allowed", self.exercise))?);
         let protocol = package(&format!("{}-checks", self.exercise))?;
         // The protocol shares a package with the judge, but must not use the judge's dependencies.
-        let private = ["judge", "proptest", self.exercise.as_str()];
+        let reference = self.exercise.crate_name();
+        let private = ["judge", "proptest", &reference];
         let public = dependencies(&metadata, protocol)
             .iter()
             .filter(|it| !private.contains(&it.name.as_str()));
@@ -101,7 +102,7 @@ impl Build<'_> {
         let digest = |path: &PathBuf| Ok((path.clone(), cache::digest(path).map_err(file_error("read", path))?));
         Ok(ExerciseKit {
             digests: files.map(digest).collect::<Result<_, KitError>>()?,
-            protocol: library(&format!("{}_protocol", self.exercise), protocol)?,
+            protocol: library(&format!("{reference}_protocol"), protocol)?,
             runner: library("runner", package("runner")?)?,
             allowed: allowed
                 .iter()

@@ -1,5 +1,6 @@
 //! Finds the cached files that the current course and toolchain do not use.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use fs_err as fs;
@@ -16,10 +17,20 @@ impl Kit {
         let runtime = format!("runtime-{}", self.key);
         let is_current = |name: &str| name.contains(&self.key) && exercise_keys.iter().any(|key| name.contains(key));
         for (name, path) in entries(&self.directory).chain(entries(&self.directory.join("baselines"))) {
-            if (name.starts_with("runtime-") && name != runtime) || (is_of_exercise(&name) && !is_current(&name)) {
+            let is_versioned = name.starts_with("runtime-") || name.matches('-').count() >= 2;
+            if is_versioned && name != runtime && !is_current(&name) {
                 unused.push(path);
             }
         }
+        let exercises = entries(&self.directory).filter_map(|(name, _)| exercise_of(&name));
+        let crates: BTreeSet<String> = exercises
+            .flat_map(|id| ["", "_protocol", "_judge", "_allowed"].map(|suffix| id.crate_name() + suffix))
+            .collect();
+        let is_of_exercise = |name: &str| {
+            let stem = name.split('.').next().unwrap_or_default();
+            let without_hash = stem.rsplit_once('-').map_or(stem, |(name, _)| name);
+            crates.contains(&stem.replace('-', "_")) || crates.contains(without_hash)
+        };
         let output = self.directory.join("target").join(super::PROFILE);
         for (name, path) in entries(&output).chain(entries(&output.join("deps"))) {
             let name = name.strip_prefix("lib").unwrap_or(&name);
@@ -45,10 +56,9 @@ impl Kit {
     }
 }
 
-fn is_of_exercise(name: &str) -> bool {
-    name.split(['-', '_', '.'])
-        .next()
-        .is_some_and(|id| id.parse::<ExerciseId>().is_ok())
+/// Returns the exercise of a file named `<exercise>-<key>-<kit key>`.
+fn exercise_of(name: &str) -> Option<ExerciseId> {
+    name.rsplitn(3, '-').nth(2)?.parse().ok()
 }
 
 /// Lists the names and paths in a directory, which may not exist.
@@ -71,6 +81,7 @@ mod tests {
         };
         let used = [
             "lock",
+            "serde-intro-E2-K2.json",
             "runtime-K2",
             "ex00-E2-K2.json",
             "baselines/ex00-E2-K2-P",
@@ -86,6 +97,7 @@ mod tests {
             "target/kit/deps/judge-1.d",
             "target/kit/deps/libex00-1.rlib",
             "target/kit/deps/libjudge-1.rlib",
+            "target/kit/deps/libserde_intro-1.rlib",
         ];
         for (names, sources) in [(used, "runtime-K2/lib.rs"), (old, "runtime-K1/lib.rs")] {
             for name in names {

@@ -8,7 +8,6 @@ use serde::de::DeserializeOwned;
 use toml::Table;
 
 use crate::course::Course;
-use crate::model::ids::ExerciseId;
 
 #[derive(Default, Deserialize)]
 struct Manifest {
@@ -49,8 +48,11 @@ pub(super) fn describe(course: &Course) -> String {
     let Manifest { mut workspace } = parse(course, "Cargo.toml");
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
     let mut pending = vec!["runner".to_owned(), "judge".to_owned()];
-    let names = locked.iter().map(|package| package.name.clone());
-    pending.extend(names.filter(|name| name.trim_end_matches("-checks").parse::<ExerciseId>().is_ok()));
+    for member in locked.iter().filter(|package| package.source.is_none()) {
+        if let Some(reference) = member.name.strip_suffix("-checks") {
+            pending.extend([member.name.clone(), reference.to_owned()]);
+        }
+    }
     for id in course.entries("exercises") {
         pending.extend(parse::<Allowed>(course, &format!("exercises/{id}/exercise.toml")).crates);
     }

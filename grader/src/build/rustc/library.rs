@@ -80,7 +80,9 @@ impl Builder<'_> {
         } else {
             "rlib"
         };
-        let path = self.out(profile).join(format!("lib{}.{extension}", self.exercise));
+        let path = self
+            .out(profile)
+            .join(format!("lib{}.{extension}", self.exercise.crate_name()));
         if outcome.ending == Termination::Exited(0) && path.is_file() {
             findings.extend(diagnostics::findings(&messages, &root));
             self.rebuild_with_shims(admitted, &root, &entry, profile)?;
@@ -119,7 +121,7 @@ impl Builder<'_> {
     }
 
     fn library_job(&self, manifest: &Manifest, root: &Path, entry: &str, profile: BuildProfile) -> Job {
-        let mut job = self.job(self.exercise.as_str(), root, profile);
+        let mut job = self.job(&self.exercise.crate_name(), root, profile);
         let output = if profile == BuildProfile::CheckOnly {
             "metadata"
         } else {

@@ -128,7 +128,8 @@ impl Builder<'_> {
         let mut job = self.job(scaffold.name, self.directory, profile);
         job.args
             .extend(["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from));
-        job.args.push(flag(&format!("--extern={}=", self.exercise), library));
+        job.args
+            .push(flag(&format!("--extern={}=", self.exercise.crate_name()), library));
         for prebuilt in [&self.kit.runner, &self.kit.protocol]
             .into_iter()
             .chain(&self.kit.allowed)

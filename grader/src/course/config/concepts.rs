@@ -57,14 +57,12 @@ pub fn concepts(path: &str, text: &str) -> Result<Concepts, Vec<Diagnostic>> {
 
 /// Requires a well-formed concept code.
 pub(super) fn require_code(source: &mut Source<'_>, path: &str, code: &str) {
-    let is_number = |part: &str| (1..=3).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit());
-    let is_letters = |part: &str| (1..=2).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_lowercase());
-    let parts: Vec<&str> = code.split('.').collect();
-    if !matches!(parts[..], [a, b, c, last] if [a, b, c].into_iter().all(is_number) && is_letters(last)) {
+    let is_word = |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+    if !code.contains('.') || !code.split('.').all(is_word) {
         source.report(
             path,
             format!("invalid concept code `{code}`"),
-            "write three numbers and one or two letters, as in `5.4.4.k`",
+            "write a topic, a dot and a key, as in `5.4.4.k` or `sets.hashing`",
         );
     }
 }

@@ -101,6 +101,7 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
         }
         let assignments = file.assignment.into_iter().enumerate();
         Some(CourseRules {
+            exercises: known.iter().filter_map(|name| name.parse().ok()).collect(),
             pass_mark: file.pass_mark,
             late: file
                 .late

@@ -47,7 +47,13 @@ fn validate_settings(exercise: &Exercise, crates: &BTreeSet<String>, source: &mu
     source.require_unique("allows.*", exercise.allows.iter().map(|module| *module as u8));
     source.require_unique("crates.*", &exercise.crates);
     for (index, name) in exercise.crates.iter().enumerate() {
-        if !crates.contains(name) {
+        if name.replace('-', "_") == exercise.id.crate_name() {
+            source.report(
+                &format!("crates.{index}"),
+                "the crate has the name of the exercise",
+                "rename the exercise",
+            );
+        } else if !crates.contains(name) {
             let remedy = suggest(
                 name,
                 crates,
@@ -88,13 +94,6 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
             source.require_line(&at("title"), title);
         }
         source.require_line(&at("text"), &requirement.paragraph());
-        if requirement.concepts.is_empty() {
-            source.report(
-                &at("concepts"),
-                "the requirement has no concept",
-                "list codes from concepts.toml",
-            );
-        }
         source.require_unique(&at("concepts.*"), &requirement.concepts);
         for (index, code) in requirement.concepts.iter().enumerate() {
             require_code(source, &at(&format!("concepts.{index}")), code);

@@ -26,7 +26,7 @@ fn write(root: &TempDir, path: &str, bytes: &[u8]) {
 }
 
 fn read_all(root: &TempDir) -> Submission {
-    read(root.path(), &course(), &[], &LoadLimits::default()).expect("a directory")
+    read(root.path(), &course(), &[], &[], &LoadLimits::default()).expect("a directory")
 }
 
 fn id(text: &str) -> ExerciseId {
@@ -67,10 +67,10 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
 fn a_folder_of_one_exercise_is_a_submission_of_it() {
     let root = TempDir::new().expect("a directory");
     write(&root, "src/lib.rs", b"pub fn f() {}\n");
-    let submission = read(root.path(), &course(), &[id("ex01")], &LoadLimits::default()).expect("read");
+    let submission = read(root.path(), &course(), &[], &[id("ex01")], &LoadLimits::default()).expect("read");
     assert_eq!(submission.exercises.keys().collect::<Vec<_>>(), [&id("ex01")]);
     let named = TempDir::new().expect("a directory");
     write(&named, "ex00/src/lib.rs", b"");
-    let inside = read(&named.path().join("ex00"), &course(), &[], &LoadLimits::default()).expect("read");
+    let inside = read(&named.path().join("ex00"), &course(), &[], &[], &LoadLimits::default()).expect("read");
     assert_eq!(inside.exercises.keys().collect::<Vec<_>>(), [&id("ex00")]);
 }

@@ -1,5 +1,6 @@
 //! Recognises an exercise folder by its name and its contents.
 
+use std::cmp::Reverse;
 use std::fs;
 use std::path::Path;
 
@@ -60,8 +61,27 @@ pub fn contents(folder: &Path) -> Contents {
     }
 }
 
-/// Returns the exercise that a folder name refers to.
-pub fn by_name(name: &str) -> Option<(ExerciseId, Match)> {
+/// Returns the exercise that a folder name refers to. If several IDs of `course` fit, the longest
+/// wins. In a course of numbered exercises, the result may be a number that the course lacks.
+pub fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
+    let given = words(name);
+    let slugs = course.iter().filter(|id| id.number().is_none()).filter_map(|id| {
+        let wanted = words(id.as_str());
+        let quality = match given.windows(wanted.len()).position(|window| window == wanted)? {
+            0 if name == id.as_str() => Match::Exact,
+            0 if given == wanted => Match::OtherCase,
+            0 => Match::Prefix,
+            _ => Match::Loose,
+        };
+        Some((id.clone(), quality))
+    });
+    let numbered = by_number(name).filter(|_| course.iter().any(|id| id.number().is_some()));
+    slugs
+        .chain(numbered)
+        .min_by_key(|(id, quality)| (*quality, Reverse(id.as_str().len())))
+}
+
+fn by_number(name: &str) -> Option<(ExerciseId, Match)> {
     if let Some(id) = ExerciseId::from_folder(name) {
         let quality = match id.as_str() {
             exact if exact == name => Match::Exact,
@@ -77,18 +97,18 @@ pub fn by_name(name: &str) -> Option<(ExerciseId, Match)> {
             .find_map(|prefix| word.strip_prefix(prefix))?;
         let digits = if rest.is_empty() { words.get(index + 1)? } else { rest };
         let number: u8 = digits.parse().ok()?;
-        Some((format!("ex{number:02}").parse().ok()?, Match::Loose))
+        Some((ExerciseId::from_folder(&format!("ex{number:02}"))?, Match::Loose))
     })
 }
 
 /// Returns the exercise that the package name in the folder's Cargo.toml refers to.
-pub fn by_package(folder: &Path) -> Option<ExerciseId> {
+pub fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
     let path = folder.join("Cargo.toml");
     path.symlink_metadata()
         .ok()
         .filter(|file| file.is_file() && file.len() <= MAX_MANIFEST_BYTES)?;
     let manifest: toml::Table = fs::read_to_string(path).ok()?.parse().ok()?;
-    Some(by_name(manifest.get("package")?.get("name")?.as_str()?)?.0)
+    Some(by_name(manifest.get("package")?.get("name")?.as_str()?, course)?.0)
 }
 
 /// Returns whether `path` is named like a backup or a copy of the starter code.

@@ -57,11 +57,20 @@ pub struct Search {
     pub scratch: Option<Workdir>,
     /// Archives that were seen but not opened yet.
     pub archives: VecDeque<Folder>,
+    course: Vec<ExerciseId>,
     opened: usize,
     budget: Budget,
 }
 
 impl Search {
+    /// Starts a search for the exercises of `course`.
+    pub fn new(course: &[ExerciseId]) -> Self {
+        Self {
+            course: course.to_vec(),
+            ..Self::default()
+        }
+    }
+
     /// Visits `root` and the folders below it, and queues the archives in them.
     pub fn walk(&mut self, root: Folder) -> Result<(), LoadError> {
         let mut queue = VecDeque::from([root]);
@@ -71,7 +80,7 @@ impl Search {
             let has_own_label = folder.label.as_ref().is_some_and(|label| label.depth == depth);
             if !has_own_label
                 && folder.contents != Contents::Empty
-                && let Some(id) = identify::by_package(&folder.path)
+                && let Some(id) = identify::by_package(&folder.path, &self.course)
                 && folder
                     .label
                     .as_ref()
@@ -106,6 +115,7 @@ impl Search {
     fn list(&mut self, parent: &Folder) -> io::Result<Vec<Folder>> {
         let mut entries = fs::read_dir(&parent.path)?.collect::<io::Result<Vec<_>>>()?;
         entries.sort_by_cached_key(fs::DirEntry::file_name);
+        let is_source = parent.path.ends_with("src") && parent.path.join("lib.rs").is_file();
         let mut children = Vec::new();
         for entry in entries {
             let name = entry.file_name().to_string_lossy().into_owned();
@@ -123,7 +133,9 @@ impl Search {
                 depth,
                 archived: parent.archived,
                 contents: Contents::Empty,
-                label: identify::by_name(stem)
+                label: identify::by_name(stem, &self.course)
+                    // A module may have the name of another exercise.
+                    .filter(|(id, _)| id.number().is_some() || !is_source)
                     .map(|(id, quality)| Label { id, quality, depth })
                     .or_else(|| parent.label.clone()),
             };

@@ -45,7 +45,7 @@ fn tar_gz(files: &Files<'_>) -> Vec<u8> {
 
 fn find(path: &Path, wanted: &[&str]) -> Layout {
     let ids = |ids: &[&str]| ids.iter().map(|id| id.parse().unwrap()).collect::<Vec<_>>();
-    locate(path, &ids(&["ex00", "ex01"]), &ids(wanted)).unwrap()
+    locate(path, &ids(&["ex00", "ex01"]), &[], &ids(wanted)).unwrap()
 }
 
 fn chosen(layout: &Layout) -> Vec<&str> {
@@ -206,4 +206,21 @@ fn only_regular_files_inside_the_destination_are_written() {
     );
     assert_eq!(fs::read_dir(root.path()).unwrap().count(), 2);
     assert_eq!(fs::read_dir(out).unwrap().count(), 1);
+}
+
+#[test]
+fn a_slug_is_found_in_any_spelling_and_not_confused_with_a_longer_one() {
+    let known: [ExerciseId; 2] = ["raft", "raft-log"].map(|id| id.parse().unwrap());
+    for name in [
+        "raft-log",
+        "Raft_Log",
+        "raft log v2",
+        "alice-raft-log",
+        "exercise 1/raft-log",
+    ] {
+        let upload = folder(&[(&format!("{name}/src/lib.rs"), CODE)]);
+        let found = |course, wanted| locate(upload.path(), course, &known, wanted).unwrap().exercises;
+        assert!(found(&known, &[]).keys().eq(&known[1..]), "{name}");
+        assert!(found(&known[..1], &known[..1]).is_empty(), "{name}");
+    }
 }

@@ -1,0 +1,143 @@
+//! Supplies, in memory, the files that a course may leave out: the runtimes, the cargo manifests,
+//! and the judge of an exercise without hidden checks. The course's own files always win.
+
+use toml::{Table, Value};
+
+use super::embedded;
+use super::files::Tree;
+use super::skeleton::fill;
+use crate::model::ids::ExerciseId;
+
+const CHECKS_MANIFEST: &str = r#"[package]
+name = "{id}-checks"
+edition = "2024"
+
+[lib]
+name = "{crate}_protocol"
+path = "protocol.rs"
+
+[[bin]]
+name = "{id}-judge"
+path = "main.rs"
+
+[dependencies]
+{id} = { path = "../../reference/{id}" }
+"#;
+
+const MAIN: &str = "mod driver;\nmod judge;\nuse crate::judge::main;\n";
+
+/// A protocol needs at least one step.
+const PROTOCOL: &str = "runner::protocol! { pub trait Steps { fn idle() => \"\"; } }\n";
+
+const DRIVER: &str = "#[derive(Default)]
+pub struct Driver;
+
+impl {crate}_protocol::Steps for Driver {
+    fn idle(&mut self) {}
+}
+";
+
+const JUDGE: &str = "pub fn main() -> std::process::ExitCode {
+    judge::main::<{crate}_protocol::Script>(&[], || Box::new(crate::driver::Driver))
+}
+";
+
+/// Returns the source of a judge that has no hidden checks. It still measures budgets.
+pub(super) fn judge(id: &ExerciseId) -> String {
+    fill(JUDGE, id)
+}
+
+/// Adds this program's runtimes, workspace manifest and lockfile.
+pub(super) fn add_runtimes(files: &mut Tree) {
+    for (path, bytes) in embedded::files() {
+        if path == "Cargo.toml"
+            && let Some(merged) = files.get(path).and_then(|own| merge_dependencies(bytes, own))
+        {
+            files.insert(path.to_owned(), merged.into_bytes().into());
+        } else if path.starts_with("grader/") || path.starts_with("Cargo.") {
+            files.entry(path.to_owned()).or_insert(bytes.into());
+        }
+    }
+}
+
+/// Returns the `built_in` manifest with the `[workspace.dependencies]` of `own` added. Returns
+/// `None` if `own` is not TOML, which the catalog reports.
+fn merge_dependencies(built_in: &[u8], own: &[u8]) -> Option<String> {
+    fn dependencies(manifest: &mut Table) -> Option<&mut Table> {
+        manifest.get_mut("workspace")?.get_mut("dependencies")?.as_table_mut()
+    }
+    let mut merged: Table = toml::from_slice(built_in).ok()?;
+    let mut own: Table = toml::from_slice(own).ok()?;
+    dependencies(&mut merged)?.extend(dependencies(&mut own).cloned().unwrap_or_default());
+    Some(merged.to_string())
+}
+
+/// Adds the files that cargo needs to build each exercise.
+pub(super) fn add_exercise_files(files: &mut Tree) {
+    let names = files
+        .keys()
+        .filter_map(|path| path.strip_prefix("exercises/")?.strip_suffix("/exercise.toml"));
+    let ids: Vec<ExerciseId> = names
+        .filter_map(|name| name.parse().ok().filter(|id: &ExerciseId| id.as_str() == name))
+        .collect();
+    for id in ids {
+        let path = |name: &str| format!("exercises/{id}/{name}");
+        let mut added = vec![(path("main.rs"), MAIN.to_owned())];
+        // With only some of the three, the catalog reports the others as missing.
+        let hidden = [("protocol.rs", PROTOCOL), ("driver.rs", DRIVER), ("judge.rs", JUDGE)];
+        if hidden.iter().all(|(name, _)| !files.contains_key(&path(name))) {
+            added.extend(hidden.map(|(name, text)| (path(name), fill(text, &id))));
+        }
+        let paths = [path("Cargo.toml"), format!("reference/{id}/Cargo.toml")];
+        if !paths.iter().all(|path| files.contains_key(path)) {
+            let settings = toml::from_slice(&files[&path("exercise.toml")]).unwrap_or_default();
+            added.extend(paths.into_iter().zip(manifests(&id, &settings)));
+        }
+        for (path, text) in added {
+            files.entry(path).or_insert(text.into_bytes().into());
+        }
+    }
+}
+
+/// Returns the manifests of the checks and of the reference. The catalog reports invalid `settings`.
+fn manifests(id: &ExerciseId, settings: &Table) -> [String; 2] {
+    let entry = settings.get("entry").cloned().unwrap_or("src/lib.rs".into());
+    let dependencies = |extra: &[&str]| {
+        let allowed = settings.get("crates").and_then(Value::as_array).into_iter().flatten();
+        let allowed = allowed.filter_map(Value::as_str).filter(|name| !extra.contains(name));
+        let lines = allowed
+            .chain(extra.iter().copied())
+            .map(|name| format!("{name}.workspace = true\n"));
+        lines.collect::<String>()
+    };
+    let reference = format!("[package]\nname = \"{id}\"\nedition = \"2024\"\n[lib]\npath = {entry}\n[dependencies]\n");
+    [
+        fill(CHECKS_MANIFEST, id) + &dependencies(&["judge", "proptest", "runner", "serde"]),
+        reference + &dependencies(&[]),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_course_adds_its_crates_to_the_built_in_ones() {
+        let own: &[u8] = b"[workspace.dependencies]\nitoa = '=1.0.1'";
+        let mut files = Tree::from([("Cargo.toml".to_owned(), own.into())]);
+        add_runtimes(&mut files);
+        let manifest: Table = toml::from_slice(&files["Cargo.toml"]).unwrap();
+        let crates = &manifest["workspace"]["dependencies"];
+        assert!(crates.get("itoa").is_some() && crates.get("proptest").is_some());
+        assert!(files.keys().all(|path| !path.starts_with("reference/")));
+    }
+
+    #[test]
+    fn the_shipped_course_needs_no_defaults() {
+        let mut files: Tree = embedded::files()
+            .map(|(path, bytes)| (path.to_owned(), bytes.into()))
+            .collect();
+        add_exercise_files(&mut files);
+        assert_eq!(files.len(), embedded::files().count());
+    }
+}
