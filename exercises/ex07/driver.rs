@@ -2,13 +2,14 @@
 
 mod contexts;
 mod exporting;
+mod overlap;
 mod propagation;
 mod recorder;
 mod sampling;
 mod spans;
 
 use ex07::{ActiveSpan, Baggage, Span, SpanBuilder, TraceContext, Tracer};
-use ex07_protocol::{Attributes, Decider, Event, Ids, Kind, Remote, Slot, Status, Times, Tracing, Value, Way};
+use ex07_protocol::{Attributes, Decider, Event, Ids, Kind, Overlap, Remote, Slot, Status, Times, Tracing, Value, Way};
 use propagation::Headers;
 use recorder::Recorder;
 use sampling::Switch;
@@ -328,6 +329,10 @@ impl Tracing for Driver {
 
     fn send_span(&mut self, endpoint: String) {
         exporting::send_span(&endpoint);
+    }
+
+    fn overlap(&mut self, spans: u16, flushes: bool) -> Overlap {
+        overlap::run(spans, flushes)
     }
 
     fn together(&mut self, threads: u8, spans: u8) -> Vec<String> {

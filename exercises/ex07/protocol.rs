@@ -126,6 +126,17 @@ pub struct Times {
     pub lasting: bool,
 }
 
+/// The result of ending a span during an export.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Overlap {
+    /// The number of spans that were never exported.
+    pub lost: u32,
+    /// The number of surplus copies that were exported.
+    pub duplicated: u32,
+    /// Whether the other thread's `flush` returned before its span was exported.
+    pub flush_returned_early: bool,
+}
+
 /// The name of the span in a slot.
 pub fn name(s: Slot) -> String {
     format!("span-{s}")
@@ -378,5 +389,11 @@ runner::protocol! {
         /// So many spans on each of some threads, some of which flush meanwhile; the names of all that are exported.
         fn together(threads: u8, spans: u8) -> Vec<String> =>
             "tracer.span(\"t-n\").start(); // {spans} on each of {threads} threads that share the tracer";
+        /// Ends `spans` spans and flushes. During the first export, another thread ends one more
+        /// span and, if `flushes`, flushes too.
+        fn overlap(spans: u16, flushes: bool) -> Overlap => {
+            let other = if *flushes { "drops a span and flushes" } else { "drops a span" };
+            format!("/* {spans} spans end */ tracer.flush(); /* during the first `export`, another thread {other} */ tracer.flush();")
+        };
     }
 }

@@ -47,6 +47,19 @@ fn ago(hours: u8) -> Instant {
     now.checked_sub(HOUR * u32::from(hours)).unwrap_or(now)
 }
 
+/// Asks about a heartbeat that is `silence` ms old. The clock is real, so the call is repeated if the
+/// age reached `limit` ms meanwhile: either answer would then be right.
+fn is_alive(detector: &FailureDetector, limit: u64, silence: u64) -> Option<bool> {
+    for _ in 0..8 {
+        let heartbeat = Instant::now().checked_sub(Duration::from_millis(silence))?;
+        let alive = runner::block_on(detector.is_node_alive("n0", heartbeat));
+        if silence >= limit || heartbeat.elapsed() < Duration::from_millis(limit) {
+            return Some(alive);
+        }
+    }
+    None
+}
+
 fn micros(time: Duration) -> u64 {
     time.as_micros() as u64
 }
@@ -133,6 +146,17 @@ impl Fundamentals for Driver {
         detector.heartbeat_interval = HOUR * u32::from(interval);
         detector.suspicion_threshold = u32::from(threshold);
         runner::block_on(detector.is_node_alive(&ideas::name(node), ago(silence)))
+    }
+
+    fn alive_ms(&mut self, timeout: u64, silence: u64) -> Option<bool> {
+        is_alive(&FailureDetector::new(timeout), timeout, silence)
+    }
+
+    fn alive_by_ms(&mut self, interval: u64, threshold: u8, silence: u64) -> Option<bool> {
+        let mut detector = FailureDetector::new(1);
+        detector.heartbeat_interval = Duration::from_millis(interval);
+        detector.suspicion_threshold = u32::from(threshold);
+        is_alive(&detector, interval * u64::from(threshold), silence)
     }
 
     fn new_handler(&mut self) -> (u32, u64) {

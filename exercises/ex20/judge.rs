@@ -6,6 +6,7 @@
 //! (*Probability inequalities for sums of bounded random variables*, 1963) but for one case in 10^12.
 //!
 //! Heartbeats are real instants, in hours: a wrong verdict would need a machine that hesitates for an hour.
+//! With ages in milliseconds, the driver discards answers that a stall made ambiguous.
 //! What else was thought of is in notes.md.
 
 mod detector;

@@ -1,7 +1,8 @@
 //! The script language of EX20: a network with its rates, detectors, retries and a small system, and what one sees of them.
 //!
 //! Rates are in percent. Time is virtual and in milliseconds, but for the silence of nodes, which is in hours: it is real,
-//! and an hour is longer than any hesitation of the machine.
+//! and an hour is longer than any hesitation of the machine. The steps with silences in milliseconds
+//! discard an answer if the limit passed during the call.
 
 use serde::{Deserialize, Serialize};
 
@@ -156,6 +157,10 @@ runner::protocol! {
         fn alive(timeout: u8, node: Node, silence: u8) -> bool => "FailureDetector::new({timeout} * HOUR_MS).is_node_alive(\"n{node}\", Instant::now() - {silence} * HOUR).await";
         /// The same with a detector of these fields.
         fn alive_by(timeout: u8, interval: u8, threshold: u8, node: Node, silence: u8) -> bool => "FailureDetector {{ timeout: {timeout} * HOUR, heartbeat_interval: {interval} * HOUR, suspicion_threshold: {threshold} }}.is_node_alive(\"n{node}\", Instant::now() - {silence} * HOUR).await";
+        /// Like `alive`, in milliseconds. Returns `None` if the host was too slow to tell.
+        fn alive_ms(timeout: u64, silence: u64) -> Option<bool> => "FailureDetector::new({timeout}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence})).await";
+        /// Like `alive_ms`, with a timeout of 1 ms and this interval and threshold.
+        fn alive_by_ms(interval: u64, threshold: u8, silence: u64) -> Option<bool> => "FailureDetector {{ timeout: MS, heartbeat_interval: {interval} * MS, suspicion_threshold: {threshold} }}.is_node_alive(\"n0\", Instant::now() - {silence} * MS).await";
 
         /// The fields of a new handler.
         fn new_handler() -> (u32, u64) => "PartialFailureHandler::new()";

@@ -13,6 +13,8 @@ pub enum Keys {
     Spaced(u8),
     /// `user-0`, `user-1`..
     Names,
+    /// Long URLs that differ only in the middle, so that neither end tells them apart.
+    LongUrls,
 }
 
 impl Keys {
@@ -21,6 +23,10 @@ impl Keys {
         match self {
             Self::Spaced(step) => (i64::from(step) * i64::from(number)).to_be_bytes().to_vec(),
             Self::Names => format!("user-{number}").into_bytes(),
+            Self::LongUrls => {
+                let (path, query) = ("catalog/".repeat(32), "&lang=fr".repeat(8));
+                format!("https://example.org/{path}?item={number}{query}").into_bytes()
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ mod commits;
 mod group;
 mod hotstuff;
 mod progress;
+mod reproposals;
 mod silence;
 mod tendermint;
 mod traitors;
@@ -50,7 +51,7 @@ judge::checks! {
     views::views_only_move_forward,
     views::a_new_primary_takes_over,
     views::what_was_executed_survives,
-    views::the_latest_view_decides,
+    reproposals::the_latest_view_decides,
     views::numbers_that_were_skipped_are_filled,
     views::a_claim_needs_its_proof,
     views::several_views_agree,

@@ -155,7 +155,7 @@ pub struct Certificate {
     pub view: u64,
     /// The node.
     pub node: Word,
-    /// Who signed.
+    /// The signers. Each signature has different bytes, even if its signer is repeated.
     pub signers: Vec<Place>,
 }
 
@@ -253,7 +253,9 @@ runner::protocol! {
         fn voter(faults: u8) => { format!("let mut voter = HotStuffReplica::with_nodes(1, {});", 3 * u32::from(traitors_of(*faults)) + 1) };
         /// Its vote.
         fn process(phase: Phase, view: u64, node: Word, justify: Option<Certificate>) -> Option<(Phase, u64, Word)> => {
-            format!("voter.process(HotStuffMessage {{ phase: {phase:?}, view: {view}, node: [{node}; 32], justify: {justify:?} }})")
+            let repeats = |signers: &[Place]| (1..signers.len()).any(|at| signers[..at].contains(&signers[at]));
+            let note = if justify.as_ref().is_some_and(|qc| repeats(&qc.signers)) { " /* all signatures differ */" } else { "" };
+            format!("voter.process(HotStuffMessage {{ phase: {phase:?}, view: {view}, node: [{node}; 32], justify: {justify:?}{note} }})")
         };
         /// The view and the node that it is locked on.
         fn lock() -> Option<(u64, Word)> => "voter.locked_qc()";

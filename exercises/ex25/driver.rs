@@ -1,18 +1,21 @@
 //! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
 
+mod crash;
 mod participants;
 mod sagas;
 
 use ex25::{
-    ParticipantState, SagaOrchestrator, ThreePCError, ThreePCPhase, ThreePhaseCoordinator, Transaction, TransactionLog,
-    TwoPCError, TwoPCPhase, TwoPhaseCoordinator,
+    ParticipantHandle, ParticipantState, SagaOrchestrator, ThreePCError, ThreePCPhase, ThreePhaseCoordinator,
+    Transaction, TransactionLog, TwoPCError, TwoPCPhase, TwoPhaseCoordinator,
 };
 use ex25_protocol::{
-    Call, Deals, Ending, Event, Finished, Habit, Outcome, Phase, Plan, Progress, Recovery, Run, Standing, TIMEOUT,
-    txn_name,
+    Call, CrashPoint, Deals, Ending, Event, Finished, Habit, Message, Outcome, Phase, Plan, Progress, Recovery, Run,
+    Standing, TIMEOUT, txn_name,
 };
 use participants::{Board, Party};
 use runner::aio::{Flavor, Runtime};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -166,6 +169,32 @@ impl Deals for Driver {
                 after,
                 decision,
             }
+        })
+    }
+
+    fn crash_on_send(&mut self, point: CrashPoint) -> Option<(Message, Vec<Phase>)> {
+        self.wait(async {
+            let (other, votes_first) = match point {
+                CrashPoint::Decision(habit) => (habit, true),
+                CrashPoint::Prepare | CrashPoint::Recovery => (Habit::Yes, false),
+            };
+            let party = Party::gather(&[Habit::Yes, other], Board::unlogged());
+            let (watched, requests) = ParticipantHandle::new("p0");
+            let mut handles = party.handles();
+            handles[0] = watched;
+            let mut log = TransactionLog::new();
+            let mut coordinator = TwoPhaseCoordinator::with_log(handles, PATIENCE, log.clone());
+            let run = async {
+                if point == CrashPoint::Recovery {
+                    log.log_phase(&txn_name(0), TwoPCPhase::Prepare);
+                    coordinator.recover().await;
+                } else {
+                    let _ = coordinator.execute(Txn(0)).await;
+                }
+            };
+            let sent = crash::on_send(pin!(run), requests, votes_first).await?;
+            // Sending under the log's lock is allowed, and the crash then poisons that lock.
+            Some((sent, catch_unwind(AssertUnwindSafe(|| phases(&log))).ok()?))
         })
     }
 

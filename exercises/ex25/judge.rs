@@ -13,6 +13,7 @@ mod two_phase;
 
 use ex25_protocol::{Habit, Message, Run, Script, Step};
 use judge::Violation;
+use judge::generators::long_lengths;
 
 judge::checks! {
     crate::driver::Driver;
@@ -63,6 +64,13 @@ fn groups(habits: &[Habit], most: usize) -> Vec<Vec<Habit>> {
         all.extend(last.iter().cloned());
     }
     all
+}
+
+/// Returns large groups in which only the last participant votes against the transaction.
+fn large_groups() -> Vec<Vec<Habit>> {
+    long_lengths(65)
+        .map(|size| [vec![Habit::Yes; size - 1], vec![Habit::No]].concat())
+        .collect()
 }
 
 /// A script for some groups each: many short steps cost less than many scripts.

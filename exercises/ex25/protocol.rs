@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 /// A participant, from 0.
 pub type Place = u8;
 
-/// How long a phase may last, in milliseconds of virtual time.
-pub const TIMEOUT: u64 = 1000;
+/// How long a phase may last, in milliseconds of virtual time. Rounding it to seconds changes it.
+pub const TIMEOUT: u64 = 800;
 
 /// What a participant does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -108,6 +108,17 @@ pub enum Phase {
     Commit,
     /// It is to be aborted.
     Abort,
+}
+
+/// The message to `p0` whose sending crashes the coordinator.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CrashPoint {
+    /// The request to vote.
+    Prepare,
+    /// The decision, after the other participant has voted like this.
+    Decision(Habit),
+    /// The decision of `recover` on an undecided transaction.
+    Recovery,
 }
 
 /// How far a participant has come.
@@ -219,6 +230,9 @@ pub struct Standing {
     pub compensated: Vec<u8>,
 }
 
+/// Saga IDs by number. The first is a prefix of the second and an extension of the third.
+pub const SAGAS: [&str; 3] = ["saga-0", "saga-01", "saga"];
+
 /// The name of a step.
 pub fn step_name(step: u8) -> String {
     format!("step-{step}")
@@ -245,7 +259,7 @@ runner::protocol! {
     pub trait Deals {
         /// A transaction in two phases.
         fn two_phases(habits: Vec<Habit>) -> Run => {
-            format!("TwoPhaseCoordinator::new({}, 1s).execute(txn).await", self::habits(habits))
+            format!("TwoPhaseCoordinator::new({}, {TIMEOUT}ms).execute(txn).await", self::habits(habits))
         };
         /// Transactions one after another, by one coordinator: who votes for which.
         fn in_a_row(votes: Vec<Vec<bool>>) -> Vec<Outcome> => {
@@ -253,22 +267,26 @@ runner::protocol! {
         };
         /// What the log says after a transaction in two phases.
         fn log_of(habits: Vec<Habit>) -> Vec<Phase> => {
-            format!("TwoPhaseCoordinator::with_log({}, 1s, log).execute(txn).await; log.records()", self::habits(habits))
+            format!("TwoPhaseCoordinator::with_log({}, {TIMEOUT}ms, log).execute(txn).await; log.records()", self::habits(habits))
         };
         /// A coordinator of two phases is dropped when so many messages have been heard, or at its end; another recovers with its log.
         fn recover(habits: Vec<Habit>, messages: u8) -> Recovery => {
-            format!("/* {}, crash after {messages} messages */ TwoPhaseCoordinator::with_log(participants, 1s, log).recover().await", self::habits(habits))
+            format!("/* {}, crash after {messages} messages */ TwoPhaseCoordinator::with_log(participants, {TIMEOUT}ms, log).recover().await", self::habits(habits))
         };
+        /// Crashes a coordinator inside `ParticipantHandle::send`. Returns the message and the log,
+        /// or `None` if nothing was sent or the crash left the log unreadable.
+        fn crash_on_send(point: CrashPoint) -> Option<(Message, Vec<Phase>)> =>
+            "/* the coordinator crashes right after a send to p0: {point:?} */ (sent, log.records())";
         /// A log with these transactions, recovered by a coordinator of `participants`.
         fn recover_all(transactions: Vec<Phase>, participants: u8) -> Finished => {
-            format!("/* a log of {transactions:?} */ TwoPhaseCoordinator::with_log(vec![_; {participants}], 1s, log).recover().await")
+            format!("/* a log of {transactions:?} */ TwoPhaseCoordinator::with_log(vec![_; {participants}], {TIMEOUT}ms, log).recover().await")
         };
         /// What survivors of two phases decide.
         fn terminate_two(states: Vec<Progress>) -> Option<Phase> => "TwoPhaseCoordinator::terminate(&{states:?})";
 
         /// A transaction in three phases.
         fn three_phases(habits: Vec<Habit>) -> Run => {
-            format!("ThreePhaseCoordinator::new({}, 1s).execute(txn).await", self::habits(habits))
+            format!("ThreePhaseCoordinator::new({}, {TIMEOUT}ms).execute(txn).await", self::habits(habits))
         };
         /// What survivors of three phases decide: whether they commit.
         fn terminate_three(states: Vec<Progress>) -> Option<Phase> => "ThreePhaseCoordinator::terminate(&{states:?})";
@@ -278,9 +296,9 @@ runner::protocol! {
         /// A saga with a name of its own is run: its events, up to the first that is not its own.
         fn saga_events(plan: Vec<Plan>) -> Vec<Event> => "SagaOrchestrator::with_id(\"saga-0\"); saga.execute().await; saga.events().events() // {plan:?}";
         /// The state that events lead to, of saga 0; the number before an event is its saga.
-        fn rebuild(events: Vec<(u8, Event)>) -> Standing => "store.rebuild_state(\"saga-0\") // (saga, event): {events:?}";
+        fn rebuild(events: Vec<(u8, Event)>) -> Standing => "store.rebuild_state(\"saga-0\") // (index in {SAGAS:?}, event): {events:?}";
         /// The state that these events lead to one by one.
-        fn fold(events: Vec<(u8, Event)>) -> Standing => "/* the state of saga-0 */ for (saga, event) in {events:?} {{ state.apply(&event) }}";
+        fn fold(events: Vec<(u8, Event)>) -> Standing => "/* the state of saga-0, the first of {SAGAS:?} */ for (saga, event) in {events:?} {{ state.apply(&event) }}";
     }
 }
 

@@ -89,10 +89,20 @@ fn agree<T: PartialEq>(
     text: &str,
 ) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
-        for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-            if let (Some(seen), Some(expected)) = (pick(seen), pick(expected))
+        for ((at, _, response), reference) in case.steps().zip(case.expected()) {
+            if let (Some(seen), Some(expected)) = (pick(response), pick(reference))
                 && seen != expected
             {
+                // Reports truncate long lists, which could hide the difference.
+                let text = match (response, reference) {
+                    (Response::entries(found), Response::entries(due))
+                    | (Response::apply(found), Response::apply(due))
+                        if found.len() != due.len() =>
+                    {
+                        format!("{text} (entries: {}, expected {})", found.len(), due.len())
+                    }
+                    _ => text.to_owned(),
+                };
                 return Err(Violation::at(at, text));
             }
         }

@@ -17,6 +17,8 @@ pub type Slot = u8;
 
 /// Slots that differ by this many have the same history.
 pub const HISTORIES: u8 = 8;
+/// The exception: a slot whose leaders have logs of over a thousand entries.
+pub const LONG: Slot = HISTORIES;
 /// The terms of a history are 1 to this.
 pub const TERMS: u64 = 4;
 
@@ -243,7 +245,7 @@ impl Part {
 impl History {
     /// The history of a slot.
     pub fn of(slot: Slot) -> Self {
-        Self(u64::from(slot % HISTORIES))
+        Self(u64::from(if slot == LONG { slot } else { slot % HISTORIES }))
     }
 
     /// At most `count` entries after `prev` of the log of a term's leader, who has committed at most `commit`.
@@ -274,6 +276,11 @@ impl History {
 
     /// The log of a term's leader at the end of its term, and how much of it was committed by then.
     fn leader_log(self, term: u64) -> (Vec<Entry>, u64) {
+        if self.0 == u64::from(LONG) {
+            // The first leader commits nothing. The second replaces all its entries and commits.
+            let log = (1..=1100).map(|index| entry(index, term.min(2))).collect();
+            return (log, if term == 1 { 0 } else { 1100 });
+        }
         let (mut log, mut committed) = (Vec::new(), 0);
         for term in 1..=term {
             // The smaller of two draws: leaders that lack entries are what makes conflicts.
@@ -375,7 +382,12 @@ mod lines {
     impl Part {
         /// The call that hands it to a log.
         pub fn line(&self, n: Slot) -> String {
-            let entries = self.entries.iter().map(entry).collect::<Vec<_>>().join(", ");
+            let entries = match self.entries.as_slice() {
+                [first, between @ .., last] if between.len() > 8 => {
+                    format!("{}, /* {} more */ {}", entry(first), between.len(), entry(last))
+                }
+                all => all.iter().map(entry).collect::<Vec<_>>().join(", "),
+            };
             let (index, term) = self.prev;
             let prev = format!("prev_log_index: {index}, prev_log_term: {term}");
             let rest = format!("entries: vec![{entries}], leader_commit: {}", self.commit);

@@ -1,6 +1,7 @@
 //! Baggage: a map, and copies of it.
 
 use ex07_protocol::{Script, Step, steps::*};
+use judge::generators::{long_lengths, related_names};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
@@ -21,18 +22,32 @@ fn changes() -> impl Strategy<Value = Step> {
 /// R13: `get` gives what was last `set` and not removed; removing what is not there does nothing.
 pub fn baggage_keeps_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let question = (slot(), key()).prop_map(|(b, key)| item(b, key));
-    property.cases(192).forall(
+    let verdict = property.cases(192).forall(
         script(prop_oneof![2 => changes(), 1 => question], 24),
         matches_reference,
-    )
+    );
+    let keys = related_names("user");
+    let related = keys.iter().map(|removed| {
+        let sets = keys.iter().map(|key| set_item(0, key.clone(), key.clone()));
+        let gets = keys.iter().map(|key| item(0, key.clone()));
+        sets.chain([remove_item(0, removed.clone())]).chain(gets).collect()
+    });
+    verdict.and_then(|| property.every(related.collect(), matches_reference))
 }
 
 /// R13: `iter` gives each item once.
 pub fn all_items_are_listed_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(192).forall(
+    let verdict = property.cases(192).forall(
         script(prop_oneof![3 => changes(), 1 => slot().prop_map(items)], 24),
         matches_reference,
-    )
+    );
+    let large = long_lengths(257).map(|count| {
+        (0..count)
+            .map(|key| set_item(0, format!("k{key}"), "1".to_owned()))
+            .chain([items(0)])
+            .collect()
+    });
+    verdict.and_then(|| property.every(large.collect(), matches_reference))
 }
 
 /// R13: a clone and its original change apart.

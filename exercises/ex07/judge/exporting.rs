@@ -111,5 +111,25 @@ pub fn a_missing_collector_is_no_panic(property: &mut PropertyRunner<Script>) ->
 /// R12: threads share a tracer: each of their spans is exported once, also while others flush.
 pub fn threads_share_a_tracer(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..=4_u8, 1..=40_u8).prop_map(|(threads, spans)| vec![together(threads, spans)]);
-    property.cases(24).forall(script, matches_reference)
+    // Forced interleavings come first because their counterexamples are reproducible. In the last,
+    // a full buffer may start the export, and a bounded queue overflows.
+    let forced = [overlap(1, false), overlap(1, true), overlap(2500, false)];
+    property
+        .scene(&forced, exports_each_span_once)
+        .and_then(|| property.cases(24).forall(script, matches_reference))
+}
+
+fn exports_each_span_once(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let text = match response {
+            Response::overlap(found) if found.lost > 0 => "a span that ended was never exported",
+            Response::overlap(found) if found.duplicated > 0 => "a span was exported more than once",
+            Response::overlap(found) if found.flush_returned_early => {
+                "`flush` returned before an ended span was exported"
+            }
+            _ => continue,
+        };
+        return Err(Violation::at(at, text));
+    }
+    Ok(())
 }

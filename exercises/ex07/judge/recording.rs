@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use ex07_protocol::{Attributes, KEYS, Kind, Response, Script, Slot, Status, Step, Times, Value, steps::*};
+use judge::generators::long_lengths;
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 
@@ -63,7 +64,12 @@ fn event() -> impl Strategy<Value = Step> {
 /// R6: events are kept in order, each with its attributes.
 pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec(event(), 0..7).prop_map(|late| living(Vec::new(), late, finish, &[events]));
-    property.cases(192).forall(script, matches_reference)
+    let verdict = property.cases(192).forall(script, matches_reference);
+    let long = long_lengths(257).map(|count| {
+        let late = (0..count).map(|event| add_event(S, event.to_string()));
+        living(Vec::new(), late.collect(), finish, &[events])
+    });
+    verdict.and_then(|| property.every(long.collect(), matches_reference))
 }
 
 /// R6: the status is what was said last, and `Unset` if nothing was.

@@ -2,6 +2,7 @@
 
 use crate::judge::believable;
 use ex20_protocol::{Fate, Response, Script, Step, Tally, steps::*};
+use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -181,7 +182,11 @@ pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>)
             .flat_map(|(least, width)| [network(0, 0, least, least + width), latencies(20)])
             .collect::<Vec<_>>()
     });
-    property.cases(24).forall(script, within_bounds)
+    let verdict = property.cases(24).forall(script, within_bounds);
+    let edges = boundary_values(0..=100_000)
+        .into_iter()
+        .map(|ms| vec![network(0, 0, ms as u32, ms as u32), latencies(2)]);
+    verdict.and_then(|| property.every(edges.collect(), within_bounds))
 }
 
 /// R5: bounds of the latency that come in the other order mean the same.

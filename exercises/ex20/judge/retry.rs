@@ -2,6 +2,7 @@
 
 use crate::judge::believable;
 use ex20_protocol::{Attempt, Response, Script, Step, Tale, steps::*};
+use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
@@ -276,7 +277,7 @@ pub fn waits_end_at_a_minute(property: &mut PropertyRunner<Script>) -> Verdict {
     let large = (2..6_u8, prop_oneof![100_000..1_000_000_u64, u64::MAX / 2..u64::MAX]);
     let script =
         (prop_oneof![many, large], failure()).prop_map(|((count, base), one)| vec![retry(count, base, vec![one])]);
-    let verdict = property.cases(12).forall(script, |case: &Case<'_, Script>| {
+    let law = |case: &Case<'_, Script>| {
         each(case, |plan, tale| {
             for (number, wait) in waits(tale)? {
                 let (least, most) = (plan.wait(number), plan.wait(number) * 3 / 2);
@@ -295,7 +296,18 @@ pub fn waits_end_at_a_minute(property: &mut PropertyRunner<Script>) -> Verdict {
             }
             Ok(())
         })
-    });
+    };
+    let fails = Attempt {
+        takes: 0,
+        answer: Err(1),
+    };
+    let edges = boundary_values(0..=u64::MAX)
+        .into_iter()
+        .map(|base| vec![retry(4, base, vec![fails])]);
+    let verdict = property
+        .cases(12)
+        .forall(script, law)
+        .and_then(|| property.every(edges.collect(), law));
     require_progress(property, verdict)
 }
 

@@ -2,6 +2,7 @@
 
 use crate::judge::ideas::any_failure;
 use ex20_protocol::{Failure, Fate, Node, Response, Script, State, Step, steps::*};
+use judge::generators::RELATED_IDS;
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -134,7 +135,19 @@ pub fn failed_nodes_refuse(property: &mut PropertyRunner<Script>) -> Verdict {
         script.extend(more);
         script
     });
-    property.cases(32).forall(script, delivered)
+    let verdict = property.cases(32).forall(script, delivered);
+    let related = RELATED_IDS.map(|(failed, healthy)| {
+        let mut states = vec![State::Healthy; 13];
+        states[usize::from(failed)] = State::Failed;
+        // `n1` and `n10` are prefixes of the unknown `n100`.
+        vec![
+            system(states),
+            message(0, failed, 7),
+            message(0, healthy, 7),
+            message(0, 100, 7),
+        ]
+    });
+    verdict.and_then(|| property.every(related.into(), delivered))
 }
 
 /// R12: a message from or to a node that is cut off is `Partitioned`, as long as it is.
@@ -199,5 +212,16 @@ pub fn failures_concern_whom_they_name(property: &mut PropertyRunner<Script>) ->
         script.push(nodes());
         script
     });
-    property.cases(48).forall(script, matches_reference)
+    let verdict = property.cases(48).forall(script, matches_reference);
+    let related = RELATED_IDS
+        .into_iter()
+        .flat_map(|(node, _)| {
+            [
+                Failure::FailStop(node),
+                Failure::Partial(vec![node]),
+                Failure::Byzantine(node, 0),
+            ]
+        })
+        .map(|failure| vec![system(vec![State::Healthy; 13]), inject(failure), nodes()]);
+    verdict.and_then(|| property.every(related.collect(), matches_reference))
 }

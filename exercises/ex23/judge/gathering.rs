@@ -1,6 +1,7 @@
 //! One question to many partitions, which answer in any order.
 
 use ex23_protocol::{Response, Script, Step, distinct, steps::*};
+use judge::generators::long_lengths;
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
@@ -12,6 +13,11 @@ fn question() -> impl Strategy<Value = Step> {
     })
 }
 
+/// Returns a question to `count` partitions that answer in reverse order.
+fn wide_question(count: usize) -> Step {
+    scatter((0..count as u32).collect(), (0..count as u8).rev().collect())
+}
+
 fn never_ends(at: usize) -> Violation {
     Violation::at(at, "all partitions have answered, and `scatter` does not end")
 }
@@ -19,7 +25,7 @@ fn never_ends(at: usize) -> Violation {
 /// R12: all partitions are asked before the first one has answered.
 pub fn partitions_are_asked_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = question().prop_map(|question| vec![question]);
-    property.cases(48).forall(script, |case: &Case<'_, Script>| {
+    let law = |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             let (Step::scatter { partitions, .. }, Response::scatter(asked)) = (step, seen) else {
                 continue;
@@ -35,7 +41,10 @@ pub fn partitions_are_asked_at_once(property: &mut PropertyRunner<Script>) -> Ve
             }
         }
         Ok(())
-    })
+    };
+    let verdict = property.cases(48).forall(script, law);
+    let wide = long_lengths(65).map(|count| vec![wide_question(count)]);
+    verdict.and_then(|| property.every(wide.collect(), law))
 }
 
 /// R12: answers are given in the order of the partitions, whoever answered first; those of a second question come behind them.
@@ -44,7 +53,7 @@ pub fn answers_come_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
         script.push(gather());
         script
     });
-    property.cases(48).forall(script, |case: &Case<'_, Script>| {
+    let law = |case: &Case<'_, Script>| {
         let mut answers = Vec::new();
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -61,5 +70,8 @@ pub fn answers_come_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
             }
         }
         Ok(())
-    })
+    };
+    let verdict = property.cases(48).forall(script, law);
+    let wide = long_lengths(65).map(|count| vec![wide_question(count), gather()]);
+    verdict.and_then(|| property.every(wide.collect(), law))
 }

@@ -1,6 +1,7 @@
 //! Keys and ranges, and the tables that are cut by them.
 
 use ex23_protocol::{Script, Step, steps::*};
+use judge::generators::boundary_values;
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -37,7 +38,12 @@ pub fn ranges_end_before_their_boundary(property: &mut PropertyRunner<Script>) -
         let asked = keys.into_iter().map(|key| range(boundaries.clone(), key));
         asked.collect::<Vec<Step>>()
     });
-    property.cases(96).forall(script, matches_reference)
+    let verdict = property.cases(96).forall(script, matches_reference);
+    let values = boundary_values(0..=i64::MAX as u64 - 1).into_iter();
+    let edges = values
+        .flat_map(|value| [value as i64, -(value as i64)])
+        .map(|edge| (edge - 1..=edge + 1).map(|key| range(vec![edge], key)).collect());
+    verdict.and_then(|| property.every(edges.collect(), matches_reference))
 }
 
 /// R2: a number that is written in fewer bytes is the same number; behind the eighth byte nothing counts.

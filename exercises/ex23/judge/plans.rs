@@ -1,6 +1,7 @@
 //! Plans for partitions that change nodes. Which ones move is free: a plan is carried out, and what comes of it is looked at.
 
 use ex23_protocol::{Aim, Move, Response, Script, Step, distinct, node, steps::*};
+use judge::generators::{RELATED_IDS, long_lengths};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 use std::collections::BTreeMap;
@@ -105,6 +106,14 @@ fn crowded() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
+/// Returns scripts that spread many partitions from two nodes over twelve.
+fn large_plans() -> Vec<Vec<Step>> {
+    let current = |length| [1, 1, 10].into_iter().cycle().take(length).collect();
+    long_lengths(257)
+        .map(|length| vec![plan(Aim::MinimumMovement, current(length), (0..12).collect())])
+        .collect()
+}
+
 /// Judges the plans after which nothing is on nodes that have left: the others are another check's business.
 fn whole_plans(
     case: &Case<'_, Script>,
@@ -129,19 +138,21 @@ fn are_balanced(task: &Task, counts: &Counts) -> Result<(), String> {
 
 /// R8: after a plan no two nodes differ by more than one partition, those that had none included, also if others have left.
 pub fn plans_balance_the_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96).forall(crowded(), |case| {
-        whole_plans(case, |task, _, counts| are_balanced(task, counts))
-    })
+    let law = |case: &Case<'_, Script>| whole_plans(case, |task, _, counts| are_balanced(task, counts));
+    let verdict = property.cases(96).forall(crowded(), law);
+    verdict.and_then(|| property.every(large_plans(), law))
 }
 
 /// R8: a plan has as few moves as a balance needs.
 pub fn plans_move_as_little_as_possible(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96).forall(crowded(), |case| {
+    let law = |case: &Case<'_, Script>| {
         whole_plans(case, |task, plan, _| match (plan.len(), task.fewest_moves()) {
             (moves, fewest) if moves != fewest => Err(format!("a balance needs {fewest} moves, these are {moves}")),
             _ => Ok(()),
         })
-    })
+    };
+    let verdict = property.cases(96).forall(crowded(), law);
+    verdict.and_then(|| property.every(large_plans(), law))
 }
 
 /// Whether all partitions are on the nodes that are there, if there are any.
@@ -158,9 +169,10 @@ pub fn nodes_that_left_are_emptied(property: &mut PropertyRunner<Script>) -> Ver
     let nodes = subsequence(vec![0_u8, 1, 2, 3], 0..4);
     let script =
         (vec(0..4_u8, 1..16), nodes).prop_map(|(current, nodes)| vec![plan(Aim::MinimumMovement, current, nodes)]);
-    property
-        .cases(96)
-        .forall(script, |case| plans(case, |task, _, counts| have_left(task, counts)))
+    let law = |case: &Case<'_, Script>| plans(case, |task, _, counts| have_left(task, counts));
+    let verdict = property.cases(96).forall(script, law);
+    let related = RELATED_IDS.map(|(gone, stays)| vec![plan(Aim::MinimumMovement, vec![gone, stays], vec![stays, 0])]);
+    verdict.and_then(|| property.every(related.into(), law))
 }
 
 /// R9, R13: each node gets its part by capacity, rounded up or down; without capacities all are equal.

@@ -1,6 +1,7 @@
 //! From keys to nodes, and from other values to entries.
 
 use ex23_protocol::{Script, Step, ascending, steps::*};
+use judge::generators::{RELATED_IDS, long_lengths};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
@@ -35,7 +36,17 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
 
 /// R10: each node that has a partition is named, once, however many it has.
 pub fn nodes_are_named_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(64).forall(asking(Just(all_nodes())), as_routed)
+    let verdict = property.cases(64).forall(asking(Just(all_nodes())), as_routed);
+    let related = RELATED_IDS.map(|(one, other)| {
+        vec![
+            router(vec![0, 5]),
+            routing(0, one),
+            routing(1, other),
+            routing(2, one),
+            all_nodes(),
+        ]
+    });
+    verdict.and_then(|| property.every(related.into(), as_routed))
 }
 
 fn entry() -> impl Strategy<Value = (u8, u8, u8)> {
@@ -47,11 +58,20 @@ fn local(question: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Ste
     vec(prop_oneof![3 => add, 2 => question], 1..16)
 }
 
+/// Returns scripts that index one key in many partitions, then query it.
+fn large_indexes(add: fn(u8, u8, u8) -> Step, query: fn(u8) -> Step) -> Vec<Vec<Step>> {
+    let entry = |at: usize| add((at / 2) as u8, 0, (at % 2) as u8);
+    long_lengths(257)
+        .map(|length| (0..length).map(entry).chain([query(0)]).collect())
+        .collect()
+}
+
 /// R11: a local index is asked for the entries of all partitions.
 pub fn local_indexes_answer_for_all_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
+    let verdict = property
         .cases(48)
-        .forall(local((0..3_u8).prop_map(local_query)), matches_reference)
+        .forall(local((0..3_u8).prop_map(local_query)), matches_reference);
+    verdict.and_then(|| property.every(large_indexes(local_add, local_query), matches_reference))
 }
 
 /// R11, R13: one partition tells its own entries, and no others.
@@ -64,7 +84,8 @@ pub fn each_partition_answers_for_itself(property: &mut PropertyRunner<Script>) 
 pub fn global_indexes_know_the_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let add = entry().prop_map(|(partition, key, value)| global_add(partition, key, value));
     let step = prop_oneof![3 => add, 2 => (0..3_u8).prop_map(global_query)];
-    property.cases(48).forall(vec(step, 1..16), matches_reference)
+    let verdict = property.cases(48).forall(vec(step, 1..16), matches_reference);
+    verdict.and_then(|| property.every(large_indexes(global_add, global_query), matches_reference))
 }
 
 /// R11, R13: an entry that is taken out is found no more, and all others are; both indexes agree.

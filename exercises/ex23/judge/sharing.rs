@@ -110,7 +110,8 @@ fn is_even(counts: &BTreeMap<u32, u16>, partitions: u32, keys: u16, tolerance: f
 pub fn hashing_spreads_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [(7, Keys::Spaced(7)), (5, Keys::Spaced(1)), (7, Keys::Names)];
     let scripts = scripts.map(|(partitions, keys)| vec![hashed(partitions, keys, 4000)]);
-    property.every(scripts.to_vec(), |case| {
+    let urls = vec![hashed(5, Keys::LongUrls, 1000)];
+    property.every([scripts.as_slice(), &[urls]].concat(), |case| {
         for (at, step, seen) in case.steps() {
             if let (Step::hashed { partitions, count, .. }, Response::hashed(counts)) = (step, seen) {
                 is_even(counts, *partitions, *count, stray(f64::from(*count)))
@@ -176,7 +177,8 @@ fn stays_or_moves_on(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R4: with many places on the ring, each partition gets about as many keys as the others, a new one too.
 pub fn places_on_the_ring_are_even(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [4, 5].map(|partitions| vec![ringed(partitions, 500, Keys::Names, 2000)]);
-    property.every(scripts.to_vec(), |case| {
+    let urls = vec![ringed(4, 500, Keys::LongUrls, 300)];
+    property.every([scripts.as_slice(), &[urls]].concat(), |case| {
         for (at, step, seen) in case.steps() {
             let Step::ringed {
                 partitions,

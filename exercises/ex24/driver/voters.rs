@@ -20,7 +20,8 @@ fn certificate(of: &Certificate) -> QuorumCertificate {
         signatures: of
             .signers
             .iter()
-            .map(|signer| (u64::from(*signer), vec![*signer; 4]))
+            .zip(0..)
+            .map(|(signer, position)| (u64::from(*signer), vec![*signer, position, 0, 1]))
             .collect(),
     }
 }

@@ -1,7 +1,7 @@
 //! One backup in the third phase: when it executes, and what.
 
 use ex24_protocol::{Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{Case, PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::backup::{after_pre_prepare, follow, voice};
@@ -105,7 +105,7 @@ pub fn what_was_not_prepared_is_not_executed(property: &mut PropertyRunner<Scrip
 /// R6, R18: requests are executed in the order of their numbers, without gaps, once each.
 pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let numbers = Just(vec![1_u64, 2, 3, 4]).prop_shuffle();
-    let script = numbers.prop_map(|numbers| {
+    let script = |numbers: Vec<u64>| {
         let one = |seq: &u64| {
             let word = *seq as u8 + 10;
             let prepares = [0, 1, 2, 3].map(|from| prepare(voice(0, *seq, word, from)));
@@ -114,9 +114,9 @@ pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> 
             let all = first.into_iter().chain(prepares).chain(commits);
             all.chain([executed()]).collect::<Vec<Step>>()
         };
-        numbers.iter().flat_map(one).collect()
-    });
-    property.cases(24).forall(script, |case| {
+        numbers.iter().flat_map(one).collect::<Vec<Step>>()
+    };
+    let law = |case: &Case<'_, Script>| {
         follow(case, |books, _, seen| {
             let Response::executed(log) = seen else { return Ok(()) };
             // All that it was told of is committed, but for what a shorter story lacks.
@@ -132,7 +132,11 @@ pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> 
                 .then_some(())
                 .ok_or_else(|| format!("what can be executed is {right:?}"))
         })
-    })
+    };
+    let verdict = property.cases(24).forall(numbers.prop_map(script), law);
+    // Number 1 comes last and releases a backlog. A longer one is slow for designs that scan a log.
+    let backlog = script((2..=17).chain([1]).collect());
+    verdict.and_then(|| property.every(vec![backlog], law))
 }
 
 /// A backup that has prepared request 1 as number 1, whatever it counts.

@@ -6,6 +6,9 @@ use ex24_protocol::{Certificate, Phase, Place, Response, Script, Step, Word, ste
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
+/// The number of ways in which [`spoil`] invalidates a certificate.
+const FLAWS: u8 = 9;
+
 /// R14, R18: a leader that has its certificates gets a vote in each phase.
 pub fn a_justified_message_gets_a_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
@@ -20,8 +23,8 @@ pub fn a_justified_message_gets_a_vote(property: &mut PropertyRunner<Script>) ->
 
 /// R14, R18: from the second phase on, a message without the votes of a quorum in the phase before gets none, and decides nothing.
 pub fn a_phase_needs_its_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
-    let flaws = vec(vec(0..7_u8, 1..4), 1..4);
-    let script = flaws.prop_map(|flaws| {
+    let flaws = vec(vec(0..FLAWS, 1..4), 1..4);
+    let script = |flaws: Vec<Vec<u8>>| {
         let (view, node) = (2, 1);
         let right = phases(view, node, None, flaws.len(), &[0, 1, 2]);
         let mut script = Vec::new();
@@ -41,8 +44,11 @@ pub fn a_phase_needs_its_certificate(property: &mut PropertyRunner<Script>) -> V
             script.push(step);
         }
         script
-    });
-    property.cases(128).forall(script, as_settled)
+    };
+    let each_flaw = (0..FLAWS).map(|flaw| script(vec![vec![flaw]; 3]));
+    property
+        .every(each_flaw.collect(), as_settled)
+        .and_then(|| property.cases(96).forall(flaws.prop_map(script), as_settled))
 }
 
 /// A certificate with a flaw, or none.
@@ -56,6 +62,8 @@ fn spoil(right: &Certificate, flaw: u8) -> Option<Certificate> {
         4 => spoiled.node += 1,
         5 if right.phase == Phase::Prepare => spoiled.phase = Phase::Commit,
         5 => spoiled.phase = Phase::Prepare,
+        6 => spoiled.signers = vec![3, 0, 3],
+        7 => spoiled.signers = vec![0, 1, 4],
         _ => return None,
     }
     Some(spoiled)
@@ -87,6 +95,7 @@ pub fn a_lock_needs_a_true_certificate(property: &mut PropertyRunner<Script>) ->
     let flaws = [
         certificate(Phase::Prepare, 3, 2, &[0, 1]),
         certificate(Phase::Prepare, 3, 2, &[1, 1, 1]),
+        certificate(Phase::Prepare, 3, 2, &[3, 0, 3]),
         certificate(Phase::Prepare, 3, 2, &[0, 1, 9]),
         certificate(Phase::Prepare, 3, 1, &[0, 1, 2]),
         certificate(Phase::Prepare, 1, 2, &[0, 1, 2]),
@@ -134,10 +143,7 @@ pub fn same_about(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bo
     let expected = case.expected();
     let mut steps = case.steps();
     match steps.find(|(at, step, seen)| is_about(*at, step) && **seen != expected[*at]) {
-        Some((at, ..)) => Err(Violation::at(
-            at,
-            "the call returned a different value than expected",
-        )),
+        Some((at, ..)) => Err(Violation::at(at, "the call returned a different value than expected")),
         None => Ok(()),
     }
 }

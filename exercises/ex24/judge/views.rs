@@ -11,7 +11,7 @@ use crate::judge::group::{ALL, agree, all_have, change_view, change_view_with_a_
 use crate::judge::silence::{About, unless_silent};
 
 /// The request that is asked for once a new view stands.
-const AFTERWARDS: u8 = 7;
+pub const AFTERWARDS: u8 = 7;
 
 /// R11: as many different replicas as the quorum have to want a view.
 pub fn votes_are_counted_by_replica(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -108,7 +108,14 @@ pub fn what_was_executed_survives(property: &mut PropertyRunner<Script>) -> Verd
             return verdict;
         }
     }
-    Verdict::Passed
+    // A long history that replica 2 misses entirely must be repeated in full.
+    let words: Vec<u8> = (10..27).collect();
+    let script = [
+        words.iter().map(|word| propose(0, *word)).collect(),
+        vec![tell(0, 1), lie(0, 0b11, Lie::Agree), tell(1, 0)],
+        change_view_with_a_traitor(&[2, 1, 0], 1),
+    ];
+    property.scene(&script.concat(), |case| all_have(case, &words))
 }
 
 /// Requests of the primary of four, of which some replicas hear more than others.
@@ -117,33 +124,6 @@ fn half_done() -> impl Strategy<Value = Vec<Step>> {
         let requests = [propose(0, 1), propose(0, 2), tell(0, 1), tell(0, 2)];
         requests.into_iter().chain(talk).collect()
     })
-}
-
-/// R13: a number was prepared for one request in view 0, by a single replica, and for another in view 1, where it was executed: view 2
-/// repeats the latter.
-pub fn the_latest_view_decides(property: &mut PropertyRunner<Script>) -> Verdict {
-    let helps = |view, word, some| {
-        let prepare = Lie::Prepare(Name::Own, view, 1, word);
-        let commit = Lie::Commit(Name::Own, view, 1, word);
-        [lie(0, some, prepare), lie(0, some, commit)]
-    };
-    let talk = [tell(1, 2), tell(2, 1), tell(1, 2), tell(2, 1)];
-    let script = [
-        // Replica 0 alone learns that a quorum has prepared request 1.
-        vec![propose(0, 1), tell(0, 1), tell(1, 0)],
-        helps(0, 1, 0b1).to_vec(),
-        // Replicas 1 and 2 begin view 1 without it.
-        vec![suspect(0), suspect(1), suspect(2)],
-        vec![lie(0, ALL, Lie::ViewChange(Name::Own, 1, None))],
-        vec![tell(1, 1), tell(2, 1), tell(1, 2)],
-        vec![propose(1, 2), tell(1, 2)],
-        helps(1, 2, 0b110).to_vec(),
-        talk.to_vec(),
-        // Then all three meet again.
-        change_view_with_a_traitor(&[0, 1, 2], 2),
-        vec![propose(2, AFTERWARDS), settle()],
-    ];
-    property.scene(&script.concat(), |case| all_have(case, &[2, AFTERWARDS]))
 }
 
 /// R13: what was prepared as number 2 stays there, though nothing was as number 1; and requests go on after it.
@@ -283,7 +263,7 @@ pub fn a_false_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Ver
     unless_silent(property, About::Followers, Verdict::Passed)
 }
 
-/// R13: a new view that is heard of again does not begin again, and one that a replica has given up does not begin for it.
+/// R12, R13: a new view that is heard of again does not begin again, and one that a replica has given up does not begin for it.
 pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let again = [
         vec![group(1, Traitors::First)],
@@ -298,7 +278,7 @@ pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verd
     }
     let given_up = [suspect(0), suspect(1), suspect(2), tell(0, 1), tell(1, 1), tell(2, 1)];
     let late = [suspect(0), tell(1, 0), view(0)];
-    property.scene(&[given_up.as_slice(), &late].concat(), |case| {
+    let stays = |case: &Case<'_, Script>| {
         let last = case.steps().next_back();
         match last {
             Some((at, _, Response::view(view))) if *view != 0 => {
@@ -306,7 +286,12 @@ pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verd
             }
             _ => Ok(()),
         }
-    })
+    };
+    // The primary of view 1 has given up on it too by the time it has a quorum.
+    let primary = [suspect(0), suspect(1), suspect(2), suspect(1), settle(), view(1)];
+    property
+        .scene(&[given_up.as_slice(), &late].concat(), stays)
+        .and_then(|| property.scene(&primary, stays))
 }
 
 /// R12: what a replica prepares after it has asked for a new view would not be in its view change: it prepares nothing more.

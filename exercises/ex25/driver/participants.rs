@@ -202,6 +202,13 @@ fn taken_apart(request: ParticipantRequest) -> (Message, String, Reply) {
     }
 }
 
+/// Votes for a request or acknowledges it, and returns its kind.
+pub(super) fn accept(request: ParticipantRequest) -> Message {
+    let (message, _, reply) = taken_apart(request);
+    reply.give(Habit::Yes, &mut Vec::new());
+    message
+}
+
 /// Whoever lacks a part of what participants do hears of it in the step itself, and not in a task, which would die of it unheard.
 fn is_there() {
     let (vote, _) = oneshot::channel();

@@ -1,7 +1,7 @@
 //! Sagas whose steps do as they are told, and events.
 
 use ex25::{SagaError, SagaEvent, SagaEventStore, SagaOrchestrator, SagaState};
-use ex25_protocol::{Call, Ending, Event, Plan, Standing, step_name, step_number};
+use ex25_protocol::{Call, Ending, Event, Plan, SAGAS, Standing, step_name, step_number};
 use std::sync::{Arc, Mutex};
 
 /// What was called, shared with the steps.
@@ -53,7 +53,7 @@ pub(super) fn ending(result: Result<(), SagaError>) -> Ending {
 }
 
 /// The name of the saga that is looked at.
-pub(super) const OURS: &str = "saga-0";
+pub(super) const OURS: &str = SAGAS[0];
 
 /// An event of our saga.
 pub(super) fn told(event: &SagaEvent) -> Option<Event> {
@@ -68,7 +68,7 @@ pub(super) fn told(event: &SagaEvent) -> Option<Event> {
 }
 
 fn event(saga: u8, event: Event) -> SagaEvent {
-    let saga_id = format!("saga-{saga}");
+    let saga_id = SAGAS[usize::from(saga).min(SAGAS.len() - 1)].to_owned();
     match event {
         Event::Started(step) => SagaEvent::StepStarted {
             saga_id,

@@ -1,6 +1,7 @@
 //! What outlives a coordinator: its log, and what participants can decide among themselves.
 
-use ex25_protocol::{Habit, Heard, Message, Phase, Progress, Recovery, Response, Script, Step, steps::*};
+use ex25_protocol::{CrashPoint, Habit, Heard, Message, Phase, Progress, Recovery, Response, Script, Step, steps::*};
+use judge::generators::{RELATED_IDS, long_lengths};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -33,7 +34,7 @@ pub fn the_log_has_one_decision(property: &mut PropertyRunner<Script>) -> Verdic
 
 /// R6: when a participant hears of a decision, the log has it.
 pub fn decisions_are_logged_before_they_are_told(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(crashes(), |case| {
+    let verdict = property.every(crashes(), |case| {
         each(case, |recovery, at| {
             let all = recovery.before.iter().chain(&recovery.after);
             let early = |heard: &&Heard| heard.message.decides() && !heard.logged;
@@ -45,6 +46,14 @@ pub fn decisions_are_logged_before_they_are_told(property: &mut PropertyRunner<S
                 None => Ok(()),
             }
         })
+    });
+    let decisions = [Habit::Yes, Habit::No, Habit::Silent, Habit::HangsUp].map(CrashPoint::Decision);
+    let points = decisions.into_iter().chain([CrashPoint::Recovery]);
+    verdict.and_then(|| {
+        property.every(
+            points.map(|point| vec![crash_on_send(point)]).collect(),
+            is_logged_first,
+        )
     })
 }
 
@@ -62,7 +71,7 @@ pub fn recovery_tells_what_was_decided(property: &mut PropertyRunner<Script>) ->
 /// R6, R7: a transaction of which the log has only the beginning is aborted; one that it does not have does not exist, and nobody was
 /// asked to vote for it.
 pub fn what_was_not_decided_is_aborted(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(crashes(), |case| {
+    let verdict = property.every(crashes(), |case| {
         each(case, |recovery, at| match recovery.log.last() {
             Some(Phase::Prepare) => is_told(recovery, Phase::Abort, at),
             None if recovery.decision.is_some() => {
@@ -74,7 +83,8 @@ pub fn what_was_not_decided_is_aborted(property: &mut PropertyRunner<Script>) ->
             )),
             _ => Ok(()),
         })
-    })
+    });
+    verdict.and_then(|| property.scene(&[crash_on_send(CrashPoint::Prepare)], is_logged_first))
 }
 
 /// R2, R7: wherever the coordinator stopped, nobody hears another decision than the others, before or after.
@@ -100,7 +110,7 @@ pub fn no_crash_makes_two_decisions(property: &mut PropertyRunner<Script>) -> Ve
 pub fn recovery_finishes_every_transaction(property: &mut PropertyRunner<Script>) -> Verdict {
     let phase = select(vec![Phase::Prepare, Phase::Commit, Phase::Abort]);
     let script = (vec(phase, 0..6), 1..4_u8).prop_map(|(log, participants)| vec![recover_all(log, participants)]);
-    property.cases(96).forall(script, |case| {
+    let law = |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             let (
                 Step::recover_all {
@@ -129,6 +139,16 @@ pub fn recovery_finishes_every_transaction(property: &mut PropertyRunner<Script>
                     .heard
                     .iter()
                     .filter(|heard| (heard.place, heard.txn) == (place, *txn));
+                if heard
+                    .clone()
+                    .any(|heard| heard.message.decides() && heard.message != told(*decision))
+                {
+                    let txn = txn.unwrap_or_default();
+                    return Err(Violation::at(
+                        at,
+                        format!("p{place} hears the wrong decision for transaction {txn}"),
+                    ));
+                }
                 if !heard.any(|heard| heard.message == told(*decision)) {
                     let text = format!(
                         "p{place} does not hear the decision of transaction {}",
@@ -139,7 +159,9 @@ pub fn recovery_finishes_every_transaction(property: &mut PropertyRunner<Script>
             }
         }
         Ok(())
-    })
+    };
+    let verdict = property.cases(96).forall(script, law);
+    verdict.and_then(|| property.every(long_logs(), law))
 }
 
 /// R8: survivors of two phases commit if one has committed, abort if one has not voted for it, and wait otherwise.
@@ -192,6 +214,43 @@ pub(crate) fn survivors(states: &[Progress], possible: impl Fn(&[Progress]) -> b
         all.extend(last.iter().filter(|group| possible(group)).cloned());
     }
     all
+}
+
+/// Returns recoveries of long logs, and of logs in which related IDs have different outcomes.
+fn long_logs() -> Vec<Vec<Step>> {
+    let related = RELATED_IDS.map(|(committed, undecided)| {
+        let mut log = vec![Phase::Prepare; usize::from(committed.max(undecided)) + 1];
+        log[usize::from(committed)] = Phase::Commit;
+        log
+    });
+    let phases = [Phase::Commit, Phase::Prepare, Phase::Commit, Phase::Abort];
+    let long = long_lengths(65).map(|length| phases.into_iter().cycle().take(length).collect());
+    related
+        .into_iter()
+        .chain(long)
+        .map(|log| vec![recover_all(log, 1)])
+        .collect()
+}
+
+/// The property that a message is in the log by the time it is sent.
+fn is_logged_first(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let Response::crash_on_send(Some((sent, log))) = response else {
+            continue;
+        };
+        let phase = match sent {
+            Message::Commit => Phase::Commit,
+            Message::Abort => Phase::Abort,
+            _ => Phase::Prepare,
+        };
+        if !log.contains(&phase) {
+            return Err(Violation::at(
+                at,
+                format!("{phase:?} is sent before it is logged: a participant can hear it at once"),
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Coordinators that stop at each possible moment, and at their end.

@@ -1,6 +1,7 @@
 //! Sagas: what was done is undone in reverse, whatever fails, and events tell it all.
 
 use ex25_protocol::{Call, Ending, Event, Plan, Response, Script, Standing, Step, steps::*};
+use judge::generators::long_lengths;
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
@@ -29,7 +30,9 @@ pub fn steps_run_in_order_until_one_fails(property: &mut PropertyRunner<Script>)
 /// R13: when an action fails, the compensations of the steps before it run, the last one first, and no other.
 pub fn what_was_completed_is_undone_in_reverse(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = plans(true).prop_map(|plan| vec![saga(plan)]);
-    property.cases(128).forall(script, |case| each(case, is_undone))
+    let verdict = property.cases(128).forall(script, |case| each(case, is_undone));
+    let long = long_plans(true).map(|plan| vec![saga(plan)]);
+    verdict.and_then(|| property.every(long.collect(), |case| each(case, is_undone)))
 }
 
 /// R14: a compensation that fails keeps no other from being tried.
@@ -85,7 +88,7 @@ pub fn events_tell_what_happened(property: &mut PropertyRunner<Script>) -> Verdi
     let script = (any::<bool>())
         .prop_flat_map(plans)
         .prop_map(|plan| vec![saga_events(plan)]);
-    property.cases(128).forall(script, |case| {
+    let law = |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             let (Step::saga_events { plan }, Response::saga_events(events)) = (step, seen) else {
                 continue;
@@ -99,7 +102,10 @@ pub fn events_tell_what_happened(property: &mut PropertyRunner<Script>) -> Verdi
             }
         }
         Ok(())
-    })
+    };
+    let verdict = property.cases(128).forall(script, law);
+    let long = long_plans(true).map(|plan| vec![saga_events(plan)]);
+    verdict.and_then(|| property.every(long.collect(), law))
 }
 
 /// R16: the state after any part of the events of a saga is where the saga stood then.
@@ -111,17 +117,19 @@ pub fn a_state_follows_from_any_prefix(property: &mut PropertyRunner<Script>) ->
             vec![rebuild(kept.map(|event| (0, *event)).collect())]
         })
     });
-    property.cases(192).forall(script, stands)
+    let verdict = property.cases(192).forall(script, stands);
+    let long = long_plans(false).map(|plan| vec![rebuild(story(&plan).into_iter().map(|event| (0, event)).collect())]);
+    verdict.and_then(|| property.every(long.collect(), stands))
 }
 
 /// R16: events of other sagas change nothing, also if their steps have the same names.
 pub fn other_sagas_change_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mixed = (plans(true), plans(false), vec(0..2_u8, 0..40));
-    let script = mixed.prop_map(|(ours, theirs, turns)| {
+    let mixed = (plans(true), plans(false), vec(0..2_u8, 0..40), 1..3_u8);
+    let script = mixed.prop_map(|(ours, theirs, turns, other)| {
         let (mut ours, mut theirs) = (story(&ours).into_iter(), story(&theirs).into_iter());
         let next = |saga: u8| {
             let event = if saga == 0 { ours.next() } else { theirs.next() };
-            event.map(|event| (saga, event))
+            event.map(|event| (saga * other, event))
         };
         vec![rebuild(turns.into_iter().filter_map(next).collect())]
     });
@@ -130,7 +138,7 @@ pub fn other_sagas_change_nothing(property: &mut PropertyRunner<Script>) -> Verd
 
 /// R16: `SagaState::apply` takes events one by one and leads where the whole store leads; those of other sagas change nothing.
 pub fn events_can_be_applied_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (plans(false), 0..2_u8).prop_map(|(plan, saga)| {
+    let script = (plans(false), 0..3_u8).prop_map(|(plan, saga)| {
         let ours = story(&plan).into_iter().map(|event| (saga, event));
         vec![fold(ours.collect())]
     });
@@ -142,6 +150,18 @@ fn plans(tidy: bool) -> impl Strategy<Value = Vec<Plan>> {
     let undoes = if tidy { 1.0 } else { 0.5 };
     let plan = (prop::bool::weighted(0.8), prop::bool::weighted(undoes));
     vec(plan.prop_map(|(works, undoes)| Plan { works, undoes }), 0..7)
+}
+
+/// Returns long sagas whose last action fails. Unless `tidy`, `step-1` is undone and `step-10` is not.
+fn long_plans(tidy: bool) -> impl Iterator<Item = Vec<Plan>> {
+    long_lengths(65).map(move |last| {
+        (0..=last)
+            .map(|step| Plan {
+                works: step < last,
+                undoes: tidy || step != 10,
+            })
+            .collect()
+    })
 }
 
 /// The step whose action fails.

@@ -4,7 +4,7 @@ use ex25_protocol::{Habit, Message, Outcome, Phase, Progress, Response, Run, Scr
 use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::recovery::survivors;
-use crate::judge::{groups, heard, not_silent, of_the_transaction, one_decision, scripts};
+use crate::judge::{groups, heard, large_groups, not_silent, of_the_transaction, one_decision, scripts};
 
 const HABITS: [Habit; 5] = [Habit::Yes, Habit::No, Habit::Silent, Habit::HangsUp, Habit::Deaf];
 
@@ -49,7 +49,8 @@ pub fn a_refusal_stops_before_the_second_phase(property: &mut PropertyRunner<Scr
         Habit::Late,
         Habit::OutOfTime,
     ];
-    property.every(scripts(groups(&habits, 3), three_phases), |case| {
+    let all = [groups(&habits, 3), large_groups()].concat();
+    property.every(scripts(all, three_phases), |case| {
         each(case, |habits, run, at| {
             if habits.iter().all(|habit| habit.agrees()) {
                 return Ok(());

@@ -4,7 +4,7 @@ use ex25_protocol::{Habit, Message, Outcome, Response, Run, Script, Step, TIMEOU
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{groups, heard, not_silent, of_the_transaction, one_decision, scripts};
+use crate::judge::{groups, heard, large_groups, not_silent, of_the_transaction, one_decision, scripts};
 
 /// The habits of groups that are enumerated.
 const HABITS: [Habit; 5] = [Habit::Yes, Habit::No, Habit::Silent, Habit::HangsUp, Habit::Deaf];
@@ -33,7 +33,7 @@ pub fn the_result_is_the_decision(property: &mut PropertyRunner<Script>) -> Verd
 /// R2: the transaction is committed only if every participant voted for it.
 pub fn a_commit_needs_every_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let odd = [Habit::Late, Habit::OutOfTime, Habit::Leaves];
-    let all = [groups(&HABITS, 4), groups(&odd, 2)].concat();
+    let all = [groups(&HABITS, 4), groups(&odd, 2), large_groups()].concat();
     property.every(scripts(all, two_phases), |case| {
         each(case, |habits, run, at| {
             let missing = habits.iter().position(|habit| !habit.agrees());
@@ -59,7 +59,8 @@ pub fn an_abort_reaches_whoever_promised(property: &mut PropertyRunner<Script>) 
         Habit::Deaf,
         Habit::Late,
     ];
-    property.every(scripts(groups(&habits, 3), two_phases), |case| {
+    let all = [groups(&habits, 3), large_groups()].concat();
+    property.every(scripts(all, two_phases), |case| {
         each(case, |habits, run, at| {
             if habits.iter().all(|habit| habit.agrees()) {
                 return Ok(());

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex27_protocol::{Response, Role, Script, Slot, Step, steps::*};
+use judge::generators::{boundary_values, long_lengths};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
@@ -14,12 +15,14 @@ const N: Slot = 0;
 /// Whether other nodes could have said this: candidates have a log that ends before their term and is the same when they ask again, votes answer
 /// a candidacy, and a term that this node was elected in has no other leader.
 fn could_happen(steps: &[&Step]) -> bool {
-    let (mut stood, mut voted) = (0, 0);
+    let (mut current, mut voted) = (0, 0);
+    let mut candidacies = Vec::new();
     let mut logs = BTreeMap::new();
     steps.iter().all(|step| match step {
         Step::node { size, .. } => *size > 0,
         Step::stand { .. } => {
-            stood += 1;
+            current += 1;
+            candidacies.push(current);
             true
         }
         Step::ask {
@@ -29,6 +32,7 @@ fn could_happen(steps: &[&Step]) -> bool {
             last_term,
             ..
         } => {
+            current = current.max(*term);
             let log = (last_index, last_term);
             let is_same = *logs.entry((from, term)).or_insert(log) == log;
             *from > 1 && last_term < term && (*last_index == 0) == (*last_term == 0) && is_same
@@ -36,8 +40,9 @@ fn could_happen(steps: &[&Step]) -> bool {
         Step::answer {
             from, term, granted, ..
         } => {
+            current = current.max(*term);
             voted = if *granted { *term } else { voted };
-            *from > 1 && *term > 0 && (!granted || *term <= stood)
+            *from > 1 && *term > 0 && (!granted || candidacies.contains(term))
         }
         Step::observe_leader { term, .. } => *term > voted,
         _ => true,
@@ -129,10 +134,19 @@ pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> 
         let begin = vec![ask(N, 2, 4, 0, 0), ends(N, index, last)];
         [begin, asks].concat()
     });
-    property.forall(
-        script,
-        judged(granted, "the log of a candidate must be at least as up to date"),
-    )
+    let law = judged(granted, "the log of a candidate must be at least as up to date");
+    let extremes = boundary_values(2..=1 << 53).into_iter().map(|large| {
+        vec![
+            ask(N, 2, large, 0, 0),
+            ends(N, large, large),
+            ask(N, 3, large + 2, large - 1, large),
+            ask(N, 4, large + 2, 2 * large, large - 1),
+            ask(N, 5, large + 2, 1, large + 1),
+        ]
+    });
+    property
+        .forall(script, &law)
+        .and_then(|| property.every(extremes.collect(), &law))
 }
 
 /// Votes, and questions for the role.
@@ -151,7 +165,12 @@ pub fn a_majority_of_voters_elects(property: &mut PropertyRunner<Script>) -> Ver
         winning,
         "more than half of the nodes elect a leader, each with one vote",
     );
-    property.forall(script, law)
+    let verdict = property.forall(script, &law);
+    let large = long_lengths(65).map(|size| {
+        let votes = (2..=size as u64).rev().map(|from| answer(N, from, 1, true));
+        [node(N, size as u8), stand(N)].into_iter().chain(votes).collect()
+    });
+    verdict.and_then(|| property.every(large.collect(), &law))
 }
 
 /// R4: votes of who is not in the cluster do not count.
@@ -176,7 +195,30 @@ pub fn votes_of_older_terms_do_not_count(property: &mut PropertyRunner<Script>) 
         answers(answer).prop_map(move |asked| [vec![stand(N); times as usize], asked].concat())
     });
     let law = judged(winning, "a vote counts in its own term only");
-    property.cases(128).forall(script, law)
+    let verdict = property.cases(128).forall(script, &law);
+    verdict.and_then(|| property.every(repeated_candidacies(), &law))
+}
+
+/// Returns scripts with three candidacies in a cluster of five. The first two get some votes, from
+/// the same nodes as the last or from others, and end by a timeout or a higher term.
+fn repeated_candidacies() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for (votes, deposed) in [(1, false), (1, true), (2, true)] {
+        for voters in [[2, 2, 2], [2, 3, 4], [2, 2, 4]] {
+            let (mut script, mut term) = (vec![node(N, 5)], 0);
+            for (first, count) in voters.into_iter().zip([votes, votes, 2]) {
+                term += 1;
+                script.push(stand(N));
+                script.extend((first..first + count).flat_map(|from| [answer(N, from, term, true), state(N)]));
+                if deposed {
+                    term += 1;
+                    script.push(ask(N, 5, term, 0, 0));
+                }
+            }
+            scripts.push(script);
+        }
+    }
+    scripts
 }
 
 /// A follower, candidate or leader of term 1, in a cluster of three.

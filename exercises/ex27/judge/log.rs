@@ -3,7 +3,8 @@
 //! The appends of a script are parts of the logs of successive leaders, in any order: old terms, lost messages and late ones. By
 //! figure 2 they determine the entries, the commit index and every answer.
 
-use ex27_protocol::{History, Response, Script, Slot, Step, TERMS, steps::*};
+use ex27_protocol::{History, LONG, Response, Script, Slot, Step, TERMS, steps::*};
+use judge::generators::long_lengths;
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
@@ -15,6 +16,23 @@ fn asked(highest: u64, question: fn(Slot) -> Step) -> impl Strategy<Value = Vec<
         let asked = hearing(n, highest).prop_map(move |hear| vec![hear, question(n)]);
         vec(asked, 1..12).prop_map(|asked| asked.concat())
     })
+}
+
+/// Returns scripts with a long append, a long one that conflicts with it, and a late, short one.
+fn long_appends(commits: bool, question: fn(Slot) -> Step) -> Vec<Vec<Step>> {
+    let script = |count: u64| {
+        let commit = if commits { count } else { 0 };
+        let appends = [
+            hear(LONG, 1, 0, count + 1, 0),
+            hear(LONG, 2, 0, count, commit),
+            hear(LONG, 2, 0, 1, commit),
+        ];
+        appends
+            .into_iter()
+            .flat_map(|append| [append, question(LONG)])
+            .collect()
+    };
+    long_lengths(1025).map(|count| script(count as u64)).collect()
 }
 
 /// R7: entries are numbered from 1, behind what came from others, and keep term and command.
@@ -43,7 +61,8 @@ pub fn a_follower_keeps_what_matches(property: &mut PropertyRunner<Script>) -> V
         pick,
         "entries are taken if the one before them is there, and only a conflict removes any",
     );
-    property.forall(asked(0, entries), law)
+    let verdict = property.forall(asked(0, entries), &law);
+    verdict.and_then(|| property.every(long_appends(false, entries), &law))
 }
 
 /// R8: the answer carries the higher of the two terms, also if that is the leader's.
@@ -69,7 +88,9 @@ pub fn a_success_tells_what_was_compared(property: &mut PropertyRunner<Script>) 
         pick,
         "the logs are known to agree up to the last entry of the request, not up to the end of the log",
     );
-    let verdict = property.forall(asked(0, entries), law);
+    let verdict = property
+        .forall(asked(0, entries), &law)
+        .and_then(|| property.every(long_appends(false, entries), &law));
     // Twice, since the second comes in a term that is known; then a heartbeat.
     let plain = [hear(0, 1, 0, 9, 0), hear(0, 1, 0, 9, 0), hear(1, 1, 0, 0, 0)];
     let succeeds = |seen: &Response| matches!(seen, Response::hear(stored) if stored.success);
@@ -110,13 +131,15 @@ pub fn a_follower_commits_what_was_compared(property: &mut PropertyRunner<Script
         pick,
         "a follower commits up to `leader_commit`, but not behind the last entry of the request",
     );
-    property.forall(asked(9, commit), law)
+    let verdict = property.forall(asked(9, commit), &law);
+    verdict.and_then(|| property.every(long_appends(true, commit), &law))
 }
 
 /// R10, R19: each committed entry is handed out once, in order.
 pub fn entries_are_applied_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let law = agree(applied, "what is newly committed is handed out, in order and once");
-    property.forall(asked(9, apply), law)
+    let verdict = property.forall(asked(9, apply), &law);
+    verdict.and_then(|| property.every(long_appends(true, apply), &law))
 }
 
 /// What is handed out, by index.

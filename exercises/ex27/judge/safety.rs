@@ -74,10 +74,17 @@ fn one_leader(moment: &Moment<'_>, leaders: &mut Leaders) -> Result<(), String> 
 
 /// R4, R16: no two nodes lead the same term.
 pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
-    always(property, 128, About::Leaders, |case| {
+    let law = |case: &Case<'_, Script>| {
         let mut leaders = Leaders::new();
         follow(case, |moment| one_leader(moment, &mut leaders))
-    })
+    };
+    let rivals = vec![
+        // n1 gets one vote in each of two terms, and n2 wins the second.
+        vec![cluster(5), campaign(0, 0b10), campaign(0, 0b100), campaign(1, 0b1_1000)],
+        // n3 asks for the vote of n2, which has elected n1 and heard its heartbeat.
+        vec![cluster(3), campaign(0, 0b10), campaign(2, 0b10)],
+    ];
+    always(property, 128, About::Leaders, law).and_then(|| property.every(rivals, law))
 }
 
 fn nothing_decreases(moment: &Moment<'_>) -> Result<(), String> {

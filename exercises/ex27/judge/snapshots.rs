@@ -1,6 +1,7 @@
 //! Snapshots: the log goes on behind them as if nothing had been removed.
 
-use ex27_protocol::{History, Response, Script, Slot, Step, TERMS, steps::*};
+use ex27_protocol::{History, LONG, Response, Script, Slot, Step, TERMS, steps::*};
+use judge::generators::swarm;
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
@@ -77,14 +78,34 @@ pub fn an_older_snapshot_is_ignored(property: &mut PropertyRunner<Script>) -> Ve
 /// Appends, now and then a snapshot of the leader or of the node itself, and after each a question.
 fn with_snapshots(question: fn(Slot) -> Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
     slot().prop_flat_map(move |n| {
-        let event = prop_oneof![
-            3 => hearing(n, 9).prop_map(|hear| vec![hear]),
-            2 => (1..=TERMS, 1..9_u64).prop_map(move |(term, index)| vec![restore(n, term, index)]),
-            1 => (1..=TERMS).prop_map(move |term| vec![committed_log(n, term), compact(n)]),
-        ];
-        let asked = event.prop_map(move |event| [event, question(n)].concat());
-        vec(asked, 1..9).prop_map(|asked| asked.concat())
+        let appends = hearing(n, 9).prop_map(|hear| vec![hear]);
+        let restores = (1..=TERMS, 1..9_u64).prop_map(move |(term, index)| vec![restore(n, term, index)]);
+        let compacts = (1..=TERMS).prop_map(move |term| vec![committed_log(n, term), compact(n)]);
+        let events = swarm(
+            vec![(3, appends.boxed()), (2, restores.boxed()), (1, compacts.boxed())],
+            2..12,
+        );
+        events.prop_map(move |events| {
+            events
+                .into_iter()
+                .flat_map(|event| [event, question(n)].concat())
+                .collect()
+        })
     })
+}
+
+/// Returns a script for each case of R13: a snapshot that ends inside, at or past the end of a log
+/// that matches it or conflicts with it. An append then continues from the snapshot.
+fn every_restore(question: fn(Slot) -> Vec<Step>) -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for (term, commit) in [(1, 0), (2, 0), (2, 1), (2, 2)] {
+        for index in 1..=4 {
+            let restored = vec![hear(LONG, term, 0, 3, commit), restore(LONG, 2, index)];
+            let continued = vec![hear(LONG, 2, index, 1, index + 1)];
+            scripts.push([restored, question(LONG), continued, question(LONG)].concat());
+        }
+    }
+    scripts
 }
 
 /// R13, R19: a snapshot of the leader takes the place of the entries that it covers, and of a log that contradicts it; an older one changes
@@ -98,7 +119,10 @@ pub fn a_snapshot_restores_a_log(property: &mut PropertyRunner<Script>) -> Verdi
         pick,
         "the log begins behind a newer snapshot, and keeps what follows in the same log",
     );
-    property.forall(with_snapshots(|n| vec![entries(n), commit(n)]), law)
+    let question = |n| vec![entries(n), commit(n)];
+    property
+        .forall(with_snapshots(question), &law)
+        .and_then(|| property.every(every_restore(question), &law))
 }
 
 /// R12, R13, R19: what a snapshot covers is not handed out again.
@@ -107,5 +131,8 @@ pub fn what_is_covered_is_not_applied_again(property: &mut PropertyRunner<Script
         applied,
         "what is committed behind the last snapshot is handed out, in order and once",
     );
-    property.forall(with_snapshots(|n| vec![apply(n)]), law)
+    let question = |n| vec![apply(n)];
+    property
+        .forall(with_snapshots(question), &law)
+        .and_then(|| property.every(every_restore(question), &law))
 }

@@ -44,6 +44,8 @@
 //! - Shrinking removes steps and simplifies arguments, so every subsequence of a script must be
 //!   valid and the reference must satisfy the property on it. Arguments stay within the generated
 //!   domain; the property must handle dependencies between steps.
+//! - [`generators`] has boundary values, related names, long cases and swarm testing.
+//!   [`Verdict::and_then`] combines generated and explicit scripts in one check.
 //! - [`history`] checks linearizability, and [`replicas`] checks replicated data types.
 //! - `cargo test` runs the checks on the reference ([`InProcess`]); the grader runs them on a
 //!   sandboxed process ([`Remote`]). Scripts depend only on the seed and the check's name.
@@ -56,6 +58,7 @@
 
 mod checkers;
 mod counterexample;
+pub mod generators;
 mod in_process;
 mod process;
 mod program;

@@ -43,6 +43,14 @@ pub enum Verdict {
     Inconclusive(String),
 }
 
+impl Verdict {
+    /// Runs the next part of a check if this one passed; otherwise returns this verdict.
+    #[must_use]
+    pub fn and_then(self, next: impl FnOnce() -> Self) -> Self {
+        if self == Self::Passed { next() } else { self }
+    }
+}
+
 /// A predicate over a script and its responses.
 pub(crate) type Property<'l, L> = &'l dyn Fn(&Case<'_, L>) -> Result<(), Violation>;
 
