@@ -34,6 +34,7 @@ mod rubric;
 mod sample;
 mod selection;
 mod session;
+mod similarity;
 mod verify;
 
 /// The outcome of a command.
@@ -144,6 +145,8 @@ enum Command {
     Explain(report::ExplainArgs),
     /// Render a stored scorecard in any format, without grading again
     Report(report::ReportArgs),
+    /// Rank the similar submissions of a graded class (needs copydetect)
+    Similarity(similarity::SimilarityArgs),
     /// Check that references, templates, mutants and samples get their expected results
     Verify(verify::VerifyArgs),
     /// List the exercises and their concepts
@@ -318,6 +321,7 @@ pub fn main() -> ExitCode {
         Command::CohortTask(args) => cohort::run_task(&args, &common),
         Command::Explain(args) => report::explain(&args, &common),
         Command::Report(args) => report::run(&args, &common),
+        Command::Similarity(args) => similarity::run(&args, &common),
         Command::Verify(args) => verify::run(&args, &common),
         Command::List => catalog::list(&common),
         Command::Show { exercise } => catalog::show(exercise, &common),

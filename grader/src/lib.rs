@@ -18,5 +18,6 @@ pub mod repository;
 pub mod run;
 pub mod schema;
 pub mod score;
+pub mod similarity;
 pub mod submission;
 pub mod verify;

@@ -6,6 +6,7 @@
 use crate::model::points::Points;
 use crate::model::scorecard::Scorecard;
 
+pub mod class;
 pub mod diff;
 mod escape;
 mod explain;

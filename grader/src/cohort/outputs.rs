@@ -6,15 +6,17 @@ use std::path::PathBuf;
 
 use fs_err as fs;
 
-use super::{Class, CohortError, Entry, Row, Student, grades};
+use super::{Class, CohortError, Entry, Row, Student, grades, page};
 use crate::course::catalog::Catalog;
 use crate::model::scorecard::Audience;
+use crate::report::class::ClassPage;
 use crate::report::{self, Format, Options};
 
 /// Scores the class with the rubrics of `catalog`, writes all outputs, and returns the grades.
 pub fn write_outputs<'a>(class: &'a Class, catalog: &Catalog) -> Result<Vec<Row<'a>>, CohortError> {
     let adjustments = class.adjustments()?;
     let mut rows = Vec::new();
+    let mut overview = ClassPage::default();
     class.stream(
         |student| {
             write_student(
@@ -24,12 +26,14 @@ pub fn write_outputs<'a>(class: &'a Class, catalog: &Catalog) -> Result<Vec<Row<
         },
         |entry| {
             let entry = entry?;
+            page::add(&mut overview, &entry);
             rows.push(entry.row);
             io::Result::Ok(())
         },
     )?;
     remove_stale(class, &rows)?;
     class.write("grades.csv", &grades::render(&rows, &class.exercises())?)?;
+    page::write(class, &overview)?;
     Ok(rows)
 }
 

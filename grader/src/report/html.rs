@@ -150,7 +150,7 @@ fn concepts(card: &Scorecard) -> Markup {
 }
 
 /// Renders text in which paired backticks mark code.
-fn prose(text: &str) -> Markup {
+pub(super) fn prose(text: &str) -> Markup {
     let text = escape::line(text);
     let parts: Vec<&str> = text.split('`').collect();
     let is_paired = parts.len() % 2 == 1;

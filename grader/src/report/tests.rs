@@ -1,5 +1,6 @@
 //! Tests of all formats on one sample scorecard.
 
+mod class;
 mod platforms;
 mod sample;
 mod summary;

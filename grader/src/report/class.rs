@@ -1,0 +1,131 @@
+//! The class page: one static, self-contained HTML file for the course staff.
+//!
+//! Scorecards are added one at a time and reduced to counts, so a class is never held in memory.
+
+use std::collections::BTreeMap;
+
+use crate::model::ids::ExerciseId;
+use crate::model::points::Points;
+use crate::model::scorecard::{Scorecard, State};
+
+mod checks;
+mod distribution;
+mod heat_map;
+pub mod layout;
+mod sections;
+
+use checks::ExerciseStats;
+
+/// A student or team, as listed on the page.
+#[derive(Debug, Clone, Default)]
+pub struct Student {
+    /// The identifier within the class.
+    pub id: String,
+    /// The display name.
+    pub name: String,
+    /// The URL of the student's report, relative to the page. Unused without a scorecard.
+    pub report: String,
+    /// A remark for the staff, such as the reason for a missing mark.
+    pub note: String,
+}
+
+/// The data of the class page.
+#[derive(Debug, Default)]
+pub struct ClassPage {
+    assignment: Option<String>,
+    pass_mark: Points,
+    rows: Vec<Row>,
+    exercises: BTreeMap<ExerciseId, ExerciseStats>,
+    concepts: BTreeMap<String, Concept>,
+}
+
+/// The summary of one student's scorecard.
+#[derive(Debug, Default)]
+struct Row {
+    student: Student,
+    has_report: bool,
+    mark: Option<Points>,
+    passed: bool,
+    provisional: bool,
+    cells: BTreeMap<ExerciseId, Cell>,
+    /// Passed checks, out of the decided checks of all submitted exercises.
+    checks: Ratio,
+}
+
+#[derive(Debug)]
+struct Cell {
+    state: State,
+    percentage: Points,
+}
+
+#[derive(Debug, Default)]
+struct Concept {
+    title: String,
+    /// Students who pass all of its checks, out of those who submitted an exercise that covers it.
+    students: Ratio,
+    checks: Ratio,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Ratio {
+    count: usize,
+    total: usize,
+}
+
+impl Ratio {
+    fn record(&mut self, counts: bool) {
+        self.count += usize::from(counts);
+        self.total += 1;
+    }
+
+    /// Returns the ratio from 0 to 1, or 0 if nothing was recorded.
+    fn value(self) -> f64 {
+        self.count as f64 / self.total.max(1) as f64
+    }
+}
+
+impl ClassPage {
+    /// Adds a student. `card` is `None` for absentees and for submissions that were not graded.
+    pub fn add(&mut self, student: Student, card: Option<&Scorecard>) {
+        let mut row = Row {
+            student,
+            ..Row::default()
+        };
+        if let Some(card) = card {
+            self.assignment.clone_from(&card.assignment);
+            self.pass_mark = card.pass_mark;
+            row.has_report = true;
+            (row.mark, row.passed, row.provisional) = (card.mark, card.passed, card.provisional);
+            for exercise in &card.exercises {
+                let stats = self.exercises.entry(exercise.id.clone()).or_default();
+                stats.add(self.rows.len(), card, exercise);
+                checks::decided(exercise).for_each(|check| row.checks.record(check.verdict.earns()));
+                let (state, percentage) = (exercise.state, exercise.percentage);
+                row.cells.insert(exercise.id.clone(), Cell { state, percentage });
+            }
+            if !card.incomplete {
+                self.add_concepts(card);
+            }
+        }
+        self.rows.push(row);
+    }
+
+    fn add_concepts(&mut self, card: &Scorecard) {
+        for (code, score) in card.concepts.iter().filter(|(_, score)| score.total > 0) {
+            let concept = self.concepts.entry(code.clone()).or_default();
+            concept.title.clone_from(&score.title);
+            concept.students.record(score.all_passed());
+            concept.checks.count += score.passed as usize;
+            concept.checks.total += score.total as usize;
+        }
+    }
+
+    /// Renders the page. `similarity` is the relative URL of the similarity report.
+    pub fn render(&self, similarity: &str) -> String {
+        let title = match &self.assignment {
+            Some(name) => format!("Class results: {name}"),
+            None => "Class results".to_owned(),
+        };
+        layout::document(&title, &sections::body(self, similarity))
+    }
+}

@@ -1,0 +1,82 @@
+//! The table of students by exercises. Each cell links to its part of the student's report.
+
+use maud::{Markup, html};
+
+use super::layout::column;
+use super::{ClassPage, Row};
+use crate::model::ids::ExerciseId;
+use crate::model::points::Points;
+use crate::model::scorecard::State;
+use crate::report::escape;
+
+pub(super) fn render(page: &ClassPage) -> Markup {
+    html! {
+        p.faint {
+            "Click a heading to sort, or a cell to open the report. "
+            "Key: – not submitted, × does not compile, ! refused, ? not graded, * provisional."
+        }
+        input type="search" data-filter="heat-map" placeholder="Filter students" aria-label="Filter students";
+        div.scroll {
+            table id="heat-map" {
+                thead { tr {
+                    (column("Student")) (column("Mark"))
+                    @for (id, stats) in &page.exercises { th title=(stats.title) { button { (id) } } }
+                } }
+                tbody { @for row in &page.rows { (student(page, row)) } }
+                tfoot { tr {
+                    th { "Mean of submitted work" } td {}
+                    @for id in page.exercises.keys() {
+                        @if let Some(mean) = mean(page, id) {
+                            td class=(shade(mean)) { (mean.number().floor()) }
+                        } @else { td {} }
+                    }
+                } }
+            }
+        }
+    }
+}
+
+fn student(page: &ClassPage, row: &Row) -> Markup {
+    let name = escape::line(&row.student.name);
+    html! {
+        tr data-id=(row.student.id) {
+            th scope="row" title={ (name) " (" (row.student.id) ")" } {
+                @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
+            }
+            @if let Some(mark) = row.mark {
+                td.bad[!row.passed] data-value=(mark) { (format!("{:.2}", mark.number())) @if row.provisional { "*" } }
+            } @else {
+                td.faint data-value="" title=(escape::line(&row.student.note)) { "none" }
+            }
+            @for id in page.exercises.keys() { (cell(row, id)) }
+        }
+    }
+}
+
+fn cell(row: &Row, id: &ExerciseId) -> Markup {
+    let Some(cell) = row.cells.get(id) else {
+        return html! { td data-value="" {} };
+    };
+    let link = |text: &str| html! { a href={ (row.student.report) "#" (id) } { (text) } };
+    let text = match cell.state {
+        State::Unfinished => return html! { td data-value="" { (link("?")) } },
+        State::Missing if cell.percentage == Points::ZERO => return html! { td data-value="" { "–" } },
+        State::Refused if cell.percentage == Points::ZERO => "!".to_owned(),
+        State::Unbuildable if cell.percentage == Points::ZERO => "×".to_owned(),
+        // Rounded down, so that 100 means full marks.
+        _ => cell.percentage.number().floor().to_string(),
+    };
+    html! { td class=(shade(cell.percentage)) data-value=(cell.percentage) { (link(&text)) } }
+}
+
+fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
+    let cells = page.rows.iter().filter_map(|row| row.cells.get(id));
+    let graded = cells.filter(|cell| !matches!(cell.state, State::Missing | State::Unfinished));
+    let sum: u64 = graded.clone().map(|cell| cell.percentage.hundredths()).sum();
+    sum.checked_div(graded.count() as u64).map(Points::from_hundredths)
+}
+
+/// Returns the CSS class of a percentage: one for each 20 points, and one for full marks.
+fn shade(percentage: Points) -> String {
+    format!("h{}", (percentage.hundredths() / 2000).min(5))
+}
