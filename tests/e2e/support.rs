@@ -207,11 +207,11 @@ impl Sample {
     }
 }
 
-/// Returns the exercise IDs in a folder of the repository.
+/// Returns the numbered exercises in a folder of the repository.
 pub fn exercises_below(folder: &str) -> Vec<String> {
     names(&repository().join(folder))
         .into_iter()
-        .filter(|name| name.parse::<moulinette::model::ids::ExerciseId>().is_ok())
+        .filter(|name| moulinette::model::ids::ExerciseId::from_folder(name).is_some())
         .collect()
 }
 
