@@ -191,7 +191,10 @@ impl MetricsCollector for Collector {
 pub(super) async fn metrics(calls: Vec<bool>) -> (Vec<(String, Code)>, i64) {
     let collector = Arc::new(Collector::default());
     let metrics = MetricsInterceptor::new(Arc::clone(&collector) as Arc<dyn MetricsCollector>);
-    let mut client = client(started(GrpcServerBuilder::new(config()).with_interceptor(metrics)).await);
+    let builder = GrpcServerBuilder::new(config())
+        .with_interceptor(metrics)
+        .with_interceptor(Completions(Arc::clone(&collector)));
+    let mut client = client(started(builder).await);
     let made = soon(client.create_task(named("a".to_owned()))).await;
     let Ok(made) = made.map(Response::into_inner) else {
         return (Vec::new(), i64::from(OTHER));
@@ -222,4 +225,25 @@ pub(super) async fn metrics(calls: Vec<bool>) -> (Vec<(String, Code)>, i64) {
     let mut calls = collector.calls.lock().unwrap_or_else(PoisonError::into_inner);
     calls.0.sort();
     calls.clone()
+}
+
+/// Records each call of the `completed` hook next to the metrics.
+struct Completions(Arc<Collector>);
+
+impl Interceptor for Completions {
+    fn intercept_request(&self, _request: &mut Request<()>) -> Result<(), Status> {
+        Ok(())
+    }
+
+    fn intercept_response<T>(&self, _response: &mut Response<T>) -> Result<(), Status> {
+        Ok(())
+    }
+
+    fn name(&self) -> &str {
+        "completions"
+    }
+
+    fn completed(&self, method: &str, status: tonic::Code, _duration: std::time::Duration) {
+        self.0.record_request(&format!("completed {method}"), status, 0);
+    }
 }
