@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 
 mod contexts;
 mod exporting;

@@ -1,5 +1,5 @@
-//! The script language of EX07: contexts, carriers, baggage, builders and spans in numbered slots, one tracer, and the
-//! exporter behind it, which keeps what it gets.
+//! The protocol of EX07: contexts, carriers, baggage, builders and spans in numbered slots, one
+//! tracer, and the exporter behind it, which keeps what it gets.
 //!
 //! What the contract leaves open cannot be said, or is not shown: identifiers are told as hexadecimal text, attributes
 //! only by the keys that scripts use, exported spans by their names in alphabetical order, a `tracestate` by its members.

@@ -79,8 +79,8 @@ fn client(address: SocketAddr) -> TaskServiceClient<Channel> {
 /// What must come, unless it never does.
 async fn in_time<T>(event: impl Future<Output = T>) -> Option<T> {
     let mut event = std::pin::pin!(event);
-    for _ in 0..polling::looks() {
-        if let Ok(come) = tokio::time::timeout(polling::LOOK, &mut event).await {
+    for _ in 0..polling::max_polls() {
+        if let Ok(come) = tokio::time::timeout(polling::INTERVAL, &mut event).await {
             return Some(come);
         }
     }

@@ -48,12 +48,12 @@ judge::checks! {
 }
 
 /// Like `matches_reference`, with words of this check.
-fn same_as_told(case: &Case<'_, Script>, law: &str) -> Result<(), Violation> {
+fn matches_reference_or(case: &Case<'_, Script>, message: &str) -> Result<(), Violation> {
     let expected = case.expected();
     match case.steps().find(|(at, _, seen)| **seen != expected[*at]) {
         Some((at, _, seen)) => Err(Violation::at(
             at,
-            format!("{law}: expected {:?}, got {seen:?}", expected[at]),
+            format!("{message}: expected {:?}, got {seen:?}", expected[at]),
         )),
         None => Ok(()),
     }

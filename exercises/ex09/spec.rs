@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// How long a watch may take on a machine that is busy with other things.
-const PATIENCE: Duration = Duration::from_secs(4);
+const TIMEOUT: Duration = Duration::from_secs(4);
 
 fn registry() -> ServiceRegistry {
     ServiceRegistry::new(RegistryConfig::default())
@@ -79,7 +79,7 @@ fn watching(start_revision: Option<u64>, prefix: bool) -> WatchOptions {
 }
 
 async fn next(watch: &mut WatchHandle) -> WatchResponse {
-    let response = tokio::time::timeout(PATIENCE, watch.next()).await;
+    let response = tokio::time::timeout(TIMEOUT, watch.next()).await;
     response.expect("nothing arrives").expect("the watch has ended")
 }
 

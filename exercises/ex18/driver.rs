@@ -6,14 +6,14 @@ mod nats;
 mod rabbit;
 mod redis;
 
-use ex18_protocol::{Heard, Letter, Pending, Place, Queues, Record, Reset, Slot, Waited};
+use ex18_protocol::{Envelope, Heard, Pending, Place, Queues, Record, Reset, Slot, Waited};
 use runner::aio::{Flavor, Runtime};
 use std::collections::BTreeMap;
 use std::mem;
 use std::time::Duration;
 
 /// How long something is waited for that does not come.
-const PATIENCE: Duration = Duration::from_millis(10);
+const TIMEOUT: Duration = Duration::from_millis(10);
 /// How long something is waited for that comes.
 const LONG: Duration = Duration::from_secs(1);
 
@@ -79,10 +79,10 @@ impl Queues for Driver {
     fn spread(&mut self, t: Slot, keys: u16) -> Vec<i64> {
         kafka::spread(self, t, keys)
     }
-    fn send_letter(&mut self, t: Slot, letter: Letter) -> bool {
+    fn send_letter(&mut self, t: Slot, letter: Envelope) -> bool {
         kafka::send_letter(self, t, letter)
     }
-    fn poll_letter(&mut self, c: Slot) -> Option<Letter> {
+    fn poll_letter(&mut self, c: Slot) -> Option<Envelope> {
         kafka::poll_letter(self, c)
     }
     fn join(&mut self, c: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> {

@@ -36,7 +36,7 @@ pub struct Record {
 
 /// A message with all that the sender chose.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Letter {
+pub struct Envelope {
     /// Its key.
     pub key: Option<String>,
     /// Its payload.
@@ -129,9 +129,9 @@ runner::protocol! {
         /// Sends messages of so many different keys, and says which partitions they reach. Sorted.
         fn spread(t: Slot, keys: u16) -> Vec<i64> => "for i in 0..{keys} {{ producer.send(\"t{t}\", Some(&format!(\"user-{{i}}\")), b\"\").await; }} // the partitions";
         /// Sends a message that says this.
-        fn send_letter(t: Slot, letter: Letter) -> bool => "producer.send(\"t{t}\", /* {letter:?} */).await.is_ok()";
+        fn send_letter(t: Slot, letter: Envelope) -> bool => "producer.send(\"t{t}\", /* {letter:?} */).await.is_ok()";
         /// What the next message of a consumer says.
-        fn poll_letter(c: Slot) -> Option<Letter> => "c{c}.poll(Duration::from_millis(10)).await";
+        fn poll_letter(c: Slot) -> Option<Envelope> => "c{c}.poll(Duration::from_millis(10)).await";
         /// Makes a consumer and has it read these topics; a consumer of this number is dropped first. One that begins at the end
         /// polls once, since what is sent before its first poll is open, and leaves out topics that were never written or created.
         fn join(c: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> => {

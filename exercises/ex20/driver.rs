@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 
 mod ideas;
 mod retries;
@@ -39,7 +39,7 @@ impl Default for Driver {
 
 const HOUR: Duration = Duration::from_secs(3600);
 
-/// An hour has more milliseconds than a test has patience.
+/// Stepping through an hour by milliseconds would take too long.
 const HOUR_MS: u64 = 3_600_000;
 
 fn ago(hours: u8) -> Instant {

@@ -1,4 +1,5 @@
-//! The script language of EX20: a network with its rates, detectors, retries and a small system, and what one sees of them.
+//! The protocol of EX20: a network with its rates, detectors, retries and a small system, and what
+//! one sees of them.
 //!
 //! Rates are in percent. Time is virtual and in milliseconds, but for the silence of nodes, which is in hours: it is real,
 //! and an hour is longer than any hesitation of the machine. The steps with silences in milliseconds

@@ -1,4 +1,5 @@
-//! The script language of EX23: keys and partitioners, counts of accesses, schemes, plans, routes, indexes, questions to many partitions.
+//! The protocol of EX23: keys and partitioners, counts of accesses, schemes, plans, routes,
+//! indexes, questions to many partitions.
 //!
 //! What the contract leaves open cannot be said: boundaries ascend, nodes and partitions in a list differ, and an entry is indexed once.
 
@@ -72,7 +73,7 @@ pub fn named(key: i64) -> String {
     }
 }
 
-/// Short: stories show lists of them.
+/// Kept short, because counterexamples print lists of these.
 impl fmt::Debug for Part {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { id, size, node, .. } = self;

@@ -16,6 +16,7 @@ mod silence;
 mod tendermint;
 mod traitors;
 mod views;
+mod votes;
 
 use ex24_protocol::Script;
 

@@ -1,5 +1,5 @@
-//! The script language of EX24: a backup of PBFT that gets messages by hand, a group in which some replicas are traitors, and the
-//! voting rules of HotStuff and Tendermint.
+//! The protocol of EX24: a backup of PBFT that gets messages by hand, a group in which some
+//! replicas are traitors, and the voting rules of HotStuff and Tendermint.
 //!
 //! Requests are small numbers here; the driver makes bytes and digests of them. In the group a step is something that happens: what a
 //! replica said reaches another, a traitor tells a lie. Traitors are played by the driver, honest replicas by the submission.

@@ -1,4 +1,4 @@
-//! Plays the script language on the API of the exercise. It calls and reports, and judges nothing.
+//! Executes protocol steps on the API of the exercise. It calls and reports, and judges nothing.
 
 mod crash;
 mod participants;
@@ -21,7 +21,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// How long a phase may last.
-const PATIENCE: Duration = Duration::from_millis(TIMEOUT);
+const REPLY_TIMEOUT: Duration = Duration::from_millis(TIMEOUT);
 /// How long participants go on after the coordinator: what they hear late counts too.
 const AFTERMATH: Duration = Duration::from_millis(20 * TIMEOUT);
 
@@ -114,7 +114,7 @@ impl Deals for Driver {
     fn two_phases(&mut self, habits: Vec<Habit>) -> Run {
         self.wait(async {
             let party = Party::gather(&habits, Board::unlogged());
-            let mut coordinator = TwoPhaseCoordinator::new(party.handles(), PATIENCE);
+            let mut coordinator = TwoPhaseCoordinator::new(party.handles(), REPLY_TIMEOUT);
             let began = Instant::now();
             let result = coordinator.execute(Txn(0)).await;
             let took = began.elapsed();
@@ -126,7 +126,7 @@ impl Deals for Driver {
         self.wait(async {
             let most = votes.iter().map(Vec::len).max().unwrap_or(0);
             let party = Party::voting(&votes, most);
-            let mut coordinator = TwoPhaseCoordinator::new(party.handles(), PATIENCE);
+            let mut coordinator = TwoPhaseCoordinator::new(party.handles(), REPLY_TIMEOUT);
             let mut outcomes = Vec::new();
             for txn in 0..votes.len() {
                 outcomes.push(outcome_of_two(coordinator.execute(Txn(txn as u8)).await));
@@ -139,7 +139,7 @@ impl Deals for Driver {
         self.wait(async {
             let party = Party::gather(&habits, Board::unlogged());
             let log = TransactionLog::new();
-            let mut coordinator = TwoPhaseCoordinator::with_log(party.handles(), PATIENCE, log.clone());
+            let mut coordinator = TwoPhaseCoordinator::with_log(party.handles(), REPLY_TIMEOUT, log.clone());
             let _ = coordinator.execute(Txn(0)).await;
             phases(&log)
         })
@@ -149,7 +149,7 @@ impl Deals for Driver {
         self.wait(async {
             let log = TransactionLog::new();
             let party = Party::gather(&habits, Board::logged(watch(&log)));
-            let mut first = TwoPhaseCoordinator::with_log(party.handles(), PATIENCE, log.clone());
+            let mut first = TwoPhaseCoordinator::with_log(party.handles(), REPLY_TIMEOUT, log.clone());
             tokio::select! {
                 biased;
                 () = party.heard_so_many(messages) => {}
@@ -157,7 +157,7 @@ impl Deals for Driver {
             }
             drop(first);
             let (before, noted) = (party.heard(), phases(&log));
-            let mut second = TwoPhaseCoordinator::with_log(party.handles(), PATIENCE, log.clone());
+            let mut second = TwoPhaseCoordinator::with_log(party.handles(), REPLY_TIMEOUT, log.clone());
             let decisions = second.recover().await;
             let decision = decisions.iter().find(|(txn, _)| *txn == txn_name(0));
             let decision = decision.map(|(_, decision)| phase(decision));
@@ -183,7 +183,7 @@ impl Deals for Driver {
             let mut handles = party.handles();
             handles[0] = watched;
             let mut log = TransactionLog::new();
-            let mut coordinator = TwoPhaseCoordinator::with_log(handles, PATIENCE, log.clone());
+            let mut coordinator = TwoPhaseCoordinator::with_log(handles, REPLY_TIMEOUT, log.clone());
             let run = async {
                 if point == CrashPoint::Recovery {
                     log.log_phase(&txn_name(0), TwoPCPhase::Prepare);
@@ -213,7 +213,7 @@ impl Deals for Driver {
                 log.log_phase(&txn_name(txn as u8), written(*decided));
             }
             let party = Party::gather(&vec![Habit::Yes; usize::from(participants)], Board::unlogged());
-            let mut coordinator = TwoPhaseCoordinator::with_log(party.handles(), PATIENCE, log);
+            let mut coordinator = TwoPhaseCoordinator::with_log(party.handles(), REPLY_TIMEOUT, log);
             let decisions = coordinator.recover().await;
             tokio::time::sleep(AFTERMATH).await;
             let said = |(txn, decision): &(String, TwoPCPhase)| (participants::number(txn), phase(decision));
@@ -231,7 +231,7 @@ impl Deals for Driver {
     fn three_phases(&mut self, habits: Vec<Habit>) -> Run {
         self.wait(async {
             let party = Party::gather(&habits, Board::unlogged());
-            let mut coordinator = ThreePhaseCoordinator::new(party.handles(), PATIENCE);
+            let mut coordinator = ThreePhaseCoordinator::new(party.handles(), REPLY_TIMEOUT);
             let began = Instant::now();
             let result = coordinator.execute(Txn(0)).await;
             let took = began.elapsed();

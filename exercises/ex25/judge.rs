@@ -1,10 +1,11 @@
 //! The hidden checks of EX25: atomicity of two-phase and three-phase commit for every combination of participants, recovery from
 //! the log, and sagas that undo what they did.
 //!
-//! Small groups are enumerated: up to four participants, each with every habit that matters. The laws speak of what participants
-//! heard and of what the coordinator says, never of how it asked; time is virtual. Most of them hold for a coordinator of whom nobody
-//! hears anything, so that one is refused by all. Groups without anybody, which a script that is cut down may have, are passed over.
-//! `notes.md` says which other designs must pass, and what is left open.
+//! Small groups are enumerated: up to four participants, each with every habit that matters. The
+//! properties speak of what participants heard and of what the coordinator says, never of how it
+//! asked; time is virtual. Most of them hold for a coordinator of whom nobody hears anything, so
+//! that one is refused by all. Groups without anybody, which a script that is cut down may have,
+//! are passed over. `notes.md` says which other designs must pass, and what is left open.
 
 mod recovery;
 mod sagas;

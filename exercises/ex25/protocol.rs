@@ -1,8 +1,9 @@
-//! The script language of EX25: transactions with participants of known habits, coordinators that crash, and sagas whose steps
-//! succeed or fail as the script says.
+//! The protocol of EX25: transactions with participants of known habits, coordinators that crash,
+//! and sagas whose steps succeed or fail as the script says.
 //!
-//! Participants are played by the driver, in virtual time: what sleeps costs nothing, and what must not wait is seen by the clock. A
-//! step tells what every participant heard, in one list, so that laws can speak of order between them. No message is invented.
+//! Participants are played by the driver, in virtual time: what sleeps costs nothing, and what must
+//! not wait is seen by the clock. A step tells what every participant heard, in one list, so that
+//! properties can speak of order between them. No message is invented.
 
 use std::fmt;
 

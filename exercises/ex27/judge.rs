@@ -71,14 +71,14 @@ fn hearing(n: Slot, commit: u64) -> impl Strategy<Value = Step> {
     (1..=TERMS, prev, count, 0..=commit).prop_map(move |(term, prev, count, commit)| hear(n, term, prev, count, commit))
 }
 
-/// The law for scripts that could happen, and none for others: a story whose messages contradict each other teaches nothing.
+/// Applies a property only to scripts that a real cluster could produce.
 fn provided(
     possible: impl Fn(&[&Step]) -> bool,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
-        if possible(&steps) { law(case) } else { Ok(()) }
+        if possible(&steps) { predicate(case) } else { Ok(()) }
     }
 }
 

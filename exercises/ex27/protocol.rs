@@ -1,4 +1,5 @@
-//! The script language of EX27: elections, logs, snapshots and memberships on their own, and a cluster that is put together of them.
+//! The protocol of EX27: elections, logs, snapshots and memberships on their own, and a cluster
+//! that is put together of them.
 //!
 //! What is on its own is in slots, independent of the rest: a submission that lacks a method loses what needs it, and nothing else.
 //! The node of a slot is called 1. What leaders send to the log of a slot comes from a [`History`], so that any step makes sense:

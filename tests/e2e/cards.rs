@@ -73,7 +73,7 @@ fn four_cards() -> Option<[Outcome; 4]> {
     let cached = ["--exercise", "ex00", "--seed", "7"];
     let anew = ["--exercise", "ex00", "--seed", "7", "--no-cache"];
     let mut cards = Vec::new();
-    for options in [&anew[..], &anew, &cached, &cached] {
+    for options in [&cached[..], &anew, &anew, &cached] {
         let card = grade(submission.path(), options);
         if card.json()["provisional"] == true {
             return None;

@@ -54,7 +54,7 @@ pub fn compare_is_a_partial_order(property: &mut PropertyRunner<Script>) -> Verd
     }
     let event = |c: Slot| tick(c, "A".to_owned());
     let apart = [event(0), event(1), event(1), compare(0, 1)];
-    property.scene(&apart, tells_apart)
+    property.fixed_case(&apart, tells_apart)
 }
 
 /// Guards against treating all clocks as equal, which also satisfies the partial-order laws.

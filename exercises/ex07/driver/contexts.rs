@@ -72,9 +72,9 @@ pub(super) fn of_trace(trace: u128) -> TraceContext {
 }
 
 /// The context in a slot.
-pub(super) fn known(world: &mut Driver, c: Slot) -> &mut TraceContext {
+pub(super) fn known(driver: &mut Driver, c: Slot) -> &mut TraceContext {
     let (trace, span) = stranger(c);
-    world.contexts.entry(c).or_insert_with(|| with_ids(trace, span, true))
+    driver.contexts.entry(c).or_insert_with(|| with_ids(trace, span, true))
 }
 
 pub(super) fn ids(context: &TraceContext) -> Ids {

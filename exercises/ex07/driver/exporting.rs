@@ -6,8 +6,8 @@ use ex07::{AlwaysOnSampler, JaegerExporter, Span, SpanBuilder, SpanExporter, Std
 use std::sync::Arc;
 use std::thread;
 
-pub(super) fn flush(world: &mut Driver) {
-    sampling::tracer(world).flush();
+pub(super) fn flush(driver: &mut Driver) {
+    sampling::tracer(driver).flush();
 }
 
 /// A tracer that samples everything, and its exporter.

@@ -65,27 +65,27 @@ pub(super) fn members(list: &str) -> Vec<String> {
     members.filter(|member| !member.is_empty()).map(str::to_owned).collect()
 }
 
-pub(super) fn carrier(world: &mut Driver, k: Slot) -> &mut Headers {
-    world.carriers.entry(k).or_default()
+pub(super) fn carrier(driver: &mut Driver, k: Slot) -> &mut Headers {
+    driver.carriers.entry(k).or_default()
 }
 
-pub(super) fn inject(world: &mut Driver, k: Slot, c: Slot) {
-    let context = contexts::known(world, c).clone();
-    W3CTraceContextPropagator.inject(&context, carrier(world, k));
+pub(super) fn inject(driver: &mut Driver, k: Slot, c: Slot) {
+    let context = contexts::known(driver, c).clone();
+    W3CTraceContextPropagator.inject(&context, carrier(driver, k));
 }
 
-pub(super) fn extract(world: &mut Driver, k: Slot) -> Option<TraceContext> {
-    W3CTraceContextPropagator.extract(carrier(world, k))
+pub(super) fn extract(driver: &mut Driver, k: Slot) -> Option<TraceContext> {
+    W3CTraceContextPropagator.extract(carrier(driver, k))
 }
 
-pub(super) fn inject_all(world: &mut Driver, k: Slot, c: Slot, ways: &[Way]) {
-    let context = contexts::known(world, c).clone();
-    composite(ways).inject(&context, carrier(world, k));
+pub(super) fn inject_all(driver: &mut Driver, k: Slot, c: Slot, ways: &[Way]) {
+    let context = contexts::known(driver, c).clone();
+    composite(ways).inject(&context, carrier(driver, k));
 }
 
-pub(super) fn extract_any(world: &mut Driver, k: Slot, ways: &[Way]) -> Option<ex07_protocol::Remote> {
+pub(super) fn extract_any(driver: &mut Driver, k: Slot, ways: &[Way]) -> Option<ex07_protocol::Remote> {
     composite(ways)
-        .extract(carrier(world, k))
+        .extract(carrier(driver, k))
         .as_ref()
         .map(contexts::remote)
 }

@@ -34,35 +34,35 @@ impl Sampler for Switch {
     }
 }
 
-fn sampler(world: &Driver, decider: Decider) -> Arc<dyn Sampler> {
+fn sampler(driver: &Driver, decider: Decider) -> Arc<dyn Sampler> {
     match decider {
         Decider::On => Arc::new(AlwaysOnSampler),
         Decider::Off => Arc::new(AlwaysOffSampler),
         Decider::Ratio(per_mille) => Arc::new(RatioSampler::new(ratio(per_mille))),
-        Decider::Told => Arc::clone(&world.switch) as Arc<dyn Sampler>,
+        Decider::Told => Arc::clone(&driver.switch) as Arc<dyn Sampler>,
     }
 }
 
 /// A new tracer. What belonged to the last one ends before.
-pub(super) fn trace_with(world: &mut Driver, decider: Decider) {
-    world.active.clear();
-    world.builders.clear();
-    world.ended.clear();
-    world.recorder = Arc::new(Recorder::default());
-    let exporter = Arc::clone(&world.recorder);
-    world.tracer = Some(Tracer::new("service", sampler(world, decider), exporter));
+pub(super) fn trace_with(driver: &mut Driver, decider: Decider) {
+    driver.active.clear();
+    driver.builders.clear();
+    driver.ended.clear();
+    driver.recorder = Arc::new(Recorder::default());
+    let exporter = Arc::clone(&driver.recorder);
+    driver.tracer = Some(Tracer::new("service", sampler(driver, decider), exporter));
 }
 
 /// The tracer of a script that asked for none samples everything.
-pub(super) fn tracer(world: &mut Driver) -> &Tracer {
-    let exporter = Arc::clone(&world.recorder);
-    world
+pub(super) fn tracer(driver: &mut Driver) -> &Tracer {
+    let exporter = Arc::clone(&driver.recorder);
+    driver
         .tracer
         .get_or_insert_with(|| Tracer::new("service", Arc::new(AlwaysOnSampler), exporter))
 }
 
-pub(super) fn should_sample(world: &Driver, decider: Decider, context: &TraceContext, called: &str) -> bool {
-    sampler(world, decider).should_sample(context, called)
+pub(super) fn should_sample(driver: &Driver, decider: Decider, context: &TraceContext, called: &str) -> bool {
+    sampler(driver, decider).should_sample(context, called)
 }
 
 pub(super) fn count_sampled(per_mille: i16, seed: u64, count: u16) -> u32 {

@@ -9,33 +9,33 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
-pub(super) fn build(world: &mut Driver, s: Slot) {
-    let builder = sampling::tracer(world).span(name(s));
-    world.builders.insert(s, builder);
+pub(super) fn build(driver: &mut Driver, s: Slot) {
+    let builder = sampling::tracer(driver).span(name(s));
+    driver.builders.insert(s, builder);
 }
 
-pub(super) fn build_alone(world: &mut Driver, s: Slot) {
-    world.builders.insert(s, SpanBuilder::new(name(s)));
+pub(super) fn build_alone(driver: &mut Driver, s: Slot) {
+    driver.builders.insert(s, SpanBuilder::new(name(s)));
 }
 
-pub(super) fn build_under(world: &mut Driver, s: Slot, c: Slot) {
-    let parent = contexts::known(world, c).clone();
-    let builder = sampling::tracer(world).span_with_parent(name(s), &parent);
-    world.builders.insert(s, builder);
+pub(super) fn build_under(driver: &mut Driver, s: Slot, c: Slot) {
+    let parent = contexts::known(driver, c).clone();
+    let builder = sampling::tracer(driver).span_with_parent(name(s), &parent);
+    driver.builders.insert(s, builder);
 }
 
 /// Takes the builder of a slot.
-pub(super) fn builder(world: &mut Driver, s: Slot) -> SpanBuilder {
-    if let Some(builder) = world.builders.remove(&s) {
+pub(super) fn builder(driver: &mut Driver, s: Slot) -> SpanBuilder {
+    if let Some(builder) = driver.builders.remove(&s) {
         return builder;
     }
-    sampling::tracer(world).span(name(s))
+    sampling::tracer(driver).span(name(s))
 }
 
-pub(super) fn start(world: &mut Driver, s: Slot) {
-    drop(world.active.remove(&s));
-    let span = builder(world, s).start();
-    world.active.insert(s, span);
+pub(super) fn start(driver: &mut Driver, s: Slot) {
+    drop(driver.active.remove(&s));
+    let span = builder(driver, s).start();
+    driver.active.insert(s, span);
 }
 
 fn to_kind(kind: Kind) -> SpanKind {
@@ -76,31 +76,31 @@ fn from_attributes(attributes: &HashMap<String, AttributeValue>) -> Attributes {
     ours.map(|(key, value)| (key.clone(), from_value(value))).collect()
 }
 
-pub(super) fn with_kind(world: &mut Driver, s: Slot, kind: Kind) {
-    let builder = builder(world, s).with_kind(to_kind(kind));
-    world.builders.insert(s, builder);
+pub(super) fn with_kind(driver: &mut Driver, s: Slot, kind: Kind) {
+    let builder = builder(driver, s).with_kind(to_kind(kind));
+    driver.builders.insert(s, builder);
 }
 
-pub(super) fn with_attribute(world: &mut Driver, s: Slot, key: String, value: Value) {
-    let builder = builder(world, s).with_attribute(key, to_value(value));
-    world.builders.insert(s, builder);
+pub(super) fn with_attribute(driver: &mut Driver, s: Slot, key: String, value: Value) {
+    let builder = builder(driver, s).with_attribute(key, to_value(value));
+    driver.builders.insert(s, builder);
 }
 
-pub(super) fn set_attribute(world: &mut Driver, s: Slot, key: String, value: Value) {
-    if let Some(span) = world.active.get_mut(&s) {
+pub(super) fn set_attribute(driver: &mut Driver, s: Slot, key: String, value: Value) {
+    if let Some(span) = driver.active.get_mut(&s) {
         span.set_attribute(key, to_value(value));
     }
 }
 
-pub(super) fn add_event_with(world: &mut Driver, s: Slot, event: String, attributes: Attributes) {
-    if let Some(span) = world.active.get_mut(&s) {
+pub(super) fn add_event_with(driver: &mut Driver, s: Slot, event: String, attributes: Attributes) {
+    if let Some(span) = driver.active.get_mut(&s) {
         let attributes = attributes.into_iter().map(|(key, value)| (key, to_value(value)));
         span.add_event_with_attrs(event, attributes.collect());
     }
 }
 
-pub(super) fn set_status(world: &mut Driver, s: Slot, to: Status) {
-    if let Some(span) = world.active.get_mut(&s) {
+pub(super) fn set_status(driver: &mut Driver, s: Slot, to: Status) {
+    if let Some(span) = driver.active.get_mut(&s) {
         span.set_status(match to {
             Status::Unset => SpanStatus::Unset,
             Status::Ok => SpanStatus::Ok,
@@ -110,8 +110,8 @@ pub(super) fn set_status(world: &mut Driver, s: Slot, to: Status) {
 }
 
 /// Unwinds through a scope that owns the span, as a panic does.
-pub(super) fn panic_with(world: &mut Driver, s: Slot) {
-    let span = world.active.remove(&s);
+pub(super) fn panic_with(driver: &mut Driver, s: Slot) {
+    let span = driver.active.remove(&s);
     let panicked = catch_unwind(AssertUnwindSafe(move || {
         let _span = span;
         resume_unwind(Box::new("a panic of the script's"))
@@ -120,17 +120,17 @@ pub(super) fn panic_with(world: &mut Driver, s: Slot) {
 }
 
 /// The data of a span, from `end` or else from the exporter.
-pub(super) fn found(world: &mut Driver, s: Slot) -> Option<Span> {
-    if let Some(span) = world.ended.get(&s) {
+pub(super) fn found(driver: &mut Driver, s: Slot) -> Option<Span> {
+    if let Some(span) = driver.ended.get(&s) {
         return Some(span.clone());
     }
-    super::exporting::flush(world);
-    let exported = world.recorder.spans();
+    super::exporting::flush(driver);
+    let exported = driver.recorder.spans();
     exported.iter().find(|span| span.name == name(s)).cloned()
 }
 
-pub(super) fn kind(world: &mut Driver, s: Slot) -> Option<Kind> {
-    found(world, s).map(|span| match span.kind {
+pub(super) fn kind(driver: &mut Driver, s: Slot) -> Option<Kind> {
+    found(driver, s).map(|span| match span.kind {
         SpanKind::Internal => Kind::Internal,
         SpanKind::Server => Kind::Server,
         SpanKind::Client => Kind::Client,
@@ -139,12 +139,12 @@ pub(super) fn kind(world: &mut Driver, s: Slot) -> Option<Kind> {
     })
 }
 
-pub(super) fn attributes(world: &mut Driver, s: Slot) -> Option<Attributes> {
-    found(world, s).map(|span| from_attributes(&span.attributes))
+pub(super) fn attributes(driver: &mut Driver, s: Slot) -> Option<Attributes> {
+    found(driver, s).map(|span| from_attributes(&span.attributes))
 }
 
-pub(super) fn events(world: &mut Driver, s: Slot) -> Option<Vec<Event>> {
-    let span = found(world, s)?;
+pub(super) fn events(driver: &mut Driver, s: Slot) -> Option<Vec<Event>> {
+    let span = found(driver, s)?;
     let events = span.events.iter().map(|event| Event {
         name: event.name.clone(),
         attributes: from_attributes(&event.attributes),
@@ -152,16 +152,16 @@ pub(super) fn events(world: &mut Driver, s: Slot) -> Option<Vec<Event>> {
     Some(events.collect())
 }
 
-pub(super) fn status(world: &mut Driver, s: Slot) -> Option<Status> {
-    found(world, s).map(|span| match span.status {
+pub(super) fn status(driver: &mut Driver, s: Slot) -> Option<Status> {
+    found(driver, s).map(|span| match span.status {
         SpanStatus::Unset => Status::Unset,
         SpanStatus::Ok => Status::Ok,
         SpanStatus::Error { message } => Status::Error(message),
     })
 }
 
-pub(super) fn links(world: &mut Driver, s: Slot) -> Option<Vec<Remote>> {
-    found(world, s).map(|span| span.links.iter().map(|link| contexts::remote(&link.context)).collect())
+pub(super) fn links(driver: &mut Driver, s: Slot) -> Option<Vec<Remote>> {
+    found(driver, s).map(|span| span.links.iter().map(|link| contexts::remote(&link.context)).collect())
 }
 
 /// How long it takes until the next thing happens to a span whose times are looked at. Half of it must show: the clock of the

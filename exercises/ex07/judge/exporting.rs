@@ -115,7 +115,7 @@ pub fn threads_share_a_tracer(property: &mut PropertyRunner<Script>) -> Verdict 
     // a full buffer may start the export, and a bounded queue overflows.
     let forced = [overlap(1, false), overlap(1, true), overlap(2500, false)];
     property
-        .scene(&forced, exports_each_span_once)
+        .fixed_case(&forced, exports_each_span_once)
         .and_then(|| property.cases(24).forall(script, matches_reference))
 }
 

@@ -131,7 +131,7 @@ pub fn an_attempt_has_a_limit(property: &mut PropertyRunner<Script>) -> Verdict 
 /// The choices of a script, with its number of servers and what is kept.
 fn choices(
     case: &Case<'_, Script>,
-    law: impl Fn(&[u8], usize, &[bool], &Balance) -> Result<(), String>,
+    message: impl Fn(&[u8], usize, &[bool], &Balance) -> Result<(), String>,
 ) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
         if let (Step::balance { strategy, n, keep }, Response::balance(chosen)) = (step, seen) {
@@ -141,7 +141,7 @@ fn choices(
                     "`connect` failed, or `endpoint` is none of the configuration",
                 ));
             };
-            law(chosen, usize::from(*n), keep, strategy).map_err(|text| Violation::at(at, text))?;
+            message(chosen, usize::from(*n), keep, strategy).map_err(|text| Violation::at(at, text))?;
         }
     }
     Ok(())

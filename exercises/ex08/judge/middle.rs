@@ -6,7 +6,7 @@ use ex08_protocol::{Opinion, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::same_as_told;
+use crate::judge::matches_reference_or;
 
 fn names(count: impl Into<proptest::collection::SizeRange>) -> impl Strategy<Value = Vec<String>> {
     vec(select(vec!["a", "b", "c", "d"]).prop_map(str::to_owned), count)
@@ -17,7 +17,7 @@ pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdi
     property
         .cases(6)
         .forall(names(0..5).prop_map(|names| vec![chain(names, None)]), |case| {
-            same_as_told(
+            matches_reference_or(
                 case,
                 "the interceptors did not run once each, requests in order and responses backwards",
             )
@@ -65,7 +65,7 @@ pub fn metadata_pass_through_the_chain(property: &mut PropertyRunner<Script>) ->
     property
         .cases(4)
         .forall(value.prop_map(|value| vec![metadata(value)]), |case| {
-            same_as_told(case, "metadata that an interceptor set are lost")
+            matches_reference_or(case, "metadata that an interceptor set are lost")
         })
 }
 
@@ -96,7 +96,7 @@ fn opinion() -> impl Strategy<Value = Opinion> {
 pub fn tokens_are_extracted_and_judged(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (header(), opinion()).prop_map(|(header, opinion)| auth(header, opinion));
     property.cases(60).forall(vec(step, 1..4), |case| {
-        same_as_told(case, "the code, the subject or the roles are not those of the token")
+        matches_reference_or(case, "the code, the subject or the roles are not those of the token")
     })
 }
 
@@ -106,7 +106,7 @@ pub fn a_server_asks_for_tokens(property: &mut PropertyRunner<Script>) -> Verdic
     property
         .cases(8)
         .forall(step.prop_map(|step: Step| vec![step]), |case| {
-            same_as_told(case, "the call does not have the code that its token deserves")
+            matches_reference_or(case, "the call does not have the code that its token deserves")
         })
 }
 
@@ -120,7 +120,7 @@ pub fn every_call_is_measured(property: &mut PropertyRunner<Script>) -> Verdict 
             .map(|calls| vec![metrics(calls)])
             .to_vec(),
         |case| {
-            same_as_told(
+            matches_reference_or(
                 case,
                 "the records, or the number of calls that are active at the end, are not right",
             )

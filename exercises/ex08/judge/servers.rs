@@ -4,7 +4,7 @@ use ex08_protocol::{CANCELLED, DEADLINE_EXCEEDED, Health, OK, Response, Script, 
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::same_as_told;
+use crate::judge::matches_reference_or;
 
 fn status() -> impl Strategy<Value = Health> {
     select(vec![Health::Serving, Health::NotServing])
@@ -78,7 +78,7 @@ pub fn health_and_reflection_are_served_if_wanted(property: &mut PropertyRunner<
 pub fn messages_have_a_limit(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![message(1024, 4000), message(20_000, 4000), message(6 << 20, 5 << 20)];
     property.once(script, |case| {
-        same_as_told(case, "a message above the limit is served, or one below it is not")
+        matches_reference_or(case, "a message above the limit is served, or one below it is not")
     })
 }
 
@@ -102,7 +102,7 @@ pub fn a_shutdown_waits_for_running_calls(property: &mut PropertyRunner<Script>)
     property
         .cases(2)
         .forall((0..4_u8).prop_map(|more| vec![shutdown(more)]), |case| {
-            same_as_told(
+            matches_reference_or(
                 case,
                 "the server ended before its call, the call was cut, or the server did not end",
             )
@@ -112,11 +112,13 @@ pub fn a_shutdown_waits_for_running_calls(property: &mut PropertyRunner<Script>)
 /// R16: beyond `max_concurrent_connections` a connection is not served until another closes.
 pub fn connections_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
     property.once(vec![crowd()], |case| {
-        same_as_told(case, "a second connection is served beside the first, or none after it")
+        matches_reference_or(case, "a second connection is served beside the first, or none after it")
     })
 }
 
 /// R15: an address in use is a `BindError` of `build`.
 pub fn a_taken_address_is_an_error(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![taken()], |case| same_as_told(case, "`build` on an address in use"))
+    property.once(vec![taken()], |case| {
+        matches_reference_or(case, "`build` on an address in use")
+    })
 }

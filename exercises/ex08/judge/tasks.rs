@@ -4,7 +4,7 @@ use ex08_protocol::{Script, State, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::same_as_told;
+use crate::judge::matches_reference_or;
 
 fn title() -> impl Strategy<Value = String> {
     select(vec!["buy", "sell", "é", "a long title with blanks"]).prop_map(str::to_owned)
@@ -38,7 +38,7 @@ fn after_some(steps: impl Strategy<Value = Step>, longest: usize) -> impl Strate
 pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => creating(), 2 => (0..6_u8).prop_map(get)];
     property.cases(8).forall(after_some(steps, 12), |case| {
-        same_as_told(
+        matches_reference_or(
             case,
             "a task is not as it was created, or an unknown id is not NOT_FOUND",
         )
@@ -50,7 +50,7 @@ pub fn bad_requests_have_their_codes(property: &mut PropertyRunner<Script>) -> V
     let bad = Just(create(String::new(), "no title".to_owned(), Vec::new()));
     let steps = prop_oneof![2 => bad, 1 => creating(), 2 => Just(get(99)), 1 => Just(list(None))];
     property.cases(8).forall(after_some(steps, 10), |case| {
-        same_as_told(
+        matches_reference_or(
             case,
             "a bad request does not have the code of its mistake, or had an effect",
         )
@@ -62,7 +62,7 @@ pub fn lists_stream_tasks_in_order(property: &mut PropertyRunner<Script>) -> Ver
     let looking = proptest::option::of(state()).prop_map(list);
     let steps = prop_oneof![1 => creating(), 1 => updating(), 3 => looking];
     property.cases(8).forall(after_some(steps, 12), |case| {
-        same_as_told(
+        matches_reference_or(
             case,
             "an update is not answered, or the list lacks tasks, has others, or another order than that of creation",
         )
@@ -74,7 +74,7 @@ pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>
     let importing = vec(title(), 0..20).prop_map(import);
     let steps = prop_oneof![2 => importing, 1 => Just(list(None)), 1 => (0..20_u8).prop_map(get)];
     property.cases(6).forall(after_some(steps, 8), |case| {
-        same_as_told(
+        matches_reference_or(
             case,
             "an import is not answered by its number of tasks, or they are not there",
         )
@@ -87,7 +87,7 @@ pub fn a_bad_import_creates_nothing(property: &mut PropertyRunner<Script>) -> Ve
         .prop_map(|(before, after)| import([before, vec![String::new()], after].concat()));
     let script = vec(bad, 1..3).prop_map(|steps| [steps, vec![list(None)]].concat());
     property.cases(6).forall(script, |case| {
-        same_as_told(case, "an import with an empty title must be refused as a whole")
+        matches_reference_or(case, "an import with an empty title must be refused as a whole")
     })
 }
 
@@ -95,7 +95,7 @@ pub fn a_bad_import_creates_nothing(property: &mut PropertyRunner<Script>) -> Ve
 pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => updating(), 1 => (0..5_u8).prop_map(get)];
     property.cases(8).forall(after_some(steps, 8), |case| {
-        same_as_told(
+        matches_reference_or(
             case,
             "updates are not answered each by its event, or an unknown task does not end the stream",
         )
@@ -111,7 +111,7 @@ pub fn a_watch_sees_every_change_and_ends(property: &mut PropertyRunner<Script>)
         follow(k, changes)
     });
     property.cases(8).forall(after_some(following, 6), |case| {
-        same_as_told(
+        matches_reference_or(
             case,
             "a watch misses a change, or does not end with the task, or a change is refused",
         )

@@ -4,7 +4,7 @@ use super::{Driver, Watch, start};
 use ex09::{PutOptions, RegistryConfig, ServiceRegistry, WatchEvent, WatchHandle, WatchOptions, WatchResponse};
 use ex09_protocol::{Delivery, End, Event, Resident, Slot, at_once, mark, number_of_mark};
 use runner::aio::{BoxedSend, Flavor, Runtime};
-use runner::polling::{LOOK, give_up, looks};
+use runner::polling::{INTERVAL, give_up, max_polls};
 use std::pin::Pin;
 use std::sync::Arc;
 use tokio::time::timeout;
@@ -20,8 +20,8 @@ pub(super) fn next(
 ) -> Result<Option<WatchResponse>, Silence> {
     // One future until it is ready: dropping it half-way could lose what it has taken.
     let mut next: Pin<Box<dyn Future<Output = Option<WatchResponse>>>> = Box::pin(handle.next());
-    for _ in 0..=looks() {
-        if let Ok(response) = runtime.block_on(async { timeout(LOOK, &mut next).await }) {
+    for _ in 0..=max_polls() {
+        if let Ok(response) = runtime.block_on(async { timeout(INTERVAL, &mut next).await }) {
             return Ok(response);
         }
         remind();
@@ -87,10 +87,10 @@ fn read_until_mark(
 }
 
 /// Reads a watch of the script until a mark arrives.
-fn read_watch(world: &mut Driver, w: Slot) -> (Vec<WatchResponse>, End) {
-    for watch in &mut world.watches {
+fn read_watch(driver: &mut Driver, w: Slot) -> (Vec<WatchResponse>, End) {
+    for watch in &mut driver.watches {
         if watch.slot == w {
-            return read_until_mark(&world.runtime, &world.registry, watch, &mut world.marks);
+            return read_until_mark(&driver.runtime, &driver.registry, watch, &mut driver.marks);
         }
     }
     (Vec::new(), End::NoWatch)
@@ -107,8 +107,8 @@ fn modified(events: &[WatchEvent]) -> u64 {
     greatest
 }
 
-pub(super) fn drain(world: &mut Driver, w: Slot) -> Delivery {
-    let (responses, end) = read_watch(world, w);
+pub(super) fn drain(driver: &mut Driver, w: Slot) -> Delivery {
+    let (responses, end) = read_watch(driver, w);
     let mut events = Vec::new();
     for response in &responses {
         for event in &response.events {
@@ -121,9 +121,9 @@ pub(super) fn drain(world: &mut Driver, w: Slot) -> Delivery {
     Delivery { events, end }
 }
 
-pub(super) fn drain_deletions(world: &mut Driver, w: Slot) -> Vec<(String, Option<Vec<u8>>)> {
+pub(super) fn drain_deletions(driver: &mut Driver, w: Slot) -> Vec<(String, Option<Vec<u8>>)> {
     let mut deletions = Vec::new();
-    for response in read_watch(world, w).0 {
+    for response in read_watch(driver, w).0 {
         for event in response.events {
             if let WatchEvent::Delete { key, prev_value } = event {
                 deletions.push((key, prev_value.map(|kv| kv.value)));
@@ -133,9 +133,9 @@ pub(super) fn drain_deletions(world: &mut Driver, w: Slot) -> Vec<(String, Optio
     deletions
 }
 
-pub(super) fn drain_revisions(world: &mut Driver, w: Slot) -> Vec<(u64, u64)> {
+pub(super) fn drain_revisions(driver: &mut Driver, w: Slot) -> Vec<(u64, u64)> {
     let mut revisions = Vec::new();
-    for response in read_watch(world, w).0 {
+    for response in read_watch(driver, w).0 {
         revisions.push((response.revision, modified(&response.events)));
     }
     revisions

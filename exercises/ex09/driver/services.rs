@@ -3,11 +3,13 @@
 use super::{Driver, leases};
 use ex09::{HealthCheckDef, RegistryConfig, RegistryError, ServiceInstance, ServiceRegistration, ServiceStatus};
 use ex09_protocol::{Instance, Knock, Refusal, Service, Slot, Status, instances as in_order, listed, metadata, names};
-use runner::polling::{LOOK, give_up, looks};
+use runner::polling::{INTERVAL, give_up, max_polls};
 use std::time::Duration;
 
-fn discovered(world: &Driver, name: &str, namespace: &str) -> Vec<ServiceInstance> {
-    world.wait(world.registry.discover(name, namespace)).unwrap_or_default()
+fn discovered(driver: &Driver, name: &str, namespace: &str) -> Vec<ServiceInstance> {
+    driver
+        .wait(driver.registry.discover(name, namespace))
+        .unwrap_or_default()
 }
 
 fn ids(services: Vec<ServiceInstance>) -> Vec<String> {
@@ -19,17 +21,17 @@ fn ids(services: Vec<ServiceInstance>) -> Vec<String> {
 }
 
 fn filtered(
-    world: &Driver,
+    driver: &Driver,
     name: &str,
     namespace: &str,
     tags: &[String],
     status: Option<ServiceStatus>,
 ) -> Vec<String> {
-    let found = world.wait(world.registry.discover_with_filters(name, namespace, tags, status));
+    let found = driver.wait(driver.registry.discover_with_filters(name, namespace, tags, status));
     ids(found.unwrap_or_default())
 }
 
-fn register_with(world: &mut Driver, l: Slot, service: Service, health_checks: Vec<HealthCheckDef>) -> bool {
+fn register_with(driver: &mut Driver, l: Slot, service: Service, health_checks: Vec<HealthCheckDef>) -> bool {
     let registration = ServiceRegistration {
         id: service.id(),
         metadata: metadata(service.number),
@@ -41,30 +43,30 @@ fn register_with(world: &mut Driver, l: Slot, service: Service, health_checks: V
         tags: service.tags,
         health_checks,
     };
-    let lease = world.wait(world.registry.register_service(registration));
-    world.notes.grant(l, lease.ok())
+    let lease = driver.wait(driver.registry.register_service(registration));
+    driver.notes.grant(l, lease.ok())
 }
 
-pub(super) fn register(world: &mut Driver, l: Slot, service: Service) -> bool {
+pub(super) fn register(driver: &mut Driver, l: Slot, service: Service) -> bool {
     let timeout = Duration::from_secs(3600);
-    register_with(world, l, service, vec![HealthCheckDef::Ttl { timeout }])
+    register_with(driver, l, service, vec![HealthCheckDef::Ttl { timeout }])
 }
 
-pub(super) fn deregister(world: &Driver, id: &str, namespace: &str) -> Result<(), Refusal> {
-    match world.wait(world.registry.deregister_service(id, namespace)) {
+pub(super) fn deregister(driver: &Driver, id: &str, namespace: &str) -> Result<(), Refusal> {
+    match driver.wait(driver.registry.deregister_service(id, namespace)) {
         Ok(()) => Ok(()),
         Err(RegistryError::ServiceNotFound(_)) => Err(Refusal::ServiceNotFound),
         Err(_) => Err(Refusal::Other),
     }
 }
 
-pub(super) fn discover(world: &Driver, name: &str, namespace: &str) -> Vec<String> {
-    ids(discovered(world, name, namespace))
+pub(super) fn discover(driver: &Driver, name: &str, namespace: &str) -> Vec<String> {
+    ids(discovered(driver, name, namespace))
 }
 
-pub(super) fn instances(world: &Driver, name: &str, namespace: &str) -> Vec<Instance> {
+pub(super) fn instances(driver: &Driver, name: &str, namespace: &str) -> Vec<Instance> {
     let mut instances = Vec::new();
-    for service in discovered(world, name, namespace) {
+    for service in discovered(driver, name, namespace) {
         instances.push(Instance {
             id: service.id,
             address: format!(
@@ -79,8 +81,8 @@ pub(super) fn instances(world: &Driver, name: &str, namespace: &str) -> Vec<Inst
     in_order(instances)
 }
 
-pub(super) fn discover_tagged(world: &Driver, name: &str, namespace: &str, tags: &[String]) -> Vec<String> {
-    filtered(world, name, namespace, tags, None)
+pub(super) fn discover_tagged(driver: &Driver, name: &str, namespace: &str, tags: &[String]) -> Vec<String> {
+    filtered(driver, name, namespace, tags, None)
 }
 
 fn meant(status: Status) -> ServiceStatus {
@@ -95,16 +97,16 @@ fn meant(status: Status) -> ServiceStatus {
 /// What the filter finds, between two readings of the statuses that agree: one that is probed may
 /// change at any time.
 pub(super) fn discover_status(
-    world: &Driver,
+    driver: &Driver,
     name: &str,
     namespace: &str,
     status: Status,
 ) -> (Vec<String>, Vec<String>) {
     let status = meant(status);
-    let mut before = having(world, name, namespace, status);
+    let mut before = having(driver, name, namespace, status);
     loop {
-        let found = filtered(world, name, namespace, &[], Some(status));
-        let after = having(world, name, namespace, status);
+        let found = filtered(driver, name, namespace, &[], Some(status));
+        let after = having(driver, name, namespace, status);
         if before == after {
             return (found, after);
         }
@@ -113,59 +115,59 @@ pub(super) fn discover_status(
 }
 
 /// The services that say themselves that they have this status.
-fn having(world: &Driver, name: &str, namespace: &str, status: ServiceStatus) -> Vec<String> {
-    let mut having = discovered(world, name, namespace);
+fn having(driver: &Driver, name: &str, namespace: &str, status: ServiceStatus) -> Vec<String> {
+    let mut having = discovered(driver, name, namespace);
     having.retain(|service| service.status == status);
     ids(having)
 }
 
-pub(super) fn probe_each_second(world: &mut Driver) {
-    world.restart(RegistryConfig {
+pub(super) fn probe_each_second(driver: &mut Driver) {
+    driver.restart(RegistryConfig {
         health_check_interval_secs: 1,
         ..RegistryConfig::default()
     });
 }
 
-pub(super) fn register_checked(world: &mut Driver, l: Slot, checks: Vec<Knock>) -> bool {
+pub(super) fn register_checked(driver: &mut Driver, l: Slot, checks: Vec<Knock>) -> bool {
     // Nobody who listens takes that long, however busy the machine is.
     let timeout = Duration::from_secs(60);
     let mut health_checks = Vec::new();
     for check in checks {
         health_checks.push(match check {
             Knock::Tcp(d) => HealthCheckDef::Tcp {
-                address: world.doors.address(d),
+                address: driver.doors.address(d),
                 timeout,
             },
             Knock::Http(d, expected_status) => HealthCheckDef::Http {
-                url: format!("http://{}/health", world.doors.address(d)),
+                url: format!("http://{}/health", driver.doors.address(d)),
                 method: "GET".to_owned(),
                 expected_status,
                 timeout,
             },
         });
     }
-    register_with(world, l, Service::checked(l), health_checks)
+    register_with(driver, l, Service::checked(l), health_checks)
 }
 
-pub(super) fn becomes(world: &Driver, l: Slot, wanted: &[Status]) -> bool {
-    if world.notes.granted(l).is_none() {
+pub(super) fn becomes(driver: &Driver, l: Slot, wanted: &[Status]) -> bool {
+    if driver.notes.granted(l).is_none() {
         return false;
     }
     let service = Service::checked(l);
-    let is_found = |status| filtered(world, &service.name, &service.namespace, &[], status).contains(&service.id());
+    let is_found = |status| filtered(driver, &service.name, &service.namespace, &[], status).contains(&service.id());
     if !is_found(None) {
         return false;
     }
     // More than the usual: a registry looks once a second, and may want to see a service fail several times.
-    for _ in 0..2 * looks() {
+    for _ in 0..2 * max_polls() {
         for status in wanted {
             if is_found(Some(meant(*status))) {
                 return true;
             }
         }
         // How long the lease of such a service lasts is open.
-        let _ = leases::keep_alive(world, l);
-        world.runtime.advance(LOOK);
+        let _ = leases::keep_alive(driver, l);
+        driver.runtime.advance(INTERVAL);
     }
     give_up();
     false

@@ -5,8 +5,8 @@ use ex09::{Compare, CompareTarget, GetOptions, PutOptions, Transaction, TxnOp, T
 use ex09_protocol::{Done, Moment, NO_LEASE, Operation, Refusal, Relation, Slot, settled};
 
 /// Writes `/yes` or `/no`. Whether the comparisons held.
-fn choose(world: &Driver, compare: Vec<Compare>) -> Result<bool, Refusal> {
-    let answer = world.wait(world.registry.txn(Transaction {
+fn choose(driver: &Driver, compare: Vec<Compare>) -> Result<bool, Refusal> {
+    let answer = driver.wait(driver.registry.txn(Transaction {
         compare,
         success: vec![to_write("/yes", vec![1])],
         failure: vec![to_write("/no", vec![1])],
@@ -17,9 +17,9 @@ fn choose(world: &Driver, compare: Vec<Compare>) -> Result<bool, Refusal> {
     }
 }
 
-fn translated(world: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
+fn translated(driver: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
     let mut translated = Vec::new();
-    for operation in settled(operations, &|key| keys::exists(world, key).is_ok()) {
+    for operation in settled(operations, &|key| keys::exists(driver, key).is_ok()) {
         let last = match operation {
             Operation::Put(key, value) => to_write(&key, vec![value]),
             Operation::PutGet(key, value) => {
@@ -35,10 +35,10 @@ fn translated(world: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
     translated
 }
 
-pub(super) fn commit(world: &mut Driver, operations: Vec<Operation>) -> Result<Vec<Done>, Refusal> {
-    let answer = world.wait(world.registry.txn(Transaction {
+pub(super) fn commit(driver: &mut Driver, operations: Vec<Operation>) -> Result<Vec<Done>, Refusal> {
+    let answer = driver.wait(driver.registry.txn(Transaction {
         compare: Vec::new(),
-        success: translated(world, operations),
+        success: translated(driver, operations),
         failure: Vec::new(),
     }));
     let Ok(answer) = answer else {
@@ -64,14 +64,14 @@ pub(super) fn commit(world: &mut Driver, operations: Vec<Operation>) -> Result<V
             }
         });
     }
-    world.notes.commit(changed.then_some(answer.revision));
+    driver.notes.commit(changed.then_some(answer.revision));
     Ok(done)
 }
 
-pub(super) fn change_then_read_past(world: &mut Driver, key: String, delete: bool) -> Result<Vec<String>, Refusal> {
-    let written = world.wait(world.registry.put(&key, b"old".to_vec(), PutOptions::default()));
+pub(super) fn change_then_read_past(driver: &mut Driver, key: String, delete: bool) -> Result<Vec<String>, Refusal> {
+    let written = driver.wait(driver.registry.put(&key, b"old".to_vec(), PutOptions::default()));
     let revision = Some(written.map_err(|_| Refusal::Other)?.revision);
-    world.notes.commit(revision);
+    driver.notes.commit(revision);
     let change = if delete {
         TxnOp::Delete {
             key: key.clone(),
@@ -84,13 +84,13 @@ pub(super) fn change_then_read_past(world: &mut Driver, key: String, delete: boo
         revision,
         ..GetOptions::default()
     };
-    let answer = world.wait(world.registry.txn(Transaction {
+    let answer = driver.wait(driver.registry.txn(Transaction {
         compare: Vec::new(),
         success: vec![change, TxnOp::Get { key, options }],
         failure: Vec::new(),
     }));
     let answer = answer.map_err(|_| Refusal::Other)?;
-    world.notes.commit(Some(answer.revision));
+    driver.notes.commit(Some(answer.revision));
     let Some(TxnOpResponse::Get(found)) = answer.responses.get(1) else {
         return Err(Refusal::Other);
     };
@@ -101,8 +101,8 @@ pub(super) fn change_then_read_past(world: &mut Driver, key: String, delete: boo
         .collect())
 }
 
-pub(super) fn commit_refused(world: &Driver, operations: Vec<Operation>) -> bool {
-    let mut success = translated(world, operations);
+pub(super) fn commit_refused(driver: &Driver, operations: Vec<Operation>) -> bool {
+    let mut success = translated(driver, operations);
     success.push(TxnOp::Put {
         key: "/refused".to_owned(),
         value: Vec::new(),
@@ -111,7 +111,7 @@ pub(super) fn commit_refused(world: &Driver, operations: Vec<Operation>) -> bool
             ..PutOptions::default()
         },
     });
-    let answer = world.wait(world.registry.txn(Transaction {
+    let answer = driver.wait(driver.registry.txn(Transaction {
         compare: Vec::new(),
         success,
         failure: Vec::new(),
@@ -119,41 +119,41 @@ pub(super) fn commit_refused(world: &Driver, operations: Vec<Operation>) -> bool
     answer.is_err()
 }
 
-pub(super) fn if_version(world: &Driver, key: &str, relation: Relation, version: u8) -> Result<bool, Refusal> {
+pub(super) fn if_version(driver: &Driver, key: &str, relation: Relation, version: u8) -> Result<bool, Refusal> {
     let target = CompareTarget::Version(u64::from(version));
-    choose(world, comparison(key, target, relation))
+    choose(driver, comparison(key, target, relation))
 }
 
-pub(super) fn if_created(world: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
-    let target = CompareTarget::CreateRevision(world.notes.revision(moment).unwrap_or(0));
-    choose(world, comparison(key, target, relation))
+pub(super) fn if_created(driver: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
+    let target = CompareTarget::CreateRevision(driver.notes.revision(moment).unwrap_or(0));
+    choose(driver, comparison(key, target, relation))
 }
 
-pub(super) fn if_modified(world: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
-    let target = CompareTarget::ModRevision(world.notes.revision(moment).unwrap_or(0));
-    choose(world, comparison(key, target, relation))
+pub(super) fn if_modified(driver: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, Refusal> {
+    let target = CompareTarget::ModRevision(driver.notes.revision(moment).unwrap_or(0));
+    choose(driver, comparison(key, target, relation))
 }
 
-pub(super) fn if_value(world: &Driver, key: &str, relation: Relation, value: Vec<u8>) -> Result<bool, Refusal> {
-    keys::exists(world, key)?;
-    choose(world, comparison(key, CompareTarget::Value(value), relation))
+pub(super) fn if_value(driver: &Driver, key: &str, relation: Relation, value: Vec<u8>) -> Result<bool, Refusal> {
+    keys::exists(driver, key)?;
+    choose(driver, comparison(key, CompareTarget::Value(value), relation))
 }
 
-pub(super) fn if_lease(world: &Driver, key: &str, l: Slot) -> Result<bool, Refusal> {
-    keys::exists(world, key)?;
-    let lease = world.notes.granted(l).ok_or(Refusal::LeaseNotFound)?;
-    choose(world, has(key, CompareTarget::Lease(lease)))
+pub(super) fn if_lease(driver: &Driver, key: &str, l: Slot) -> Result<bool, Refusal> {
+    keys::exists(driver, key)?;
+    let lease = driver.notes.granted(l).ok_or(Refusal::LeaseNotFound)?;
+    choose(driver, has(key, CompareTarget::Lease(lease)))
 }
 
-pub(super) fn if_permanent(world: &Driver, key: &str) -> Result<bool, Refusal> {
-    keys::exists(world, key)?;
-    choose(world, has(key, CompareTarget::Lease(0)))
+pub(super) fn if_permanent(driver: &Driver, key: &str) -> Result<bool, Refusal> {
+    keys::exists(driver, key)?;
+    choose(driver, has(key, CompareTarget::Lease(0)))
 }
 
-pub(super) fn if_all(world: &Driver, versions: &[(String, u8)]) -> Result<bool, Refusal> {
+pub(super) fn if_all(driver: &Driver, versions: &[(String, u8)]) -> Result<bool, Refusal> {
     let mut all = Vec::new();
     for (key, version) in versions {
         all.append(&mut has(key, CompareTarget::Version(u64::from(*version))));
     }
-    choose(world, all)
+    choose(driver, all)
 }

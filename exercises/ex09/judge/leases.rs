@@ -4,7 +4,7 @@ use ex09_protocol::{Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::watches::same_events;
+use crate::judge::watches::matches_ignoring_event_order;
 use crate::judge::{all_is_well, key, one_of_two, script, slot, value};
 
 fn granting() -> impl Strategy<Value = Step> {
@@ -54,7 +54,7 @@ pub fn the_end_of_a_lease_is_heard(property: &mut PropertyRunner<Script>) -> Ver
         2 => slot().prop_map(end),
         1 => Just(drain(0)),
     ];
-    property.forall(script(steps, 24), same_events)
+    property.forall(script(steps, 24), matches_ignoring_event_order)
 }
 
 /// R10: a lease that was never granted, or has ended, can neither take keys nor be renewed, asked or revoked.

@@ -27,12 +27,15 @@ pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<S
 /// R8: when one commit changes several keys, each change is delivered, in whatever order.
 pub fn changes_of_many_keys_are_all_heard(property: &mut PropertyRunner<Script>) -> Verdict {
     let many = prefix().prop_map(delete_prefix);
-    property.forall(watching_prefixes(many), same_events)
+    property.forall(watching_prefixes(many), matches_ignoring_event_order)
 }
 
 /// R7, R8: each change of a transaction is delivered, in whatever order.
 pub fn changes_of_a_transaction_are_all_heard(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(watching_prefixes(operations().prop_map(commit)), same_events)
+    property.forall(
+        watching_prefixes(operations().prop_map(commit)),
+        matches_ignoring_event_order,
+    )
 }
 
 /// Watches of prefixes, changes of one key, and others.
@@ -47,7 +50,7 @@ fn watching_prefixes(others: impl Strategy<Value = Step>) -> impl Strategy<Value
 }
 
 /// Compares with the reference, but deliveries as sets: the contract gives the events of one commit no order.
-pub fn same_events(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn matches_ignoring_event_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     let sorted = |delivery: &Delivery| {
         let mut events = delivery.events.clone();
         events.sort();

@@ -68,7 +68,7 @@ pub fn unless_still(property: &mut PropertyRunner<Script>, about: About, verdict
         return verdict;
     }
     let (script, text) = about.script();
-    property.scene(&script, |case| {
+    property.fixed_case(&script, |case| {
         let seen: Vec<_> = case.steps().map(|(_, _, seen)| seen).collect();
         let differ = |one, other| discriminant::<Response>(one) == discriminant(other) && one != other;
         let happens = seen.iter().any(|one| seen.iter().any(|other| differ(*one, *other)));

@@ -1,8 +1,8 @@
 //! The producer and its consumers.
 
-use super::{Driver, PATIENCE, text};
+use super::{Driver, TIMEOUT, text};
 use ex18::{FutureProducer, KafkaConfig, Message, StreamConsumer};
-use ex18_protocol::{Letter, Record, Reset, Slot, Waited, name};
+use ex18_protocol::{Envelope, Record, Reset, Slot, Waited, name};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::task::coop::consume_budget;
@@ -20,42 +20,42 @@ pub struct Kafka {
 }
 
 /// Makes the producer, the first time.
-fn connect(world: &mut Driver) {
-    if world.kafka.producer.is_none() {
+fn connect(driver: &mut Driver) {
+    if driver.kafka.producer.is_none() {
         let made = async { FutureProducer::new(KafkaConfig::new(SERVERS)) };
-        world.kafka.producer = Some(world.runtime.block_on(made));
+        driver.kafka.producer = Some(driver.runtime.block_on(made));
     }
 }
 
-pub(super) fn create(world: &mut Driver, t: Slot, partitions: u8) -> bool {
-    connect(world);
-    let Some(producer) = &world.kafka.producer else {
+pub(super) fn create(driver: &mut Driver, t: Slot, partitions: u8) -> bool {
+    connect(driver);
+    let Some(producer) = &driver.kafka.producer else {
         return false;
     };
     let topic = name('t', t);
     let created = producer.create_topic(&topic, u32::from(partitions));
-    let created = world.runtime.block_on(created).is_ok();
+    let created = driver.runtime.block_on(created).is_ok();
     if created {
-        world.kafka.known.insert(t);
+        driver.kafka.known.insert(t);
     }
     created
 }
 
 /// Sends, and says where it is: partition and offset.
-fn put(world: &mut Driver, t: Slot, key: Option<&str>, payload: &[u8]) -> Option<(i64, i64)> {
-    connect(world);
-    world.kafka.known.insert(t);
-    let producer = world.kafka.producer.as_ref()?;
+fn put(driver: &mut Driver, t: Slot, key: Option<&str>, payload: &[u8]) -> Option<(i64, i64)> {
+    connect(driver);
+    driver.kafka.known.insert(t);
+    let producer = driver.kafka.producer.as_ref()?;
     let topic = name('t', t);
-    let sent: Result<(i32, i64), _> = world.runtime.block_on(producer.send(&topic, key, payload));
+    let sent: Result<(i32, i64), _> = driver.runtime.block_on(producer.send(&topic, key, payload));
     let (partition, offset) = sent.ok()?;
     Some((i64::from(partition), offset))
 }
 
-pub(super) fn send(world: &mut Driver, t: Slot, key: Option<u8>) -> Option<Record> {
-    let message = world.next_message();
+pub(super) fn send(driver: &mut Driver, t: Slot, key: Option<u8>) -> Option<Record> {
+    let message = driver.next_message();
     let key = key.map(|key| format!("key{key}"));
-    let (partition, offset) = put(world, t, key.as_deref(), message.as_bytes())?;
+    let (partition, offset) = put(driver, t, key.as_deref(), message.as_bytes())?;
     Some(Record {
         topic: name('t', t),
         partition,
@@ -64,17 +64,17 @@ pub(super) fn send(world: &mut Driver, t: Slot, key: Option<u8>) -> Option<Recor
     })
 }
 
-pub(super) fn spread(world: &mut Driver, t: Slot, keys: u16) -> Vec<i64> {
+pub(super) fn spread(driver: &mut Driver, t: Slot, keys: u16) -> Vec<i64> {
     let mut reached = BTreeSet::new();
     for number in 0..keys {
-        let place = put(world, t, Some(&format!("user-{number}")), b"");
+        let place = put(driver, t, Some(&format!("user-{number}")), b"");
         reached.extend(place.map(|(partition, _)| partition));
     }
     reached.into_iter().collect()
 }
 
-pub(super) fn send_letter(world: &mut Driver, t: Slot, letter: Letter) -> bool {
-    put(world, t, letter.key.as_deref(), &letter.payload).is_some()
+pub(super) fn send_letter(driver: &mut Driver, t: Slot, letter: Envelope) -> bool {
+    put(driver, t, letter.key.as_deref(), &letter.payload).is_some()
 }
 
 fn record(message: Message) -> Record {
@@ -87,14 +87,14 @@ fn record(message: Message) -> Record {
 }
 
 /// The next message of a consumer, if that comes soon.
-fn next(world: &mut Driver, c: Slot) -> Option<Message> {
-    let consumer = world.kafka.consumers.get_mut(&c)?;
-    world.runtime.block_on(consumer.poll(PATIENCE))
+fn next(driver: &mut Driver, c: Slot) -> Option<Message> {
+    let consumer = driver.kafka.consumers.get_mut(&c)?;
+    driver.runtime.block_on(consumer.poll(TIMEOUT))
 }
 
-pub(super) fn poll_letter(world: &mut Driver, c: Slot) -> Option<Letter> {
-    let message = next(world, c)?;
-    Some(Letter {
+pub(super) fn poll_letter(driver: &mut Driver, c: Slot) -> Option<Envelope> {
+    let message = next(driver, c)?;
+    Some(Envelope {
         key: message.key,
         payload: message.payload,
     })
@@ -112,43 +112,43 @@ fn config(group: Option<Slot>, reset: Reset) -> KafkaConfig {
 }
 
 pub(super) fn join(
-    world: &mut Driver,
+    driver: &mut Driver,
     c: Slot,
     group: Option<Slot>,
     reset: Reset,
     mut topics: Vec<Slot>,
 ) -> Option<Record> {
-    leave(world, c);
+    leave(driver, c);
     topics.sort_unstable();
     topics.dedup();
     if reset == Reset::Latest {
-        topics.retain(|t| world.kafka.known.contains(t));
+        topics.retain(|t| driver.kafka.known.contains(t));
     }
-    connect(world);
-    let producer = world.kafka.producer.as_ref()?;
+    connect(driver);
+    let producer = driver.kafka.producer.as_ref()?;
     let made = async { StreamConsumer::new(config(group, reset), producer.topics()) };
-    let consumer = world.runtime.block_on(made);
-    world.kafka.consumers.insert(c, consumer);
-    subscribe(world, c, topics);
-    if reset == Reset::Latest { poll(world, c) } else { None }
+    let consumer = driver.runtime.block_on(made);
+    driver.kafka.consumers.insert(c, consumer);
+    subscribe(driver, c, topics);
+    if reset == Reset::Latest { poll(driver, c) } else { None }
 }
 
-pub(super) fn subscribe(world: &mut Driver, c: Slot, topics: Vec<Slot>) {
-    if let Some(consumer) = world.kafka.consumers.get_mut(&c) {
+pub(super) fn subscribe(driver: &mut Driver, c: Slot, topics: Vec<Slot>) {
+    if let Some(consumer) = driver.kafka.consumers.get_mut(&c) {
         let names: BTreeSet<String> = topics.into_iter().map(|t| name('t', t)).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        world.runtime.block_on(async { consumer.subscribe(&names) });
+        driver.runtime.block_on(async { consumer.subscribe(&names) });
     }
 }
 
-pub(super) fn poll(world: &mut Driver, c: Slot) -> Option<Record> {
-    next(world, c).map(record)
+pub(super) fn poll(driver: &mut Driver, c: Slot) -> Option<Record> {
+    next(driver, c).map(record)
 }
 
-pub(super) fn poll_all(world: &mut Driver, c: Slot, most: u16) -> Vec<Record> {
+pub(super) fn poll_all(driver: &mut Driver, c: Slot, most: u16) -> Vec<Record> {
     let mut records = Vec::new();
     while records.len() < usize::from(most) {
-        let Some(message) = next(world, c) else {
+        let Some(message) = next(driver, c) else {
             break;
         };
         records.push(record(message));
@@ -156,20 +156,20 @@ pub(super) fn poll_all(world: &mut Driver, c: Slot, most: u16) -> Vec<Record> {
     records
 }
 
-pub(super) fn leave(world: &mut Driver, c: Slot) {
-    if let Some(consumer) = world.kafka.consumers.remove(&c) {
-        world.runtime.block_on(async { drop(consumer) });
+pub(super) fn leave(driver: &mut Driver, c: Slot) {
+    if let Some(consumer) = driver.kafka.consumers.remove(&c) {
+        driver.runtime.block_on(async { drop(consumer) });
     }
 }
 
-pub(super) fn poll_meanwhile(world: &mut Driver, c: Slot, t: Slot, after: u8, time: u16) -> Option<Waited> {
-    let message = world.next_message();
-    connect(world);
-    world.kafka.known.insert(t);
-    let producer = world.kafka.producer.as_ref()?;
-    let consumer = world.kafka.consumers.get_mut(&c)?;
+pub(super) fn poll_meanwhile(driver: &mut Driver, c: Slot, t: Slot, after: u8, time: u16) -> Option<Waited> {
+    let message = driver.next_message();
+    connect(driver);
+    driver.kafka.known.insert(t);
+    let producer = driver.kafka.producer.as_ref()?;
+    let consumer = driver.kafka.consumers.get_mut(&c)?;
     let topic = name('t', t);
-    world.runtime.block_on(async {
+    driver.runtime.block_on(async {
         let started = Instant::now();
         let polled = async {
             let polled = consumer.poll(Duration::from_millis(u64::from(time))).await;
@@ -184,9 +184,9 @@ pub(super) fn poll_meanwhile(world: &mut Driver, c: Slot, t: Slot, after: u8, ti
     })
 }
 
-pub(super) fn poll_in_vain(world: &mut Driver, c: Slot, time: u8) -> Option<Waited> {
-    let consumer = world.kafka.consumers.get_mut(&c)?;
-    world.runtime.block_on(async {
+pub(super) fn poll_in_vain(driver: &mut Driver, c: Slot, time: u8) -> Option<Waited> {
+    let consumer = driver.kafka.consumers.get_mut(&c)?;
+    driver.runtime.block_on(async {
         let started = Instant::now();
         let polled = consumer.poll(Duration::from_millis(u64::from(time))).await;
         Some(waited(polled, started.elapsed()))
@@ -201,7 +201,7 @@ async fn offsets(consumer: &mut StreamConsumer, messages: u16) -> Vec<u64> {
             // Otherwise all interruptions could fall between two polls.
             consume_budget().await;
         }
-        let Some(message) = consumer.poll(PATIENCE).await else {
+        let Some(message) = consumer.poll(TIMEOUT).await else {
             break;
         };
         offsets.push(message.offset);
@@ -211,13 +211,13 @@ async fn offsets(consumer: &mut StreamConsumer, messages: u16) -> Vec<u64> {
 
 /// Tokio interrupts a task that has taken a number of locks, and lets the other member go on: a poll that looks under one lock and moves
 /// on under the next shows each time, without threads.
-pub(super) fn share(world: &mut Driver, messages: u16) -> (usize, usize) {
+pub(super) fn share(driver: &mut Driver, messages: u16) -> (usize, usize) {
     const TOPIC: &str = "shared";
-    connect(world);
-    let Some(producer) = &world.kafka.producer else {
+    connect(driver);
+    let Some(producer) = &driver.kafka.producer else {
         return (0, 0);
     };
-    world.runtime.block_on(async {
+    driver.runtime.block_on(async {
         for _ in 0..messages {
             let _ = producer.send(TOPIC, None, b"").await;
         }

@@ -1,6 +1,6 @@
 //! The connection to RabbitMQ, its queues and their consumers.
 
-use super::{Driver, LONG, PATIENCE, text};
+use super::{Driver, LONG, TIMEOUT, text};
 use ex18::{Message, RabbitChannel, RabbitConnection, RabbitConsumer};
 use ex18_protocol::{Slot, name};
 use std::collections::BTreeMap;
@@ -24,86 +24,86 @@ struct Held {
 }
 
 /// Connects, the first time.
-fn connect(world: &mut Driver) {
-    if world.rabbit.connection.is_none() {
+fn connect(driver: &mut Driver) {
+    if driver.rabbit.connection.is_none() {
         let connection = RabbitConnection::connect("amqp://localhost:5672");
-        world.rabbit.connection = world.runtime.block_on(connection).ok();
-        another_channel(world);
+        driver.rabbit.connection = driver.runtime.block_on(connection).ok();
+        another_channel(driver);
     }
 }
 
-pub(super) fn another_channel(world: &mut Driver) {
-    if let Some(connection) = &world.rabbit.connection {
-        let channel = world.runtime.block_on(async { connection.create_channel() });
-        world.rabbit.channels.push(channel);
+pub(super) fn another_channel(driver: &mut Driver) {
+    if let Some(connection) = &driver.rabbit.connection {
+        let channel = driver.runtime.block_on(async { connection.create_channel() });
+        driver.rabbit.channels.push(channel);
     }
 }
 
-pub(super) fn declare(world: &mut Driver, q: Slot) -> bool {
-    connect(world);
-    let Some(channel) = world.rabbit.channels.last() else {
+pub(super) fn declare(driver: &mut Driver, q: Slot) -> bool {
+    connect(driver);
+    let Some(channel) = driver.rabbit.channels.last() else {
         return false;
     };
-    world.runtime.block_on(channel.queue_declare(&name('q', q))).is_ok()
+    driver.runtime.block_on(channel.queue_declare(&name('q', q))).is_ok()
 }
 
-fn publish(world: &mut Driver, exchange: &str, q: Slot, payload: &[u8]) -> bool {
-    connect(world);
-    let Some(channel) = world.rabbit.channels.last() else {
+fn publish(driver: &mut Driver, exchange: &str, q: Slot, payload: &[u8]) -> bool {
+    connect(driver);
+    let Some(channel) = driver.rabbit.channels.last() else {
         return false;
     };
     let queue = name('q', q);
     let published = channel.basic_publish(exchange, &queue, payload);
-    world.runtime.block_on(published).is_ok()
+    driver.runtime.block_on(published).is_ok()
 }
 
-pub(super) fn put(world: &mut Driver, q: Slot) -> bool {
-    let message = world.next_message();
-    publish(world, "", q, message.as_bytes())
+pub(super) fn put(driver: &mut Driver, q: Slot) -> bool {
+    let message = driver.next_message();
+    publish(driver, "", q, message.as_bytes())
 }
 
-pub(super) fn put_nowhere(world: &mut Driver, q: Slot) -> bool {
-    let message = world.next_message();
-    publish(world, "nowhere", q, message.as_bytes())
+pub(super) fn put_nowhere(driver: &mut Driver, q: Slot) -> bool {
+    let message = driver.next_message();
+    publish(driver, "nowhere", q, message.as_bytes())
 }
 
-pub(super) fn compete(world: &mut Driver, w: Slot, q: Slot) -> bool {
-    retire(world, w);
-    connect(world);
-    let Some(channel) = world.rabbit.channels.last() else {
+pub(super) fn compete(driver: &mut Driver, w: Slot, q: Slot) -> bool {
+    retire(driver, w);
+    connect(driver);
+    let Some(channel) = driver.rabbit.channels.last() else {
         return false;
     };
     let (queue, tag) = (name('q', q), name('w', w));
-    let Ok(consumer) = world.runtime.block_on(channel.basic_consume(&queue, &tag)) else {
+    let Ok(consumer) = driver.runtime.block_on(channel.basic_consume(&queue, &tag)) else {
         return false;
     };
-    world.rabbit.consumers.insert(w, consumer);
+    driver.rabbit.consumers.insert(w, consumer);
     true
 }
 
 /// What a consumer gets soon.
-fn next(world: &mut Driver, w: Slot) -> Option<Message> {
-    let consumer = world.rabbit.consumers.get(&w)?;
-    let next = async { timeout(PATIENCE, consumer.next()).await };
-    world.runtime.block_on(next).ok()?
+fn next(driver: &mut Driver, w: Slot) -> Option<Message> {
+    let consumer = driver.rabbit.consumers.get(&w)?;
+    let next = async { timeout(TIMEOUT, consumer.next()).await };
+    driver.runtime.block_on(next).ok()?
 }
 
 /// Notes that a consumer holds a message, and says what that says.
-fn hold(world: &mut Driver, w: Slot, message: Message) -> String {
+fn hold(driver: &mut Driver, w: Slot, message: Message) -> String {
     let says = text(&message.payload);
-    world.rabbit.held.entry(w).or_default().messages.push(message);
+    driver.rabbit.held.entry(w).or_default().messages.push(message);
     says
 }
 
-pub(super) fn take(world: &mut Driver, w: Slot) -> Option<String> {
-    let message = next(world, w)?;
-    Some(hold(world, w, message))
+pub(super) fn take(driver: &mut Driver, w: Slot) -> Option<String> {
+    let message = next(driver, w)?;
+    Some(hold(driver, w, message))
 }
 
-pub(super) fn take_all(world: &mut Driver, w: Slot) -> Vec<String> {
+pub(super) fn take_all(driver: &mut Driver, w: Slot) -> Vec<String> {
     let mut messages = Vec::new();
     while messages.len() < usize::from(u16::MAX) {
-        let Some(message) = take(world, w) else {
+        let Some(message) = take(driver, w) else {
             break;
         };
         messages.push(message);
@@ -111,11 +111,11 @@ pub(super) fn take_all(world: &mut Driver, w: Slot) -> Vec<String> {
     messages
 }
 
-pub(super) fn take_letter(world: &mut Driver, w: Slot, q: Slot, payload: Vec<u8>) -> Option<(String, Vec<u8>)> {
-    publish(world, "", q, &payload);
-    let message = next(world, w)?;
+pub(super) fn take_letter(driver: &mut Driver, w: Slot, q: Slot, payload: Vec<u8>) -> Option<(String, Vec<u8>)> {
+    publish(driver, "", q, &payload);
+    let message = next(driver, w)?;
     let letter = (message.topic.clone(), message.payload.clone());
-    hold(world, w, message);
+    hold(driver, w, message);
     Some(letter)
 }
 
@@ -126,17 +126,17 @@ async fn patiently(consumer: &RabbitConsumer) -> Option<Message> {
         if let Ok(Some(message)) = timeout(LONG, consumer.next()).await {
             return Some(message);
         }
-        sleep(PATIENCE).await;
+        sleep(TIMEOUT).await;
     }
     None
 }
 
-pub(super) fn take_meanwhile(world: &mut Driver, w: Slot, q: Slot, after: u8) -> Option<String> {
-    let says = world.next_message();
-    let channel = world.rabbit.channels.last()?;
-    let consumer = world.rabbit.consumers.get(&w)?;
+pub(super) fn take_meanwhile(driver: &mut Driver, w: Slot, q: Slot, after: u8) -> Option<String> {
+    let says = driver.next_message();
+    let channel = driver.rabbit.channels.last()?;
+    let consumer = driver.rabbit.consumers.get(&w)?;
     let queue = name('q', q);
-    let message = world.runtime.block_on(async {
+    let message = driver.runtime.block_on(async {
         let published = async {
             sleep(Duration::from_millis(u64::from(after))).await;
             let _ = channel.basic_publish("", &queue, says.as_bytes()).await;
@@ -144,26 +144,26 @@ pub(super) fn take_meanwhile(world: &mut Driver, w: Slot, q: Slot, after: u8) ->
         let (message, ()) = tokio::join!(patiently(consumer), published);
         message
     });
-    Some(hold(world, w, message?))
+    Some(hold(driver, w, message?))
 }
 
-pub(super) fn take_together(world: &mut Driver, w: Slot, other: Slot, q: Slot) -> Vec<String> {
-    let says = [world.next_message(), world.next_message()];
+pub(super) fn take_together(driver: &mut Driver, w: Slot, other: Slot, q: Slot) -> Vec<String> {
+    let says = [driver.next_message(), driver.next_message()];
     let queue = name('q', q);
     let (Some(channel), Some(one), Some(two)) = (
-        world.rabbit.channels.last(),
-        world.rabbit.consumers.get(&w),
-        world.rabbit.consumers.get(&other),
+        driver.rabbit.channels.last(),
+        driver.rabbit.consumers.get(&w),
+        driver.rabbit.consumers.get(&other),
     ) else {
         return Vec::new();
     };
     if w == other {
         return Vec::new();
     }
-    let (one, two) = world.runtime.block_on(async {
+    let (one, two) = driver.runtime.block_on(async {
         let published = async {
             for message in &says {
-                sleep(PATIENCE).await;
+                sleep(TIMEOUT).await;
                 let _ = channel.basic_publish("", &queue, message.as_bytes()).await;
             }
         };
@@ -172,42 +172,42 @@ pub(super) fn take_together(world: &mut Driver, w: Slot, other: Slot, q: Slot) -
     });
     let got = [(w, one), (other, two)];
     let got = got.into_iter().filter_map(|(w, message)| Some((w, message?)));
-    let mut messages: Vec<String> = got.map(|(w, message)| hold(world, w, message)).collect();
+    let mut messages: Vec<String> = got.map(|(w, message)| hold(driver, w, message)).collect();
     messages.sort();
     messages
 }
 
 /// Has a consumer acknowledge a message.
-fn acknowledge(world: &Driver, w: Slot, message: &Message) -> Option<bool> {
-    let consumer = world.rabbit.consumers.get(&w)?;
-    Some(world.runtime.block_on(consumer.basic_ack(message)).is_ok())
+fn acknowledge(driver: &Driver, w: Slot, message: &Message) -> Option<bool> {
+    let consumer = driver.rabbit.consumers.get(&w)?;
+    Some(driver.runtime.block_on(consumer.basic_ack(message)).is_ok())
 }
 
-pub(super) fn ack(world: &mut Driver, w: Slot, number: u8) -> Option<bool> {
-    let held = world.rabbit.held.get_mut(&w)?;
+pub(super) fn ack(driver: &mut Driver, w: Slot, number: u8) -> Option<bool> {
+    let held = driver.rabbit.held.get_mut(&w)?;
     let number = usize::from(number).checked_rem(held.messages.len())?;
     let message = held.messages.remove(number);
-    let accepted = acknowledge(world, w, &message);
-    world.rabbit.held.entry(w).or_default().acknowledged = Some(message);
+    let accepted = acknowledge(driver, w, &message);
+    driver.rabbit.held.entry(w).or_default().acknowledged = Some(message);
     accepted
 }
 
-pub(super) fn ack_for(world: &mut Driver, w: Slot, other: Slot) -> Option<bool> {
+pub(super) fn ack_for(driver: &mut Driver, w: Slot, other: Slot) -> Option<bool> {
     if w == other {
         return None;
     }
-    let message = world.rabbit.held.get(&other)?.messages.first()?.clone();
-    acknowledge(world, w, &message)
+    let message = driver.rabbit.held.get(&other)?.messages.first()?.clone();
+    acknowledge(driver, w, &message)
 }
 
-pub(super) fn ack_again(world: &mut Driver, w: Slot) -> Option<bool> {
-    let message = world.rabbit.held.get(&w)?.acknowledged.clone()?;
-    acknowledge(world, w, &message)
+pub(super) fn ack_again(driver: &mut Driver, w: Slot) -> Option<bool> {
+    let message = driver.rabbit.held.get(&w)?.acknowledged.clone()?;
+    acknowledge(driver, w, &message)
 }
 
-pub(super) fn retire(world: &mut Driver, w: Slot) {
-    world.rabbit.held.remove(&w);
-    if let Some(consumer) = world.rabbit.consumers.remove(&w) {
-        world.runtime.block_on(async { drop(consumer) });
+pub(super) fn retire(driver: &mut Driver, w: Slot) {
+    driver.rabbit.held.remove(&w);
+    if let Some(consumer) = driver.rabbit.consumers.remove(&w) {
+        driver.runtime.block_on(async { drop(consumer) });
     }
 }

@@ -21,9 +21,9 @@ const NUMBER: &str = "number";
 const NEVER: &str = "1-1";
 
 /// Makes the streams, the first time.
-fn connect(world: &mut Driver) {
-    if world.redis.streams.is_none() {
-        world.redis.streams = Some(world.runtime.block_on(async { RedisStreams::new() }));
+fn connect(driver: &mut Driver) {
+    if driver.redis.streams.is_none() {
+        driver.redis.streams = Some(driver.runtime.block_on(async { RedisStreams::new() }));
     }
 }
 
@@ -34,30 +34,30 @@ fn numbers(id: &str) -> Option<(u64, u64)> {
 }
 
 /// Adds an entry, and returns its id.
-fn add_entry(world: &mut Driver, x: Slot, fields: HashMap<String, String>) -> Option<String> {
-    connect(world);
-    let streams = world.redis.streams.as_ref()?;
-    let id: Result<String, _> = world.runtime.block_on(streams.xadd(&name('x', x), fields));
+fn add_entry(driver: &mut Driver, x: Slot, fields: HashMap<String, String>) -> Option<String> {
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
+    let id: Result<String, _> = driver.runtime.block_on(streams.xadd(&name('x', x), fields));
     let id = id.ok()?;
-    world.redis.ids.entry(x).or_default().push(id.clone());
+    driver.redis.ids.entry(x).or_default().push(id.clone());
     Some(id)
 }
 
 /// Adds the next entry, and returns its id and the one before.
-fn add_next(world: &mut Driver, x: Slot) -> Option<(String, Option<String>)> {
-    let ids = world.redis.ids.entry(x).or_default();
+fn add_next(driver: &mut Driver, x: Slot) -> Option<(String, Option<String>)> {
+    let ids = driver.redis.ids.entry(x).or_default();
     let (number, before) = (ids.len().to_string(), ids.last().cloned());
-    let id = add_entry(world, x, HashMap::from([(NUMBER.to_owned(), number)]))?;
+    let id = add_entry(driver, x, HashMap::from([(NUMBER.to_owned(), number)]))?;
     Some((id, before))
 }
 
-pub(super) fn add(world: &mut Driver, x: Slot, entries: u16) -> bool {
-    (0..entries).fold(true, |accepted, _| add_next(world, x).is_some() && accepted)
+pub(super) fn add(driver: &mut Driver, x: Slot, entries: u16) -> bool {
+    (0..entries).fold(true, |accepted, _| add_next(driver, x).is_some() && accepted)
 }
 
-pub(super) fn add_in_order(world: &mut Driver, x: Slot, entries: u16) -> bool {
+pub(super) fn add_in_order(driver: &mut Driver, x: Slot, entries: u16) -> bool {
     (0..entries).fold(true, |good, _| {
-        let Some((id, before)) = add_next(world, x) else {
+        let Some((id, before)) = add_next(driver, x) else {
             return false;
         };
         let larger = numbers(&id).is_some_and(|id| before.is_none_or(|before| Some(id) > numbers(&before)));
@@ -65,40 +65,40 @@ pub(super) fn add_in_order(world: &mut Driver, x: Slot, entries: u16) -> bool {
     })
 }
 
-pub(super) fn add_dated(world: &mut Driver, x: Slot) -> bool {
-    let added = add_next(world, x);
+pub(super) fn add_dated(driver: &mut Driver, x: Slot) -> bool {
+    let added = add_next(driver, x);
     let id = added.and_then(|(id, _)| numbers(&id));
     id.is_some_and(|(ms, _)| messages::is_now(ms))
 }
 
-pub(super) fn add_fields(world: &mut Driver, x: Slot, fields: BTreeMap<String, String>) -> bool {
-    add_entry(world, x, fields.into_iter().collect()).is_some()
+pub(super) fn add_fields(driver: &mut Driver, x: Slot, fields: BTreeMap<String, String>) -> bool {
+    add_entry(driver, x, fields.into_iter().collect()).is_some()
 }
 
 /// Reads, or is refused.
 fn xread(
-    world: &mut Driver,
+    driver: &mut Driver,
     names: &[String],
     ids: &[String],
     count: Option<usize>,
 ) -> Option<Vec<(String, Vec<StreamEntry>)>> {
-    connect(world);
-    let streams = world.redis.streams.as_ref()?;
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
-    let found = world.runtime.block_on(streams.xread(&names, &ids, count));
+    let found = driver.runtime.block_on(streams.xread(&names, &ids, count));
     found.ok()
 }
 
-pub(super) fn read_fields(world: &mut Driver, x: Slot) -> Vec<BTreeMap<String, String>> {
-    let found = xread(world, &[name('x', x)], &["0".to_owned()], None);
+pub(super) fn read_fields(driver: &mut Driver, x: Slot) -> Vec<BTreeMap<String, String>> {
+    let found = xread(driver, &[name('x', x)], &["0".to_owned()], None);
     let entries = found.into_iter().flatten().flat_map(|(_, entries)| entries);
     entries.map(|entry| entry.fields.into_iter().collect()).collect()
 }
 
 /// A place as text.
-fn id_of(world: &Driver, x: Slot, place: Place) -> String {
-    let ids = world.redis.ids.get(&x);
+fn id_of(driver: &Driver, x: Slot, place: Place) -> String {
+    let ids = driver.redis.ids.get(&x);
     let entry = |number: u8| {
         let ids = ids?;
         ids.get(usize::from(number)).or(ids.last())
@@ -124,88 +124,88 @@ fn said(entries: Vec<StreamEntry>) -> Vec<u32> {
         .collect()
 }
 
-pub(super) fn read(world: &mut Driver, x: Slot, after: Place, count: Option<u8>) -> Option<Vec<u32>> {
-    let id = id_of(world, x, after);
-    let found = xread(world, &[name('x', x)], &[id], count.map(usize::from))?;
+pub(super) fn read(driver: &mut Driver, x: Slot, after: Place, count: Option<u8>) -> Option<Vec<u32>> {
+    let id = id_of(driver, x, after);
+    let found = xread(driver, &[name('x', x)], &[id], count.map(usize::from))?;
     Some(found.into_iter().flat_map(|(_, entries)| said(entries)).collect())
 }
 
 pub(super) fn read_several(
-    world: &mut Driver,
+    driver: &mut Driver,
     mut streams: Vec<(Slot, Place)>,
     count: Option<u8>,
 ) -> Option<Vec<(String, Vec<u32>)>> {
     streams.sort_by_key(|(x, _)| *x);
     streams.dedup_by_key(|(x, _)| *x);
     let names: Vec<String> = streams.iter().map(|(x, _)| name('x', *x)).collect();
-    let ids: Vec<String> = streams.iter().map(|(x, place)| id_of(world, *x, *place)).collect();
-    let found = xread(world, &names, &ids, count.map(usize::from))?;
+    let ids: Vec<String> = streams.iter().map(|(x, place)| id_of(driver, *x, *place)).collect();
+    let found = xread(driver, &names, &ids, count.map(usize::from))?;
     let mut read: Vec<_> = found.into_iter().map(|(name, entries)| (name, said(entries))).collect();
     read.sort();
     Some(read)
 }
 
-pub(super) fn read_nonsense(world: &mut Driver, x: Slot, id: String) -> bool {
-    xread(world, &[name('x', x)], &[id], None).is_some()
+pub(super) fn read_nonsense(driver: &mut Driver, x: Slot, id: String) -> bool {
+    xread(driver, &[name('x', x)], &[id], None).is_some()
 }
 
-pub(super) fn read_unbalanced(world: &mut Driver) -> bool {
+pub(super) fn read_unbalanced(driver: &mut Driver) -> bool {
     let names = [name('x', 0), name('x', 1)];
-    xread(world, &names, &["0".to_owned()], None).is_some()
+    xread(driver, &names, &["0".to_owned()], None).is_some()
 }
 
-fn create_group(world: &mut Driver, x: Slot, group: &str, start: &str) -> Option<bool> {
-    world.redis.ids.get(&x).filter(|ids| !ids.is_empty())?;
-    connect(world);
-    let streams = world.redis.streams.as_ref()?;
+fn create_group(driver: &mut Driver, x: Slot, group: &str, start: &str) -> Option<bool> {
+    driver.redis.ids.get(&x).filter(|ids| !ids.is_empty())?;
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
     let stream = name('x', x);
     Some(
-        world
+        driver
             .runtime
             .block_on(streams.xgroup_create(&stream, group, start))
             .is_ok(),
     )
 }
 
-pub(super) fn group(world: &mut Driver, x: Slot, g: Slot, start: Place) -> Option<bool> {
-    let start = id_of(world, x, start);
-    let created = create_group(world, x, &name('g', g), &start)?;
-    world.redis.has_first_group |= created && (x, g) == (0, 0);
+pub(super) fn group(driver: &mut Driver, x: Slot, g: Slot, start: Place) -> Option<bool> {
+    let start = id_of(driver, x, start);
+    let created = create_group(driver, x, &name('g', g), &start)?;
+    driver.redis.has_first_group |= created && (x, g) == (0, 0);
     Some(created)
 }
 
-pub(super) fn group_nonsense(world: &mut Driver, x: Slot, start: String) -> Option<bool> {
-    create_group(world, x, "nonsense", &start)
+pub(super) fn group_nonsense(driver: &mut Driver, x: Slot, start: String) -> Option<bool> {
+    create_group(driver, x, "nonsense", &start)
 }
 
-pub(super) fn group_read(world: &mut Driver, x: Slot, g: Slot, consumer: Slot, count: Option<u8>) -> Option<Vec<u32>> {
-    connect(world);
-    let streams = world.redis.streams.as_ref()?;
+pub(super) fn group_read(driver: &mut Driver, x: Slot, g: Slot, consumer: Slot, count: Option<u8>) -> Option<Vec<u32>> {
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
     let (stream, group, consumer) = (name('x', x), name('g', g), name('c', consumer));
     let read = streams.xreadgroup(&group, &consumer, &stream, count.map(usize::from));
-    world.runtime.block_on(read).ok().map(said)
+    driver.runtime.block_on(read).ok().map(said)
 }
 
 /// The ids of entries, by their numbers.
-fn ids_of(world: &Driver, x: Slot, entries: &[u8]) -> Vec<String> {
-    let ids = world.redis.ids.get(&x);
+fn ids_of(driver: &Driver, x: Slot, entries: &[u8]) -> Vec<String> {
+    let ids = driver.redis.ids.get(&x);
     let id = |number: &u8| ids.and_then(|ids| ids.get(usize::from(*number)));
     let ids = entries.iter().map(|number| id(number).map_or(NEVER, String::as_str));
     ids.map(str::to_owned).collect()
 }
 
-pub(super) fn group_ack(world: &mut Driver, x: Slot, g: Slot, entries: Vec<u8>) -> Option<usize> {
-    let ids = ids_of(world, x, &entries);
+pub(super) fn group_ack(driver: &mut Driver, x: Slot, g: Slot, entries: Vec<u8>) -> Option<usize> {
+    let ids = ids_of(driver, x, &entries);
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
-    connect(world);
-    let streams = world.redis.streams.as_ref()?;
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
     let (stream, group) = (name('x', x), name('g', g));
-    let acknowledged: Result<usize, _> = world.runtime.block_on(streams.xack(&stream, &group, &ids));
+    let acknowledged: Result<usize, _> = driver.runtime.block_on(streams.xack(&stream, &group, &ids));
     acknowledged.ok()
 }
 
 pub(super) fn group_claim(
-    world: &mut Driver,
+    driver: &mut Driver,
     x: Slot,
     g: Slot,
     consumer: Slot,
@@ -213,50 +213,52 @@ pub(super) fn group_claim(
 ) -> Option<Vec<u32>> {
     entries.sort_unstable();
     entries.dedup();
-    let ids = ids_of(world, x, &entries);
+    let ids = ids_of(driver, x, &entries);
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
-    connect(world);
-    let streams = world.redis.streams.as_ref()?;
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
     let (stream, group, consumer) = (name('x', x), name('g', g), name('c', consumer));
-    let claimed = world.runtime.block_on(streams.xclaim(&stream, &group, &consumer, &ids));
+    let claimed = driver
+        .runtime
+        .block_on(streams.xclaim(&stream, &group, &consumer, &ids));
     let mut claimed = claimed.ok().map(said)?;
     claimed.sort_unstable();
     Some(claimed)
 }
 
-pub(super) fn ack_invalid(world: &mut Driver, entry: u8) -> bool {
+pub(super) fn ack_invalid(driver: &mut Driver, entry: u8) -> bool {
     // The statement leaves open whether an unknown group or an invalid ID is noticed first.
-    if !world.redis.has_first_group {
+    if !driver.redis.has_first_group {
         return false;
     }
-    let id = ids_of(world, 0, &[entry]).remove(0);
+    let id = ids_of(driver, 0, &[entry]).remove(0);
     let ids = [id.as_str(), "abc"];
-    let streams = world.redis.streams.as_ref();
-    streams.is_some_and(|streams| world.runtime.block_on(streams.xack("x0", "g0", &ids)).is_ok())
+    let streams = driver.redis.streams.as_ref();
+    streams.is_some_and(|streams| driver.runtime.block_on(streams.xack("x0", "g0", &ids)).is_ok())
 }
 
-pub(super) fn claim_invalid(world: &mut Driver, entry: u8) -> bool {
-    let id = ids_of(world, 0, &[entry]).remove(0);
+pub(super) fn claim_invalid(driver: &mut Driver, entry: u8) -> bool {
+    let id = ids_of(driver, 0, &[entry]).remove(0);
     let ids = [id.as_str(), "abc"];
-    let streams = world.redis.streams.as_ref();
+    let streams = driver.redis.streams.as_ref();
     streams.is_some_and(|streams| {
-        world
+        driver
             .runtime
             .block_on(streams.xclaim("x0", "g0", "other", &ids))
             .is_ok()
     })
 }
 
-fn info(world: &mut Driver, x: Slot, g: Slot) -> Option<ConsumerGroup> {
-    connect(world);
-    let streams = world.redis.streams.as_ref()?;
+fn info(driver: &mut Driver, x: Slot, g: Slot) -> Option<ConsumerGroup> {
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
     let (stream, group) = (name('x', x), name('g', g));
-    world.runtime.block_on(streams.xinfo_group(&stream, &group)).ok()
+    driver.runtime.block_on(streams.xinfo_group(&stream, &group)).ok()
 }
 
-pub(super) fn pending(world: &mut Driver, x: Slot, g: Slot) -> Option<Pending> {
-    let info = info(world, x, g)?;
-    let ids = world.redis.ids.get(&x);
+pub(super) fn pending(driver: &mut Driver, x: Slot, g: Slot) -> Option<Pending> {
+    let info = info(driver, x, g)?;
+    let ids = driver.redis.ids.get(&x);
     let number = |id: &String| ids.and_then(|ids| ids.iter().position(|known| known == id));
     let mut pending = Pending::new();
     for (consumer, ids) in info.pending {
@@ -272,15 +274,15 @@ pub(super) fn pending(world: &mut Driver, x: Slot, g: Slot) -> Option<Pending> {
     Some(pending)
 }
 
-pub(super) fn delivered(world: &mut Driver, x: Slot, g: Slot) -> Option<u32> {
-    let last = info(world, x, g)?.last_delivered;
+pub(super) fn delivered(driver: &mut Driver, x: Slot, g: Slot) -> Option<u32> {
+    let last = info(driver, x, g)?.last_delivered;
     let last = numbers(&last).or_else(|| Some((last.parse().ok()?, 0)))?;
-    let ids = world.redis.ids.get(&x)?;
+    let ids = driver.redis.ids.get(&x)?;
     let up_to = ids.iter().filter(|id| numbers(id).is_some_and(|id| id <= last));
     Some(up_to.count() as u32)
 }
 
-pub(super) fn described(world: &mut Driver, x: Slot, g: Slot) -> Option<(String, String)> {
-    let info = info(world, x, g)?;
+pub(super) fn described(driver: &mut Driver, x: Slot, g: Slot) -> Option<(String, String)> {
+    let info = info(driver, x, g)?;
     Some((info.stream, info.name))
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Letter, Reset::Earliest, Response, Script, Step, name, steps::*};
+use ex18_protocol::{Envelope, Reset::Earliest, Response, Script, Step, name, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*};
 
@@ -42,7 +42,7 @@ pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict
     let creating = (0..3_u8, 0..4_u8).prop_map(|(t, partitions)| create(t, partitions));
     let steps = prop_oneof![
         3 => creating,
-        1 => (0..3_u8).prop_map(|t| send_letter(t, Letter { key: None, payload: vec![1] })),
+        1 => (0..3_u8).prop_map(|t| send_letter(t, Envelope { key: None, payload: vec![1] })),
     ];
     property.cases(96).forall(vec(steps, 1..10), matches_reference)
 }
@@ -90,7 +90,7 @@ pub fn keys_reach_every_partition(property: &mut PropertyRunner<Script>) -> Verd
 /// R5: a message arrives with the key and the payload with which it was sent.
 pub fn messages_arrive_as_they_were_sent(property: &mut PropertyRunner<Script>) -> Verdict {
     let letter = (option::of("[a-zé]{0,4}"), vec(any::<u8>(), 0..6));
-    let letter = letter.prop_map(|(key, payload)| Letter { key, payload });
+    let letter = letter.prop_map(|(key, payload)| Envelope { key, payload });
     let steps = prop_oneof![2 => letter.prop_map(|letter| send_letter(0, letter)), 1 => Just(poll_letter(0))];
     let beginning = vec![join(0, None, Earliest, vec![0])];
     property

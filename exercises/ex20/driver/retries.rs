@@ -17,7 +17,7 @@ type Calling<T, E> = Pin<Box<dyn Future<Output = Result<T, E>> + Send>>;
 type Calls = Arc<Mutex<Vec<(u64, Option<u64>)>>>;
 
 /// A retry is waited for so long beyond what its calls take: longer than the longest waits there may be.
-const PATIENCE: Duration = Duration::from_secs(120);
+const BASE_TIME_LIMIT: Duration = Duration::from_secs(120);
 
 fn handler(count: u8, base: u64) -> PartialFailureHandler {
     let mut handler = PartialFailureHandler::new();
@@ -54,9 +54,9 @@ fn operation(attempts: Vec<Attempt>, calls: Calls, begun: Instant) -> impl FnMut
     }
 }
 
-fn patience(count: u8, attempts: &[Attempt]) -> Duration {
+fn time_limit(count: u8, attempts: &[Attempt]) -> Duration {
     let longest = attempts.iter().map(|attempt| attempt.takes).max().unwrap_or(0);
-    (PATIENCE + Duration::from_millis(u64::from(longest))) * (u32::from(count) + 1)
+    (BASE_TIME_LIMIT + Duration::from_millis(u64::from(longest))) * (u32::from(count) + 1)
 }
 
 fn tale(calls: &Calls, answer: Option<Result<u32, u32>>, begun: Instant) -> Tale {
@@ -67,33 +67,33 @@ fn tale(calls: &Calls, answer: Option<Result<u32, u32>>, begun: Instant) -> Tale
     }
 }
 
-pub(super) fn retry(world: &Driver, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
+pub(super) fn retry(driver: &Driver, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
     let handler = handler(count, base);
-    world.runtime.block_on(async {
+    driver.runtime.block_on(async {
         let (calls, begun) = (Calls::default(), Instant::now());
-        let patience = patience(count, &attempts);
+        let time_limit = time_limit(count, &attempts);
         let operation = operation(attempts, Arc::clone(&calls), begun);
-        let answer = timeout(patience, handler.with_retry(operation)).await;
+        let answer = timeout(time_limit, handler.with_retry(operation)).await;
         tale(&calls, answer.ok(), begun)
     })
 }
 
-pub(super) fn retry_in_a_task(world: &Driver, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
+pub(super) fn retry_in_a_task(driver: &Driver, count: u8, base: u64, attempts: Vec<Attempt>) -> Tale {
     let handler = handler(count, base);
-    world.runtime.block_on(async {
+    driver.runtime.block_on(async {
         let (calls, begun) = (Calls::default(), Instant::now());
-        let patience = patience(count, &attempts);
+        let time_limit = time_limit(count, &attempts);
         let operation = operation(attempts, Arc::clone(&calls), begun);
         let task = tokio::spawn(async move { handler.with_retry(operation).await });
-        let answer = timeout(patience, task).await.ok().and_then(Result::ok);
+        let answer = timeout(time_limit, task).await.ok().and_then(Result::ok);
         tale(&calls, answer, begun)
     })
 }
 
-pub(super) fn retry_messages(world: &Driver, times: u16, count: u8) -> Tally {
-    let network = Arc::new(wires::network(world.settings));
+pub(super) fn retry_messages(driver: &Driver, times: u16, count: u8) -> Tally {
+    let network = Arc::new(wires::network(driver.settings));
     let handler = handler(count, 1);
-    world.runtime.block_on(async {
+    driver.runtime.block_on(async {
         let mut tally = Tally::default();
         for number in 0..u32::from(times) {
             let network = Arc::clone(&network);

@@ -23,17 +23,17 @@ pub(super) fn system(settings: Settings, states: Vec<State>) -> DistributedSyste
 }
 
 /// The system, one without nodes if there is none yet.
-fn of(world: &mut Driver) -> &mut DistributedSystem {
-    let settings = world.settings;
-    world.system.get_or_insert_with(|| system(settings, Vec::new()))
+fn of(driver: &mut Driver) -> &mut DistributedSystem {
+    let settings = driver.settings;
+    driver.system.get_or_insert_with(|| system(settings, Vec::new()))
 }
 
-pub(super) fn inject(world: &mut Driver, failure: Failure) {
-    of(world).inject(&ideas::failure(failure));
+pub(super) fn inject(driver: &mut Driver, failure: Failure) {
+    of(driver).inject(&ideas::failure(failure));
 }
 
 #[allow(unreachable_patterns, reason = "a submission may have more variants")]
-pub(super) fn nodes(world: &mut Driver) -> Vec<State> {
+pub(super) fn nodes(driver: &mut Driver) -> Vec<State> {
     let state = |node: &Node| match &node.state {
         NodeState::Healthy => State::Healthy,
         NodeState::Degraded => State::Degraded,
@@ -41,12 +41,12 @@ pub(super) fn nodes(world: &mut Driver) -> Vec<State> {
         NodeState::Partitioned => State::Partitioned,
         _ => State::Other,
     };
-    of(world).nodes.iter().map(state).collect()
+    of(driver).nodes.iter().map(state).collect()
 }
 
-pub(super) fn message(world: &mut Driver, from: u8, to: u8, number: u32) -> (Fate, u64) {
-    of(world);
-    let (runtime, system) = (&world.runtime, world.system.as_ref());
+pub(super) fn message(driver: &mut Driver, from: u8, to: u8, number: u32) -> (Fate, u64) {
+    of(driver);
+    let (runtime, system) = (&driver.runtime, driver.system.as_ref());
     let system = system.expect("it was made just now");
     runtime.block_on(async {
         let before = Instant::now();

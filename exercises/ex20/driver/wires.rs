@@ -67,9 +67,9 @@ pub(super) fn count(tally: &mut Tally, number: u32, fate: Fate) {
     }
 }
 
-pub(super) fn traffic(world: &Driver, times: u16) -> Tally {
-    let network = network(world.settings);
-    world.runtime.block_on(async {
+pub(super) fn traffic(driver: &Driver, times: u16) -> Tally {
+    let network = network(driver.settings);
+    driver.runtime.block_on(async {
         let mut tally = Tally::default();
         for number in 0..u32::from(times) {
             count(&mut tally, number, fate(network.send_message(number).await));
@@ -78,9 +78,9 @@ pub(super) fn traffic(world: &Driver, times: u16) -> Tally {
     })
 }
 
-pub(super) fn latencies(world: &Driver, times: u16) -> Vec<u64> {
-    let network = network(world.settings);
-    world.runtime.block_on(async {
+pub(super) fn latencies(driver: &Driver, times: u16) -> Vec<u64> {
+    let network = network(driver.settings);
+    driver.runtime.block_on(async {
         let mut all = Vec::new();
         for number in 0..u32::from(times) {
             let before = Instant::now();
@@ -95,15 +95,15 @@ pub(super) fn latencies(world: &Driver, times: u16) -> Vec<u64> {
 /// What is carried need not be `Clone`, `Debug` or comparable.
 struct Parcel(String);
 
-pub(super) fn carry(world: &Driver, text: String) -> Option<String> {
-    let network = network(world.settings);
-    let arrived = world.runtime.block_on(network.send_message(Parcel(text)));
+pub(super) fn carry(driver: &Driver, text: String) -> Option<String> {
+    let network = network(driver.settings);
+    let arrived = driver.runtime.block_on(network.send_message(Parcel(text)));
     arrived.ok().map(|parcel| parcel.0)
 }
 
-pub(super) fn four_together(world: &Driver) -> (Vec<Fate>, u64) {
-    let network = network(world.settings);
-    world.runtime.block_on(async {
+pub(super) fn four_together(driver: &Driver) -> (Vec<Fate>, u64) {
+    let network = network(driver.settings);
+    driver.runtime.block_on(async {
         let before = Instant::now();
         let (first, second, third, fourth) = tokio::join!(
             network.send_message(0),
@@ -116,9 +116,9 @@ pub(super) fn four_together(world: &Driver) -> (Vec<Fate>, u64) {
     })
 }
 
-pub(super) fn tasks(world: &Driver, messages: u8) -> (Tally, u64) {
-    let network = Arc::new(network(world.settings));
-    world.runtime.block_on(async {
+pub(super) fn tasks(driver: &Driver, messages: u8) -> (Tally, u64) {
+    let network = Arc::new(network(driver.settings));
+    driver.runtime.block_on(async {
         let before = Instant::now();
         let mut running = Vec::new();
         for number in 0..u32::from(messages) {
@@ -133,9 +133,9 @@ pub(super) fn tasks(world: &Driver, messages: u8) -> (Tally, u64) {
     })
 }
 
-pub(super) fn within(world: &Driver, limit: u32) -> (Fate, u64) {
-    let network = network(world.settings);
-    world.runtime.block_on(async {
+pub(super) fn within(driver: &Driver, limit: u32) -> (Fate, u64) {
+    let network = network(driver.settings);
+    driver.runtime.block_on(async {
         let before = Instant::now();
         let limit = Duration::from_millis(u64::from(limit));
         let answer = network.send_with_timeout(7, limit).await;

@@ -69,7 +69,7 @@ pub fn the_timeout_is_the_least_patience(property: &mut PropertyRunner<Script>) 
 /// Runs `scripts` without shrinking, which would lead to margins too small to reproduce.
 fn check_limits(property: &mut PropertyRunner<Script>, scripts: impl Iterator<Item = [Step; 4]>) -> Verdict {
     scripts.fold(Verdict::Passed, |verdict, script| {
-        verdict.and_then(|| property.scene(&script, dies_at_the_limit))
+        verdict.and_then(|| property.fixed_case(&script, dies_at_the_limit))
     })
 }
 

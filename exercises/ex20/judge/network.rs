@@ -30,7 +30,7 @@ impl Network {
 /// Judges each step by the network that it happens on.
 fn each(
     case: &Case<'_, Script>,
-    law: impl Fn(Network, &Step, &Response) -> Result<(), String>,
+    predicate: impl Fn(Network, &Step, &Response) -> Result<(), String>,
 ) -> Result<(), Violation> {
     let mut now = Network::default();
     for (at, step, seen) in case.steps() {
@@ -42,7 +42,7 @@ fn each(
                 most: u64::from(*min.max(max)),
             };
         }
-        law(now, step, seen).map_err(|text| Violation::at(at, text))?;
+        predicate(now, step, seen).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }
@@ -236,14 +236,13 @@ pub fn what_arrives_is_what_was_sent(property: &mut PropertyRunner<Script>) -> V
     property.cases(32).forall(vec(step, 1..4), matches_reference)
 }
 
-/// The verdict on a law about haste, unless nothing ever happens to a message. Here all should be lost, and cut off, and late: whoever
-/// has done one of the three has no less for the others.
+/// Fails a vacuous pass: at least one of loss, partitions and delay must affect a message.
 fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
     }
     let script = [network(100, 100, 100, 300), latencies(20)];
-    property.scene(&script, |case| {
+    property.fixed_case(&script, |case| {
         each(case, |_, _, seen| match seen {
             Response::latencies(all) if all.len() == 20 && all.iter().all(|took| *took == 0) => {
                 Err("no message is ever lost, cut off or late: there is no network yet to be quick on".to_owned())

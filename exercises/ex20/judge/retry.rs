@@ -46,7 +46,7 @@ impl Plan<'_> {
 }
 
 /// Judges each retry of a script.
-fn each(case: &Case<'_, Script>, law: impl Fn(&Plan<'_>, &Tale) -> Result<(), String>) -> Result<(), Violation> {
+fn each(case: &Case<'_, Script>, predicate: impl Fn(&Plan<'_>, &Tale) -> Result<(), String>) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
         let (
             Step::retry { count, base, attempts } | Step::retry_in_a_task { count, base, attempts },
@@ -60,7 +60,7 @@ fn each(case: &Case<'_, Script>, law: impl Fn(&Plan<'_>, &Tale) -> Result<(), St
             base: *base,
             attempts,
         };
-        law(&plan, tale).map_err(|text| Violation::at(at, text))?;
+        predicate(&plan, tale).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }
@@ -113,8 +113,7 @@ fn hopeful() -> impl Strategy<Value = Step> {
     })
 }
 
-/// The verdict on a law about retries, unless there are none: laws about what is between calls, behind the last one, or given
-/// by it hold for who never calls twice, too.
+/// Fails a vacuous pass: the operation must be retried at least once.
 fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
@@ -124,7 +123,7 @@ fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> 
         answer: Err(1),
     };
     let script = [retry(3, 10, vec![fails])];
-    property.scene(&script, |case| {
+    property.fixed_case(&script, |case| {
         each(case, |_, tale| match tale.calls.len() {
             0 | 1 => Err("an operation that failed is never called again: there are no retries yet".to_owned()),
             _ => Ok(()),
@@ -277,7 +276,7 @@ pub fn waits_end_at_a_minute(property: &mut PropertyRunner<Script>) -> Verdict {
     let large = (2..6_u8, prop_oneof![100_000..1_000_000_u64, u64::MAX / 2..u64::MAX]);
     let script =
         (prop_oneof![many, large], failure()).prop_map(|((count, base), one)| vec![retry(count, base, vec![one])]);
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         each(case, |plan, tale| {
             for (number, wait) in waits(tale)? {
                 let (least, most) = (plan.wait(number), plan.wait(number) * 3 / 2);
@@ -306,8 +305,8 @@ pub fn waits_end_at_a_minute(property: &mut PropertyRunner<Script>) -> Verdict {
         .map(|base| vec![retry(4, base, vec![fails])]);
     let verdict = property
         .cases(12)
-        .forall(script, law)
-        .and_then(|| property.every(edges.collect(), law));
+        .forall(script, predicate)
+        .and_then(|| property.every(edges.collect(), predicate));
     require_progress(property, verdict)
 }
 

@@ -25,7 +25,7 @@ fn never_ends(at: usize) -> Violation {
 /// R12: all partitions are asked before the first one has answered.
 pub fn partitions_are_asked_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = question().prop_map(|question| vec![question]);
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             let (Step::scatter { partitions, .. }, Response::scatter(asked)) = (step, seen) else {
                 continue;
@@ -42,9 +42,9 @@ pub fn partitions_are_asked_at_once(property: &mut PropertyRunner<Script>) -> Ve
         }
         Ok(())
     };
-    let verdict = property.cases(48).forall(script, law);
+    let verdict = property.cases(48).forall(script, predicate);
     let wide = long_lengths(65).map(|count| vec![wide_question(count)]);
-    verdict.and_then(|| property.every(wide.collect(), law))
+    verdict.and_then(|| property.every(wide.collect(), predicate))
 }
 
 /// R12: answers are given in the order of the partitions, whoever answered first; those of a second question come behind them.
@@ -53,7 +53,7 @@ pub fn answers_come_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
         script.push(gather());
         script
     });
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         let mut answers = Vec::new();
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -71,7 +71,7 @@ pub fn answers_come_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
         }
         Ok(())
     };
-    let verdict = property.cases(48).forall(script, law);
+    let verdict = property.cases(48).forall(script, predicate);
     let wide = long_lengths(65).map(|count| vec![wide_question(count), gather()]);
-    verdict.and_then(|| property.every(wide.collect(), law))
+    verdict.and_then(|| property.every(wide.collect(), predicate))
 }

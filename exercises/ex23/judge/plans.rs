@@ -85,14 +85,14 @@ impl Task {
 
 fn plans(
     case: &Case<'_, Script>,
-    law: impl Fn(&Task, &[Move], &Counts) -> Result<(), String>,
+    predicate: impl Fn(&Task, &[Move], &Counts) -> Result<(), String>,
 ) -> Result<(), Violation> {
     for (at, step, seen) in case.steps() {
         let (Response::plan(plan) | Response::plan_by_capacity(plan) | Response::plan_at_random(plan)) = seen else {
             continue;
         };
         let Some(task) = Task::of(step) else { continue };
-        let judged = task.carry_out(plan).and_then(|counts| law(&task, plan, &counts));
+        let judged = task.carry_out(plan).and_then(|counts| predicate(&task, plan, &counts));
         judged.map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
@@ -117,10 +117,10 @@ fn large_plans() -> Vec<Vec<Step>> {
 /// Judges the plans after which nothing is on nodes that have left: the others are another check's business.
 fn whole_plans(
     case: &Case<'_, Script>,
-    law: impl Fn(&Task, &[Move], &Counts) -> Result<(), String>,
+    predicate: impl Fn(&Task, &[Move], &Counts) -> Result<(), String>,
 ) -> Result<(), Violation> {
     plans(case, |task, plan, counts| match have_left(task, counts) {
-        Ok(()) => law(task, plan, counts),
+        Ok(()) => predicate(task, plan, counts),
         Err(_) => Ok(()),
     })
 }
@@ -138,21 +138,21 @@ fn are_balanced(task: &Task, counts: &Counts) -> Result<(), String> {
 
 /// R8: after a plan no two nodes differ by more than one partition, those that had none included, also if others have left.
 pub fn plans_balance_the_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = |case: &Case<'_, Script>| whole_plans(case, |task, _, counts| are_balanced(task, counts));
-    let verdict = property.cases(96).forall(crowded(), law);
-    verdict.and_then(|| property.every(large_plans(), law))
+    let predicate = |case: &Case<'_, Script>| whole_plans(case, |task, _, counts| are_balanced(task, counts));
+    let verdict = property.cases(96).forall(crowded(), predicate);
+    verdict.and_then(|| property.every(large_plans(), predicate))
 }
 
 /// R8: a plan has as few moves as a balance needs.
 pub fn plans_move_as_little_as_possible(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         whole_plans(case, |task, plan, _| match (plan.len(), task.fewest_moves()) {
             (moves, fewest) if moves != fewest => Err(format!("a balance needs {fewest} moves, these are {moves}")),
             _ => Ok(()),
         })
     };
-    let verdict = property.cases(96).forall(crowded(), law);
-    verdict.and_then(|| property.every(large_plans(), law))
+    let verdict = property.cases(96).forall(crowded(), predicate);
+    verdict.and_then(|| property.every(large_plans(), predicate))
 }
 
 /// Whether all partitions are on the nodes that are there, if there are any.
@@ -169,10 +169,10 @@ pub fn nodes_that_left_are_emptied(property: &mut PropertyRunner<Script>) -> Ver
     let nodes = subsequence(vec![0_u8, 1, 2, 3], 0..4);
     let script =
         (vec(0..4_u8, 1..16), nodes).prop_map(|(current, nodes)| vec![plan(Aim::MinimumMovement, current, nodes)]);
-    let law = |case: &Case<'_, Script>| plans(case, |task, _, counts| have_left(task, counts));
-    let verdict = property.cases(96).forall(script, law);
+    let predicate = |case: &Case<'_, Script>| plans(case, |task, _, counts| have_left(task, counts));
+    let verdict = property.cases(96).forall(script, predicate);
     let related = RELATED_IDS.map(|(gone, stays)| vec![plan(Aim::MinimumMovement, vec![gone, stays], vec![stays, 0])]);
-    verdict.and_then(|| property.every(related.into(), law))
+    verdict.and_then(|| property.every(related.into(), predicate))
 }
 
 /// R9, R13: each node gets its part by capacity, rounded up or down; without capacities all are equal.

@@ -37,7 +37,7 @@ fn parts(seen: &Response) -> Option<&[Part]> {
 /// properties would hold.
 fn changes(
     case: &Case<'_, Script>,
-    law: impl Fn(&Step, &Response, &Change<'_>) -> Result<(), String>,
+    predicate: impl Fn(&Step, &Response, &Change<'_>) -> Result<(), String>,
 ) -> Result<(), Violation> {
     let mut limits = None;
     let mut before: Option<&[Part]> = None;
@@ -63,7 +63,7 @@ fn changes(
             before: before.unwrap_or(after),
             after,
         };
-        law(step, seen, &change).map_err(|text| Violation::at(at, text))?;
+        predicate(step, seen, &change).map_err(|text| Violation::at(at, text))?;
         before = Some(after);
     }
     Ok(())
@@ -111,7 +111,7 @@ fn splits_at(key: i64) -> Vec<Step> {
 
 /// R7: whatever splits and merges, every key is in exactly one range, the least and the greatest too.
 pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         changes(case, |step, seen, change| {
             // A few keys more than two: who excludes the end of a range may not be able to cut the last two.
             if let (Step::split { key }, Response::split((None, _))) = (step, seen)
@@ -125,7 +125,7 @@ pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Ver
         })
     };
     let ends = [i64::MAX, i64::MIN, 0, -1].map(splits_at);
-    match property.every(ends.to_vec(), law) {
+    match property.every(ends.to_vec(), predicate) {
         Verdict::Passed => {}
         other => return other,
     }
@@ -134,7 +134,7 @@ pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Ver
     let decline = (key(), 0..4_u32).prop_map(|(key, size)| vec![resize(key, size), merge(key)]);
     let script = vec(prop_oneof![3 => growth, 2 => decline], 2..14);
     let script = script.prop_map(|steps| [of_sizes(&[], &[]), steps.concat()].concat());
-    property.cases(48).forall(script, law)
+    property.cases(48).forall(script, predicate)
 }
 
 /// A few partitions, cut where nothing overflows, and of these sizes.

@@ -29,13 +29,12 @@ fn on_a_ring() -> Vec<Step> {
     assorted().into_iter().map(|key| ring(200, 8, key)).collect()
 }
 
-/// The verdict on a law about where keys stay, unless that passed because there is one partition for everything: some of these
-/// keys must be in another than the others.
+/// Fails a vacuous pass: these keys must not all map to one partition.
 fn unless_all_in_one(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
     if verdict != Verdict::Passed {
         return verdict;
     }
-    property.scene(script, |case| {
+    property.fixed_case(script, |case| {
         let places = case.steps().filter_map(|(_, _, seen)| match seen {
             Response::range_of(place) | Response::hash(place) | Response::ring(place) => Some(*place),
             _ => None,

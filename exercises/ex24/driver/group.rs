@@ -18,7 +18,7 @@ enum Parcel {
 }
 
 /// Who said it, and whom it has reached.
-struct Letter {
+struct Envelope {
     from: Place,
     parcel: Parcel,
     reached: BTreeSet<Place>,
@@ -30,7 +30,7 @@ pub(super) struct Group {
     traitors: Traitors,
     words: Words,
     honest: BTreeMap<Place, PbftReplica>,
-    letters: Vec<Letter>,
+    letters: Vec<Envelope>,
     /// What each honest replica had executed when that was told last.
     told: BTreeMap<Place, Log>,
 }
@@ -264,7 +264,7 @@ impl Group {
 
     /// Brings a letter to somebody whom it has not reached.
     fn deliver(&mut self, letter: usize, to: Place) {
-        let Letter { from, parcel, reached } = &mut self.letters[letter];
+        let Envelope { from, parcel, reached } = &mut self.letters[letter];
         // Only dossiers come back to who sent them.
         let is_own = *from == to && matches!(parcel, Parcel::Message(_));
         if !is_own && reached.insert(to) {
@@ -311,7 +311,7 @@ impl Group {
 
     fn send(&mut self, from: Place, parcel: Parcel) {
         if self.letters.len() < MOST_LETTERS {
-            self.letters.push(Letter {
+            self.letters.push(Envelope {
                 from,
                 parcel,
                 reached: BTreeSet::new(),

@@ -1,4 +1,4 @@
-//! Messages of HotStuff, and the stages of Tendermint, as the script language has them.
+//! Messages of HotStuff, and the stages of Tendermint, as the protocol has them.
 
 use ex24::{HotStuffMessage, HotStuffPhase, QuorumCertificate, TendermintPhase};
 use ex24_protocol::{Certificate, Phase, Stage, Word};

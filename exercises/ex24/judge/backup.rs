@@ -10,17 +10,18 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::silence::{About, unless_silent};
+use crate::judge::votes::{after_pre_prepare, voice};
 
 /// Who said what, by number and request.
-type Voices = BTreeMap<(u64, Word), BTreeSet<u64>>;
+type Votes = BTreeMap<(u64, Word), BTreeSet<u64>>;
 
 /// What the backup was told, and what it said.
 pub struct Books {
     faults: u8,
     /// The first right pre-prepare for each number.
     pub proposals: BTreeMap<u64, Word>,
-    prepares: Voices,
-    commits: Voices,
+    prepares: Votes,
+    commits: Votes,
     /// The numbers for which it sent a `Commit`.
     pub committed: BTreeSet<u64>,
     /// The numbers for which voices came before the pre-prepare.
@@ -32,8 +33,8 @@ impl Books {
         Self {
             faults: traitors_of(faults),
             proposals: BTreeMap::new(),
-            prepares: Voices::new(),
-            commits: Voices::new(),
+            prepares: Votes::new(),
+            commits: Votes::new(),
             committed: BTreeSet::new(),
             early: BTreeSet::new(),
         }
@@ -61,7 +62,7 @@ impl Books {
         is_new && self.commits(voice.seq, voice.word) + 1 == self.quorum()
     }
 
-    fn count(&self, voices: &Voices, seq: u64, word: Word, certain: &[u64]) -> usize {
+    fn count(&self, voices: &Votes, seq: u64, word: Word, certain: &[u64]) -> usize {
         let total = 3 * u64::from(self.faults) + 1;
         let said = voices.get(&(seq, word)).into_iter().flatten();
         let all: BTreeSet<u64> = said.chain(certain).copied().filter(|from| *from < total).collect();
@@ -112,11 +113,11 @@ impl Books {
 /// violated.
 pub fn follow(
     case: &Case<'_, Script>,
-    mut law: impl FnMut(&Books, &Step, &Response) -> Result<(), String>,
+    mut predicate: impl FnMut(&Books, &Step, &Response) -> Result<(), String>,
 ) -> Result<(), Violation> {
     let mut books = Books::new(1);
     for (at, step, seen) in case.steps() {
-        law(&books, step, seen).map_err(|text| Violation::at(at, text))?;
+        predicate(&books, step, seen).map_err(|text| Violation::at(at, text))?;
         books.note(step, seen);
     }
     Ok(())
@@ -281,17 +282,6 @@ impl Books {
         let said = self.prepares.get(&(voice.seq, voice.word));
         voice.from < 2 || said.is_some_and(|said| said.contains(&voice.from))
     }
-}
-
-pub fn voice(view: u64, seq: u64, word: Word, from: u64) -> Voice {
-    Voice { view, seq, word, from }
-}
-
-/// A backup that was told that number 1 is request 1, and then hears these replicas.
-pub fn after_pre_prepare(faults: u8, from: &[u64], word: Word) -> Vec<Step> {
-    let voices = from.iter().map(|from| prepare(voice(0, 1, word, *from)));
-    let first = [backup(faults), pre_prepare(0, 1, 1, 1)];
-    first.into_iter().chain(voices).collect()
 }
 
 /// Why a pre-prepare gets no answer.

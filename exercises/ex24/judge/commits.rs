@@ -4,7 +4,8 @@ use ex24_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::backup::{after_pre_prepare, follow, voice};
+use crate::judge::backup::follow;
+use crate::judge::votes::{after_pre_prepare, voice};
 use crate::judge::silence::{About, unless_silent};
 
 /// R6: a prepared request is executed as soon as `2f + 1` replicas have committed it, the backup itself among them, and `on_commit` says so.
@@ -116,10 +117,10 @@ pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> 
         };
         numbers.iter().flat_map(one).collect::<Vec<Step>>()
     };
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         follow(case, |books, _, seen| {
             let Response::executed(log) = seen else { return Ok(()) };
-            // All that it was told of is committed, but for what a shorter story lacks.
+            // All that it was told of is committed, but for what a shorter counterexample lacks.
             let is_committed = |seq: &u64| {
                 let word = books.proposals.get(seq);
                 word.is_some_and(|word| books.is_prepared(*seq) && books.commits(*seq, *word) >= books.quorum())
@@ -133,10 +134,10 @@ pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> 
                 .ok_or_else(|| format!("what can be executed is {right:?}"))
         })
     };
-    let verdict = property.cases(24).forall(numbers.prop_map(script), law);
+    let verdict = property.cases(24).forall(numbers.prop_map(script), predicate);
     // Number 1 comes last and releases a backlog. A longer one is slow for designs that scan a log.
     let backlog = script((2..=17).chain([1]).collect());
-    verdict.and_then(|| property.every(vec![backlog], law))
+    verdict.and_then(|| property.every(vec![backlog], predicate))
 }
 
 /// A backup that has prepared request 1 as number 1, whatever it counts.

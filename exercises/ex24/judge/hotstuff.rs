@@ -112,7 +112,7 @@ pub fn a_lock_needs_a_true_certificate(property: &mut PropertyRunner<Script>) ->
 pub fn certificates_are_kept_by_phase(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = views(|step| vec![step, lock(), prepared()]);
     property.cases(96).forall(script, |case| {
-        same_about(case, |_, step| matches!(step, Step::lock {} | Step::prepared {}))
+        matches_on_steps(case, |_, step| matches!(step, Step::lock {} | Step::prepared {}))
     })
 }
 
@@ -128,8 +128,9 @@ pub fn old_views_are_over(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(64).forall(script, as_settled)
 }
 
-/// As the reference votes, up to the first answer that is left open: to a proposal with a worthless certificate that no lock forbids a vote for,
-/// and to what the replica has voted for already. No script has these from the start, but a story may come to them while it is shortened.
+/// As the reference votes, up to the first answer that is left open: to a proposal with a worthless
+/// certificate that no lock forbids a vote for, and to what the replica has voted for already. No
+/// script has these from the start, but a counterexample may come to them while it is shortened.
 fn as_settled(case: &Case<'_, Script>) -> Result<(), Violation> {
     matches_reference(case).or_else(|violation| match case.steps().nth(violation.step) {
         Some((_, step, Response::process(None))) if is_worthless(step) => Ok(()),
@@ -139,7 +140,7 @@ fn as_settled(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// These steps return what the reference returns. A wrong answer to others is for another check.
-pub fn same_about(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) -> Result<(), Violation> {
+pub fn matches_on_steps(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) -> Result<(), Violation> {
     let expected = case.expected();
     let mut steps = case.steps();
     match steps.find(|(at, step, seen)| is_about(*at, step) && **seen != expected[*at]) {
@@ -195,8 +196,8 @@ fn views(look: impl Fn(Step) -> Vec<Step> + Clone) -> impl Strategy<Value = Vec<
             let node = repeated.unwrap_or(new);
             nodes.push(node);
             for step in phases(view, node, justify, depth, &[0, 1, 2]) {
-                let looks = look(step.clone());
-                script.extend(if looks.is_empty() { vec![step] } else { looks });
+                let queries = look(step.clone());
+                script.extend(if queries.is_empty() { vec![step] } else { queries });
             }
         }
         script

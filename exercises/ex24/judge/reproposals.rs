@@ -13,7 +13,7 @@ pub fn the_latest_view_decides(property: &mut PropertyRunner<Script>) -> Verdict
     // Both orders, so that choosing by request or by digest fails in one of them.
     let all = [conflicts(1, 2), conflicts(2, 1)].concat();
     all.iter().fold(Verdict::Passed, |verdict, (script, executed)| {
-        verdict.and_then(|| property.scene(script, |case| all_have(case, &[*executed, AFTERWARDS])))
+        verdict.and_then(|| property.fixed_case(script, |case| all_have(case, &[*executed, AFTERWARDS])))
     })
 }
 

@@ -6,14 +6,14 @@ use ex24_protocol::{Script, Step, Word, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::hotstuff::same_about;
+use crate::judge::hotstuff::matches_on_steps;
 
 /// R16, R18: a round that fails is followed by the next, a decision by round 0 of the next height.
 pub fn rounds_and_heights_are_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => Just(next_round()), 2 => (1..5_u8).prop_map(decide)];
     let script = vec(step, 1..12).prop_map(|steps| {
-        let looks = steps.into_iter().flat_map(|step| [step, position()]);
-        looks.chain([decisions()]).collect()
+        let queries = steps.into_iter().flat_map(|step| [step, position()]);
+        queries.chain([decisions()]).collect()
     });
     property.cases(48).forall(script, |case| as_settled(case, |_, _| true))
 }
@@ -85,7 +85,7 @@ fn as_settled(case: &Case<'_, Script>, is_about: impl Fn(usize, &Step) -> bool) 
             return Ok(());
         }
     }
-    same_about(case, is_about)
+    matches_on_steps(case, is_about)
 }
 
 /// Some rounds of one height: a proposal, perhaps one that says when it had a polka, and perhaps a polka for it.

@@ -6,7 +6,7 @@ use ex24_protocol::{Lie, Name, Place, Response, Script, Step, Traitors, Usurpati
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::backup::{after_pre_prepare, voice};
+use crate::judge::votes::{after_pre_prepare, voice};
 use crate::judge::group::{ALL, agree, all_have, change_view, change_view_with_a_traitor, ending};
 use crate::judge::silence::{About, unless_silent};
 
@@ -78,7 +78,7 @@ pub fn a_new_primary_takes_over(property: &mut PropertyRunner<Script>) -> Verdic
         vec![propose(2, AFTERWARDS), settle(), view(2), view(6)],
     ];
     for (reached, script) in [(1, one.concat()), (2, two.concat())] {
-        let verdict = property.scene(&script, |case| {
+        let verdict = property.fixed_case(&script, |case| {
             all_have(case, &[AFTERWARDS])?;
             let mut steps = case.steps();
             match steps.find(|(_, _, seen)| matches!(seen, Response::view(view) if *view != reached)) {
@@ -115,7 +115,7 @@ pub fn what_was_executed_survives(property: &mut PropertyRunner<Script>) -> Verd
         vec![tell(0, 1), lie(0, 0b11, Lie::Agree), tell(1, 0)],
         change_view_with_a_traitor(&[2, 1, 0], 1),
     ];
-    property.scene(&script.concat(), |case| all_have(case, &words))
+    property.fixed_case(&script.concat(), |case| all_have(case, &words))
 }
 
 /// Requests of the primary of four, of which some replicas hear more than others.
@@ -139,7 +139,7 @@ pub fn numbers_that_were_skipped_are_filled(property: &mut PropertyRunner<Script
         change_view(&[1, 2, 3]),
         vec![propose(1, AFTERWARDS), settle()],
     ];
-    property.scene(&script.concat(), |case| all_have(case, &[1, AFTERWARDS]))
+    property.fixed_case(&script.concat(), |case| all_have(case, &[1, AFTERWARDS]))
 }
 
 /// R12, R13: a traitor claims that a request was prepared, and has no quorum to show for it, or one that spoke for another request.
@@ -158,7 +158,7 @@ pub fn a_claim_needs_its_proof(property: &mut PropertyRunner<Script>) -> Verdict
             change_view(&[1, 2, 3]),
             vec![propose(1, AFTERWARDS), settle()],
         ];
-        let verdict = property.scene(&script.concat(), |case| {
+        let verdict = property.fixed_case(&script.concat(), |case| {
             let logs = ending(case);
             let fooled = logs.iter().find(|(_, log)| log.iter().any(|(_, word)| *word == 2));
             match fooled {
@@ -248,7 +248,7 @@ pub fn a_false_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Ver
             change_view(&[0, 2, 3]),
             vec![usurp(led, how), view(0), view(2), view(3)],
         ];
-        let verdict = property.scene(&script.concat(), |case| {
+        let verdict = property.fixed_case(&script.concat(), |case| {
             agree(case)?;
             let mut steps = case.steps();
             match steps.find(|(_, _, seen)| matches!(seen, Response::view(view) if *view != 0)) {
@@ -272,7 +272,7 @@ pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verd
         vec![propose(1, AFTERWARDS), tell(1, 2), tell(1, 3), tell(3, 2), replay(1, 2)],
         vec![settle()],
     ];
-    let verdict = property.scene(&again.concat(), |case| all_have(case, &[AFTERWARDS]));
+    let verdict = property.fixed_case(&again.concat(), |case| all_have(case, &[AFTERWARDS]));
     if verdict != Verdict::Passed {
         return verdict;
     }
@@ -290,8 +290,8 @@ pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verd
     // The primary of view 1 has given up on it too by the time it has a quorum.
     let primary = [suspect(0), suspect(1), suspect(2), suspect(1), settle(), view(1)];
     property
-        .scene(&[given_up.as_slice(), &late].concat(), stays)
-        .and_then(|| property.scene(&primary, stays))
+        .fixed_case(&[given_up.as_slice(), &late].concat(), stays)
+        .and_then(|| property.fixed_case(&primary, stays))
 }
 
 /// R12: what a replica prepares after it has asked for a new view would not be in its view change: it prepares nothing more.

@@ -84,7 +84,7 @@ pub fn what_was_not_decided_is_aborted(property: &mut PropertyRunner<Script>) ->
             _ => Ok(()),
         })
     });
-    verdict.and_then(|| property.scene(&[crash_on_send(CrashPoint::Prepare)], is_logged_first))
+    verdict.and_then(|| property.fixed_case(&[crash_on_send(CrashPoint::Prepare)], is_logged_first))
 }
 
 /// R2, R7: wherever the coordinator stopped, nobody hears another decision than the others, before or after.
@@ -110,7 +110,7 @@ pub fn no_crash_makes_two_decisions(property: &mut PropertyRunner<Script>) -> Ve
 pub fn recovery_finishes_every_transaction(property: &mut PropertyRunner<Script>) -> Verdict {
     let phase = select(vec![Phase::Prepare, Phase::Commit, Phase::Abort]);
     let script = (vec(phase, 0..6), 1..4_u8).prop_map(|(log, participants)| vec![recover_all(log, participants)]);
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             let (
                 Step::recover_all {
@@ -160,8 +160,8 @@ pub fn recovery_finishes_every_transaction(property: &mut PropertyRunner<Script>
         }
         Ok(())
     };
-    let verdict = property.cases(96).forall(script, law);
-    verdict.and_then(|| property.every(long_logs(), law))
+    let verdict = property.cases(96).forall(script, predicate);
+    verdict.and_then(|| property.every(long_logs(), predicate))
 }
 
 /// R8: survivors of two phases commit if one has committed, abort if one has not voted for it, and wait otherwise.

@@ -88,12 +88,12 @@ pub fn events_tell_what_happened(property: &mut PropertyRunner<Script>) -> Verdi
     let script = (any::<bool>())
         .prop_flat_map(plans)
         .prop_map(|plan| vec![saga_events(plan)]);
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             let (Step::saga_events { plan }, Response::saga_events(events)) = (step, seen) else {
                 continue;
             };
-            let right = story(plan);
+            let right = expected_events(plan);
             if *events != right {
                 return Err(Violation::at(
                     at,
@@ -103,22 +103,26 @@ pub fn events_tell_what_happened(property: &mut PropertyRunner<Script>) -> Verdi
         }
         Ok(())
     };
-    let verdict = property.cases(128).forall(script, law);
+    let verdict = property.cases(128).forall(script, predicate);
     let long = long_plans(true).map(|plan| vec![saga_events(plan)]);
-    verdict.and_then(|| property.every(long.collect(), law))
+    verdict.and_then(|| property.every(long.collect(), predicate))
 }
 
 /// R16: the state after any part of the events of a saga is where the saga stood then.
 pub fn a_state_follows_from_any_prefix(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<bool>(), any::<prop::sample::Index>()).prop_flat_map(|(tidy, cut)| {
         plans(tidy).prop_map(move |plan| {
-            let events = story(&plan);
+            let events = expected_events(&plan);
             let kept = events.iter().take(cut.index(events.len() + 1));
             vec![rebuild(kept.map(|event| (0, *event)).collect())]
         })
     });
     let verdict = property.cases(192).forall(script, stands);
-    let long = long_plans(false).map(|plan| vec![rebuild(story(&plan).into_iter().map(|event| (0, event)).collect())]);
+    let long = long_plans(false).map(|plan| {
+        vec![rebuild(
+            expected_events(&plan).into_iter().map(|event| (0, event)).collect(),
+        )]
+    });
     verdict.and_then(|| property.every(long.collect(), stands))
 }
 
@@ -126,7 +130,7 @@ pub fn a_state_follows_from_any_prefix(property: &mut PropertyRunner<Script>) ->
 pub fn other_sagas_change_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let mixed = (plans(true), plans(false), vec(0..2_u8, 0..40), 1..3_u8);
     let script = mixed.prop_map(|(ours, theirs, turns, other)| {
-        let (mut ours, mut theirs) = (story(&ours).into_iter(), story(&theirs).into_iter());
+        let (mut ours, mut theirs) = (expected_events(&ours).into_iter(), expected_events(&theirs).into_iter());
         let next = |saga: u8| {
             let event = if saga == 0 { ours.next() } else { theirs.next() };
             event.map(|event| (saga * other, event))
@@ -139,7 +143,7 @@ pub fn other_sagas_change_nothing(property: &mut PropertyRunner<Script>) -> Verd
 /// R16: `SagaState::apply` takes events one by one and leads where the whole store leads; those of other sagas change nothing.
 pub fn events_can_be_applied_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (plans(false), 0..3_u8).prop_map(|(plan, saga)| {
-        let ours = story(&plan).into_iter().map(|event| (saga, event));
+        let ours = expected_events(&plan).into_iter().map(|event| (saga, event));
         vec![fold(ours.collect())]
     });
     property.cases(96).forall(script, stands)
@@ -179,7 +183,7 @@ fn stuck(plan: &[Plan]) -> Vec<u8> {
 }
 
 /// What happens in a saga.
-fn story(plan: &[Plan]) -> Vec<Event> {
+fn expected_events(plan: &[Plan]) -> Vec<Event> {
     let mut events = Vec::new();
     for (step, plan) in (0..).zip(plan) {
         events.push(Event::Started(step));
@@ -229,7 +233,7 @@ fn is_possible(events: &[(u8, Event)]) -> bool {
         works: !ours.contains(&Event::Failed(step)),
         undoes: ours.contains(&Event::Undone(step)),
     });
-    story(&plan.collect::<Vec<_>>()).starts_with(&ours)
+    expected_events(&plan.collect::<Vec<_>>()).starts_with(&ours)
 }
 
 /// Where saga 0 stands after events.

@@ -47,7 +47,7 @@ fn new(node: Place) -> View {
 /// violated.
 pub fn follow(
     case: &Case<'_, Script>,
-    mut law: impl FnMut(&Moment<'_>) -> Result<(), String>,
+    mut predicate: impl FnMut(&Moment<'_>) -> Result<(), String>,
 ) -> Result<(), Violation> {
     let mut now = Nodes::new();
     for (at, step, seen) in case.steps() {
@@ -68,7 +68,7 @@ pub fn follow(
             now: &now,
             views: &turn.0,
         };
-        law(&moment).map_err(|text| Violation::at(at, text))?;
+        predicate(&moment).map_err(|text| Violation::at(at, text))?;
     }
     Ok(())
 }

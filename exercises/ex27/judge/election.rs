@@ -105,14 +105,14 @@ pub fn a_candidate_shows_the_end_of_its_log(property: &mut PropertyRunner<Script
         }
         script
     });
-    let law = judged(standing, "a request for votes tells the last entry of the log");
-    property.cases(64).forall(script, law)
+    let predicate = judged(standing, "a request for votes tells the last entry of the log");
+    property.cases(64).forall(script, predicate)
 }
 
 /// R2: the only node of a cluster leads as soon as it stands for election.
 pub fn a_node_alone_elects_itself(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = judged(standing, "one vote is a majority of one");
-    property.once(vec![node(N, 1), stand(N), state(N)], law)
+    let predicate = judged(standing, "one vote is a majority of one");
+    property.once(vec![node(N, 1), stand(N), state(N)], predicate)
 }
 
 /// R3: one vote a term, its own candidacy included; the same candidate may ask again, and an old term is refused.
@@ -134,7 +134,7 @@ pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> 
         let begin = vec![ask(N, 2, 4, 0, 0), ends(N, index, last)];
         [begin, asks].concat()
     });
-    let law = judged(granted, "the log of a candidate must be at least as up to date");
+    let predicate = judged(granted, "the log of a candidate must be at least as up to date");
     let extremes = boundary_values(2..=1 << 53).into_iter().map(|large| {
         vec![
             ask(N, 2, large, 0, 0),
@@ -145,8 +145,8 @@ pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> 
         ]
     });
     property
-        .forall(script, &law)
-        .and_then(|| property.every(extremes.collect(), &law))
+        .forall(script, &predicate)
+        .and_then(|| property.every(extremes.collect(), &predicate))
 }
 
 /// Votes, and questions for the role.
@@ -161,16 +161,16 @@ pub fn a_majority_of_voters_elects(property: &mut PropertyRunner<Script>) -> Ver
         let answer = (2..=u64::from(size)).prop_map(move |from| answer(N, from, 1, (from + salt) % 4 > 0));
         answers(answer).prop_map(move |asked| [vec![node(N, size), stand(N)], asked].concat())
     });
-    let law = judged(
+    let predicate = judged(
         winning,
         "more than half of the nodes elect a leader, each with one vote",
     );
-    let verdict = property.forall(script, &law);
+    let verdict = property.forall(script, &predicate);
     let large = long_lengths(65).map(|size| {
         let votes = (2..=size as u64).rev().map(|from| answer(N, from, 1, true));
         [node(N, size as u8), stand(N)].into_iter().chain(votes).collect()
     });
-    verdict.and_then(|| property.every(large.collect(), &law))
+    verdict.and_then(|| property.every(large.collect(), &predicate))
 }
 
 /// R4: votes of who is not in the cluster do not count.
@@ -181,11 +181,11 @@ pub fn votes_of_strangers_do_not_count(property: &mut PropertyRunner<Script>) ->
         let answer = from.prop_map(|from| answer(N, from, 1, true));
         answers(answer).prop_map(move |asked| [vec![node(N, size), stand(N)], asked].concat())
     });
-    let law = judged(
+    let predicate = judged(
         winning,
         "the nodes of a cluster of n are called 1 to n: no other has a vote",
     );
-    property.cases(64).forall(script, law)
+    property.cases(64).forall(script, predicate)
 }
 
 /// R4: answers to an older candidacy do not count.
@@ -194,9 +194,9 @@ pub fn votes_of_older_terms_do_not_count(property: &mut PropertyRunner<Script>) 
         let answer = (2..6_u64, 1..=times).prop_map(|(from, term)| answer(N, from, term, true));
         answers(answer).prop_map(move |asked| [vec![stand(N); times as usize], asked].concat())
     });
-    let law = judged(winning, "a vote counts in its own term only");
-    let verdict = property.cases(128).forall(script, &law);
-    verdict.and_then(|| property.every(repeated_candidacies(), &law))
+    let predicate = judged(winning, "a vote counts in its own term only");
+    let verdict = property.cases(128).forall(script, &predicate);
+    verdict.and_then(|| property.every(repeated_candidacies(), &predicate))
 }
 
 /// Returns scripts with three candidacies in a cluster of five. The first two get some votes, from
@@ -262,11 +262,11 @@ pub fn a_new_term_brings_a_new_vote(property: &mut PropertyRunner<Script>) -> Ve
         }
         script
     });
-    let law = judged(
+    let predicate = judged(
         granted,
         "nobody has this node's vote in a term that it has just heard of",
     );
-    property.cases(64).forall(script, law)
+    property.cases(64).forall(script, predicate)
 }
 
 /// R5, R19: who hears from the leader of its own term or a later one follows it, also as a candidate; an older leader changes nothing.

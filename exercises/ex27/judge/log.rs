@@ -57,12 +57,12 @@ pub fn a_follower_keeps_what_matches(property: &mut PropertyRunner<Script>) -> V
         Response::hear(stored) => Some((stored.success, Vec::new())),
         _ => entries_of(seen).map(|entries| (false, entries)),
     };
-    let law = agree(
+    let predicate = agree(
         pick,
         "entries are taken if the one before them is there, and only a conflict removes any",
     );
-    let verdict = property.forall(asked(0, entries), &law);
-    verdict.and_then(|| property.every(long_appends(false, entries), &law))
+    let verdict = property.forall(asked(0, entries), &predicate);
+    verdict.and_then(|| property.every(long_appends(false, entries), &predicate))
 }
 
 /// R8: the answer carries the higher of the two terms, also if that is the leader's.
@@ -71,11 +71,11 @@ pub fn an_answer_carries_the_newer_term(property: &mut PropertyRunner<Script>) -
         Response::hear(stored) => Some(stored.term),
         _ => None,
     };
-    let law = agree(
+    let predicate = agree(
         pick,
         "the answer carries the higher of `current_term` and the term of the request",
     );
-    property.cases(64).forall(asked(0, entries), law)
+    property.cases(64).forall(asked(0, entries), predicate)
 }
 
 /// R8: a success tells the last entry that the append compared.
@@ -84,13 +84,13 @@ pub fn a_success_tells_what_was_compared(property: &mut PropertyRunner<Script>) 
         Response::hear(stored) if stored.success => Some(stored.matched),
         _ => None,
     };
-    let law = agree(
+    let predicate = agree(
         pick,
         "the logs are known to agree up to the last entry of the request, not up to the end of the log",
     );
     let verdict = property
-        .forall(asked(0, entries), &law)
-        .and_then(|| property.every(long_appends(false, entries), &law));
+        .forall(asked(0, entries), &predicate)
+        .and_then(|| property.every(long_appends(false, entries), &predicate));
     // Twice, since the second comes in a term that is known; then a heartbeat.
     let plain = [hear(0, 1, 0, 9, 0), hear(0, 1, 0, 9, 0), hear(1, 1, 0, 0, 0)];
     let succeeds = |seen: &Response| matches!(seen, Response::hear(stored) if stored.success);
@@ -127,19 +127,19 @@ pub fn a_follower_commits_what_was_compared(property: &mut PropertyRunner<Script
         Response::commit(index) => Some(*index),
         _ => None,
     };
-    let law = agree(
+    let predicate = agree(
         pick,
         "a follower commits up to `leader_commit`, but not behind the last entry of the request",
     );
-    let verdict = property.forall(asked(9, commit), &law);
-    verdict.and_then(|| property.every(long_appends(true, commit), &law))
+    let verdict = property.forall(asked(9, commit), &predicate);
+    verdict.and_then(|| property.every(long_appends(true, commit), &predicate))
 }
 
 /// R10, R19: each committed entry is handed out once, in order.
 pub fn entries_are_applied_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = agree(applied, "what is newly committed is handed out, in order and once");
-    let verdict = property.forall(asked(9, apply), &law);
-    verdict.and_then(|| property.every(long_appends(true, apply), &law))
+    let predicate = agree(applied, "what is newly committed is handed out, in order and once");
+    let verdict = property.forall(asked(9, apply), &predicate);
+    verdict.and_then(|| property.every(long_appends(true, apply), &predicate))
 }
 
 /// What is handed out, by index.

@@ -67,11 +67,11 @@ pub fn both_majorities_decide(property: &mut PropertyRunner<Script>) -> Verdict 
         Response::quorum(decides) => Some(*decides),
         _ => None,
     };
-    let law = judged(
+    let predicate = judged(
         pick,
         "a majority of the servers is needed, and during a change also a majority of the next servers",
     );
-    property.every(scripts, law)
+    property.every(scripts, predicate)
 }
 
 /// R14: a change is refused until the one before it is committed; then the new servers are the cluster.
@@ -114,8 +114,8 @@ pub fn changes_come_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict
         Response::change(_) | Response::joint(_) | Response::config(_) => Some(format!("{seen:?}")),
         _ => None,
     };
-    let law = judged(pick, "one change at a time, and it takes effect when it is committed");
-    property.forall(script, law)
+    let predicate = judged(pick, "one change at a time, and it takes effect when it is committed");
+    property.forall(script, predicate)
 }
 
 /// R14: a change that would leave no server is refused.

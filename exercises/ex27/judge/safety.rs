@@ -1,8 +1,9 @@
 //! What no fault may break, and what faults may only delay: the properties of figure 3 of the paper, on clusters.
 //!
-//! All are laws about what nodes show, and hold for every correct design. The driver plays what the exercise leaves to others, the
-//! leader's book-keeping included, so that what breaks a law is a part of the submission. They hold for nodes that do nothing, too:
-//! so a check also wants to see what its law is about happen in a cluster without faults.
+//! All are properties about what nodes show, and hold for every correct design. The driver plays
+//! what the exercise leaves to others, the leader's book-keeping included, so that what breaks a
+//! property is a part of the submission. They hold for nodes that do nothing, too: so a check also
+//! wants to see what its property is about happen in a cluster without faults.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +13,7 @@ use proptest::prelude::*;
 
 use crate::judge::cluster::{Moment, follow, name, schedule, short_schedules};
 
-/// What a law is about, and no more: a mistake in commits says nothing of elections.
+/// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 enum About {
     /// Terms that begin.
@@ -30,16 +31,15 @@ fn always(
     property: &mut PropertyRunner<Script>,
     schedules: u32,
     about: About,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     let verdict = property
         .cases(schedules)
-        .forall(schedule(prop_oneof![Just(3), Just(5)]), law);
+        .forall(schedule(prop_oneof![Just(3), Just(5)]), predicate);
     require_progress(property, about, verdict)
 }
 
-/// The verdict on a law, unless that passed because there is nothing to judge: three new nodes that can all talk do by R17 what
-/// every law is about.
+/// Fails a vacuous pass: by R17, three connected nodes must make progress.
 fn require_progress(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
     let happens = |views: &[View]| match about {
         About::Terms => views.iter().any(|view| view.term > 0),
@@ -74,7 +74,7 @@ fn one_leader(moment: &Moment<'_>, leaders: &mut Leaders) -> Result<(), String> 
 
 /// R4, R16: no two nodes lead the same term.
 pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = |case: &Case<'_, Script>| {
+    let predicate = |case: &Case<'_, Script>| {
         let mut leaders = Leaders::new();
         follow(case, |moment| one_leader(moment, &mut leaders))
     };
@@ -84,7 +84,7 @@ pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
         // n3 asks for the vote of n2, which has elected n1 and heard its heartbeat.
         vec![cluster(3), campaign(0, 0b10), campaign(2, 0b10)],
     ];
-    always(property, 128, About::Leaders, law).and_then(|| property.every(rivals, law))
+    always(property, 128, About::Leaders, predicate).and_then(|| property.every(rivals, predicate))
 }
 
 fn nothing_decreases(moment: &Moment<'_>) -> Result<(), String> {

@@ -20,11 +20,11 @@ pub fn a_snapshot_covers_the_whole_log(property: &mut PropertyRunner<Script>) ->
         Response::threshold(found) => Some(*found),
         _ => None,
     };
-    let law = agree(
+    let predicate = agree(
         pick,
         "a snapshot takes the place of all entries, if there are `threshold` and at least one",
     );
-    property.every(all.collect(), law)
+    property.every(all.collect(), predicate)
 }
 
 /// R12: the first command after a snapshot has the index that comes next.
@@ -38,8 +38,8 @@ pub fn indices_go_on_behind_a_snapshot(property: &mut PropertyRunner<Script>) ->
         Response::write(index) => Some((*index, Vec::new())),
         _ => entries_of(seen).map(|entries| (0, entries)),
     };
-    let law = agree(pick, "indices go on behind a snapshot, and do not begin again");
-    property.cases(64).forall(script, law)
+    let predicate = agree(pick, "indices go on behind a snapshot, and do not begin again");
+    property.cases(64).forall(script, predicate)
 }
 
 /// R8, R12: appends are compared and taken behind a snapshot as before it, also those that begin in front of its end.
@@ -56,8 +56,8 @@ pub fn appends_go_on_behind_a_snapshot(property: &mut PropertyRunner<Script>) ->
         Response::hear(stored) => Some((stored.success, Vec::new())),
         _ => entries_of(seen).map(|entries| (false, entries)),
     };
-    let law = agree(pick, "a snapshot changes nothing about which entries are taken");
-    property.forall(script, law)
+    let predicate = agree(pick, "a snapshot changes nothing about which entries are taken");
+    property.forall(script, predicate)
 }
 
 /// R13: of several snapshots the newest is kept, in whatever order they come.
@@ -71,8 +71,8 @@ pub fn an_older_snapshot_is_ignored(property: &mut PropertyRunner<Script>) -> Ve
         let mut all = steps.iter();
         all.all(|step| !matches!(step, Step::install { received, .. } if received.contains(&0)))
     };
-    let law = provided(exist, agree(pick, "the newest snapshot is kept"));
-    property.cases(64).forall(script, law)
+    let predicate = provided(exist, agree(pick, "the newest snapshot is kept"));
+    property.cases(64).forall(script, predicate)
 }
 
 /// Appends, now and then a snapshot of the leader or of the node itself, and after each a question.
@@ -115,24 +115,24 @@ pub fn a_snapshot_restores_a_log(property: &mut PropertyRunner<Script>) -> Verdi
         Response::commit(index) => Some((*index, Vec::new())),
         _ => entries_of(seen).map(|entries| (0, entries)),
     };
-    let law = agree(
+    let predicate = agree(
         pick,
         "the log begins behind a newer snapshot, and keeps what follows in the same log",
     );
     let question = |n| vec![entries(n), commit(n)];
     property
-        .forall(with_snapshots(question), &law)
-        .and_then(|| property.every(every_restore(question), &law))
+        .forall(with_snapshots(question), &predicate)
+        .and_then(|| property.every(every_restore(question), &predicate))
 }
 
 /// R12, R13, R19: what a snapshot covers is not handed out again.
 pub fn what_is_covered_is_not_applied_again(property: &mut PropertyRunner<Script>) -> Verdict {
-    let law = agree(
+    let predicate = agree(
         applied,
         "what is committed behind the last snapshot is handed out, in order and once",
     );
     let question = |n| vec![apply(n)];
     property
-        .forall(with_snapshots(question), &law)
-        .and_then(|| property.every(every_restore(question), &law))
+        .forall(with_snapshots(question), &predicate)
+        .and_then(|| property.every(every_restore(question), &predicate))
 }

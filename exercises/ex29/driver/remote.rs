@@ -16,8 +16,8 @@ pub(super) const SHORT: Duration = Duration::from_millis(200);
 /// What a call returns, if it ever does. It waits for an answer that is there at once, or for a time that is short.
 pub(super) async fn soon<T>(call: impl Future<Output = T>) -> Result<T, Failure> {
     let mut call = pin!(call);
-    for _ in 0..polling::looks() {
-        if let Ok(returned) = tokio::time::timeout(polling::LOOK, &mut call).await {
+    for _ in 0..polling::max_polls() {
+        if let Ok(returned) = tokio::time::timeout(polling::INTERVAL, &mut call).await {
             return Ok(returned);
         }
     }

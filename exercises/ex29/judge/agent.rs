@@ -1,6 +1,6 @@
 //! Consul over HTTP: what a client sends, and what it makes of the answers.
 
-use crate::judge::network::{Law, compare, request, says};
+use crate::judge::network::{Predicate, compare, request, says};
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex29_protocol::{Answer, Checked, ConsulCall, Outcome, Response, Script, Sent, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
@@ -31,7 +31,7 @@ fn unescaped(target: &str) -> String {
 fn consul(
     property: &mut PropertyRunner<Script>,
     calls: Vec<(ConsulCall, Answer, Outcome)>,
-    law: Law<'_, ConsulCall>,
+    predicate: Predicate<'_, ConsulCall>,
 ) -> Verdict {
     let right: Vec<Outcome> = calls.iter().map(|(.., right)| right.clone()).collect();
     let scripts = calls
@@ -49,7 +49,7 @@ fn consul(
                 _ => "PUT",
             };
             let known = all.iter().position(|script| script[0] == *step);
-            let checked = request(sent, method).and_then(|(sent, body)| law(call, sent, &body));
+            let checked = request(sent, method).and_then(|(sent, body)| predicate(call, sent, &body));
             checked.map_err(|text| Violation::at(at, text))?;
             compare(at, outcome, known.map(|known| &right[known]))?;
         }

@@ -1,6 +1,6 @@
 //! etcd over HTTP: what a client sends, and what it makes of the answers.
 
-use crate::judge::network::{Law, coded, compare, request, says};
+use crate::judge::network::{Predicate, coded, compare, request, says};
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex29_protocol::{Answer, EtcdCall, Failure, Outcome, Response, Script, Sent, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
@@ -15,7 +15,7 @@ fn number(value: &Value) -> Option<i64> {
 fn etcd(
     property: &mut PropertyRunner<Script>,
     calls: Vec<(EtcdCall, Answer, Outcome)>,
-    law: Law<'_, EtcdCall>,
+    predicate: Predicate<'_, EtcdCall>,
 ) -> Verdict {
     let right: Vec<Outcome> = calls.iter().map(|(.., right)| right.clone()).collect();
     let scripts = calls.into_iter().map(|(call, answer, _)| vec![etcd_http(call, answer)]);
@@ -27,7 +27,7 @@ fn etcd(
                 continue;
             };
             let known = all.iter().position(|script| script[0] == *step);
-            let checked = request(sent, "POST").and_then(|(sent, body)| law(call, sent, &body));
+            let checked = request(sent, "POST").and_then(|(sent, body)| predicate(call, sent, &body));
             checked.map_err(|text| Violation::at(at, text))?;
             compare(at, outcome, known.map(|known| &right[known]))?;
         }

@@ -20,7 +20,7 @@ pub fn coded(text: &str) -> Value {
 }
 
 /// What a request must be, and what the call must return.
-pub type Law<'a, C> = &'a dyn Fn(&C, &Sent, &Value) -> Result<(), String>;
+pub type Predicate<'a, C> = &'a dyn Fn(&C, &Sent, &Value) -> Result<(), String>;
 
 /// Looks at a request: there must be one, of this method.
 pub fn request<'a>(sent: &'a [Sent], method: &str) -> Result<(&'a Sent, Value), String> {

@@ -45,12 +45,12 @@ fn parsed(question: &[u8]) -> Result<(String, u16), String> {
 fn asks(
     property: &mut PropertyRunner<Script>,
     manner: Manner,
-    law: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     let wanted = prop_oneof![3 => Just(Wanted::Srv), 1 => Just(Wanted::A)];
     let script = (records(four()), wanted)
         .prop_map(move |(records, wanted)| vec![name_server(wanted, "web".to_owned(), records, manner)]);
-    property.cases(40).forall(script, law)
+    property.cases(40).forall(script, predicate)
 }
 
 /// R13: a question to DNS is one standard query for the name, of type SRV or A, class IN.

@@ -5,11 +5,11 @@
 //! use runner::polling;
 //!
 //! fn came_true(mut poll: impl FnMut() -> bool) -> bool {
-//!     for _ in 0..polling::looks() {
+//!     for _ in 0..polling::max_polls() {
 //!         if poll() {
 //!             return true;
 //!         }
-//!         std::thread::sleep(polling::LOOK);
+//!         std::thread::sleep(polling::INTERVAL);
 //!     }
 //!     polling::give_up();
 //!     false
@@ -24,7 +24,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 /// The interval between polls.
-pub const LOOK: Duration = Duration::from_millis(20);
+pub const INTERVAL: Duration = Duration::from_millis(20);
 
 /// Whether polling has given up in this process.
 static GAVE_UP_IN_PROCESS: AtomicBool = AtomicBool::new(false);
@@ -33,7 +33,7 @@ static GAVE_UP_IN_SCRIPT: AtomicBool = AtomicBool::new(false);
 
 /// Returns how often to poll: for about 4 s at first, 1 s after an earlier script gave up, and once
 /// after the current script gave up.
-pub fn looks() -> u32 {
+pub fn max_polls() -> u32 {
     if GAVE_UP_IN_SCRIPT.load(Ordering::Relaxed) {
         1
     } else if GAVE_UP_IN_PROCESS.load(Ordering::Relaxed) {
@@ -66,10 +66,10 @@ mod tests {
     #[test]
     fn polls_are_reduced_after_giving_up() {
         begin();
-        assert_eq!((looks(), ran_out()), (200, false));
+        assert_eq!((max_polls(), ran_out()), (200, false));
         give_up();
-        assert_eq!((looks(), ran_out()), (1, true));
+        assert_eq!((max_polls(), ran_out()), (1, true));
         begin();
-        assert_eq!((looks(), ran_out()), (50, false));
+        assert_eq!((max_polls(), ran_out()), (50, false));
     }
 }

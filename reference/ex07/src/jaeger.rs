@@ -8,7 +8,7 @@ use crate::otlp::Document;
 use crate::{ExportError, Span, SpanExporter};
 
 /// The connect, read and write timeout. Without it, a stalled collector would block every flush.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Sends each batch with one HTTP request.
 pub struct JaegerExporter {
@@ -39,9 +39,9 @@ impl SpanExporter for JaegerExporter {
 /// Sends `body` in an HTTP POST. Fails unless the response status is 2xx.
 fn post(host: &str, path: &str, body: &str) -> io::Result<()> {
     let address = host.to_socket_addrs()?.next().ok_or(io::ErrorKind::NotFound)?;
-    let mut stream = TcpStream::connect_timeout(&address, PATIENCE)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+    let mut stream = TcpStream::connect_timeout(&address, TIMEOUT)?;
+    stream.set_read_timeout(Some(TIMEOUT))?;
+    stream.set_write_timeout(Some(TIMEOUT))?;
     let length = body.len();
     write!(
         stream,

@@ -7,7 +7,7 @@
 /// The maximum number of list members.
 const MEMBERS: usize = 32;
 /// The maximum length of a key or value.
-const LONGEST: usize = 256;
+const MAX_LEN: usize = 256;
 
 /// Returns the list without padding or empty members (`a=1,b=2`), or `None` if it is malformed.
 ///
@@ -34,13 +34,13 @@ fn is_member(member: &str) -> bool {
 fn is_key(key: &str) -> bool {
     let starts_well = key.starts_with(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
     let is_key_byte = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-' | b'*' | b'/' | b'@');
-    starts_well && key.len() <= LONGEST && key.bytes().all(is_key_byte)
+    starts_well && key.len() <= MAX_LEN && key.bytes().all(is_key_byte)
 }
 
 /// Validates a value: printable ASCII except `,` and `=`. Trailing whitespace is already trimmed.
 fn is_value(value: &str) -> bool {
     let is_value_byte = |byte: u8| matches!(byte, b' '..=b'~') && !matches!(byte, b',' | b'=');
-    !value.is_empty() && value.len() <= LONGEST && value.bytes().all(is_value_byte)
+    !value.is_empty() && value.len() <= MAX_LEN && value.bytes().all(is_value_byte)
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 /// The maximum backoff before jitter. It limits how long a caller waits after the service recovers.
-const LONGEST: Duration = Duration::from_secs(60);
+const MAX_BACKOFF: Duration = Duration::from_secs(60);
 
 /// Handles partial failures by trying again.
 #[derive(Debug)]
@@ -49,7 +49,7 @@ impl PartialFailureHandler {
     /// Returns the delay after attempt number `failed` (counted from 0), without jitter.
     fn backoff(&self, failed: u32) -> Duration {
         let factor = 2_u64.saturating_pow(failed);
-        LONGEST.min(Duration::from_millis(self.backoff_base_ms.saturating_mul(factor)))
+        MAX_BACKOFF.min(Duration::from_millis(self.backoff_base_ms.saturating_mul(factor)))
     }
 }
 

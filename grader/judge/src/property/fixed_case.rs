@@ -8,7 +8,11 @@ use super::search::{PropertyRunner, Verdict};
 
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Runs one script without shrinking it.
-    pub fn scene(&mut self, script: &[L::Step], property: impl Fn(&Case<'_, L>) -> Result<(), Violation>) -> Verdict {
+    pub fn fixed_case(
+        &mut self,
+        script: &[L::Step],
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
         self.cases(1).forall_then(Just(Vec::new()), script, property)
     }
 
@@ -27,7 +31,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         if verdict != Verdict::Passed {
             return verdict;
         }
-        self.scene(script, |case| {
+        self.fixed_case(script, |case| {
             if case.steps().any(|(_, _, response)| happens(response)) {
                 return Ok(());
             }
