@@ -6,7 +6,8 @@ use serde_json::Value;
 
 use crate::support::{Sample, copy, moulinette, scratch};
 
-/// Grades the perfect sample of ex00 with more `code`, and with `dependency` on line 5 of Cargo.toml.
+/// Grades the perfect sample of ex00 with more `code`, and with `dependency` on line 5 of
+/// Cargo.toml.
 fn grade_with(dependency: &str, code: &str) -> Value {
     let directory = scratch();
     let exercise = directory.path().join("ex00");

@@ -5,8 +5,8 @@ use judge::{Case, PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::backup::follow;
-use crate::judge::votes::{after_pre_prepare, voice};
 use crate::judge::silence::{About, unless_silent};
+use crate::judge::votes::{after_pre_prepare, voice};
 
 /// R6: a prepared request is executed as soon as `2f + 1` replicas have committed it, the backup itself among them, and `on_commit` says so.
 pub fn a_quorum_of_commits_executes(property: &mut PropertyRunner<Script>) -> Verdict {

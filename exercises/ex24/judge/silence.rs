@@ -3,8 +3,8 @@
 use ex24_protocol::{Lie, Name, Response, Script, Step, Traitors, Usurpation, steps::*};
 use judge::{PropertyRunner, Verdict};
 
-use crate::judge::votes::{after_pre_prepare, voice};
 use crate::judge::group::{ALL, change_view, change_view_with_a_traitor};
+use crate::judge::votes::{after_pre_prepare, voice};
 
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]

@@ -6,9 +6,9 @@ use ex24_protocol::{Lie, Name, Place, Response, Script, Step, Traitors, Usurpati
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::votes::{after_pre_prepare, voice};
 use crate::judge::group::{ALL, agree, all_have, change_view, change_view_with_a_traitor, ending};
 use crate::judge::silence::{About, unless_silent};
+use crate::judge::votes::{after_pre_prepare, voice};
 
 /// The request that is asked for once a new view stands.
 pub const AFTERWARDS: u8 = 7;

@@ -12,4 +12,3 @@ pub fn after_pre_prepare(faults: u8, from: &[u64], word: Word) -> Vec<Step> {
     let first = [backup(faults), pre_prepare(0, 1, 1, 1)];
     first.into_iter().chain(voices).collect()
 }
-

@@ -6,8 +6,8 @@
 //! ```
 //!
 //! `--load` keeps the other cores busy and `--load-all` every core; `--wipe` makes the load evict
-//! CPU caches. `--batch-us N`, `--calibrations N`, `--warm-up-percent N`, `--warmings N` and `--two-cores`
-//! weaken individual precautions. The program also acts as its own runner.
+//! CPU caches. `--batch-us N`, `--calibrations N`, `--warm-up-percent N`, `--warmings N` and
+//! `--two-cores` weaken individual precautions. The program also acts as its own runner.
 
 use std::collections::BTreeMap;
 use std::hint::black_box;

@@ -31,7 +31,8 @@ pub struct Message {
     pub code: String,
     /// The first line, free of control characters.
     pub text: String,
-    /// The whole message with its excerpts, as the compiler prints it on a terminal without colours. Not escaped.
+    /// The whole message with its excerpts, as the compiler prints it on a terminal without
+    /// colours. Not escaped.
     pub rendered: String,
     /// Primary and labelled spans, in the compiler's order.
     pub spans: Vec<Span>,

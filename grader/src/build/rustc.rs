@@ -1,7 +1,7 @@
 //! Calls rustc directly, inside the sandbox.
 //!
-//! The submission and the checks are separate crates. In a single crate the checks could see private
-//! items, and a forgotten `pub` would go unnoticed.
+//! The submission and the checks are separate crates. In a single crate the checks could see
+//! private items, and a forgotten `pub` would go unnoticed.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};

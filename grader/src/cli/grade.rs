@@ -72,7 +72,8 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         loaded: None,
         exercises: args.exercises.clone(),
         submitted_at: args.submitted_at,
-        // At a terminal this is probably a wrong path. A platform needs a report with 0 and the reason.
+        // At a terminal this is probably a wrong path. A platform needs a report with 0 and the
+        // reason.
         reject_empty: args.output.is_terminal_only(),
         cancel: signals::token(),
         deadline: args.deadline.and_then(|limit| Instant::now().checked_add(limit)),

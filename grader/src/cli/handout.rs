@@ -24,13 +24,15 @@ pub struct HandoutArgs {
     /// Leave out the compiled judges and baselines; the handout then runs only the public tests
     #[arg(long)]
     public_only: bool,
-    /// Include hidden criteria and the weights of hidden checks, so that marks equal the instructor's
+    /// Include hidden criteria and the weights of hidden checks, so that marks equal the
+    /// instructor's
     #[arg(long)]
     full_rubrics: bool,
     /// Also write the handout as a .tar.gz file, and its checksum as FILE.sha256
     #[arg(long, value_name = "FILE", value_parser = archive_path)]
     archive: Option<PathBuf>,
-    /// Write DIR/autograder.zip for Gradescope instead; it has the full rubrics and is not for students
+    /// Write DIR/autograder.zip for Gradescope instead; it has the full rubrics and is not for
+    /// students
     #[arg(long, conflicts_with = "archive")]
     gradescope: bool,
     /// The autograder's private seed [default: a random one, which is printed]

@@ -114,7 +114,8 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
     if text == stored { Ok(()) } else { fs::write(path, text) }
 }
 
-/// Returns the Rust release to pin: the handout's, the installed stable one, or the oldest supported.
+/// Returns the Rust release to pin: the handout's, the installed stable one, or the oldest
+/// supported.
 fn rust_release(course: &Course) -> String {
     let version = course
         .handout()

@@ -1,4 +1,5 @@
-//! Shows progress on standard error: a bar on a terminal, plain lines elsewhere, nothing with `--quiet`.
+//! Shows progress on standard error: a bar on a terminal, plain lines elsewhere, nothing with
+//! `--quiet`.
 
 use std::collections::BTreeMap;
 use std::io::{self, IsTerminal, Write};

@@ -46,7 +46,8 @@ pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliErr
     Ok(Exit::Done)
 }
 
-/// Loads the course with the samples of `--course`, or of the checkout around the current directory.
+/// Loads the course with the samples of `--course`, or of the checkout around the current
+/// directory.
 pub(super) fn course_with_samples(common: &Common) -> Result<Course, CliError> {
     let course = session::course(common)?;
     let current = std::env::current_dir().unwrap_or_default();

@@ -18,7 +18,8 @@ pub struct VerifyArgs {
     /// Also grade generated mutants of the references (needs the cargo-mutants program)
     #[arg(long)]
     mutants: bool,
-    /// Run one in N mutants and samples, to speed up CI. The selection changes when the exercise does
+    /// Run one in N mutants and samples, to speed up CI. The selection changes when the exercise
+    /// does
     #[arg(long, value_name = "N", default_value_t = 1, hide_default_value = true, value_parser = clap::value_parser!(u16).range(1..))]
     one_in: u16,
     /// Ignore cached results

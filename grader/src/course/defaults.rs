@@ -99,7 +99,8 @@ pub(super) fn add_exercise_files(files: &mut Tree) {
     }
 }
 
-/// Returns the manifests of the checks and of the reference. The catalog reports invalid `settings`.
+/// Returns the manifests of the checks and of the reference. The catalog reports invalid
+/// `settings`.
 fn manifests(id: &ExerciseId, settings: &Table) -> [String; 2] {
     let entry = settings.get("entry").cloned().unwrap_or("src/lib.rs".into());
     let dependencies = |extra: &[&str]| {

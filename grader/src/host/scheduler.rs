@@ -195,7 +195,8 @@ impl Queue {
         let _cancel_on_drop = job.cancel.clone().drop_guard();
         let (running, started) = (self.dispatcher.count_running(), Instant::now());
         self.started.get_or_init(|| started);
-        // `running` is dropped after the result, so `drain` also waits for an unused result's files.
+        // `running` is dropped after the result, so `drain` also waits for an unused result's
+        // files.
         let task = RUNTIME.spawn_blocking(move || (job.enter(work), running));
         let (result, _running) = task.await.unwrap_or_else(|error| resume_unwind(error.into_panic()));
         *lock(&self.stages_ms).entry(stage.name()).or_default() += started.elapsed().as_secs_f64() * 1e3;

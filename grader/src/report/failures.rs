@@ -107,7 +107,8 @@ fn location(check: &CheckScore) -> Option<(&str, u32)> {
     file.starts_with("src/").then_some((file, line.parse().ok()?))
 }
 
-/// Returns the message of a panic in the submission, which public and hidden checks word differently.
+/// Returns the message of a panic in the submission, which public and hidden checks word
+/// differently.
 fn panic_message(check: &CheckScore) -> Option<&str> {
     match location(check) {
         Some(_) => Some(reason(check).rsplit_once(" (")?.0.trim_start_matches("panicked: ")),

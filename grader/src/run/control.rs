@@ -52,8 +52,8 @@ impl Control {
         self.test(context, suspect).await
     }
 
-    /// Passes on the result of a build. If the course's own code did not compile, the host is tested
-    /// first, so that the error names the right cause.
+    /// Passes on the result of a build. If the course's own code did not compile, the host is
+    /// tested first, so that the error names the right cause.
     pub async fn diagnose<T>(&self, context: &Context, built: Result<T, PrepareError>) -> Result<T, RunError> {
         if let Err(PrepareError::Build(BuildError::Checks { .. })) = &built {
             self.test(context, Suspect::Compiling).await?;

@@ -126,7 +126,8 @@ impl Cfg {
     }
 }
 
-/// Returns the index after the item, statement, field, argument or match arm that starts at `start`.
+/// Returns the index after the item, statement, field, argument or match arm that starts at
+/// `start`.
 fn item_end(tokens: &Tokens, start: usize) -> usize {
     let is_let = tokens.keyword(start) == Some("let");
     let (mut end, mut angles, mut in_where) = (start, 0_usize, false);

@@ -9,7 +9,8 @@ pub(crate) fn exercise() -> Exercise {
     toml::from_str(text).expect("valid exercise")
 }
 
-/// Returns a crate with `code` in `src/lib.rs`. `manifest` continues the `[package]` table on line 3.
+/// Returns a crate with `code` in `src/lib.rs`. `manifest` continues the `[package]` table on line
+/// 3.
 pub(crate) fn sources(manifest: &str, code: &str) -> Sources {
     Sources {
         files: [("src/lib.rs".to_owned(), code.to_owned())].into(),

@@ -84,7 +84,8 @@ impl Manifest {
                     .workspace
                     .as_deref()
                     .and_then(|text| cargo_toml::Manifest::from_str(text).ok());
-                // An exercise may be uploaded without its workspace. Inherited values then get defaults.
+                // An exercise may be uploaded without its workspace. Inherited values then get
+                // defaults.
                 let _ = parsed
                     .complete_from_abstract_filesystem(NoFiles, root.as_ref().map(|root| (root, Path::new(".."))));
                 if let Some(root) = root {
@@ -123,7 +124,8 @@ impl Manifest {
             .filter(|path| path.len() <= MAX_NAME && !path.contains(char::is_control))
     }
 
-    /// Returns the possible crate roots in order of preference. `expected` is the exercise's entry file.
+    /// Returns the possible crate roots in order of preference. `expected` is the exercise's entry
+    /// file.
     pub(super) fn entry_candidates(&self, expected: &str) -> Vec<String> {
         let defaults = [expected, DEFAULT_ENTRY].map(str::to_owned);
         self.library_path().into_iter().chain(defaults).collect()

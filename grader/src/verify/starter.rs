@@ -52,7 +52,8 @@ fn compare(course: &Course, allowed: &[String], starter: &str) -> Result<Vec<Str
             .iter()
             .filter(|locked| locked.name == *name)
             .map(|locked| &locked.version);
-        // A crate that the course adds to the built-in ones has an exact version in place of a lock.
+        // A crate that the course adds to the built-in ones has an exact version in place of a
+        // lock.
         let pinned = expected
             .try_req()
             .ok()

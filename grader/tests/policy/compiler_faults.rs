@@ -26,7 +26,8 @@ fn a_compiler_that_hits_a_limit_or_crashes_gives_a_verdict() {
     for (script, wall_seconds, expected) in [
         ("exec sleep 60", 1, Termination::TimedOut(Clock::Wall).to_string()),
         ("kill -ABRT $$", 60, Termination::Signalled(6).to_string()),
-        // Depending on the host, the allocation fails or the job is killed. Status 9 is a host fault.
+        // Depending on the host, the allocation fails or the job is killed. Status 9 is a host
+        // fault.
         (
             "dd if=/dev/zero of=/dev/null bs=256M count=1 && exit 9",
             60,

@@ -38,7 +38,8 @@ pub enum BuildError {
         /// The start of its standard error.
         text: String,
     },
-    /// The checks do not compile, even in part. This is the submission's fault only if they compile with the reference.
+    /// The checks do not compile, even in part. This is the submission's fault only if they compile
+    /// with the reference.
     #[error("the checks of {exercise} do not compile:\n{text}\nrun `moulinette verify {exercise}`")]
     Checks {
         /// The exercise.

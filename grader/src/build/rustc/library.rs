@@ -175,7 +175,8 @@ impl Builder<'_> {
         job
     }
 
-    /// Runs the compiler, and reruns it with a failing lint as a warning if the submission names it.
+    /// Runs the compiler, and reruns it with a failing lint as a warning if the submission names
+    /// it.
     ///
     /// Lint attributes and `[lints]` are disabled, so code that allows a deny-by-default lint would
     /// otherwise build with cargo but not here.

@@ -104,7 +104,8 @@ impl Builder<'_> {
                 write(&folder.join(name), editor.text())?;
             }
         }
-        // An item removed from one driver module causes errors in its siblings in the next round. Share the causes so that those errors name the original one.
+        // An item removed from one driver module causes errors in its siblings in the next round.
+        // Share the causes so that those errors name the original one.
         let module = |name: &str| name.split(['/', '.']).next().unwrap_or_default().to_owned();
         for at in 0..editors.len() {
             for other in (0..editors.len()).filter(|other| *other != at) {

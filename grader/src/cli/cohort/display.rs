@@ -41,7 +41,8 @@ impl Progress {
         if done as u64 <= self.bar.position() {
             return;
         }
-        // Uploads finish in bursts, so the mean over the whole run predicts better than a recent rate.
+        // Uploads finish in bursts, so the mean over the whole run predicts better than a recent
+        // rate.
         let left = self.bar.elapsed().mul_f64((self.total - done) as f64 / done as f64);
         let left = if left.is_zero() {
             String::new()

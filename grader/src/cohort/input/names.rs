@@ -25,7 +25,8 @@ fn moodle(entry: &str, is_dir: bool) -> Option<Found> {
     Some(found(&format!("{owner}_assignsubmission_file"), name, id, part))
 }
 
-/// `name[_LATE]_USER_FILEID_FILE` or `[LATE_]anon_USER_FILEID_FILE`. Text and links have no file ID.
+/// `name[_LATE]_USER_FILEID_FILE` or `[LATE_]anon_USER_FILEID_FILE`. Text and links have no file
+/// ID.
 fn canvas(entry: &str) -> Option<Found> {
     let words: Vec<&str> = entry.split('_').collect();
     let is_user = |at: &usize| {

@@ -51,7 +51,8 @@ pub fn remove_tree(path: &Path) -> io::Result<()> {
     Ok(unlinkat(&parent, name.as_c_str(), UnlinkatFlags::RemoveDir)?)
 }
 
-/// Empties the directory `name` of `top` by removing leaves and moving other directories up to `top`.
+/// Empties the directory `name` of `top` by removing leaves and moving other directories up to
+/// `top`.
 fn empty(top: BorrowedFd<'_>, name: &CStr, moved: &mut u64) -> nix::Result<()> {
     let directory = open_directory(top, name)?;
     loop {
