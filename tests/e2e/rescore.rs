@@ -32,11 +32,11 @@ impl Desk {
     }
 
     fn read(&self, file: &str) -> String {
-        fs::read_to_string(self.0.path().join(file)).unwrap()
+        fs::read_to_string(self.0.path().join(file)).expect("the scratch directory is writable")
     }
 
     fn write(&self, file: &str, text: &str) {
-        fs::write(self.0.path().join(file), text).unwrap();
+        fs::write(self.0.path().join(file), text).expect("the scratch directory is writable");
     }
 }
 

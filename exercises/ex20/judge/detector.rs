@@ -48,11 +48,9 @@ pub fn one_late_beat_kills_nobody(property: &mut PropertyRunner<Script>) -> Verd
         (1..missing, silence).prop_map(move |(timeout, silence)| alive_by(timeout, interval, threshold, node, silence))
     });
     let verdict = property.cases(48).forall(vec(step, 1..6), matches_reference);
-    let edges = boundary_values(100..=1 << 32).into_iter().map(|interval| {
-        silences(4 * interval)
-            .map(|silence| alive_by_ms(interval, 4, silence))
-            .into()
-    });
+    let edges = boundary_values(100..=1 << 32)
+        .into_iter()
+        .map(|interval| silences(4 * interval).map(|silence| alive_by_ms(interval, 4, silence)));
     verdict.and_then(|| check_limits(property, edges))
 }
 

@@ -22,7 +22,7 @@ pub struct GradeArgs {
     /// The submission: a folder, .zip or .tar.gz with ex00/, ex01/ ..., or with one exercise
     dir: PathBuf,
     /// Grade these exercises only [default: all of the course]
-    #[arg(long = "exercise", short, value_name = "exNN")]
+    #[arg(long = "exercise", short, value_name = "ID")]
     exercises: Vec<ExerciseId>,
     #[command(flatten)]
     output: OutputArgs,

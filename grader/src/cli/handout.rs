@@ -19,7 +19,7 @@ pub struct HandoutArgs {
     /// A new or empty directory
     dir: PathBuf,
     /// Include only these exercises [default: all released ones]
-    #[arg(long = "exercise", short, value_name = "exNN")]
+    #[arg(long = "exercise", short, value_name = "ID")]
     exercises: Vec<ExerciseId>,
     /// Leave out the compiled judges and baselines; the handout then runs only the public tests
     #[arg(long)]

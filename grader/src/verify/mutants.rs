@@ -171,7 +171,9 @@ mod tests {
             let reference = crate::build::reference::sources(&course, &package);
             assert_eq!(cases(&course, &package, &reference).err(), None);
             package.rubric = package.rubric.with_critical(Critical::default());
-            let problems = cases(&course, &package, &reference).err().expect(id.as_str());
+            let problems = cases(&course, &package, &reference)
+                .err()
+                .unwrap_or_else(|| panic!("{id}"));
             assert!(problems.iter().all(|(_, message)| message.contains("is not capped")));
         }
     }
