@@ -54,6 +54,12 @@ pub(super) fn find(admitted: &Admitted, allowed: &[Library], triple: &str, messa
     if manifest.has_build_script() && !admitted.exercise().generated {
         let message = "build scripts are not run; remove this line and put the generated code in `src/`";
         add(FILE, manifest.line(&["package", "build"]), message);
+    } else if sources.findings.iter().any(|finding| finding.rule == "build-script")
+        && errors().any(|error| error.text.contains("environment variable"))
+    {
+        // Cargo runs `build.rs` even if the manifest does not name it.
+        let message = "build scripts are not run; put the code or values that `build.rs` generates in `src/`";
+        add("build.rs", 0, message);
     }
     let edition_line = manifest.line(&["package", "edition"]);
     if manifest.lacks_workspace() && in_errors.contains("edition") {
