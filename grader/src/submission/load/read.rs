@@ -133,6 +133,7 @@ impl Reader<'_> {
                 .extract_if(.., |(path, is_dir)| self.is_named(path, *is_dir))
                 .collect();
             if named.is_empty() {
+                self.note_wrong_case(pending);
                 return;
             }
             for (path, is_dir) in named {
@@ -165,6 +166,24 @@ impl Reader<'_> {
         }
         paths.sort();
         paths
+    }
+
+    /// Records the modules that only a case-insensitive file system finds, as on macOS and Windows.
+    fn note_wrong_case(&mut self, unnamed: Vec<(String, bool)>) {
+        let mut paths: Vec<String> = self.sources.files.keys().cloned().collect();
+        paths.extend(unnamed.into_iter().map(|(path, _)| path));
+        for path in paths {
+            let lower = path.to_ascii_lowercase();
+            if lower != path
+                && lower.ends_with(".rs")
+                && self.is_named(&lower, false)
+                && !self.sources.files.contains_key(&lower)
+                && self.sources.skipped.len() < self.limits.files
+            {
+                let reason = format!("file names are case-sensitive here; rename `{path}` to `{lower}`");
+                self.sources.skipped.entry(lower).or_insert(reason);
+            }
+        }
     }
 
     fn load(&mut self, path: &str) {

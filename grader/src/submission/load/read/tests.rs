@@ -65,6 +65,19 @@ fn named_files_are_loaded_or_skipped_with_a_reason() {
 }
 
 #[test]
+fn a_module_file_in_the_wrong_case_is_explained() {
+    let root = tree(&[
+        ("src/lib.rs", b"mod clock; mod error; pub use error::Error;"),
+        ("src/Clock.rs", b""),
+        ("src/Error.rs", b""),
+        ("src/Draft.rs", b""),
+    ]);
+    let skipped = load(root.path()).expect("loaded").skipped;
+    assert_eq!(Vec::from_iter(skipped.keys()), ["src/clock.rs", "src/error.rs"]);
+    assert!(skipped["src/clock.rs"].contains("rename `src/Clock.rs`"));
+}
+
+#[test]
 fn a_missing_or_unreadable_entry_file_is_explained() {
     let reason = |path, bytes| load(tree(&[(path, bytes)]).path()).expect_err("no entry file");
     let large = vec![b' '; 2 << 20];
