@@ -37,12 +37,13 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
             text += &format!("      concepts {}\n", Vec::from_iter(concepts).join(" "));
         }
     }
-    output::print(&(text + &describe_assignments(&catalog.rules)))?;
+    output::print(&(text + &describe_assignments(&course, &catalog.rules)))?;
     Ok(Exit::Done)
 }
 
 /// Describes the selected assignment, or all of them, one per line.
-fn describe_assignments(rules: &CourseRules) -> String {
+fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
+    let known = course.entries("exercises");
     let mut text = String::new();
     for assignment in &rules.assignments {
         if rules
@@ -61,6 +62,10 @@ fn describe_assignments(rules: &CourseRules) -> String {
                     date.to_zoned(rules.time_zone.clone()).strftime("%F %R %Z")
                 );
             }
+        }
+        let is_complete = ids.iter().all(|id| known.iter().any(|name| name == *id));
+        if course.handout().is_some() && !is_complete {
+            text += " (needs another handout)";
         }
     }
     text

@@ -19,8 +19,13 @@ pub(super) fn exercises(course: &Course, named: &[ExerciseId], common: &Common) 
     let is_unknown = |id: &&ExerciseId| !known.iter().any(|name| name == id.as_str());
     let unknown: Vec<&str> = named.iter().filter(is_unknown).map(ExerciseId::as_str).collect();
     if !unknown.is_empty() {
+        let source = if course.handout().is_some() {
+            "this handout"
+        } else {
+            "the course"
+        };
         return Err(CliError::Usage(format!(
-            "the course has no exercise {}; it has {}",
+            "{source} has no exercise {}; it has {}",
             unknown.join(", "),
             known.join(", ")
         )));
