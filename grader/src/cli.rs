@@ -67,7 +67,7 @@ impl Exit {
 
 /// Grades Rust submissions of a course on distributed systems.
 ///
-/// Exit status: 0 success, 1 the mark is below --fail-under or `verify` found problems, 2 invalid
+/// Exit status: 0 success, 1 a gate like --fail-under failed or `verify` found problems, 2 invalid
 /// arguments, 3 invalid course or rubric, 70 grading failed or was stopped and no mark was given.
 #[derive(Debug, Parser)]
 #[command(name = "moulinette", version = handout::version(), max_term_width = 110)]

@@ -11,6 +11,7 @@ use super::{CliError, Common, Exit, output, selection, session};
 use crate::course::Course;
 use crate::host::toolchain::pinned;
 use crate::model::ids::ExerciseId;
+use crate::report;
 use crate::repository::{self, Ci, lockfile, settings};
 
 /// The arguments of `moulinette init`.
@@ -77,16 +78,16 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     let kept = match summary.kept {
         0 => String::new(),
-        count => format!(", kept {count} existing files"),
+        count => format!(", kept {}", report::count(count, "existing file")),
     };
     let selection: String = match &common.assignment {
         Some(name) if args.exercises.is_empty() => format!(" --assignment {name}"),
         _ => args.exercises.iter().flat_map(|id| [" -e ", id.as_str()]).collect(),
     };
     output::print(&format!(
-        "wrote {} files for {} into `{dir}`{kept}\n\
+        "wrote {} for {} into `{dir}`{kept}\n\
          next: `cargo test` in a crate runs its public tests, `moulinette grade {dir}{selection}` runs all checks",
-        summary.written,
+        report::count(summary.written, "file"),
         ids.join(", "),
     ))?;
     Ok(Exit::Done)
