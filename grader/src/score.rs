@@ -100,7 +100,7 @@ fn mark(result: &ExerciseResult<'_>, rules: &CourseRules, submitted_at: Option<T
     let mut score = exercise::score(result);
     score.weight = rules.weight(&score.id);
     if score.state == State::Missing {
-        // These lists would only repeat the course, at tens of kilobytes per exercise.
+        // A missing exercise has no results. Omitting its lists saves tens of kilobytes.
         return ExerciseScore {
             criteria: Vec::new(),
             requirements: Vec::new(),

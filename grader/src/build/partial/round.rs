@@ -143,8 +143,8 @@ impl<'a> Round<'a> {
         let loss = self.cause(part, place, hit.message);
         self.first.get_or_insert_with(|| loss.clone());
         if part.kind == Kind::Data {
-            // A derive fails because of a field; the message points at the derive and mentions the
-            // field.
+            // When a field makes a derive fail, rustc points at the derive and only mentions the
+            // field. Disable that field rather than the whole type.
             let mentioned = hit.mentioned.iter().filter_map(|place| self.outline.part_at(place));
             let fields: Vec<_> = mentioned
                 .filter(|field| self.outline.parts[*field].parent == Some(index))
