@@ -91,6 +91,10 @@ fn a_handout_gives_the_same_verdicts_and_leaks_nothing() {
     );
     finish(student.command(&["init", "work"])).expect(0);
     assert!(student.home.path().join("work/ex00/tests/spec.rs").is_file());
+    let listed = finish(student.command(&["list"])).expect(0).stdout;
+    assert!(listed.contains("ex09 (needs another handout)"), "{listed}");
+    let error = finish(student.command(&["show", "ex01"])).expect(2).stderr;
+    assert!(error.contains("this handout has no exercise ex01"), "{error}");
     assert!(
         finish(student.command(&["verify"]))
             .expect(2)
