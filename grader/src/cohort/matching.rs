@@ -125,7 +125,15 @@ fn evidence(
         Platform::Gradescope => same(id, &author.lms_id),
         Platform::Moodle | Platform::Canvas => false,
     };
-    let has_id = has_id || same(&student.lms_id, &author.lms_id) || same(&student.email, &author.email);
+    // Moodle's number may be that of a group, so the name must not contradict it.
+    let has_number = same(&student.lms_id, &author.lms_id)
+        && (platform != Platform::Moodle
+            || student.name.is_empty()
+            || spellings
+                .names
+                .iter()
+                .any(|spelling| names_participant(&author.name, spelling)));
+    let has_id = has_id || has_number || same(&student.email, &author.email);
     if !line.upload.is_empty() {
         (line.upload == found.name).then_some(Evidence::Explicit)
     } else if same(&spellings.team, name) {
@@ -143,8 +151,18 @@ fn evidence(
     }
 }
 
+/// Returns whether the `owner` of a Moodle upload fits a person's folded `name`.
+///
+/// Blind marking writes `Participant`, and older versions put `Team-` in front.
+pub(super) fn names_participant(owner: &str, name: &str) -> bool {
+    let starts = owner.match_indices('-').map(|(at, _)| at + 1).chain([0]);
+    starts
+        .map(|at| fold(&owner[at..]))
+        .any(|rest| rest == "participant" || (!rest.is_empty() && rest == name))
+}
+
 /// Removes case, accents and punctuation.
-fn fold(name: &str) -> String {
+pub(super) fn fold(name: &str) -> String {
     deunicode::deunicode(name)
         .to_lowercase()
         .replace(|c: char| !c.is_alphanumeric(), "")

@@ -72,6 +72,15 @@ fn damage_in_a_moodle_download_affects_one_student() {
 }
 
 #[test]
+fn a_moodle_number_under_another_name_matches_nobody() {
+    let site = Site::new();
+    site.submit("Red_12_assignsubmission_file", &broken(0));
+    site.write("roster.csv", "id,name,lms_id\nbob,Bob Example,12\n");
+    site.run(&format!("{GRADE} --roster roster.csv")).expect(0);
+    assert_eq!(site.grades("out", "id status"), ["12|graded", "bob|absent"]);
+}
+
+#[test]
 fn a_canvas_gradebook_serves_as_the_roster() {
     let site = Site::new();
     site.write(
@@ -176,6 +185,7 @@ fn bad_input_is_refused_before_grading() {
         ("in -o out --roster date.csv", "line 2: invalid due"),
         ("in -o out --partition 1/2", "the same seed"),
         ("in -o out --partition 0/2", "from 1 to n"),
+        ("in -o out --moodle-feedback", "needs `--moodle-worksheet`"),
         ("in -o mine", "would be overwritten"),
         ("in/ada -o out", "looks like one submission"),
         ("mine -o out", "no uploads"),

@@ -11,17 +11,17 @@ use crate::cohort::{Class, Row};
 
 /// Writes each student's report under their participant number, and returns warnings.
 ///
-/// The numbers come from `worksheet` if there is one, since a team's upload does not have them.
+/// The numbers come from `worksheet`, since the number of an upload may be that of a group. If a
+/// recipient is in doubt, this writes nothing and fails with [`io::ErrorKind::InvalidInput`].
 pub fn write_feedback(
     class: &Class,
     rows: &[Row<'_>],
-    worksheet: Option<&Worksheet>,
+    worksheet: &Worksheet,
     out: impl Write + Seek,
 ) -> io::Result<Vec<String>> {
-    let participants = match worksheet {
-        Some(worksheet) => worksheet.participants(rows),
-        None => rows.iter().map(|row| (row.student.lms_id.as_str(), row)).collect(),
-    };
+    let participants = worksheet
+        .participants(rows)
+        .map_err(|doubt| io::Error::new(io::ErrorKind::InvalidInput, doubt))?;
     let mut by_number: BTreeMap<u64, Vec<&Row<'_>>> = BTreeMap::new();
     for (number, row) in participants {
         if let Ok(number) = number.parse() {
@@ -55,6 +55,6 @@ pub fn write_feedback(
         }
     }
     zip.finish()?.flush()?;
-    let warning = |id| format!("{id} is left out: no participant number; check `--moodle-worksheet` and the roster");
+    let warning = |id| format!("{id} is left out: no row of the worksheet matches them alone; check the roster");
     Ok(missing.into_iter().map(warning).collect())
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Cursor};
 
 use super::*;
-use crate::cohort::{Class, Manifest, Row, Status, Student, StudentId};
+use crate::cohort::{Class, Manifest, Row, Status, Student, StudentId, Upload};
 use crate::model::points::Points;
 
 const TEAMS: &str = "Identifier,Group,Grade,Maximum Grade,Last modified (grade)
@@ -80,7 +80,7 @@ fn a_group_number_is_not_taken_for_a_participant_number() {
     class.write(students[0].report_path(), b"report").unwrap();
     let mut bytes = Cursor::new(Vec::new());
     assert!(
-        write_feedback(&class, &rows, Some(&worksheet), &mut bytes)
+        write_feedback(&class, &rows, &worksheet, &mut bytes)
             .unwrap()
             .is_empty()
     );
@@ -89,6 +89,33 @@ fn a_group_number_is_not_taken_for_a_participant_number() {
     for number in [7, 8] {
         let file = zip.by_name(&format!("Red 1_{number}_assignsubmission_file_feedback.html"));
         assert_eq!(io::read_to_string(file.unwrap()).unwrap(), "report");
+    }
+}
+
+#[test]
+fn an_upload_that_may_be_another_groups_is_refused() {
+    for (owner, group, is_accepted) in [
+        ("Ada", "", true),
+        ("Participant", "", true),
+        ("Red-Ada", "Red", true),
+        ("Red", "Red", true),
+        ("RD", "R&D", true),
+        ("Red", "", false),
+        ("Red", "Blue", false),
+        ("Team 11", "Team 1.1", false),
+    ] {
+        let text = format!(
+            "Identifier,Full name,Group,Grade,Maximum grade,Last modified (grade)\n\
+             Participant 1,Ada,{group},,100,-\nParticipant 2,Bob,Team 11,,100,-\n"
+        );
+        let mut students = students(&["Ada"]);
+        students[0].upload = Some(Upload {
+            name: format!("{owner}_1_assignsubmission_file"),
+            ..Upload::default()
+        });
+        let (rows, worksheet) = (rows(&students, &[80.0]), Worksheet::parse(text.as_bytes()).unwrap());
+        assert_eq!(worksheet.participants(&rows).is_ok(), is_accepted, "{owner}, {group}");
+        assert_eq!(worksheet.fill(&rows).unwrap().grades, usize::from(is_accepted));
     }
 }
 
