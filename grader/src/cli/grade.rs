@@ -114,7 +114,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     if mark.is_none() {
         let left: Vec<String> = unfinished.iter().map(ToString::to_string).collect();
         return Err(CliError::Failed(format!(
-            "no mark is given: {} could not be graded, see the report; `--exercise` grades the others",
+            "no mark is given: {} could not be graded; the report says why, and what to do",
             left.join(", ")
         )));
     }

@@ -127,7 +127,9 @@ impl Manifest {
     /// Returns the possible crate roots in order of preference. `expected` is the exercise's entry
     /// file.
     pub(super) fn entry_candidates(&self, expected: &str) -> Vec<String> {
-        let defaults = [expected, DEFAULT_ENTRY].map(str::to_owned);
+        // Uploads of loose files have no `src` folder.
+        let loose = expected.trim_start_matches("src/");
+        let defaults = [expected, DEFAULT_ENTRY, loose, "lib.rs"].map(str::to_owned);
         self.library_path().into_iter().chain(defaults).collect()
     }
 

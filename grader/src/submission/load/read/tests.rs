@@ -84,3 +84,10 @@ fn a_missing_or_unreadable_entry_file_is_explained() {
     assert!(reason("src/main.rs", &[][..]).contains("found src/main.rs"));
     assert!(reason("src/lib.rs", &large).contains("larger than 1024 KiB"));
 }
+
+#[test]
+fn loose_files_without_a_src_folder_are_loaded() {
+    let root = tree(&[("lib.rs", b"mod clock;"), ("clock.rs", b"")]);
+    let sources = load(root.path()).expect("loaded");
+    assert_eq!(Vec::from_iter(sources.files.keys()), ["clock.rs", "lib.rs"]);
+}
