@@ -104,6 +104,16 @@ fn a_handout_gives_the_same_verdicts_and_leaks_nothing() {
 }
 
 #[test]
+#[ignore = "builds the kits of all exercises; run it before publishing a handout"]
+fn the_handout_of_the_whole_course_leaks_nothing() {
+    let directory = scratch();
+    let mut write = command();
+    write.arg("handout").arg(directory.path());
+    finish(write).expect(0);
+    assert_eq!(leaks::search(directory.path()), BTreeSet::new());
+}
+
+#[test]
 fn the_leak_search_finds_planted_leaks() {
     let student = Student::new(&[]);
     let mut planted = BTreeSet::new();
