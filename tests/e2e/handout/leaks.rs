@@ -12,6 +12,9 @@ use crate::support::{checkout, scratch};
 /// Shorter lines also occur in unrelated code.
 const MIN_LINE_BYTES: usize = 60;
 
+/// The compiled form of the `.proto` file in the starter crate of ex08.
+const DESCRIPTOR: &str = "ex08/generated/task_service.bin";
+
 /// Returns the files below `root` that hold private material, or could hide some.
 pub fn search(root: &Path) -> BTreeSet<PathBuf> {
     // The cache's copy of the compiler does not come from the course.
@@ -29,13 +32,20 @@ pub fn search(root: &Path) -> BTreeSet<PathBuf> {
             libraries.push(file);
         } else if bytes.starts_with(b"\x7fELF") {
             programs.push(file);
-        } else if str::from_utf8(&bytes).is_err() {
+        } else if str::from_utf8(&bytes).is_err() && !file.ends_with(DESCRIPTOR) {
             // Compressed or encrypted data, or bare crate metadata.
             found.insert(file);
         }
     }
     // A library's metadata names its source files, whatever the library is called.
-    found.extend(grep("reference/ex\ngrader/judge/src\n/judge.rs", &libraries));
+    let mut sources = vec!["grader/judge/src".to_owned(), "/judge.rs".to_owned()];
+    sources.extend(
+        checkout()
+            .entries("reference")
+            .iter()
+            .map(|id| format!("reference/{id}")),
+    );
+    found.extend(grep(&sources.join("\n"), &libraries));
     found.extend(programs.into_iter().filter(|program| has_symbols(program)));
     found
 }
@@ -63,7 +73,11 @@ fn private_lines() -> String {
     }
     // A line that is only a string literal is a failure message, which JSON scorecards also quote.
     private.retain(|line| serde_json::from_str::<String>(line.trim_end_matches(',')).is_err());
-    let lines: Vec<_> = private.difference(&public).copied().collect();
+    // The same signature or import may be wrapped differently, or lack `pub` or a semicolon.
+    let starts = public.iter().map(|line| line.trim_start_matches("pub "));
+    public.extend(starts.collect::<Vec<_>>());
+    private.retain(|line| !public.range(*line..).next().is_some_and(|next| next.starts_with(line)));
+    let lines: Vec<_> = private.into_iter().collect();
     assert!(lines.len() > 1000, "too few private lines to search for");
     lines.join("\n")
 }
