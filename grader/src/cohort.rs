@@ -5,6 +5,7 @@
 
 use std::io;
 
+mod attention;
 mod class;
 mod entry;
 pub mod export;
@@ -22,10 +23,11 @@ mod slurm;
 mod student;
 mod time;
 
+pub use attention::{Attention, Concern};
 pub use class::{Class, Manifest, Record, Settings};
 pub use entry::{Entry, Row, Status};
 pub use grades::safe_cell;
-pub use input::Input;
+pub use input::{Author, Found, Input};
 pub use intake::random_seed;
 pub use local::{Completion, Partition};
 pub use outputs::write_outputs;
@@ -33,7 +35,7 @@ pub use page::SIMILARITY_FOLDER;
 pub use rescore::Adjustments;
 pub use roster::Roster;
 pub use slurm::Slurm;
-pub use student::{Platform, Student, StudentId, Upload};
+pub use student::{Attempt, Platform, Student, StudentId, Upload};
 
 /// The reason recorded for an upload that made the grader panic.
 const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";

@@ -30,7 +30,9 @@ pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<V
     let number = |points: &Points| format!("{:.2}", points.number());
     for row in rows {
         let student = row.student;
-        let notes = [&row.reason].into_iter().chain(&student.notes);
+        let notes = [&row.reason]
+            .into_iter()
+            .chain(student.attention.iter().map(|item| &item.text));
         let notes: Vec<&str> = notes.map(String::as_str).filter(|note| !note.is_empty()).collect();
         let mut cells = vec![
             Some(student.id.to_string()),

@@ -5,6 +5,7 @@ use std::io;
 use std::path::Path;
 
 use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 
 use super::{CohortError, Platform};
 use crate::model::exercise::Exercise;
@@ -29,23 +30,35 @@ pub struct Input {
 }
 
 /// An upload that has not been read yet.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Found {
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Found {
+    /// The layout of its download.
+    pub platform: Platform,
+    /// Orders the uploads of one download that have no time, as Canvas's file IDs do; else 0.
+    pub sequence: u64,
+    /// Its name in the input.
     pub name: String,
     /// Never empty.
     pub authors: Vec<Author>,
+    /// The submission time, if the download gives one.
     pub submitted_at: Option<Timestamp>,
     /// Whether the LMS flags the upload as late.
     pub late: bool,
     /// Entries of the input, each with the file name it was uploaded under. A folder has none.
+    #[serde(skip)]
     pub parts: Vec<(String, String)>,
 }
 
 /// A student or team, as the input names them. Unknown fields are empty.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Author {
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Author {
+    /// The name of the person, the team or the folder.
     pub name: String,
+    /// The platform's number.
     pub lms_id: String,
+    /// The email address.
     pub email: String,
 }
 
@@ -112,7 +125,7 @@ impl Input {
         }
         Ok(Self {
             platform,
-            uploads: uploads.into_values().collect(),
+            uploads: uploads.into_values().map(|found| Found { platform, ..found }).collect(),
             ignored,
             tree,
         })

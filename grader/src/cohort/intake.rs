@@ -73,6 +73,10 @@ impl Class {
             }
             let mut upload = Upload {
                 name: found.name.clone(),
+                found: super::Found {
+                    parts: Vec::new(),
+                    ..found.clone()
+                },
                 ..Upload::default()
             };
             let loaded = catch_unwind(AssertUnwindSafe(|| {
@@ -90,9 +94,9 @@ impl Class {
                 }
                 Err(reason) => upload.error = Some(reason),
             }
-            uploads.push((found, upload));
+            uploads.push(upload);
         }
-        self.manifest.students = matching::students(&uploads, roster, input.platform);
+        self.manifest.students = matching::students(&uploads, roster);
         self.manifest.has_roster = roster.is_some();
         self.manifest.platform = input.platform;
         self.manifest.ignored.clone_from(&input.ignored);

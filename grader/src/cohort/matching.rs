@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::input::{Author, Found};
 use super::roster::{Line, Roster};
-use super::{Platform, Student, StudentId, Upload};
+use super::{Attention, Concern, Platform, Student, StudentId, Upload};
 
 /// The reason to believe that an upload is a student's, strongest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,17 +23,26 @@ enum Evidence {
 type Claim<'a> = (&'a Author, &'a Found, &'a Upload);
 
 /// Returns the students of the roster and the authors of all other uploads, sorted by ID.
-pub(super) fn students(uploads: &[(&Found, Upload)], roster: Option<&Roster>, platform: Platform) -> Vec<Student> {
+pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Student> {
     let lines = roster.map_or(&[][..], |roster| &roster.lines);
-    let claims = uploads
-        .iter()
-        .flat_map(|(found, upload)| found.authors.iter().map(move |author| (author, *found, upload)));
+    let claims = uploads.iter().flat_map(|upload| {
+        upload
+            .found
+            .authors
+            .iter()
+            .map(move |author| (author, &upload.found, upload))
+    });
     let claims: Vec<Claim<'_>> = claims.collect();
     let spellings: Vec<_> = lines.iter().map(|line| Spellings::of(&line.student)).collect();
     let mut candidates = vec![Vec::new(); lines.len()];
     for (index, claim) in claims.iter().enumerate() {
         let name = fold(&claim.0.name);
-        let weigh = |at: usize| Some((evidence(&lines[at], &spellings[at], *claim, &name, platform)?, at));
+        let weigh = |at: usize| {
+            Some((
+                evidence(&lines[at], &spellings[at], *claim, &name, claim.1.platform)?,
+                at,
+            ))
+        };
         let (explicit, others): (Vec<_>, Vec<_>) = (0..lines.len())
             .filter_map(weigh)
             .partition(|owner| owner.0 == Evidence::Explicit);
@@ -80,8 +89,8 @@ pub(super) fn students(uploads: &[(&Found, Upload)], roster: Option<&Roster>, pl
             ..Student::default()
         };
         student
-            .notes
-            .extend(roster.map(|_| "not matched to the roster".to_owned()));
+            .attention
+            .extend(roster.map(|_| Attention::new(Concern::Unmatched, "not matched to the roster")));
         assign(&mut student, *claim, true);
         students.push(student);
     }
@@ -191,9 +200,10 @@ fn assign(student: &mut Student, (author, found, upload): Claim<'_>, is_personal
     student.upload = Some(upload.clone());
     student.submitted_at = student.submitted_at.or(found.submitted_at);
     if found.late && student.submitted_at.is_none() {
-        student
-            .notes
-            .push("late according to the LMS, but nothing is deducted without `submitted_at`".to_owned());
+        student.attention.push(Attention::new(
+            Concern::Time,
+            "late according to the LMS, but nothing is deducted without `submitted_at`",
+        ));
     }
 }
 

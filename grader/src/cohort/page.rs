@@ -12,7 +12,9 @@ pub const SIMILARITY_FOLDER: &str = "similarity";
 
 pub(super) fn add(page: &mut ClassPage, entry: &Entry<'_>) {
     let student = entry.row.student;
-    let notes = [&entry.row.reason].into_iter().chain(&student.notes);
+    let notes = [&entry.row.reason]
+        .into_iter()
+        .chain(student.attention.iter().map(|item| &item.text));
     let notes: Vec<&str> = notes.map(String::as_str).filter(|note| !note.is_empty()).collect();
     let name = if student.name.is_empty() {
         student.id.as_str()

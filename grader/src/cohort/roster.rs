@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
 
 use super::{CohortError, Student, StudentId, time};
 
@@ -37,14 +38,14 @@ const MOODLE: Aliases = &[
 const CANVAS: Aliases = &[("student", "name"), ("id", "lms_id")];
 
 /// The enrolled students.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Roster {
     pub(super) lines: Vec<Line>,
     /// Headings that mean nothing to us, and may be misspelt.
     pub unknown_columns: Vec<String>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Line {
     pub student: Student,
     /// The name of the student's upload, or empty to match it automatically.

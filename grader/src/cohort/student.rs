@@ -3,6 +3,8 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+use super::{Attention, Found};
+
 /// The maximum length of a [`StudentId`] in bytes.
 const MAX_ID_BYTES: usize = 120;
 
@@ -48,18 +50,39 @@ pub struct Student {
     pub lms_id: String,
     /// The name of the team. Its members have the same upload.
     pub team: String,
-    /// The submission time, for the late policy.
+    /// The submission time of [`Self::upload`]. In a roster's line, the time that the roster gives.
     pub submitted_at: Option<Timestamp>,
     /// Calendar days added to every due date.
     pub extension_days: u16,
     /// A personal due date, which replaces earlier ones.
     pub due: Option<Timestamp>,
-    /// The submitted work; `None` for an absentee.
+    /// The uploads of the student and the team, in order of arrival.
+    pub attempts: Vec<Attempt>,
+    /// The upload that counts; `None` for an absentee.
     pub upload: Option<Upload>,
     /// Whether there is a roster and this upload belongs to nobody on it.
     pub unmatched: bool,
-    /// Messages for the instructor about how the upload was matched.
-    pub notes: Vec<String>,
+    /// Problems that matching found.
+    pub attention: Vec<Attention>,
+}
+
+/// An upload as the work of one student.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attempt {
+    /// The index of the upload among those of the class.
+    pub upload: usize,
+    /// The submission time, if known.
+    pub submitted_at: Option<Timestamp>,
+}
+
+impl Attempt {
+    /// Returns an attempt whose time is not known yet.
+    pub fn of(upload: usize) -> Self {
+        Self {
+            upload,
+            submitted_at: None,
+        }
+    }
 }
 
 /// The work of one student or team.
@@ -67,6 +90,8 @@ pub struct Student {
 pub struct Upload {
     /// Its name in the input. For Moodle, `Full Name_123_assignsubmission_file`.
     pub name: String,
+    /// Its authors and its time, as the download gives them.
+    pub found: Found,
     /// A digest of its contents and of the class's settings. It names the stored results.
     pub key: String,
     /// The reason why it cannot be graded, if there is one.

@@ -1,0 +1,59 @@
+//! The things in a class that the instructor should look at.
+
+use serde::{Deserialize, Serialize};
+
+/// The kind of an [`Attention`], most urgent first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+#[serde(rename_all = "lowercase")]
+#[display(rename_all = "lowercase")]
+pub enum Concern {
+    /// An upload could not be read or graded, through no fault of the student.
+    Failed,
+    /// An upload is not graded yet.
+    Pending,
+    /// Uploads or identities contradict each other.
+    Conflict,
+    /// An upload may be this student's, which the roster must confirm.
+    Doubtful,
+    /// An upload belongs to nobody on the roster.
+    Unmatched,
+    /// The LMS holds the upload as a draft.
+    Draft,
+    /// A check was inconclusive.
+    Provisional,
+    /// An exercise breaks the policy, and was not compiled.
+    Refused,
+    /// An upload contains no exercise.
+    Empty,
+    /// A manual adjustment was made for another attempt.
+    Adjustment,
+    /// The work that counts may not be the one that the student meant.
+    Attempts,
+    /// A submission time is missing or questionable.
+    Time,
+    /// The roster has a gap or a mistake.
+    Roster,
+    /// A part of the input had no effect.
+    Ignored,
+    /// A student has no upload.
+    Absent,
+}
+
+/// One entry of the list of things that need attention.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Attention {
+    /// Its kind.
+    pub concern: Concern,
+    /// One line that says what happened and what to do. It need not name the student.
+    pub text: String,
+}
+
+impl Attention {
+    /// Creates an entry.
+    pub fn new(concern: Concern, text: impl Into<String>) -> Self {
+        Self {
+            concern,
+            text: text.into(),
+        }
+    }
+}
