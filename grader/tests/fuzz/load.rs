@@ -111,7 +111,8 @@ fn sensible(submission: &Submission, limits: &LoadLimits) -> Result<(), TestCase
     for outcome in submission.exercises.values() {
         match outcome {
             LoadOutcome::Received(sources) => {
-                prop_assert!(sources.files.contains_key("src/lib.rs"));
+                // An upload of loose files has no `src` folder.
+                prop_assert!(sources.files.contains_key("src/lib.rs") || sources.files.contains_key("lib.rs"));
                 prop_assert!(sources.files.len() <= limits.files);
                 let bytes: usize = sources.files.values().map(String::len).sum();
                 prop_assert!(bytes as u64 <= limits.total_bytes);
@@ -145,6 +146,19 @@ proptest! {
             prop_assert_eq!(&submission.exercises, &read_all(root.path(), &limits).exercises);
         }
     }
+}
+
+#[test]
+fn a_crate_root_outside_src_is_received() {
+    let root = TempDir::new().unwrap();
+    fs::create_dir(root.path().join("ex00")).unwrap();
+    fs::write(root.path().join("ex00/lib.rs"), "").unwrap();
+    let submission = read_all(root.path(), &LoadLimits::default());
+    assert!(matches!(
+        submission.exercises.values().next(),
+        Some(LoadOutcome::Received(_))
+    ));
+    sensible(&submission, &LoadLimits::default()).unwrap();
 }
 
 #[test]

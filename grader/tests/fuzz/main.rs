@@ -1,7 +1,8 @@
 //! Fuzz tests of the readers of untrusted input: they must not panic, and their output must be
 //! bounded and valid.
 //!
-//! For a longer run, use `PROPTEST_CASES=20000 cargo test --release -p moulinette --test fuzz`.
+//! The seed is fixed in `.cargo/config.toml`. `tests/explore` tries new seeds, and `PROPTEST_CASES`
+//! sets the number of cases.
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 
 mod channel;
