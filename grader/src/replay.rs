@@ -7,10 +7,10 @@ use crate::build::context::Context;
 use crate::build::programs::{self, Built, Executable};
 use crate::course::catalog::Package;
 use crate::grade::Grader;
+use crate::model::check::CheckInfo;
 use crate::model::ids::CheckKind;
-use crate::model::run_results::{CheckRecord, RunResults};
+use crate::model::run_results::{CheckRecord, RunResults, StoredScript};
 use crate::model::scope::Scope;
-use crate::model::scorecard::CheckScore;
 use crate::model::verdict::Verdict;
 use crate::run::replay::Replayed;
 use crate::run::{self, RunError};
@@ -71,12 +71,13 @@ pub enum NoTest {
 }
 
 impl Replay {
-    /// Builds `sources` and runs the counterexample of `check`, or the whole check if it has none.
+    /// Builds `sources` and runs `script` against `check`, or the whole check if there is none.
     pub async fn run(
         grader: &Grader,
         package: &Package,
         sources: Sources,
-        check: &CheckScore,
+        check: &CheckInfo,
+        script: Option<StoredScript>,
     ) -> Result<Built<Self>, RunError> {
         let context = Context::prepare(&grader.env, package, &grader.env.scheduler.queue()).await?;
         let admitted = match grader.admit(package, sources.clone(), &context.queue).await {
@@ -91,7 +92,6 @@ impl Replay {
             Ok(programs) => programs,
             Err(rejected) => return Ok(Err(rejected)),
         };
-        let script = check.story.as_ref().and_then(|story| story.script.clone());
         let mut outcome =
             run::replay::with_output(&context, &programs, check.id.clone(), script, &grader.options).await?;
         let results = RunResults::Graded {

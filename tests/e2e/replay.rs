@@ -96,3 +96,47 @@ fn a_written_test_fails_until_the_bug_is_fixed_and_does_not_affect_grading() {
     student.cargo_test().expect(0);
     student.run(&replay).expect(0);
 }
+
+#[test]
+fn a_replay_takes_its_texts_from_the_course() {
+    let student = Student::new();
+    let path = student.0.path().join("card.json");
+    let mut card: serde_json::Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
+    let checks = card["exercises"][0]["checks"].as_array_mut().unwrap();
+    let check = checks.iter_mut().find(|check| check["id"] == format!("hidden/{CHECK}"));
+    let check = check.unwrap();
+    check["summary"] = "edited".into();
+    check["detail"] = "edited".into();
+    check["story"]["violation"] = "edited".into();
+    fs::write(&path, card.to_string()).unwrap();
+    let shown = student.run(&format!("replay card.json --check {CHECK}")).expect(1);
+    assert!(shown.stdout.contains("takes the larger counters"), "{}", shown.stdout);
+    assert!(!shown.stdout.contains("edited"), "{}", shown.stdout);
+}
+
+/// One step of ex16 returns whether a file is a valid definition, which an empty file is. If only
+/// the reference could read that file, its response would differ and the replay would fail.
+#[test]
+fn the_reference_sees_no_more_files_than_the_submission() {
+    let (student, elsewhere) = (Student::new(), scratch());
+    copy(
+        &Sample::named("ex16", "perfect").directory(),
+        &student.0.path().join("ex16"),
+    );
+    let file = elsewhere.path().join("empty.proto");
+    fs::write(&file, "").unwrap();
+    let path = student.0.path().join("card.json");
+    let text = fs::read_to_string(&path).unwrap().replace("ex00", "ex16");
+    let mut card: serde_json::Value = serde_json::from_str(&text.replace(CHECK, "a_missing_file_is_an_error")).unwrap();
+    let steps = serde_json::json!([{"compile_missing": {"path": file}}]).to_string();
+    for check in card["exercises"][0]["checks"].as_array_mut().unwrap() {
+        if check["story"].is_object() {
+            check["story"]["script"] = serde_json::json!({"part": 0, "steps": steps});
+        }
+    }
+    fs::write(&path, card.to_string()).unwrap();
+    let replay = "replay card.json --check a_missing_file_is_an_error";
+    let unconfined = student.run(&format!("{replay} --sandbox off")).expect(0).stdout;
+    assert!(unconfined.contains("-> true"), "{unconfined}");
+    student.run(replay).expect(0);
+}

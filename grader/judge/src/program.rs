@@ -14,6 +14,7 @@ use crate::in_process::InProcess;
 use crate::process::remote::Remote;
 use crate::property::{PropertyRunner, Verdict};
 use crate::replay::StoredScript;
+use crate::subject::Subject;
 use crate::timeouts::Hangs;
 use crate::wire::{self, Event, Request};
 
@@ -57,11 +58,11 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
             timeouts,
             hangs,
         } => {
-            let mut remote = Remote::new(launcher, timeouts, hangs, InProcess::new(reference));
+            let mut remote = Remote::new(launcher, timeouts, hangs, Some(InProcess::new(reference)));
             for name in &names {
                 judge(
                     checks,
-                    reference,
+                    &mut InProcess::new(reference),
                     name,
                     Task::Search { seed, shrinks },
                     &mut remote,
@@ -71,23 +72,32 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
         }
         Request::Replay {
             launcher,
+            reference: confined,
             cases,
             timeouts,
             detailed,
         } => {
-            let mut remote = Remote::new(launcher, timeouts, Hangs::default(), InProcess::new(reference));
+            let mut confined = confined.map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
+            let calibration = confined.is_none().then(|| InProcess::new(reference));
+            let mut remote = Remote::new(launcher, timeouts, Hangs::default(), calibration);
+            let mut in_process = InProcess::new(reference);
             if detailed {
                 remote.capture_output();
             }
             for (name, script) in cases {
                 judge(
                     checks,
-                    reference,
+                    confined
+                        .as_mut()
+                        .map_or::<&mut dyn Subject<L>, _>(&mut in_process, |confined| confined),
                     &name,
                     Task::Replay { script, detailed },
                     &mut remote,
                     &mut events,
                 )?;
+                if let Some(error) = confined.as_mut().and_then(Remote::fault) {
+                    return Err(error);
+                }
             }
         }
         Request::Measure {
@@ -116,7 +126,7 @@ enum Task {
 
 fn judge<L: Protocol>(
     checks: &[Check<L>],
-    reference: Driver<L>,
+    reference: &mut dyn Subject<L>,
     name: &str,
     task: Task,
     remote: &mut Remote<L>,
@@ -125,9 +135,8 @@ fn judge<L: Protocol>(
     let check = checks.iter().find(|check| check.name() == name);
     let check = check.ok_or_else(|| io::Error::other(format!("there is no check `{name}`")))?;
     let (started, cpu, starts) = (Instant::now(), remote.cpu(), remote.starts());
-    let mut reference = InProcess::<L>::new(reference);
     let seed = if let Task::Search { seed, .. } = task { seed } else { 0 };
-    let mut runner = PropertyRunner::new(&mut *remote, &mut reference, seed, name);
+    let mut runner = PropertyRunner::new(&mut *remote, reference, seed, name);
     match task {
         Task::Search { shrinks, .. } => runner.shrinks(shrinks),
         Task::Replay { script, detailed } => runner.start_replay(script, detailed),

@@ -30,6 +30,9 @@ pub enum Request {
     Replay {
         /// The command line that starts a runner.
         launcher: Vec<String>,
+        /// The command line that starts the reference's runner, for scripts that are not trusted.
+        /// Without it, the reference runs in the judge's process.
+        reference: Option<Vec<String>>,
         /// The name of a check, and a script that failed it.
         cases: Vec<(String, StoredScript)>,
         /// The limits of one script.

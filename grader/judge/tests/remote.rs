@@ -136,9 +136,15 @@ fn a_wrong_answer_is_shrunk() {
 
 /// Returns the status of a replay, and the test that it offers.
 fn replay(name: &str, part: u32, steps: &str) -> (Status, Option<String>) {
+    replay_against(None, name, part, steps)
+}
+
+/// Like [`replay`], with the command that starts the reference.
+fn replay_against(reference: Option<Vec<String>>, name: &str, part: u32, steps: &str) -> (Status, Option<String>) {
     let steps = steps.to_owned();
     let events = ask(&Request::Replay {
         launcher: launcher(""),
+        reference,
         cases: vec![(name.to_owned(), StoredScript { part, steps })],
         timeouts: TIMEOUTS,
         detailed: true,
@@ -156,6 +162,15 @@ fn replay(name: &str, part: u32, steps: &str) -> (Status, Option<String>) {
         panic!("{events:?}")
     };
     (*verdict, counterexample.clone().and_then(|found| found.test))
+}
+
+#[test]
+fn a_replay_takes_expected_values_from_the_given_runner() {
+    let steps = r#"[{"add_carelessly":{"n":100}},{"add_carelessly":{"n":1}}]"#;
+    assert_eq!(replay("careless_sums", 0, steps).0, Status::Failed);
+    // This runner has the same mistake as the submission, unlike the judge's own reference.
+    let confined = replay_against(Some(launcher("")), "careless_sums", 0, steps);
+    assert_eq!(confined.0, Status::Passed);
 }
 
 #[test]

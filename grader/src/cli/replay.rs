@@ -10,12 +10,13 @@ use super::report::{for_stdout, read_scorecard};
 use super::{CliError, Common, Exit, SandboxArg, output, selection, session};
 use crate::course::catalog::Catalog;
 use crate::grade::GradeError;
-use crate::locale::{self, tr};
-use crate::model::ids::ExerciseId;
+use crate::locale::tr;
+use crate::model::ids::{CheckKind, ExerciseId};
 use crate::model::run_results::RunResults;
 use crate::model::scorecard::{CheckScore, ExerciseScore, Scorecard};
 use crate::model::verdict::Verdict;
 use crate::replay::{Replay, WrittenTest};
+use crate::report::replay::Before;
 use crate::report::{self, Options};
 use crate::run::RunOptions;
 use crate::submission::load::{self, LoadLimits, LoadOutcome};
@@ -36,7 +37,7 @@ pub struct ReplayArgs {
     /// Write the counterexample into the crate's `tests/`, as a test for `cargo test`
     #[arg(long)]
     write_test: bool,
-    /// How to isolate the submission
+    /// How to isolate the submission and the reference
     #[arg(long, value_name = "MODE", default_value = "auto")]
     sandbox: SandboxArg,
 }
@@ -49,17 +50,23 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     };
     super::sample::reject_patch(dir)?;
     let card = read_scorecard(card, common)?;
-    let card = card.in_language(locale::current());
-    let (exercise, check) = find_check(&card, args)?;
+    let (exercise, stored) = find_check(&card, args)?;
     let course = session::course(common)?;
     let catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
     let mut package = catalog.packages[&exercise.id].clone();
-    if package.checks.iter().all(|known| known.id != check.id) {
+    // Anyone may have edited the scorecard, so its texts are not shown.
+    let Some(check) = package.checks.iter().find(|known| known.id == stored.id).cloned() else {
         return Err(CliError::Usage(format!(
             "this course or handout has no check `{}` in {}; use the one that wrote the scorecard",
-            check.id, exercise.id
+            stored.id, exercise.id
         )));
-    }
+    };
+    let script = stored.story.as_ref().and_then(|story| story.script.clone());
+    let script = script.filter(|_| check.id.kind() == CheckKind::Hidden);
+    let before = Before {
+        passed: stored.verdict == Verdict::Passed,
+        has_script: script.is_some(),
+    };
     if package.key != exercise.digests.checks {
         output::warn("the scorecard comes from another version of the exercise", common);
     }
@@ -75,7 +82,10 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         package.exercise.shims.clear();
     }
     if args.sandbox == SandboxArg::Off {
-        output::warn("the sandbox is off: the submission runs with your rights", common);
+        output::warn(
+            "the sandbox is off: the submission and the stored script run with your rights",
+            common,
+        );
     }
     // The seed matters only for a check without a stored script.
     let options = RunOptions {
@@ -86,7 +96,7 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let grader = session::Machine::new(common, args.sandbox.into())?.into_grader(course, common, None, options, false);
     let replay = match loaded {
         LoadOutcome::Received(sources) => {
-            session::run_interruptible(&grader, Replay::run(&grader, &package, sources, check))??
+            session::run_interruptible(&grader, Replay::run(&grader, &package, sources, &check, script))??
         }
         LoadOutcome::Malformed(findings) => Err(RunResults::Refused { findings }),
     };
@@ -96,7 +106,13 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason)),
         Err(rejected) => return output::print(&report::replay::rejected(&rejected, &options)).map(|()| Exit::Below),
     };
-    output::print(&report::replay::render(exercise, check, &replay.outcome, &options))?;
+    output::print(&report::replay::render(
+        &exercise.id,
+        &check,
+        before,
+        &replay.outcome,
+        &options,
+    ))?;
     if !args.write_test {
         return Ok(if replay.outcome.record.verdict == Verdict::Passed {
             Exit::Done

@@ -4,8 +4,10 @@ use super::failures::Failure;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, escape, view};
 use crate::locale::tr;
+use crate::model::check::CheckInfo;
+use crate::model::ids::ExerciseId;
 use crate::model::run_results::RunResults;
-use crate::model::scorecard::{CheckScore, ExerciseScore};
+use crate::model::scorecard::{CheckScore, ExerciseScore, Trust};
 use crate::model::verdict::Verdict;
 use crate::run::replay::Replayed;
 
@@ -40,14 +42,28 @@ pub(super) fn suggestion(
     ))
 }
 
-/// Renders each call with its output and result, then the new verdict of the scorecard's `check`.
-pub fn render(exercise: &ExerciseScore, check: &CheckScore, replayed: &Replayed, options: &Options) -> String {
+/// The facts about a check that a replay takes from a scorecard. They include no text.
+#[derive(Debug, Clone, Copy)]
+pub struct Before {
+    /// Whether the check passed.
+    pub passed: bool,
+    /// Whether a counterexample was stored.
+    pub has_script: bool,
+}
+
+/// Renders each call with its output and result, then the new verdict of `check`.
+pub fn render(
+    exercise: &ExerciseId,
+    check: &CheckInfo,
+    before: Before,
+    replayed: &Replayed,
+    options: &Options,
+) -> String {
     let (mut page, Replayed { record, calls }) = (Page::new(options), replayed);
-    let is_stored = check.story.as_ref().is_some_and(|story| story.script.is_some());
-    page.text(0, BOLD, &format!("{} {}", exercise.id, check.id));
+    page.text(0, BOLD, &format!("{exercise} {}", check.id));
     page.text(0, PLAIN, &check.summary);
     page.blank();
-    if calls.is_empty() && !is_stored {
+    if calls.is_empty() && !before.has_script {
         page.text(0, DIM, &tr!("replay-whole-check"));
         record
             .story
@@ -71,18 +87,25 @@ pub fn render(exercise: &ExerciseScore, check: &CheckScore, replayed: &Replayed,
     }
     page.blank();
     let (style, verdict) = match record.verdict {
-        Verdict::Passed if is_stored => (PASSED, tr!("replay-case-passes")),
+        Verdict::Passed if before.has_script => (PASSED, tr!("replay-case-passes")),
         Verdict::Passed => (PASSED, tr!("replay-passes")),
         Verdict::Inconclusive => (WARNING, tr!("replay-inconclusive")),
-        _ if check.verdict == Verdict::Passed => (FAILED, tr!("replay-now-fails")),
+        _ if before.passed => (FAILED, tr!("replay-now-fails")),
         _ => (FAILED, tr!("replay-still-fails")),
     };
     page.text(0, style, &verdict);
     let current = CheckScore {
+        id: check.id.clone(),
+        requirements: check.requirements.clone(),
+        summary: check.summary.clone(),
+        critical: false,
+        trust: Trust::default(),
         verdict: record.verdict,
         detail: record.detail.clone(),
         story: record.story.clone(),
-        ..check.clone()
+        resource: record.resource,
+        criterion: None,
+        worth: None,
     };
     let reason = Failure { checks: vec![&current] }.reason_lines();
     reason.iter().for_each(|line| page.text(2, style, line));

@@ -11,6 +11,7 @@ use super::judging::{self, JudgeError};
 use super::{RunError, RunOptions, check_job, run_checks};
 use crate::build::context::Context;
 use crate::build::programs::{Executable, Programs};
+use crate::build::reference;
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::run_results::{CheckRecord, RunResults, StoredScript};
 use crate::model::scope::Scope;
@@ -27,7 +28,8 @@ pub struct Replayed {
 /// Runs the counterexamples of hidden checks in one judge, and returns their records in order.
 ///
 /// `passed` means that the script no longer fails, though the whole check may. A script that does
-/// not fit the current version of its check is `inconclusive`.
+/// not fit the current version of its check is `inconclusive`. The scripts must come from this
+/// course's judge, because they run on the reference without confinement.
 pub async fn counterexamples(
     context: &Context,
     runner: &Arc<Executable>,
@@ -38,13 +40,15 @@ pub async fn counterexamples(
         return Ok(Vec::new());
     }
     check_job(context, runner, options, move |_, checking| {
-        Ok(checking.replay(&cases, false)?.0)
+        Ok(checking.replay(&cases, None)?.0)
     })
     .await
 }
 
 /// Runs a public test or a stored script, and captures prints and backtraces. A budget, or a
 /// hidden check without a script, is run as in grading.
+///
+/// The script is not trusted: the reference runs it in a sandbox of its own, like a submission.
 pub async fn with_output(
     context: &Context,
     programs: &Programs,
@@ -64,9 +68,18 @@ pub async fn with_output(
     options
         .env
         .extend([DEBUG_VARIABLE, "RUST_BACKTRACE"].map(|name| (name.into(), "1".into())));
-    check_job(context, runner, &options, move |_, checking| {
+    check_job(context, runner, &options, move |context, checking| {
         if let Some(script) = script {
-            let (mut records, calls) = checking.replay(&[(id, script)], true)?;
+            let program = reference::runner(context)?;
+            let program = program.ok_or_else(|| JudgeError::Incomplete(context.kit.judge.clone()))?;
+            let workdir = context.workdir()?;
+            let reference = Checking {
+                program: &program,
+                scratch: &workdir.scratch("run")?,
+                env: &[],
+                ..*checking
+            };
+            let (mut records, calls) = checking.replay(&[(id, script)], Some(&reference))?;
             return Ok(Replayed {
                 record: records.remove(0),
                 calls,
@@ -100,20 +113,24 @@ pub async fn whole_check(
 }
 
 impl Checking<'_> {
+    /// With a `reference`, the judge starts that runner instead of calling its own copy of the
+    /// reference, and reports every call.
     fn replay(
         &self,
         cases: &[(CheckId, StoredScript)],
-        detailed: bool,
+        reference: Option<&Checking<'_>>,
     ) -> Result<(Vec<CheckRecord>, Vec<ReplayedCall>), JudgeError> {
         let launcher = self.script_launcher()?;
+        let reference = reference.map(Checking::script_launcher).transpose()?;
         let convert = |(id, StoredScript { part, steps }): (CheckId, _)| {
             (id.name().to_owned(), judge::StoredScript { part, steps })
         };
         let request = Request::Replay {
             launcher: judging::argv(&launcher)?,
+            reference: reference.as_ref().map(judging::argv).transpose()?,
             cases: cases.iter().cloned().map(convert).collect(),
             timeouts: timeouts(&self.limits),
-            detailed,
+            detailed: reference.is_some(),
         };
         let mut events = judging::run(self.sandbox, &self.kit.judge, self.judge_scratch, &request)?;
         let mut calls = Vec::new();

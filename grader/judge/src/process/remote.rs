@@ -44,7 +44,7 @@ pub struct Remote<L: Protocol> {
     fault: Option<io::Error>,
     /// The output of the last process that ended, if output is captured.
     output: Option<Vec<u8>>,
-    reference: InProcess<L>,
+    reference: Option<InProcess<L>>,
 }
 
 /// The transcripts of the completed scripts, and of the script that ended the process, if any.
@@ -55,8 +55,9 @@ type Exchange<L> = (
 
 impl<L: Protocol> Remote<L> {
     /// Creates a subject that starts runners with `launcher` plus the argument `scripts`. `hangs`
-    /// comes from the public checks, and `reference` calibrates reduced timeouts.
-    pub fn new(launcher: Vec<String>, timeouts: Timeouts, hangs: Hangs, reference: InProcess<L>) -> Self {
+    /// comes from the public checks, and `reference` calibrates reduced timeouts. Without it, they
+    /// are never reduced.
+    pub fn new(launcher: Vec<String>, timeouts: Timeouts, hangs: Hangs, reference: Option<InProcess<L>>) -> Self {
         Self {
             launcher,
             timeouts,
@@ -161,9 +162,10 @@ impl<L: Protocol> Remote<L> {
                     self.terminated = true;
                     if let Termination::Hung(hang @ (Hang::Busy | Hang::Idle)) = termination
                         && stepwise
+                        && let Some(reference) = &self.reference
                     {
                         self.hangs
-                            .record(hang, self.timeouts, self.reference.time_step(script, answers.len()));
+                            .record(hang, self.timeouts, reference.time_step(script, answers.len()));
                     }
                     return (
                         completed,
@@ -267,10 +269,10 @@ impl<L: Protocol> Remote<L> {
         let Err(ReceiveError::Hung(hang @ (Hang::Busy | Hang::Idle))) = reply else {
             return reply;
         };
-        if shortest == full {
+        let Some(reference) = self.reference.as_ref().filter(|_| shortest != full) else {
             return reply;
-        }
-        let mut left = self.hangs.timeouts(full, self.reference.time_step(script, step));
+        };
+        let mut left = self.hangs.timeouts(full, reference.time_step(script, step));
         match hang {
             Hang::Busy => left.cpu_ms -= shortest.cpu_ms,
             _ => left.idle_ms -= shortest.idle_ms,

@@ -55,6 +55,9 @@ impl<'a, L: Protocol> Case<'a, L> {
         self.asked.set(true);
         self.expected.get_or_init(|| {
             let transcript = (self.reference.borrow_mut())(self.script);
+            if let Some(termination) = transcript.termination {
+                panic!("the reference did not finish: {termination}");
+            }
             let answers = transcript.answers.into_iter().map(|answer| match answer {
                 Answer::Returned(response) => response,
                 Answer::Panicked(message) => panic!("the reference panicked: {message}"),

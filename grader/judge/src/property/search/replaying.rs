@@ -76,6 +76,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         for _ in 0..rounds * self.tries {
             self.runs += 1;
             self.subject.begin();
+            self.reference.begin();
             let transcript = self.subject.run(script);
             if let Some(replaying) = self.replaying.as_mut().filter(|replaying| replaying.detailed) {
                 replaying.calls = calls::<L>(script, &transcript);
