@@ -4,7 +4,7 @@
 //! are quick to check.
 
 use ex09_protocol::{Action, Answered, Reply, Response, Script, Step, steps::*};
-use judge::history::{self, LONGEST, Recorded, Sequential};
+use judge::history::{self, Recorded, Sequential};
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -96,9 +96,6 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
                     }
                 });
                 let history: Vec<Recorded<Action, Reply>> = recorded.collect();
-                if history.len() > LONGEST {
-                    continue;
-                }
                 history::check(at, Keys::default(), &history)?;
             }
             Ok(())

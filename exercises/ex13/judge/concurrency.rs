@@ -1,7 +1,7 @@
 //! Several clients at once while the network is cut, judged by what they recorded.
 
 use ex13_protocol::{Action, Completed, Reply, Response, Script, TimedAction, steps::*};
-use judge::history::{self, LONGEST, Recorded, Sequential};
+use judge::history::{self, Recorded, Sequential};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::aio::Call;
@@ -15,7 +15,7 @@ use crate::judge::each;
 struct Store(BTreeMap<String, u8>);
 
 /// The result of an operation, printed briefly for the timeline.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 struct Outcome(Option<Reply>);
 
 impl fmt::Debug for Outcome {
@@ -62,7 +62,11 @@ fn recorded(call: &Call<Completed>) -> Option<Recorded<Action, Outcome>> {
     tells.then(|| Recorded {
         client: call.program,
         operation: action,
-        returned_at: if reply.is_some() { call.returned } else { u64::MAX },
+        returned_at: if reply.is_some() {
+            call.returned
+        } else {
+            history::UNKNOWN
+        },
         returned: Outcome(reply),
         called_at: call.called,
     })
@@ -105,9 +109,6 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
             for (at, _, seen) in case.steps() {
                 let Response::together(calls) = seen else { continue };
                 let history: Vec<_> = calls.iter().filter_map(recorded).collect();
-                if history.len() > LONGEST {
-                    continue;
-                }
                 history::check(at, Store::default(), &history)?;
             }
             Ok(())

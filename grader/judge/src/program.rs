@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::{self, Write};
 use std::os::fd::AsFd;
-use std::panic::{self, AssertUnwindSafe};
+use std::panic;
 use std::process::ExitCode;
 use std::time::Instant;
 
@@ -35,7 +35,7 @@ impl<L: Protocol> Check<L> {
 
 /// The `main` of a judge program: reads a request, answers in events.
 pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
-    // Panics in properties are caught and reported in the verdict.
+    // Panics in checks are caught and reported as errors.
     panic::set_hook(Box::new(|_| {}));
     match answer(checks, reference) {
         Ok(()) => ExitCode::SUCCESS,
@@ -141,7 +141,7 @@ fn judge<L: Protocol>(
         Task::Search { shrinks, .. } => runner.shrinks(shrinks),
         Task::Replay { script, detailed } => runner.start_replay(script, detailed),
     }
-    let verdict = run(check, &mut runner);
+    let verdict = runner.run_check(check.run);
     let ((verdict, calls), runs) = (runner.finish_replay(verdict), runner.runs());
     if let Some(error) = remote.fault() {
         return Err(error);
@@ -149,7 +149,7 @@ fn judge<L: Protocol>(
     let wall_ms = started.elapsed().as_secs_f64() * 1e3;
     let cpu_ms = (remote.cpu() - cpu).as_secs_f64() * 1e3;
     let restarts = (remote.starts() - starts).saturating_sub(u32::from(starts == 0));
-    let (verdict, detail, counterexample) = flatten(verdict);
+    let (verdict, detail, counterexample) = flatten(name, verdict)?;
     if !calls.is_empty() {
         events.emit(&Event::Calls(calls))?;
     }
@@ -165,16 +165,11 @@ fn judge<L: Protocol>(
     })
 }
 
-/// Runs a check. A panic is a bug in the check, so the verdict is inconclusive.
-fn run<L: Protocol>(check: &Check<L>, runner: &mut PropertyRunner<'_, L>) -> Verdict {
-    panic::catch_unwind(AssertUnwindSafe(|| (check.run)(runner)))
-        .unwrap_or_else(|_| Verdict::Inconclusive(format!("bug in the check `{}`: it panicked", check.name())))
-}
-
-fn flatten(verdict: Verdict) -> (wire::Status, String, Option<Counterexample>) {
+/// Splits the verdict of the check `name` into the fields of its event. Fails for a faulty check.
+fn flatten(name: &str, verdict: Verdict) -> io::Result<(wire::Status, String, Option<Counterexample>)> {
     let told =
         |verdict, counterexample: Counterexample| (verdict, counterexample.violation.clone(), Some(counterexample));
-    match verdict {
+    Ok(match verdict {
         Verdict::Passed => (wire::Status::Passed, String::new(), None),
         Verdict::Failed(counterexample) => told(wire::Status::Failed, counterexample),
         Verdict::Crashed(counterexample) => told(wire::Status::Crashed, counterexample),
@@ -182,7 +177,13 @@ fn flatten(verdict: Verdict) -> (wire::Status, String, Option<Counterexample>) {
         Verdict::OutOfMemory(counterexample) => told(wire::Status::OutOfMemory, counterexample),
         Verdict::NotCompiled(message) => (wire::Status::NotCompiled, sanitize(&message), None),
         Verdict::Inconclusive(message) => (wire::Status::Inconclusive, sanitize(&message), None),
-    }
+        Verdict::Error(message) => {
+            return Err(io::Error::other(format!(
+                "bug in the check `{name}`: {}; report it to the author of the course",
+                sanitize(&message)
+            )));
+        }
+    })
 }
 
 /// The event stream to the grader.
@@ -212,8 +213,9 @@ impl Events {
 pub fn test<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) {
     for check in checks {
         let (mut subject, mut reference) = (InProcess::<L>::new(reference), InProcess::<L>::new(reference));
-        let verdict = (check.run)(&mut PropertyRunner::new(&mut subject, &mut reference, 0, check.name()));
-        let (verdict, detail, counterexample) = flatten(verdict);
+        let verdict = PropertyRunner::new(&mut subject, &mut reference, 0, check.name()).run_check(check.run);
+        let (verdict, detail, counterexample) =
+            flatten(check.name(), verdict).unwrap_or_else(|error| panic!("{error}"));
         assert!(
             verdict == wire::Status::Passed,
             "{} {verdict:?}: {detail}\n{}",

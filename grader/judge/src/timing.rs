@@ -11,6 +11,7 @@
 //! - *Drift* cancels out because batches run in A B B A order.
 //! - *Noise* is handled by a distribution-free confidence interval of the median. Sampling
 //!   continues while it contains the limit; if effort runs out, the result is inconclusive.
+//! - *A coarse clock* cannot time a batch, so time and growth budgets are inconclusive on its host.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -21,6 +22,7 @@ use crate::wire::{Bound, Budget, Event, Point, Status};
 
 mod affinity;
 mod bench_process;
+mod clock;
 mod cold_cache;
 mod sampling;
 mod settings;
@@ -36,6 +38,8 @@ use stats::Interval;
 
 /// The unit of a time budget, for messages.
 const TIMES: &str = "times the reference's CPU time";
+
+const COARSE_CLOCK: &str = "not measured: this host's CPU clock is too coarse; grade on another host";
 
 /// Measures the budgets in order and emits an event for each.
 pub(crate) fn measure(
@@ -97,10 +101,23 @@ impl Bench {
     /// Measures one budget.
     pub fn measure(&mut self, budget: &Budget) -> Result<Outcome, BenchError> {
         match &budget.bound {
+            Bound::Time { size, .. } if self.settings.coarse_clock => self.untimed(&budget.workload, &[*size]),
+            Bound::Growth { sizes, .. } if self.settings.coarse_clock => self.untimed(&budget.workload, sizes),
             Bound::Time { size, limit } => self.time(&budget.workload, *size, *limit),
             Bound::Growth { sizes, limit } => self.growth(&budget.workload, sizes, *limit),
             Bound::Count { size, limit, unit } => self.count(&budget.workload, *size, *limit, unit),
             Bound::Allocations { size, limit } => self.allocations(&budget.workload, *size, *limit),
+        }
+    }
+
+    /// Checks only the results of a workload that this host cannot time.
+    fn untimed(&mut self, workload: &str, sizes: &[u64]) -> Result<Outcome, BenchError> {
+        match sizes
+            .iter()
+            .try_for_each(|size| self.prepare_and_compare(workload, *size))
+        {
+            Ok(()) | Err(BenchError::CpuLimit { .. }) => Ok((Status::Inconclusive, COARSE_CLOCK.to_owned(), None)),
+            Err(error) => Err(error),
         }
     }
 
@@ -280,14 +297,15 @@ impl Bench {
         for (_, _, process) in processes {
             self.candidate.absorb(process);
         }
-        let points = sizes.iter().zip(&costs).filter_map(|(&size, costs)| {
-            Some(Point {
+        let (outcome, mut points) = (sampling.outcome(), Vec::new());
+        for (&size, costs) in sizes.iter().zip(&costs).filter(|_| outcome.0 == Status::Failed) {
+            points.push(Point {
                 size,
-                submission: stats::range(costs)?.median,
-                reference: self.reference_nanos(workload, size).ok()?,
-            })
-        });
-        Ok(with_points(sampling.outcome(), points))
+                submission: stats::range(costs).map_or(0.0, |range| range.median),
+                reference: self.reference_nanos(workload, size).map_err(BenchError::internal)?,
+            });
+        }
+        Ok(with_points(outcome, points))
     }
 
     /// Times one operation of the reference, for the plot of a failed growth budget.
@@ -352,7 +370,7 @@ impl Bench {
     }
 }
 
-/// Adds the points of the plot to a failed outcome. Otherwise `points` is not evaluated.
+/// Adds the points of the plot to a failed outcome.
 fn with_points(mut outcome: Outcome, points: impl IntoIterator<Item = Point>) -> Outcome {
     if let (Status::Failed, _, Some(figures)) = &mut outcome {
         figures.points.extend(points);

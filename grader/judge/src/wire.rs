@@ -188,6 +188,6 @@ pub enum Status {
     OutOfMemory,
     /// A required item is missing or does not compile.
     NotCompiled,
-    /// The check is faulty, or the measurement is too close to the limit.
+    /// A search gave up, or a measurement is impossible or too close to the limit.
     Inconclusive,
 }

@@ -5,8 +5,9 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
+use judge::timing::{Bench, Outcome, Settings};
 use judge::wire::{Bound, Budget, Event, Figures, Request, Status};
-use judge::{Hang, Hangs, Timeouts};
+use judge::{BenchError, Hang, Hangs, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 
@@ -154,4 +155,54 @@ fn an_endless_growth_workload_times_out() {
 fn a_deadlocked_workload_is_reported_as_a_deadlock() {
     let (verdict, detail, _) = measure("same", "deadlocked", time(2.0));
     assert_eq!((verdict, detail), (Status::TimedOut, Hang::Deadlock.to_string()));
+}
+
+/// Measures a time and a growth budget in this process, with benches in the given roles.
+fn measure_both(roles: [&str; 2], workload: &str, settings: Settings) -> [Result<Outcome, BenchError>; 2] {
+    let growth = Bound::Growth {
+        sizes: vec![64, 256],
+        limit: 1.5,
+    };
+    [time(2.0), growth].map(|bound| {
+        Bench::new(&launcher(roles[0]), &launcher(roles[1]), Timeouts::default(), settings).measure(&Budget {
+            id: "budget".to_owned(),
+            workload: workload.to_owned(),
+            bound,
+        })
+    })
+}
+
+#[test]
+fn a_bench_that_dies_during_sampling_has_crashed() {
+    for result in measure_both(["same", "baseline"], "dies", Settings::default()) {
+        assert!(
+            matches!(result, Err(BenchError::Submission(Status::Crashed, _))),
+            "{result:?}"
+        );
+    }
+}
+
+#[test]
+fn a_baseline_that_dies_is_an_error() {
+    let [result, _] = measure_both(["baseline", "same"], "dies", Settings::default());
+    assert!(matches!(result, Err(BenchError::Internal(_))), "{result:?}");
+}
+
+#[test]
+fn a_coarse_clock_decides_nothing_but_wrong_results() {
+    let settings = Settings {
+        coarse_clock: true,
+        ..Settings::default()
+    };
+    for workload in ["sum", "pairs"] {
+        for result in measure_both(["slower", "baseline"], workload, settings) {
+            assert!(matches!(result, Ok((Status::Inconclusive, _, None))), "{result:?}");
+        }
+    }
+    for result in measure_both(["same", "baseline"], "wrong", settings) {
+        assert!(
+            matches!(result, Err(BenchError::Submission(Status::Failed, _))),
+            "{result:?}"
+        );
+    }
 }

@@ -3,7 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 
 use std::io::Write;
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use judge::wire::{Event, Request, Status};
 use judge::{Hang, Hangs, StoredScript, Timeouts};
@@ -20,11 +20,11 @@ fn launcher(before: &str) -> Vec<String> {
     ["sh", "-c", &script, TOY].map(str::to_owned).to_vec()
 }
 
-/// Runs the judge and returns its events.
-fn ask(request: &Request) -> Vec<Event> {
+fn run_judge(request: &Request) -> Output {
     let mut judge = Command::new(TOY)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
         .spawn()
         .unwrap();
     judge
@@ -33,8 +33,13 @@ fn ask(request: &Request) -> Vec<Event> {
         .unwrap()
         .write_all(&serde_json::to_vec(request).unwrap())
         .unwrap();
-    let output = judge.wait_with_output().unwrap();
-    assert!(output.status.success());
+    judge.wait_with_output().unwrap()
+}
+
+/// Runs the judge and returns its events.
+fn ask(request: &Request) -> Vec<Event> {
+    let output = run_judge(request);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let text = String::from_utf8(output.stdout).unwrap();
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
@@ -232,14 +237,45 @@ fn a_property_that_panics_on_wrong_answers_fails() {
 }
 
 #[test]
-fn a_property_that_panics_on_the_reference_is_inconclusive() {
-    expect(
-        "a_property_that_is_wrong",
-        "",
-        Status::Inconclusive,
-        "bug in the check: never right",
-        &[],
-    );
+fn a_panic_in_a_check_is_an_error() {
+    for (name, message) in [
+        ("a_property_that_is_wrong", "never right"),
+        ("panics_after_a_failure", "cannot render"),
+    ] {
+        let output = run_judge(&Request::Check {
+            launcher: launcher(""),
+            checks: vec![name.to_owned()],
+            seed: 1,
+            shrinks: true,
+            hangs: Hangs::default(),
+            timeouts: TIMEOUTS,
+        });
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(!output.status.success() && output.stdout.is_empty(), "{output:?}");
+        assert!(
+            stderr.starts_with(&format!("bug in the check `{name}`: {message}")),
+            "{stderr}"
+        );
+    }
+}
+
+#[test]
+fn an_undecided_script_makes_a_check_inconclusive_unless_another_fails() {
+    expect("gives_up", "", Status::Inconclusive, "too many orders", &[]);
+    assert_eq!(check("gives_up_then_fails", "").0, Status::Failed);
+}
+
+#[test]
+fn explicit_scripts_do_not_change_the_number_of_cases() {
+    let events = ask(&Request::Check {
+        launcher: launcher(""),
+        checks: vec!["sums_after_examples".to_owned()],
+        seed: 1,
+        shrinks: true,
+        hangs: Hangs::default(),
+        timeouts: TIMEOUTS,
+    });
+    assert!(matches!(events[0], Event::Check { runs: 260, .. }), "{events:?}");
 }
 
 #[test]

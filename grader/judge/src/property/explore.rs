@@ -136,7 +136,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             seen: HashSet::new(),
             random: self.random(),
         });
-        let visit = |case: &Case<'_, L>| property(case).map(|()| frontier.borrow_mut().visit(case, &expand));
+        let visit = |case: &Case<'_, L>| {
+            let result = property(case);
+            if result
+                .as_ref()
+                .err()
+                .is_none_or(|violation| violation.undecided_reason().is_some())
+            {
+                frontier.borrow_mut().visit(case, &expand);
+            }
+            result
+        };
         let samples = || {
             frontier
                 .borrow()
@@ -146,7 +156,12 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 .cloned()
                 .collect()
         };
-        self.cases(search.scripts)
-            .search(&mut || frontier.borrow_mut().issue(), &[], &visit, &samples)
+        self.search(
+            search.scripts,
+            &mut || frontier.borrow_mut().issue(),
+            &[],
+            &visit,
+            &samples,
+        )
     }
 }

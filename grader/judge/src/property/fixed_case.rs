@@ -1,6 +1,5 @@
 //! Fixed test cases, and a guard against vacuous passes.
 
-use proptest::strategy::Just;
 use runner::Protocol;
 
 use super::case::Case;
@@ -14,7 +13,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         script: &[L::Step],
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        self.cases(1).forall_then(Just(Vec::new()), script, property)
+        self.generate(1, &|_| Vec::new(), script, &property)
     }
 
     /// Fails a passing `verdict` if the submission makes no progress. Safety properties hold

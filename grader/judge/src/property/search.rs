@@ -1,8 +1,9 @@
 //! Property-based testing: generates scripts, evaluates a property and reports a verdict.
 
+use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use proptest::strategy::{Just, Strategy, ValueTree};
+use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use runner::Protocol;
 use runner::wire::Answer;
@@ -42,8 +43,10 @@ pub enum Verdict {
     OutOfMemory(Counterexample),
     /// A required item is missing. Contains the compiler's message.
     NotCompiled(String),
-    /// The check itself is faulty. Contains the reason.
+    /// The check could neither confirm nor refute the property. Contains the reason.
     Inconclusive(String),
+    /// The check itself is faulty, so the judge fails and there is no mark. Contains the reason.
+    Error(String),
 }
 
 impl Verdict {
@@ -68,6 +71,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     shrinks: bool,
     /// The number of properties that the check has started.
     parts: u32,
+    /// The reason for the first script on which a property was undecided.
+    undecided: Option<String>,
     replaying: Option<replaying::Replaying>,
 }
 
@@ -95,6 +100,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             runs: 0,
             shrinks: true,
             parts: 0,
+            undecided: None,
             replaying: None,
         }
     }
@@ -104,7 +110,18 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         self.shrinks = shrinks;
     }
 
-    /// Sets the number of scripts to generate. The default is 256.
+    /// Runs a check. A panic gives [`Verdict::Error`], and a pass with an undecided script gives
+    /// [`Verdict::Inconclusive`].
+    pub(crate) fn run_check(&mut self, check: impl FnOnce(&mut Self) -> Verdict) -> Verdict {
+        match catch_unwind(AssertUnwindSafe(|| check(self))) {
+            Ok(Verdict::Passed) => self.undecided.take().map_or(Verdict::Passed, Verdict::Inconclusive),
+            Ok(verdict) => verdict,
+            Err(payload) => Verdict::Error(panic_message(&*payload)),
+        }
+    }
+
+    /// Sets the number of scripts that later calls of [`Self::forall`] and [`Self::forall_then`]
+    /// generate. The default is 256.
     pub fn cases(&mut self, cases: u32) -> &mut Self {
         self.cases = cases;
         self
@@ -146,7 +163,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
                 .expect("a strategy of scripts rejects few values");
             tree.current()
         };
-        self.generate(&make, suffix, &property)
+        self.generate(self.cases, &make, suffix, &property)
     }
 
     /// Returns a new random generator, seeded for this check.
@@ -158,8 +175,9 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &self.seed))
     }
 
-    fn generate(
+    pub(super) fn generate(
         &mut self,
+        cases: u32,
         make: &dyn Fn(&mut TestRunner) -> Vec<L::Step>,
         suffix: &[L::Step],
         property: Property<'_, L>,
@@ -170,7 +188,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             let mut runner = sampler.clone();
             (0..DOMAIN_SAMPLES).map(|_| make(&mut runner)).collect()
         };
-        self.search(&mut next, suffix, property, &samples)
+        self.search(cases, &mut next, suffix, property, &samples)
     }
 
     /// Runs each of `scripts`, for exhaustive checks.
@@ -179,20 +197,21 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         scripts: Vec<Vec<L::Step>>,
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        self.cases = scripts.len() as u32;
         let mut next = scripts.iter().cloned();
         let samples = || scripts.clone();
-        self.search(&mut || next.next(), &[], &property, &samples)
+        self.search(scripts.len() as u32, &mut || next.next(), &[], &property, &samples)
     }
 
     /// Runs one script.
     pub fn once(&mut self, script: Vec<L::Step>, property: impl Fn(&Case<'_, L>) -> Result<(), Violation>) -> Verdict {
-        self.cases(1).forall(Just(script), property)
+        self.generate(1, &|_| script.clone(), &[], &property)
     }
 
-    /// Runs scripts in batches. `None` from `next` ends a batch, and an empty batch ends the search.
+    /// Runs up to `cases` scripts in batches. `None` from `next` ends a batch, and an empty batch
+    /// ends the search.
     pub(super) fn search(
         &mut self,
+        cases: u32,
         next: &mut dyn FnMut() -> Option<Vec<L::Step>>,
         suffix: &[L::Step],
         property: Property<'_, L>,
@@ -202,8 +221,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             return verdict;
         }
         let (mut made, tries) = (0, self.tries as usize);
-        while made < self.cases {
-            let count = BATCH.div_ceil(tries).min((self.cases - made) as usize);
+        while made < cases {
+            let count = BATCH.div_ceil(tries).min((cases - made) as usize);
             let batch: Vec<Vec<L::Step>> = (0..count)
                 .map_while(|_| next())
                 .flat_map(|script| vec![script; tries])
@@ -216,13 +235,13 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
                 let transcripts = self.subject.run_all(&batch[ran..]);
                 self.runs += transcripts.len() as u32;
                 if transcripts.is_empty() {
-                    return Verdict::Inconclusive("no script was run".to_owned());
+                    return Verdict::Error("no script was run".to_owned());
                 }
                 let last = ran + transcripts.len();
                 for (at, transcript) in (ran..).zip(transcripts) {
                     if let Some(found) = self.find_failure(batch[at].clone(), transcript, property) {
                         let after = made + (at / tries) as u32 + 1;
-                        return self.conclude(found, suffix, property, after, samples);
+                        return self.conclude(found, suffix, property, after, cases, samples);
                     }
                 }
                 ran = last;
@@ -275,7 +294,13 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         let (violation, compared) = self.evaluate(&script, &transcript, property);
         let fault = match violation {
             Ok(Ok(())) => return None,
-            Ok(Err(violation)) => Fault::Violation(violation),
+            Ok(Err(violation)) => match violation.undecided_reason() {
+                Some(reason) => {
+                    self.undecided.get_or_insert_with(|| reason.to_owned());
+                    return None;
+                }
+                None => Fault::Violation(violation),
+            },
             Err(message) => self.attribute_panic(&script, property, message),
         };
         Some(Failure {
@@ -295,13 +320,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     ) -> (Result<Result<(), Violation>, String>, bool) {
         let mut reference = |script: &[L::Step]| self.reference.run(script);
         let case = Case::new(script, transcript, &mut reference);
-        let result = catch_unwind(AssertUnwindSafe(|| property(&case))).map_err(|payload| {
-            let text = payload
-                .downcast_ref::<String>()
-                .map(String::as_str)
-                .or_else(|| payload.downcast_ref::<&str>().copied());
-            text.unwrap_or("it panicked").to_owned()
-        });
+        let result = catch_unwind(AssertUnwindSafe(|| property(&case))).map_err(|payload| panic_message(&*payload));
         (result, case.compared())
     }
 
@@ -320,7 +339,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
                 text,
             ));
         }
-        Fault::Internal(format!("bug in the check: {message}"))
+        Fault::Internal(message)
     }
 
     fn conclude(
@@ -329,11 +348,12 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         suffix: &[L::Step],
         property: Property<'_, L>,
         after: u32,
+        cases: u32,
         samples: &dyn Fn() -> Vec<Vec<L::Step>>,
     ) -> Verdict {
         match &found.fault {
             Fault::Missing(message) => return Verdict::NotCompiled(message.clone()),
-            Fault::Internal(message) => return Verdict::Inconclusive(message.clone()),
+            Fault::Internal(message) => return Verdict::Error(message.clone()),
             Fault::Ended {
                 termination: Termination::TooSlow,
                 ..
@@ -345,7 +365,6 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         }
         let found = if self.shrinks {
             self.subject.begin();
-            let cases = self.cases;
             shrink::shrink(
                 &mut |script| self.attempt(script, property),
                 found,
@@ -400,6 +419,14 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             _ => Verdict::Failed(counterexample),
         }
     }
+}
+
+fn panic_message(payload: &(dyn Any + Send)) -> String {
+    let text = payload
+        .downcast_ref::<String>()
+        .map(String::as_str)
+        .or_else(|| payload.downcast_ref::<&str>().copied());
+    text.unwrap_or("it panicked").to_owned()
 }
 
 /// Returns the message for a call that hung. Long calls are abbreviated to leave room for the

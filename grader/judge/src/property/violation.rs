@@ -22,6 +22,7 @@ pub struct Violation {
     expected: String,
     actual: String,
     is_value: bool,
+    is_undecided: bool,
     pub(crate) diagram: Option<Box<Diagram>>,
 }
 
@@ -35,6 +36,7 @@ impl Violation {
             expected: expected.to_string(),
             actual: actual.to_string(),
             is_value: false,
+            is_undecided: false,
             diagram: None,
         }
     }
@@ -46,6 +48,20 @@ impl Violation {
             is_value: true,
             ..Self::new(step, format_args!("{expected:?}"), format_args!("{actual:?}"))
         }
+    }
+
+    /// Reports that the property could not be evaluated, for example because a search gave up. The
+    /// check goes on, and is inconclusive with `reason` as its message unless another script fails.
+    pub fn undecided(step: usize, reason: impl Display) -> Self {
+        Self {
+            is_undecided: true,
+            ..Self::new(step, "", reason)
+        }
+    }
+
+    /// Returns the reason that was given to [`Self::undecided`].
+    pub fn undecided_reason(&self) -> Option<&str> {
+        self.is_undecided.then_some(&self.actual)
     }
 
     /// Names the violated rule, for a property that checks several.

@@ -1,7 +1,7 @@
 //! A process that runs batches of a workload, timed by its CPU clock.
 
 use std::io;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use runner::wire::{WorkOutcome, WorkReply, WorkRequest};
 
@@ -155,7 +155,7 @@ impl BenchProcess {
         };
         // Startup is not part of the cost of a request.
         let ready = process.handshake();
-        let (before, started) = (process.cpu(), Instant::now());
+        let (before, waited) = (process.cpu(), process.waited());
         let limits = self.hangs.timeouts(self.timeouts, self.reference);
         process.send(request);
         let answer = match ready.and_then(|()| process.receive::<WorkReply>(limits)) {
@@ -168,7 +168,7 @@ impl BenchProcess {
         let cpu = process.cpu().saturating_sub(before);
         self.peak = Cost {
             cpu: self.peak.cpu.max(cpu),
-            wall: self.peak.wall.max(started.elapsed()),
+            wall: self.peak.wall.max(process.waited().saturating_sub(waited)),
         };
         let termination = match answer {
             Ok(outcome) => {

@@ -12,6 +12,9 @@ pub type Outcome = (Status, String, Option<Figures>);
 /// Number of samples that suffices if they are long, hence less noisy, and far from the limit.
 const MIN_LONG_SAMPLES: usize = 5;
 
+/// Number of samples that are taken however long they take.
+const MIN_SAMPLES: usize = 3;
+
 /// The samples of one budget.
 pub(crate) struct Sampling {
     settings: Settings,
@@ -48,12 +51,20 @@ impl Sampling {
         self.samples.clear();
     }
 
-    /// Returns whether the time or sample allowance is used up.
+    /// Returns whether the time or sample allowance is used up. Time alone never ends the sampling,
+    /// or the slowest code would be left undecided.
     pub(crate) fn is_spent(&self) -> bool {
-        // Allow extra time if the samples disagree and are too few for an interval.
-        let is_ambiguous = self.samples.len() < self.settings.min_samples && self.decide_by_range().is_none();
-        let effort = self.settings.effort * if is_ambiguous { 2 } else { 1 };
-        self.effort >= effort || self.samples.len() >= self.settings.max_samples
+        let Settings {
+            min_samples,
+            max_samples,
+            effort,
+            max_effort,
+            ..
+        } = self.settings;
+        let count = self.samples.len();
+        count >= max_samples
+            || (count >= min_samples && self.effort >= max_effort)
+            || (self.effort >= effort && self.decide_by_range().is_some())
     }
 
     /// Returns whether more samples are needed.
@@ -80,7 +91,7 @@ impl Sampling {
 
     /// Decides from the range of the samples if it is at least `margin` from the limit.
     fn decide_by_range(&self) -> Option<(Status, Interval)> {
-        let interval = stats::range(&self.samples)?;
+        let interval = stats::range(&self.samples).filter(|_| self.samples.len() >= MIN_SAMPLES)?;
         let widened = Interval {
             low: interval.low - self.margin,
             high: interval.high + self.margin,
@@ -91,24 +102,20 @@ impl Sampling {
 
     /// Returns the result for the samples so far.
     pub(crate) fn outcome(&self) -> Outcome {
-        if let Some((verdict, interval)) = self.decided() {
-            return measured(verdict, interval, self.limit, self.samples.len(), self.unit);
-        }
-        if let Some(interval) = self.interval() {
-            return measured(
+        let undecided = || {
+            Some((
                 Status::Inconclusive,
-                interval,
-                self.limit,
-                self.samples.len(),
-                self.unit,
-            );
-        }
-        // The operation is too slow to collect enough samples for an interval.
-        let Some(interval) = stats::range(&self.samples).filter(|_| self.samples.len() >= 2) else {
-            return (Status::Inconclusive, "too few samples".to_owned(), None);
+                self.interval().or_else(|| stats::range(&self.samples))?,
+            ))
         };
-        let (verdict, interval) = self.decide_by_range().unwrap_or((Status::Inconclusive, interval));
-        measured(verdict, interval, self.limit, self.samples.len(), self.unit)
+        match self.decided().or_else(|| self.decide_by_range()).or_else(undecided) {
+            Some((verdict, interval)) => measured(verdict, interval, self.limit, self.samples.len(), self.unit),
+            None => (
+                Status::Inconclusive,
+                "not measured: the CPU clock did not advance".to_owned(),
+                None,
+            ),
+        }
     }
 }
 
@@ -179,14 +186,14 @@ mod tests {
 
     #[test]
     fn samples_on_both_sides_of_the_limit_are_inconclusive() {
-        let mixed: Vec<f64> = (0..120).map(|at| if at % 2 == 0 { 1.9 } else { 2.1 }).collect();
+        let mixed: Vec<f64> = (0..400).map(|at| if at % 2 == 0 { 1.9 } else { 2.1 }).collect();
         assert!(sampling(&mixed[..40], QUICK).needs_samples());
         let (verdict, detail, figures) = sampling(&mixed, QUICK).outcome();
         assert_eq!(
             (verdict, detail.as_str()),
             (Status::Inconclusive, "too close to the limit to tell: at most 2 times")
         );
-        assert_eq!(figures.map(|figures| figures.samples), Some(120));
+        assert_eq!(figures.map(|figures| figures.samples), Some(400));
     }
 
     #[test]
@@ -217,9 +224,33 @@ mod tests {
         assert_eq!(sampling(&[9.0, 8.0, 9.5], slow).outcome().0, Status::Failed);
         assert_eq!(sampling(&[2.4, 2.6, 2.6], slow).outcome().0, Status::Inconclusive);
         assert_eq!(sampling(&[1.0, 1.1, 1.2], slow).outcome().0, Status::Passed);
-        assert_eq!(
-            sampling(&[9.0], Duration::from_secs(2)).outcome().0,
-            Status::Inconclusive
-        );
+    }
+
+    /// Takes samples of the given cost until the sampling stops.
+    fn run(samples: &[f64], each: Duration) -> (Status, usize) {
+        let mut sampling = sampling(&[], each);
+        while sampling.needs_samples() {
+            sampling.add(samples[sampling.samples.len() % samples.len()], each);
+        }
+        (sampling.outcome().0, sampling.samples.len())
+    }
+
+    #[test]
+    fn the_verdict_does_not_depend_on_the_cost_of_a_sample() {
+        for millis in [1, 10, 30, 100, 400, 1000, 2500, 8000, 60_000] {
+            let each = Duration::from_millis(millis);
+            for samples in [[1.0, 1.1], [1.8, 1.9]] {
+                assert_eq!(run(&samples, each).0, Status::Passed, "{samples:?}, {each:?}");
+            }
+            for samples in [[2.1, 2.2], [9.0, 8.0]] {
+                assert_eq!(run(&samples, each).0, Status::Failed, "{samples:?}, {each:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn very_slow_code_is_sampled_as_little_as_possible() {
+        assert_eq!(run(&[9.0], Duration::from_secs(8)), (Status::Failed, MIN_SAMPLES));
+        assert_eq!(run(&[1.9, 2.1], Duration::from_secs(8)), (Status::Inconclusive, 14));
     }
 }

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use super::clock;
+
 /// Parameters of a measurement.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Settings {
@@ -21,8 +23,12 @@ pub struct Settings {
     pub long: Duration,
     /// Samples after which the result is inconclusive.
     pub max_samples: usize,
-    /// Total CPU time after which the result is inconclusive.
+    /// Total CPU time after which a few samples suffice, if they are far from the limit.
     pub effort: Duration,
+    /// Total CPU time after which the result is inconclusive, once there are `min_samples`.
+    pub max_effort: Duration,
+    /// Whether the CPU clock is too coarse to time a batch.
+    pub coarse_clock: bool,
     /// Whether both processes run on one core.
     pub one_core: bool,
 }
@@ -37,8 +43,10 @@ impl Default for Settings {
             calibration_runs: 3,
             min_samples: 14,
             long: Duration::from_millis(25),
-            max_samples: 120,
+            max_samples: 400,
             effort: Duration::from_millis(1000),
+            max_effort: Duration::from_millis(4000),
+            coarse_clock: clock::is_coarse(),
             one_core: true,
         }
     }

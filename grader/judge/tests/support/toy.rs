@@ -153,6 +153,23 @@ fn a_property_that_is_wrong(property: &mut PropertyRunner<'_, Script>) -> Verdic
     )
 }
 
+/// R1: a property that cannot be evaluated.
+fn gives_up(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    property.once(vec![steps::add_carelessly(1)], |_| {
+        Err(Violation::undecided(0, "too many orders"))
+    })
+}
+
+/// R1: four explicit scripts, then the default number of generated ones.
+fn sums_after_examples(property: &mut PropertyRunner<'_, Script>) -> Verdict {
+    let script = vec![steps::add_carelessly(1)];
+    property
+        .once(script.clone(), matches_reference)
+        .and_then(|| property.fixed_case(&script, matches_reference))
+        .and_then(|| property.every(vec![script.clone(); 2], matches_reference))
+        .and_then(|| sums(property))
+}
+
 /// R1: uses a missing method.
 fn needs_forgotten(property: &mut PropertyRunner<'_, Script>) -> Verdict {
     property.once(vec![steps::add_carelessly(1), steps::forgotten()], matches_reference)
@@ -221,6 +238,25 @@ const CHECKS: &[Check<Script>] = &[
     Check {
         path: "a_property_that_is_wrong",
         run: a_property_that_is_wrong,
+    },
+    Check {
+        path: "panics_after_a_failure",
+        run: |property| match careless_sums(property) {
+            Verdict::Failed(_) => panic!("cannot render"),
+            verdict => verdict,
+        },
+    },
+    Check {
+        path: "gives_up",
+        run: gives_up,
+    },
+    Check {
+        path: "gives_up_then_fails",
+        run: |property| gives_up(property).and_then(|| careless_sums(property)),
+    },
+    Check {
+        path: "sums_after_examples",
+        run: sums_after_examples,
     },
     Check {
         path: "needs_forgotten",
@@ -298,7 +334,19 @@ fn deadlocked(_: usize) -> runner::Work {
     runner::work(|| 0)
 }
 
-runner::workloads! { sum, pairs, wrong, endless, deadlocked }
+/// Aborts in the third call, unless the process has the role `baseline`.
+fn dies(_: usize) -> runner::Work {
+    let (mut calls, is_mortal) = (0, part() != "baseline");
+    runner::work(move || {
+        calls += 1;
+        if is_mortal && calls == 3 {
+            inject(Fault::Abort);
+        }
+        0
+    })
+}
+
+runner::workloads! { sum, pairs, wrong, endless, deadlocked, dies }
 
 /// The workloads of a submission whose `sum` is slower than the baseline's.
 const SLOWER: runner::Table = &[

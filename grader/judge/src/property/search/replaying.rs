@@ -47,7 +47,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns the final verdict of the check and, after a detailed replay, the calls.
     pub(crate) fn finish_replay(&mut self, verdict: Verdict) -> (Verdict, Vec<ReplayedCall>) {
         match self.replaying.take() {
-            Some(replaying) if replaying.script.part >= self.parts => {
+            Some(replaying) if replaying.script.part >= self.parts && !matches!(verdict, Verdict::Error(_)) => {
                 (Verdict::Inconclusive(STALE.to_owned()), Vec::new())
             }
             Some(replaying) => (verdict, replaying.calls),
@@ -91,7 +91,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                     return None;
                 }
             }
-            return Some(self.conclude(found, &[], property, 1, &Vec::new));
+            return Some(self.conclude(found, &[], property, 1, 1, &Vec::new));
         }
         Some(Verdict::Passed)
     }

@@ -1,0 +1,52 @@
+//! Probes the resolution of the CPU clock.
+//!
+//! Linux counts CPU time in nanoseconds. gVisor samples it every 10 ms and includes time spent
+//! waiting for the host. `clock_getres` does not reveal this, so the clock is watched instead.
+
+use std::time::Duration;
+
+use nix::time::{clock_getcpuclockid, clock_gettime};
+use nix::unistd::Pid;
+
+/// The longest tick that can time a batch of a millisecond.
+const MAX_TICK: Duration = Duration::from_micros(100);
+/// Long steps that prove a coarse clock. A single one may be an interrupt or a page fault.
+const LONG_STEPS: usize = 8;
+/// Readings after which a clock that does not advance counts as coarse.
+const MAX_READINGS: usize = 5_000_000;
+
+/// Returns whether this host's CPU clock is missing or too coarse to time a batch.
+pub(super) fn is_coarse() -> bool {
+    let clock = clock_getcpuclockid(Pid::this()).ok();
+    has_long_ticks(std::iter::from_fn(|| clock_gettime(clock?).ok().map(Duration::from)))
+}
+
+fn has_long_ticks(mut readings: impl Iterator<Item = Duration>) -> bool {
+    let Some(mut last) = readings.next() else {
+        return true;
+    };
+    readings
+        .take(MAX_READINGS)
+        .map(|now| now.saturating_sub(std::mem::replace(&mut last, now)))
+        .filter(|step| !step.is_zero())
+        .take(LONG_STEPS)
+        .all(|step| step > MAX_TICK)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_clock_that_ticks_stands_still_or_is_missing_is_coarse() {
+        assert!(has_long_ticks((0..).map(|at| Duration::from_millis(at / 1000 * 10))));
+        assert!(has_long_ticks(std::iter::repeat(Duration::ZERO)));
+        assert!(has_long_ticks(std::iter::empty()));
+    }
+
+    #[test]
+    fn interrupts_do_not_make_a_clock_coarse() {
+        let readings = [0, 5000, 9000, 9001].map(Duration::from_micros);
+        assert!(!has_long_ticks(readings.into_iter()));
+    }
+}
