@@ -43,7 +43,7 @@ pub struct RunOptions {
     pub seed: u64,
     /// Whether to shrink counterexamples. This is slow and changes no verdict.
     pub shrink: bool,
-    /// Environment variables for the runner.
+    /// Environment variables for the submission's runner and bench.
     pub env: Vec<(OsString, OsString)>,
 }
 
@@ -75,11 +75,11 @@ pub async fn run_checks(
     match programs.bench.clone() {
         None => {}
         Some(Err(message)) => checks.extend(budgets.into_iter().map(|id| record(id, Verdict::NotCompiled, &message))),
-        Some(Ok(bench)) => checks.extend(
-            context
-                .job(Stage::Budgets, move |context| measure(context, &bench, &budgets, hangs))
-                .await?,
-        ),
+        Some(Ok(bench)) => {
+            let env = options.env.clone();
+            let job = move |context: &Context| measure(context, &bench, &budgets, hangs, &env);
+            checks.extend(context.job(Stage::Budgets, job).await?);
+        }
     }
     Ok(RunResults::Graded {
         checks,
@@ -178,7 +178,13 @@ async fn check_job<T: Send + 'static>(
     context.job(Stage::Checks, job).await
 }
 
-fn measure(context: &Context, bench: &Executable, ids: &[CheckId], hangs: Hangs) -> Result<Vec<CheckRecord>, RunError> {
+fn measure(
+    context: &Context,
+    bench: &Executable,
+    ids: &[CheckId],
+    hangs: Hangs,
+    env: &[(OsString, OsString)],
+) -> Result<Vec<CheckRecord>, RunError> {
     let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
     let selected = |budget: &&Budget| ids.iter().any(|id| id.name() == budget.id);
     let budgets: Vec<_> = exercise.budgets.iter().filter(selected).cloned().collect();
@@ -194,6 +200,7 @@ fn measure(context: &Context, bench: &Executable, ids: &[CheckId], hangs: Hangs)
         ],
         limits: exercise.limits.limits(),
         network: exercise.network,
+        env,
     };
     Ok(measuring.measure(&budgets, hangs)?)
 }

@@ -21,6 +21,7 @@ use crate::score;
 
 mod api;
 mod batch;
+pub mod budgets;
 pub mod bugs;
 mod case;
 pub mod concepts;
@@ -31,6 +32,7 @@ pub mod mutants;
 mod outline;
 pub mod samples;
 pub mod seeds;
+pub mod slowdown;
 mod starter;
 mod translations;
 mod written_tests;

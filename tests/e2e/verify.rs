@@ -1,4 +1,4 @@
-//! `verify` reuses the results of unchanged cases.
+//! `verify` reuses the results of unchanged cases, and tests the budgets.
 
 use std::fs;
 use std::process;
@@ -43,4 +43,12 @@ fn unchanged_cases_come_from_the_cache() {
     let more = verify();
     assert!(more.contains("7/7 mutants caught"), "{more}");
     assert!(more.ends_with("8 results from the cache"), "{more}");
+}
+
+#[test]
+fn slowing_the_reference_down_never_raises_its_mark() {
+    let answer = moulinette(["verify", "--quiet", "ex26", "--slowdown"]);
+    // The command fails unless the verdicts go from passing to failing and never improve.
+    assert_eq!(answer.code, 0, "{}{}", answer.stdout, answer.stderr);
+    assert!(answer.stdout.contains("; marks 100, "), "{}", answer.stdout);
 }

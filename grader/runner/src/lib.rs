@@ -86,6 +86,7 @@ pub mod polling;
 mod protocol;
 mod run;
 mod scripts;
+mod slowdown;
 pub mod trace;
 pub mod wire;
 mod work;
@@ -96,6 +97,7 @@ pub use alloc::Counting;
 pub use caught::unavailable;
 pub use run::{Runner, run};
 pub use scripts::{Driver, Protocol, perform, serve};
+pub use slowdown::SLOWDOWN;
 pub use work::{Table, Work, work};
 
 #[doc(hidden)]

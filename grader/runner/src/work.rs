@@ -4,7 +4,7 @@ use std::io;
 
 use crate::caught::{Caught, caught};
 use crate::wire::{self, Hello, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
-use crate::{alloc, channel};
+use crate::{alloc, channel, slowdown};
 
 /// A repeatable operation. Its results must be the same for every correct implementation, except
 /// in a `count` budget, where it returns the count and asserts that the work was done.
@@ -55,7 +55,7 @@ pub(crate) fn serve(table: Table) -> io::Result<()> {
                 let made = caught(|| {
                     current = None;
                     let (_, make) = table.iter().find(|(name, _)| *name == workload)?;
-                    current = Some(make(usize::try_from(size).ok()?));
+                    current = Some(slowdown::prepare(*make, usize::try_from(size).ok()?));
                     Some(())
                 });
                 match made {

@@ -3,10 +3,12 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use futures_util::stream::{self, StreamExt};
 
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::course::catalog::Catalog;
 use crate::course::embedded;
+use crate::grade::Grader;
 use crate::model::ids::ExerciseId;
 use crate::run::RunOptions;
 use crate::verify;
@@ -27,6 +29,12 @@ pub struct VerifyArgs {
     /// Only grade the bugs that DIR/EXERCISE.toml plants in the `perfect` sample
     #[arg(long, value_name = "DIR", conflicts_with_all = ["mutants", "one_in", "seeds"])]
     bugs: Option<PathBuf>,
+    /// Only measure budgets, N times: correct samples must pass and slow mutants must fail
+    #[arg(long, value_name = "N", conflicts_with_all = ["mutants", "one_in", "seeds", "bugs"], value_parser = clap::value_parser!(u16).range(1..))]
+    budgets: Option<u16>,
+    /// Only check that the mark of each reference never rises as it is slowed down
+    #[arg(long, conflicts_with_all = ["mutants", "one_in", "seeds", "bugs", "budgets"])]
+    slowdown: bool,
     /// Run one in N mutants and samples, to speed up CI. The selection changes when the exercise
     /// does
     #[arg(long, value_name = "N", default_value_t = 1, hide_default_value = true, value_parser = clap::value_parser!(u16).range(1..))]
@@ -59,6 +67,9 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         output::print(&format!(
             "running one in {share} mutants and samples; omit `--one-in` to run all"
         ))?;
+    }
+    if args.slowdown || args.budgets.is_some() {
+        return session::run_interruptible(&grader, check_budgets(&grader, &catalog, args.budgets))?;
     }
     let mut valid = true;
     let (mut all_tests, mut all_mutants) = (0, 0);
@@ -123,6 +134,31 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
             None => super::sample::NO_SAMPLES,
         };
         output::print(&format!("no samples were checked: {reason}"))?;
+    }
+    Ok(if valid { Exit::Done } else { Exit::Below })
+}
+
+/// Measures the budgets `runs` times, or else on slowed references. The steps of a slowdown run
+/// one after another, so several exercises are needed to keep the job slots busy.
+async fn check_budgets(grader: &Grader, catalog: &Catalog, runs: Option<u16>) -> Result<Exit, CliError> {
+    let checks = catalog.packages.values().map(|package| async move {
+        Ok::<_, CliError>(match runs {
+            Some(runs) => {
+                let report = verify::budgets::run(grader, package, runs.into()).await?;
+                (package, report.to_string(), report.problems.is_empty())
+            }
+            None => {
+                let report = verify::slowdown::run(grader, package, &catalog.rules).await?;
+                (package, report.to_string(), report.problems.is_empty())
+            }
+        })
+    });
+    let mut reports = stream::iter(checks).buffer_unordered(grader.env.scheduler.jobs());
+    let mut valid = true;
+    while let Some(report) = reports.next().await {
+        let (package, text, is_valid) = report?;
+        valid &= is_valid;
+        output::print(&format!("{}: {text}", package.exercise.id))?;
     }
     Ok(if valid { Exit::Done } else { Exit::Below })
 }

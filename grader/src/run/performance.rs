@@ -1,5 +1,6 @@
 //! Measures performance budgets: the judge compares the submission's bench with the baseline.
 
+use std::ffi::OsString;
 use std::path::Path;
 
 use judge::Hangs;
@@ -31,6 +32,8 @@ pub struct Measuring<'a> {
     pub limits: Limits,
     /// The network access of both benches.
     pub network: Network,
+    /// Environment variables for the submission's bench.
+    pub env: &'a [(OsString, OsString)],
 }
 
 impl Measuring<'_> {
@@ -73,13 +76,14 @@ impl Measuring<'_> {
         let mut limits = self.limits;
         limits.cpu *= 60;
         limits.wall = limits.cpu * 4;
-        let bench = |program: &Path, scratch| {
+        let bench = |program: &Path, scratch, env: &[(OsString, OsString)]| {
             let mut job = Job::new(program, scratch, limits, Profile::Run);
             job.network = self.network;
+            job.env = env.to_vec();
             self.sandbox.launcher(&job)
         };
-        let candidate = bench(&self.candidate.path, self.scratch[0])?;
-        let baseline = bench(self.baseline, self.scratch[1])?;
+        let candidate = bench(&self.candidate.path, self.scratch[0], self.env)?;
+        let baseline = bench(self.baseline, self.scratch[1], &[])?;
         let request = Request::Measure {
             candidate: judging::argv(&candidate)?,
             baseline: judging::argv(&baseline)?,

@@ -151,20 +151,20 @@ pub(super) fn cases<'p>(
     if problems.is_empty() { Ok(cases) } else { Err(problems) }
 }
 
-/// Returns the samples that must pass everything, as cases for the hidden checks. Only those checks
-/// depend on the seed. Invalid samples are left to [`cases`].
-pub(super) fn correct_cases<'p>(course: &Course, package: &Package) -> Vec<VerifyCase<'p>> {
+/// Returns the samples that must pass everything, as cases for the checks of one kind. Invalid
+/// samples are left to [`cases`].
+pub(super) fn correct_cases<'p>(course: &Course, package: &Package, kind: CheckKind) -> Vec<VerifyCase<'p>> {
     let id = &package.exercise.id;
     let ids = package.checks.iter().map(|check| check.id.clone());
-    let hidden: Vec<_> = ids.filter(|id| id.kind() == CheckKind::Hidden).collect();
+    let selected: Vec<_> = ids.filter(|id| id.kind() == kind).collect();
     let case = |name: String| {
         let location = format!("{}/{id}/{name}", samples::FOLDER);
         let expected: Expected = toml::from_str(&course.text(&format!("{location}/{}", samples::EXPECTED))?).ok()?;
         let is_correct = expected.verdicts.values().all(|verdict| *verdict == Verdict::Passed);
-        (is_correct && !hidden.is_empty()).then_some(VerifyCase {
+        (is_correct && !selected.is_empty()).then_some(VerifyCase {
             location,
             sources: to_sources(samples::files(course, &format!("{id}/{name}")).ok()?),
-            scope: Scope::Only(hidden.clone()),
+            scope: Scope::Only(selected.clone()),
             compiles: true,
             judge: Box::new(|results| differences(results, &BTreeMap::new(), "it must pass everything")),
         })

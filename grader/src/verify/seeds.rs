@@ -12,6 +12,7 @@ use crate::build::context::Context;
 use crate::build::{programs, reference};
 use crate::course::catalog::Package;
 use crate::grade::Grader;
+use crate::model::ids::CheckKind;
 use crate::model::scope::Scope;
 use crate::run::{self, RunError, RunOptions};
 
@@ -48,7 +49,7 @@ pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedR
         Vec::new()
     });
     let mutants = cases.len();
-    cases.extend(samples::correct_cases(&grader.env.course, package));
+    cases.extend(samples::correct_cases(&grader.env.course, package, CheckKind::Hidden));
     let members = cases.iter().enumerate().map(|(number, case)| Member {
         number,
         sources: &case.sources,

@@ -1,0 +1,28 @@
+//! Slows a workload down without recompiling it, so that `verify` can test the budgets.
+
+use crate::work::{Work, work};
+
+/// The environment variable that holds the number of extra calls per operation and unit of size.
+/// It has the effect of scanning the input in each step: the exponent of growth rises by up to 1.
+pub const SLOWDOWN: &str = "MOULINETTE_SLOWDOWN";
+
+/// Sets up a workload with the slowdown that the environment asks for, if any.
+pub(crate) fn prepare(make: fn(usize) -> Work, size: usize) -> Work {
+    match std::env::var(SLOWDOWN).ok().and_then(|rate| rate.parse::<f64>().ok()) {
+        Some(rate) => with_extra_calls(make(size), make(size), rate * size as f64),
+        None => make(size),
+    }
+}
+
+/// Calls `twin` on average `extra` times per call. Using a twin leaves the results unchanged.
+fn with_extra_calls(mut operation: Work, mut twin: Work, extra: f64) -> Work {
+    let mut due = 0.0;
+    work(move || {
+        due += extra;
+        while due >= 1.0 {
+            std::hint::black_box(twin());
+            due -= 1.0;
+        }
+        operation()
+    })
+}
