@@ -2,8 +2,8 @@
 //!
 //! - An exercise earns the points of its passed checks, minus penalties and the late deduction.
 //! - The mark is the weighted mean of the selected exercises, including missing ones.
-//! - An inconclusive check earns its points and makes the scorecard provisional. Dropping it
-//!   instead would increase the weight of failed checks, and so could cost points.
+//! - An inconclusive check makes the mark provisional. It counts as failed in the mark and as passed
+//!   in the upper bound. The letter and the pass are given only if both bounds agree on them.
 //! - A check without a record is `not_run`. Of duplicate records, the worst counts.
 //! - Points are whole hundredths, so the scorecard adds up exactly as displayed.
 
@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use crate::model::concepts::Concepts;
 use crate::model::points::{Points, Weight};
 use crate::model::result::{ExerciseResult, Session};
-use crate::model::rules::CourseRules;
+use crate::model::rules::{CourseRules, Letters};
 use crate::model::scorecard::{Audience, ConceptScore, ExerciseScore, Schema, Scorecard, State, Timing};
 use crate::model::verdict::Verdict;
 
@@ -46,16 +46,23 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
         .collect();
     let incomplete = exercises.iter().any(|exercise| exercise.state == State::Unfinished);
     let mark = mean(exercises.iter().map(|exercise| (exercise.percentage, exercise.weight)));
+    let provisional = exercises.iter().any(|exercise| exercise.provisional);
+    let at_most = mean(
+        exercises
+            .iter()
+            .map(|exercise| (exercise.upper_bound(), exercise.weight)),
+    );
     Scorecard {
         schema: Schema::V1,
         audience: Audience::Instructor,
         assignment: rules.selected_assignment.clone(),
         mark: (!incomplete).then_some(mark),
-        letter: (!incomplete).then(|| rules.letters.of(mark).to_owned()),
+        mark_at_most: (provisional && !incomplete).then_some(at_most),
+        letter: letter(&rules.letters, mark, at_most).filter(|_| !incomplete),
         pass_mark: rules.pass_mark,
         passed: !incomplete && mark >= rules.pass_mark,
         incomplete,
-        provisional: exercises.iter().any(|exercise| exercise.provisional),
+        provisional,
         submitted_at: session.submitted_at.map(|time| time.to_string()),
         late: exercises
             .iter()
@@ -109,11 +116,20 @@ fn mark(result: &ExerciseResult<'_>, rules: &CourseRules, submitted_at: Option<T
             ..score
         };
     }
-    score.late = submitted_at.and_then(|time| late::assess(rules, &score.id, score.percentage, time));
+    let assess = |points| submitted_at.and_then(|time| late::assess(rules, &result.exercise.id, points, time));
+    score.percentage_at_most = score
+        .percentage_at_most
+        .map(|points| assess(points).map_or(points, |late| points.less(late.lost)));
+    score.late = assess(score.percentage);
     if let Some(late) = &score.late {
         score.percentage = score.percentage.less(late.lost);
     }
     score
+}
+
+/// Returns the letter that all marks from `low` to `high` share.
+fn letter(letters: &Letters, low: Points, high: Points) -> Option<String> {
+    (letters.of(low) == letters.of(high)).then(|| letters.of(low).to_owned())
 }
 
 /// Returns the weighted mean, or zero if there are no marks.

@@ -14,6 +14,7 @@ joined = { $first }; { $second }
 and-more = { $names } and { $count } more
 critical = { $text } (critical)
 provisional = provisional
+at-least = at least { $text }
 column-exercise = Exercise
 column-mark = Mark
 column-checks = Checks passed
@@ -24,8 +25,11 @@ concepts-to-review = Concepts to review
 
 no-mark = No mark: grading is incomplete
 no-mark-preview = These points are a preview. For a mark, run `moulinette grade .`
-mark-passed = Mark { $mark } / 100, letter { $letter }, passed (pass mark { $threshold })
-mark-not-passed = Mark { $mark } / 100, letter { $letter }, not passed (pass mark { $threshold })
+mark = Mark { $mark } / 100
+mark-letter = letter { $letter }
+mark-passed = passed (pass mark { $threshold })
+mark-not-passed = not passed (pass mark { $threshold })
+mark-undecided = undecided (pass mark { $threshold })
 range = { $first } to { $last }
 not-submitted = Not submitted: { $names }
 not-graded = Not graded: { $names }: { $reason }
@@ -33,7 +37,7 @@ warning = Warning: { $text }
 note = Note: { $text }
 ignored = Ignored (no exercise inside): { $names }
 voided = Voided for everyone: { $exercise } { $check }: { $reason }
-provisional-notice = Provisional: inconclusive checks count as passed; grade again to settle them
+provisional-notice = Provisional: the lower mark counts inconclusive checks as failed, the upper as passed; grade again to settle them
 adjusted-mark = Adjusted the mark from { $before } to { $after }: { $reason }
 adjusted-exercise = Adjusted { $exercise } from { $before } to { $after }: { $reason }
 trust = Points reported by the submission's process (public tests, allocations): { $inside }. Verified by the judge: { $outside }.
@@ -52,6 +56,11 @@ capped =
     { $count ->
         [one] Capped at { $limit } ({ $uncapped } uncapped) because { $count } critical check did not pass: { $names }
        *[other] Capped at { $limit } ({ $uncapped } uncapped) because { $count } critical checks did not pass: { $names }
+    }
+capped-undecided =
+    { $count ->
+        [one] Capped at { $limit } ({ $uncapped } uncapped) if this inconclusive critical check fails: { $names }
+       *[other] Capped at { $limit } ({ $uncapped } uncapped) if one of these { $count } inconclusive critical checks fails: { $names }
     }
 file-problems =
     { $count ->
@@ -99,7 +108,7 @@ outcome-disk = exceeded the disk limit
 outcome-resource = exceeded a resource limit
 outcome-not-compiled = did not compile against your code
 outcome-not-run = did not run
-outcome-inconclusive = gave an inconclusive result (no points lost)
+outcome-inconclusive = gave an inconclusive result (neither passed nor failed)
 unit-ratio = times the reference's time
 unit-exponent = as the growth exponent
 measured = measured { $value } { $unit }; the limit is { $limit }
@@ -185,7 +194,7 @@ github-notes = notes
 github-summary = summary
 github-capped = capped
 github-omitted = { $count } more { $level }s; `moulinette explain` shows them all.
-gradescope-not-final = The score covers only the graded exercises and is not final.
+gradescope-not-final = The score counts only the points that are certain, and is not final.
 gradescope-regrade = Grading is incomplete: regrade before publishing
 junit-mark = Mark { $mark } / 100
 

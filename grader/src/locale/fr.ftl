@@ -18,6 +18,7 @@ and-more =
     }
 critical = { $text } (critique)
 provisional = provisoire
+at-least = au moins { $text }
 column-exercise = Exercice
 column-mark = Note
 column-checks = Vérif. réussies
@@ -28,8 +29,11 @@ concepts-to-review = Notions à revoir
 
 no-mark = Pas de note : la correction est incomplète
 no-mark-preview = Ces points sont un aperçu. Pour obtenir une note, lancez `moulinette grade .`
-mark-passed = Note { $mark } / 100, lettre { $letter }, validé (seuil { $threshold })
-mark-not-passed = Note { $mark } / 100, lettre { $letter }, non validé (seuil { $threshold })
+mark = Note { $mark } / 100
+mark-letter = lettre { $letter }
+mark-passed = validé (seuil { $threshold })
+mark-not-passed = non validé (seuil { $threshold })
+mark-undecided = indécis (seuil { $threshold })
 range = { $first } à { $last }
 not-submitted = Non rendu : { $names }
 not-graded = Non corrigé : { $names } : { $reason }
@@ -37,7 +41,7 @@ warning = Avertissement : { $text }
 note = Remarque : { $text }
 ignored = Ignoré (ne contient aucun exercice) : { $names }
 voided = Vérification annulée pour tous : { $exercise } { $check } : { $reason }
-provisional-notice = Note provisoire : les vérifications indécises comptent comme réussies ; relancez la correction pour trancher
+provisional-notice = Note provisoire : la borne basse compte les vérifications indécises comme échouées, la borne haute comme réussies ; relancez la correction pour trancher
 adjusted-mark = Note ajustée de { $before } à { $after } : { $reason }
 adjusted-exercise = Exercice { $exercise } ajusté de { $before } à { $after } : { $reason }
 trust = Points déclarés par le processus du rendu (tests publics, allocations) : { $inside }. Vérifiés par le juge : { $outside }.
@@ -60,6 +64,11 @@ capped =
     { $count ->
         [one] Plafonné à { $limit } ({ $uncapped } sans plafond) car { $count } vérification critique ne passe pas : { $names }
        *[other] Plafonné à { $limit } ({ $uncapped } sans plafond) car { $count } vérifications critiques ne passent pas : { $names }
+    }
+capped-undecided =
+    { $count ->
+        [one] Plafonné à { $limit } ({ $uncapped } sans plafond) si cette vérification critique indécise échoue : { $names }
+       *[other] Plafonné à { $limit } ({ $uncapped } sans plafond) si l'une de ces { $count } vérifications critiques indécises échoue : { $names }
     }
 file-problems =
     { $count ->
@@ -107,7 +116,7 @@ outcome-disk = espace disque dépassé
 outcome-resource = limite de ressource dépassée
 outcome-not-compiled = compilation impossible avec votre code
 outcome-not-run = pas d'exécution
-outcome-inconclusive = résultat indécis (aucun point perdu)
+outcome-inconclusive = résultat indécis (ni réussite ni échec)
 unit-ratio = fois le temps de la référence
 unit-exponent = comme exposant de croissance
 measured = mesure : { $value } { $unit } ; la limite est de { $limit }
@@ -193,7 +202,7 @@ github-notes = remarques
 github-summary = résumé
 github-capped = plafonné
 github-omitted = { $count } autres annotations de niveau `{ $level }` ; `moulinette explain` les montre toutes.
-gradescope-not-final = La note ne couvre que les exercices corrigés et n'est pas définitive.
+gradescope-not-final = La note ne compte que les points acquis et n'est pas définitive.
 gradescope-regrade = La correction est incomplète : relancez-la avant de publier
 junit-mark = Note { $mark } / 100
 

@@ -39,14 +39,18 @@ pub struct Scorecard {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<String>,
     /// The weighted mean of the exercises' percentages. Absent if grading is incomplete.
+    /// A provisional mark is a lower bound: it counts inconclusive checks as failed.
     pub mark: Option<Points>,
-    /// Its letter, where there is a mark.
+    /// The upper bound of a provisional mark: it counts inconclusive checks as passed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mark_at_most: Option<Points>,
+    /// The letter. Absent if there is no mark, or if its bounds have different letters.
     pub letter: Option<String>,
     /// The mark from which a submission passes.
     pub pass_mark: Points,
-    /// Whether the mark reaches it.
+    /// Whether `mark` reaches it. If only `mark_at_most` does, the outcome is still open.
     pub passed: bool,
-    /// Whether a check was inconclusive. The mark is then an upper bound.
+    /// Whether a check was inconclusive. The mark is then a range, and is not final.
     pub provisional: bool,
     /// Whether an exercise is in state `unfinished`. Such a scorecard is not a final result.
     pub incomplete: bool,
@@ -120,7 +124,11 @@ pub struct ExerciseScore {
     /// The stage that grading reached.
     pub state: State,
     /// Criterion points up to `cap`, minus penalties and lateness: 0 to 100, plus any bonus.
+    /// Inconclusive checks count as failed.
     pub percentage: Points,
+    /// The percentage if every inconclusive check passed. Present if `provisional` is set.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub percentage_at_most: Option<Points>,
     /// How much it counts in the mean.
     pub weight: Weight,
     /// Whether some check could not be decided.
@@ -473,6 +481,11 @@ impl Scorecard {
         Cow::Owned(card)
     }
 
+    /// Returns whether the range of a provisional mark contains both passing and failing marks.
+    pub fn is_pass_undecided(&self) -> bool {
+        !self.passed && self.mark_at_most.is_some_and(|mark| mark >= self.pass_mark)
+    }
+
     /// The score of one exercise.
     pub fn exercise(&self, id: &ExerciseId) -> Option<&ExerciseScore> {
         self.exercises.iter().find(|exercise| exercise.id == *id)
@@ -480,6 +493,17 @@ impl Scorecard {
 }
 
 impl ExerciseScore {
+    /// Returns the highest percentage that the verdicts allow.
+    pub fn upper_bound(&self) -> Points {
+        self.percentage_at_most.unwrap_or(self.percentage)
+    }
+
+    /// Returns whether the cap applies only because critical checks were inconclusive.
+    pub fn is_cap_undecided(&self) -> bool {
+        let mut open = self.open().filter(|check| check.critical);
+        self.cap.is_some() && open.all(|check| check.verdict == Verdict::Inconclusive)
+    }
+
     /// Returns the checks that did not pass, including inconclusive ones.
     pub fn open(&self) -> impl Iterator<Item = &CheckScore> {
         self.checks.iter().filter(|check| check.verdict != Verdict::Passed)

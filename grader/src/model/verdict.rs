@@ -24,7 +24,7 @@ pub enum Verdict {
     NotCompiled,
     /// Not attempted; the detail says why.
     NotRun,
-    /// The grader could not decide. This costs no points and makes the scorecard provisional.
+    /// The grader could not decide. The mark is provisional: a range from failing to passing.
     Inconclusive,
 }
 

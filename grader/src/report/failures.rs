@@ -208,7 +208,7 @@ impl<'c> Failure<'c> {
         is_todo(self.first())
     }
 
-    /// Returns whether the checks were inconclusive, which costs no points.
+    /// Returns whether the checks were inconclusive.
     pub fn is_inconclusive(&self) -> bool {
         self.first().verdict == Verdict::Inconclusive
     }

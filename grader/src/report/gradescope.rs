@@ -1,7 +1,8 @@
 //! The `results.json` of a Gradescope autograder, with one test per exercise.
 //!
-//! Gradescope discards results without a score. An incomplete grading therefore reports the points
-//! earned so far, and adds a hidden test, which alerts the staff and hides the total from students.
+//! Gradescope discards results without a score. An incomplete or provisional grading therefore
+//! reports the points that are certain, and adds a hidden test, which alerts the staff and hides the
+//! total from students.
 
 use std::cmp::Reverse;
 
@@ -11,7 +12,7 @@ use crate::locale::tr;
 use crate::model::points::Points;
 use crate::model::scorecard::{ExerciseScore, Scorecard, State};
 
-use super::{escape, failures, json, markdown, view};
+use super::{escape, json, markdown, view};
 
 #[derive(Serialize)]
 struct Results {
@@ -45,7 +46,8 @@ pub fn render(card: &Scorecard, max_score: Points) -> String {
     };
     let mut lines = vec![view::headline(card)];
     lines.extend(view::notices(card));
-    if card.incomplete {
+    let is_final = !card.incomplete && !card.provisional;
+    if !is_final {
         lines.push(tr!("gradescope-not-final"));
     }
     let output = lines
@@ -53,7 +55,7 @@ pub fn render(card: &Scorecard, max_score: Points) -> String {
         .map(|line| escape::markdown_prose(line))
         .collect::<Vec<_>>()
         .join("\n\n");
-    if card.incomplete {
+    if !is_final {
         tests.push(Test {
             name: tr!("gradescope-regrade"),
             score: Points::ZERO,
@@ -99,10 +101,7 @@ fn weighted_tests(card: &Scorecard, max_score: Points) -> Vec<Test> {
 }
 
 fn test(card: &Scorecard, exercise: &ExerciseScore, score: Points, max_score: Points) -> Test {
-    let passed = exercise.state == State::Graded
-        && failures::by_priority(exercise)
-            .iter()
-            .all(|failure| failure.is_inconclusive());
+    let passed = exercise.state == State::Graded && exercise.open().next().is_none();
     let headline = escape::markdown_prose(&view::exercise_headline(exercise));
     Test {
         name: view::name(exercise),

@@ -90,7 +90,7 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
             @for (exercise, failures) in sections {
                 tr {
                     td { a href={ "#" (exercise.id) } { (view::name(exercise)) } }
-                    td.number.(if exercise.percentage >= card.pass_mark { "good" } else { "bad" }) {
+                    td.number.(if exercise.provisional { "warning" } else if exercise.percentage >= card.pass_mark { "good" } else { "bad" }) {
                         (view::mark(exercise))
                         @if exercise.provisional { " " (tr!("provisional")) }
                         div.meter style=(format!("--mark:{:.0}%", exercise.percentage.number())) {}

@@ -26,6 +26,8 @@ pub fn render(card: &Scorecard, directory: &str) -> String {
             TestCaseStatus::non_success(NonSuccessKind::Error),
             &[headline],
         )
+    } else if card.provisional {
+        case(&headline, TestCaseStatus::skipped(), &[])
     } else {
         case(&headline, TestCaseStatus::success(), &[])
     };
@@ -42,6 +44,9 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
     let mut suite = TestSuite::new(view::name(exercise));
     if exercise.state != State::Unfinished {
         suite.add_property(("percentage", exercise.percentage.to_string().as_str()));
+    }
+    if let Some(at_most) = exercise.percentage_at_most {
+        suite.add_property(("percentage_at_most", at_most.to_string().as_str()));
     }
     if let Some(cap) = &exercise.cap {
         suite.add_property(("uncapped", cap.uncapped.to_string().as_str()));

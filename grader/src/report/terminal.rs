@@ -10,8 +10,10 @@ use super::{Options, view};
 
 /// Width of a progress bar.
 const BAR_CELLS: usize = 20;
-/// Columns that the table needs for the mark and the state.
-const RESULT_COLUMNS: usize = 27;
+/// Columns that the table needs for a mark that is not a range.
+const MARK_COLUMNS: usize = 8;
+/// Columns that the table needs for the state.
+const STATE_COLUMNS: usize = 19;
 /// With more exercises to fix than this, each gets only a heading.
 const MAX_DETAILED: usize = 6;
 /// Lines shown of a counterexample or a compiler error.
@@ -56,7 +58,13 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
             &tr!("details-and-hints", command = view::explain_command(exercise, options)),
         );
     }
-    let style = if card.passed { PASSED } else { FAILED };
+    let style = if card.provisional {
+        WARNING
+    } else if card.passed {
+        PASSED
+    } else {
+        FAILED
+    };
     page.text(0, style.bold(), &view::headline(card));
     page.finish()
 }
@@ -71,13 +79,19 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
     };
     let [name, mark, checks] = ["column-exercise", "column-mark", "column-checks"].map(|id| tr!(id));
     let late = format!(", {}", tr!("late"));
-    let width = longest.clamp(name.len(), page.width - RESULT_COLUMNS);
-    let has_bars = width + BAR_CELLS + 2 + RESULT_COLUMNS <= page.width;
+    let marks = exercises
+        .iter()
+        .map(|exercise| view::short_mark(exercise).chars().count() + 1);
+    let mark_width = marks.fold(MARK_COLUMNS, usize::max);
+    let results = mark_width + STATE_COLUMNS;
+    let width = longest.min(page.width.saturating_sub(results)).max(name.len());
+    let has_bars = width + BAR_CELLS + 2 + results <= page.width;
     let left = if has_bars { width + BAR_CELLS + 2 } else { width };
-    page.code(0, DIM, &format!("{name:left$}{mark:>8}  {checks}"));
+    page.code(0, DIM, &format!("{name:left$}{mark:>mark_width$}  {checks}"));
     for exercise in exercises {
         let style = match exercise.state {
             State::Unfinished => WARNING,
+            _ if exercise.provisional => WARNING,
             _ if exercise.percentage >= card.pass_mark => PASSED,
             _ => FAILED,
         };
@@ -88,7 +102,7 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
         };
         page.row(&[
             (BOLD, &format!("{:width$}", page::clip(&view::name(exercise), width))),
-            (style, &format!("{bar}{:>8}  ", view::mark(exercise))),
+            (style, &format!("{bar}{:>mark_width$}  ", view::short_mark(exercise))),
             (PLAIN, &view::state(exercise)),
             (
                 WARNING,

@@ -10,7 +10,7 @@ use crate::model::scorecard::{
     CheckScore, ConceptScore, ExerciseScore, Lateness, PenaltyScore, RequirementScore, Scorecard, State, TrustScore,
     Worth,
 };
-use crate::model::verdict::{Finding, FindingKind};
+use crate::model::verdict::{Finding, FindingKind, Verdict};
 
 use super::failures::Failure;
 use super::{Options, escape};
@@ -31,20 +31,27 @@ pub fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore> {
 
 /// States the overall mark, or that there is none.
 pub fn headline(card: &Scorecard) -> String {
-    let (Some(mark), Some(letter)) = (card.mark, &card.letter) else {
+    let Some(mark) = card.mark else {
         return tr!(if card.incomplete { "no-mark" } else { "no-mark-preview" });
     };
-    let message = if card.passed { "mark-passed" } else { "mark-not-passed" };
-    let text = tr!(
-        message,
-        mark = decimal(mark.number()),
-        letter = letter,
-        threshold = card.pass_mark
-    );
-    if card.provisional {
-        format!("{text}, {}", tr!("provisional"))
-    } else {
-        text
+    let mut parts = vec![tr!("mark", mark = range(mark, card.mark_at_most))];
+    parts.extend(card.letter.iter().map(|letter| tr!("mark-letter", letter = letter)));
+    let outcome = match (card.passed, card.is_pass_undecided()) {
+        (true, _) => "mark-passed",
+        (false, true) => "mark-undecided",
+        (false, false) => "mark-not-passed",
+    };
+    parts.push(tr!(outcome, threshold = card.pass_mark));
+    parts.extend(card.provisional.then(|| tr!("provisional")));
+    parts.join(", ")
+}
+
+/// Formats a mark, as a range if it has a higher upper bound.
+fn range(mark: Points, at_most: Option<Points>) -> String {
+    let first = decimal(mark.number());
+    match at_most.filter(|at_most| *at_most > mark) {
+        Some(at_most) => tr!("range", first = first, last = decimal(at_most.number())),
+        None => first,
     }
 }
 
@@ -218,7 +225,13 @@ pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
     let lines = criteria.map(|criterion| {
         let bonus = if criterion.bonus { " (bonus)" } else { "" };
         let Worth { earned, possible } = criterion.worth;
-        let share = tr!("part-of", part = earned, total = points(possible));
+        let mut share = tr!("part-of", part = earned, total = points(possible));
+        let mut checks = exercise
+            .open()
+            .filter(|check| check.criterion.as_ref() == Some(&criterion.id));
+        if checks.any(|check| check.verdict == Verdict::Inconclusive) {
+            share = tr!("at-least", text = share);
+        }
         tr!("labelled", label = format!("{}{bonus}", criterion.title), text = share)
     });
     lines.chain(cap(exercise)).chain(deductions(exercise)).collect()
@@ -228,7 +241,11 @@ pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
 pub fn cap(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
     Some(tr!(
-        "capped",
+        if exercise.is_cap_undecided() {
+            "capped-undecided"
+        } else {
+            "capped"
+        },
         limit = cap.limit,
         uncapped = points(cap.uncapped),
         count = cap.checks.len(),
@@ -398,7 +415,20 @@ pub fn count(number: usize, noun: &str) -> String {
 pub fn mark(exercise: &ExerciseScore) -> String {
     match exercise.state {
         State::Unfinished => "-".to_owned(),
-        _ => decimal(exercise.percentage.number()),
+        _ => range(exercise.percentage, exercise.percentage_at_most),
+    }
+}
+
+/// Like [`mark`], but writes a range with a dash, to fit a narrow column.
+pub fn short_mark(exercise: &ExerciseScore) -> String {
+    match exercise
+        .percentage_at_most
+        .filter(|at_most| *at_most > exercise.percentage)
+    {
+        Some(at_most) => [exercise.percentage, at_most]
+            .map(|mark| decimal(mark.number()))
+            .join("–"),
+        None => mark(exercise),
     }
 }
 

@@ -16,7 +16,7 @@ pub struct Marked {
 
 /// Marks one criterion.
 pub fn mark(criterion: &Criterion, verdict: impl Fn(&CheckId) -> Verdict) -> Marked {
-    let passed: Vec<bool> = criterion.checks.iter().map(|(id, _)| counts(verdict(id))).collect();
+    let passed: Vec<bool> = criterion.checks.iter().map(|(id, _)| verdict(id).earns()).collect();
     let all = passed.iter().all(|passed| *passed);
     let earns = |passed: bool| match criterion.rule {
         Rule::Proportional => passed,
@@ -39,11 +39,6 @@ pub fn mark(criterion: &Criterion, verdict: impl Fn(&CheckId) -> Verdict) -> Mar
             possible,
         },
     }
-}
-
-/// Whether a verdict earns its check's points: an undecided one does, provisionally.
-pub fn counts(verdict: Verdict) -> bool {
-    verdict.earns() || verdict == Verdict::Inconclusive
 }
 
 /// Splits the points by weight. Rounding the running total makes the shares add up exactly.

@@ -8,7 +8,7 @@ use crate::model::ids::{CheckId, CheckKind, CriterionId};
 use crate::model::language::Text;
 use crate::model::points::{Points, Weight};
 use crate::model::result::ExerciseResult;
-use crate::model::rubric::{Penalties, Penalty};
+use crate::model::rubric::{Penalties, Penalty, Rubric};
 use crate::model::run_results::{CheckRecord, RunResults};
 use crate::model::scorecard::{
     CapScore, CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, State, Trust, TrustScore,
@@ -66,6 +66,7 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
     let earned: Points = scores.iter().map(|criterion| criterion.worth.earned).sum();
     let lost: Points = penalties.iter().map(|penalty| penalty.lost).sum();
     let cap = cap(&checks, earned, result.rubric.critical().cap);
+    let provisional = checks.iter().any(|check| check.verdict == Verdict::Inconclusive);
     ExerciseScore {
         id: result.exercise.id.clone(),
         title: result.exercise.title.base().to_owned(),
@@ -74,9 +75,10 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
         entry: result.exercise.entry.clone(),
         state,
         percentage: cap.as_ref().map_or(earned, |cap| cap.limit).less(lost),
+        percentage_at_most: provisional.then(|| best_case(result.rubric, &checks, verdict).less(lost)),
         cap,
         weight: Weight::ONE,
-        provisional: checks.iter().any(|check| check.verdict == Verdict::Inconclusive),
+        provisional,
         criteria: scores,
         trust: Some(trust(&checks)),
         penalties,
@@ -98,12 +100,28 @@ pub fn score(result: &ExerciseResult<'_>) -> ExerciseScore {
     }
 }
 
+/// Returns the points before penalties if every inconclusive check passed.
+fn best_case(rubric: &Rubric, checks: &[CheckScore], verdict: impl Fn(&CheckId) -> Verdict) -> Points {
+    let verdict = |id: &CheckId| match verdict(id) {
+        Verdict::Inconclusive => Verdict::Passed,
+        verdict => verdict,
+    };
+    let marks = rubric
+        .criteria()
+        .iter()
+        .map(|criterion| criteria::mark(criterion, verdict));
+    let earned: Points = marks.map(|marked| marked.worth.earned).sum();
+    if checks.iter().any(|check| check.critical && !verdict(&check.id).earns()) {
+        earned.min(rubric.critical().cap)
+    } else {
+        earned
+    }
+}
+
 /// Returns the cap if it lowers the points. A check that did not compile or run triggers it too, so
 /// removing faulty code does not help.
 fn cap(checks: &[CheckScore], uncapped: Points, limit: Points) -> Option<CapScore> {
-    let failed = checks
-        .iter()
-        .filter(|check| check.critical && !criteria::counts(check.verdict));
+    let failed = checks.iter().filter(|check| check.critical && !check.verdict.earns());
     let checks: Vec<CheckId> = failed.map(|check| check.id.clone()).collect();
     (uncapped > limit && !checks.is_empty()).then_some(CapScore {
         limit,

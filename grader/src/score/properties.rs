@@ -156,7 +156,7 @@ proptest! {
             let checks = checks.chain(verdict.map(|verdict| record(id, verdict))).collect();
             let exercise = super::exercise::score(&subject.with(RunResults::Graded { checks, findings: vec![] }));
             let earned: Points = exercise.criteria.iter().map(|criterion| criterion.worth.earned).sum();
-            let caps = critical.checks.contains(id) && !matches!(verdict, Some(Verdict::Passed | Verdict::Inconclusive));
+            let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
             prop_assert_eq!(exercise.percentage, if caps { earned.min(critical.cap) } else { earned });
             prop_assert_eq!(exercise.cap.map(|cap| cap.checks), (exercise.percentage < earned).then(|| vec![id.clone()]));
         }
@@ -176,7 +176,7 @@ proptest! {
     }
 
     #[test]
-    fn an_inconclusive_check_never_costs_points((subject, verdicts, found) in examined(), at in any::<prop::sample::Index>()) {
+    fn an_inconclusive_check_spans_the_marks_of_failing_and_passing((subject, verdicts, found) in examined(), at in any::<prop::sample::Index>()) {
         let at = at.index(verdicts.len());
         let with = |verdict| {
             let mut verdicts = verdicts.clone();
@@ -185,8 +185,11 @@ proptest! {
         };
         let undecided = with(Verdict::Inconclusive);
         prop_assert!(undecided.provisional);
-        prop_assert_eq!(undecided.mark, with(Verdict::Passed).mark);
-        prop_assert!(undecided.mark >= with(Verdict::Failed).mark);
+        let (failed, passed) = (with(Verdict::Failed), with(Verdict::Passed));
+        prop_assert_eq!(undecided.mark, failed.mark);
+        prop_assert_eq!(undecided.mark_at_most, passed.mark_at_most.or(passed.mark));
+        prop_assert_eq!(undecided.passed, failed.passed);
+        prop_assert!(undecided.letter.is_none() || (undecided.letter == failed.letter && undecided.letter == passed.letter));
     }
 
     #[test]

@@ -149,15 +149,18 @@ fn one_finding_reported_twice_costs_once() {
 }
 
 #[test]
-fn an_undecided_check_costs_nothing_and_makes_the_card_provisional() {
+fn an_inconclusive_check_makes_the_mark_a_range() {
     let subject = subject("ex00", two_criteria());
     let undecided = [("budget/e", Verdict::Inconclusive), ("hidden/d", FAILED)];
     let result = card(&[subject.examined(PASSED, &undecided, vec![])]);
-    assert_eq!(result.exercises[0].percentage, points(65.0));
+    assert_eq!(
+        (result.mark, result.mark_at_most),
+        (Some(points(30.0)), Some(points(65.0)))
+    );
+    assert!(result.is_pass_undecided() && !result.passed && result.letter.is_none());
     assert!(result.provisional && result.exercises[0].provisional);
-    // The check earns points but is not counted as passed.
     let order = &result.exercises[0].criteria[1];
-    assert_eq!((order.passed, order.total, order.worth.earned), (0, 2, points(35.0)));
+    assert_eq!((order.passed, order.total, order.worth.earned), (0, 2, Points::ZERO));
     assert_eq!(result.concepts["5.4.4.a"].passed, 3);
 }
 

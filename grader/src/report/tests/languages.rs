@@ -37,7 +37,7 @@ fn every_format_but_json_is_translated() {
             assert_eq!(english, french);
             continue;
         }
-        for text in ["Note 23,96", "Horloge traduite"] {
+        for text in ["Note 23,16 à 23,96", "Horloge traduite"] {
             assert!(french.contains(text) && !english.contains(text), "{text}: {french}");
         }
         for text in [

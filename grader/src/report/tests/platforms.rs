@@ -74,7 +74,7 @@ fn junit_has_reasons_in_element_text_and_one_case_per_missing_exercise() {
 fn gradescope_tests_add_up_to_the_score_and_the_maximum() {
     let mut card = many_failures(30);
     card.exercises[3].weight = Weight::new(2.5).unwrap();
-    for (max, score) in [(10_000, 1_480), (2_000, 296), (100, 15)] {
+    for (max, score) in [(10_000, 1_080), (2_000, 216), (100, 11)] {
         let options = Options {
             max_score: Points::from_hundredths(max),
             ..Options::default()
@@ -97,8 +97,10 @@ fn gradescope_tests_add_up_to_the_score_and_the_maximum() {
 }
 
 #[test]
-fn gradescope_hides_the_total_of_an_incomplete_grading() {
+fn gradescope_hides_the_total_of_an_incomplete_or_provisional_grading() {
     let mut card = student();
+    assert!(card.provisional && render(&card, Format::Gradescope).contains("\"visibility\": \"hidden\""));
+    card.provisional = false;
     assert!(!render(&card, Format::Gradescope).contains("\"visibility\""));
     (card.mark, card.incomplete, card.exercises[4].state) = (None, true, State::Unfinished);
     assert!(render(&card, Format::Gradescope).contains("\"visibility\": \"hidden\""));

@@ -30,6 +30,27 @@ fn the_summary_fits_the_terminal() {
 }
 
 #[test]
+fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
+    let mut card = student();
+    let [low, high] = [4000, 10_000].map(Points::from_hundredths);
+    (card.mark, card.mark_at_most, card.letter) = (Some(low), Some(high), None);
+    let exercise = &mut card.exercises[1];
+    (exercise.percentage, exercise.percentage_at_most) = (low, Some(high));
+    (exercise.checks[0].verdict, exercise.checks[0].critical) = (Verdict::Inconclusive, true);
+    exercise.cap = Some(CapScore {
+        limit: low,
+        uncapped: high,
+        checks: vec![exercise.checks[0].id.clone()],
+    });
+    let text = report::render(&card, Format::Terminal, &Options::default());
+    assert!(
+        text.ends_with("Mark 40.00 to 100.00 / 100, undecided (pass mark 50), provisional\n"),
+        "{text}"
+    );
+    assert!(text.contains("if this inconclusive critical check fails"), "{text}");
+}
+
+#[test]
 fn one_panic_is_one_failure_across_public_and_hidden_checks() {
     let mut card = student();
     for check in &mut card.exercises[1].checks {
