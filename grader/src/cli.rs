@@ -43,9 +43,9 @@ mod watch;
 /// The outcome of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Exit {
-    /// Success. A graded submission is at or above `--fail-under`.
+    /// Success. A graded submission met every gate.
     Done,
-    /// A submission was graded and is below `--fail-under`, or `verify` found problems.
+    /// A submission was graded and failed a gate, or `verify` found problems.
     Below,
     /// The arguments are invalid.
     Usage,
@@ -311,6 +311,7 @@ impl From<RunError> for CliError {
     fn from(error: RunError) -> Self {
         match error {
             RunError::Kit(error) => error.into(),
+            RunError::Reference { .. } => Self::Invalid(error.to_string()),
             _ => Self::Failed(error.to_string()),
         }
     }

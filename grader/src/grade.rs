@@ -26,6 +26,7 @@ use crate::submission::policy::{self, Admission, Admitted};
 mod error;
 mod grading;
 mod load;
+mod reference;
 mod request;
 mod summary;
 
@@ -195,7 +196,9 @@ impl Grader {
             None => return Ok(graded(RunResults::Missing, None, false)),
         };
         let key = self.cache_key(package, sources, &Scope::All);
-        let (results, cached) = match self.cache.as_ref().and_then(|cache| cache.get(key)) {
+        // `verify` caches results even if the course is broken.
+        let readable = self.cache.as_ref().filter(|_| self.is_reference_checked(package));
+        let (results, cached) = match readable.and_then(|cache| cache.get(key)) {
             Some(results) => (results, true),
             None => {
                 // Identical sources share one run. If it fails or is stopped, a waiter takes over.
@@ -205,9 +208,10 @@ impl Grader {
                     .map(|cache| cache.in_flight(key))
                     .unwrap_or_default();
                 let mut cached = true;
-                let run = shared.get_or_try_init(|| {
+                let run = shared.get_or_try_init(|| async {
                     cached = false;
-                    stages(sources.clone(), queue.clone())
+                    self.check_reference(package).await?;
+                    stages(sources.clone(), queue.clone()).await
                 });
                 let results = request.until_stopped(async { run.await.cloned() }).await?;
                 let cached = cached && shared.initialized();

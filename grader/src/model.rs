@@ -5,6 +5,7 @@ pub mod check;
 pub mod concepts;
 pub mod diagram;
 pub mod exercise;
+pub mod gate;
 pub mod ids;
 pub mod language;
 pub mod limits;

@@ -4,6 +4,7 @@
 //! instructor-only data beforehand, so no format can leak it.
 
 use crate::locale;
+use crate::model::gate::GateOutcome;
 use crate::model::points::Points;
 use crate::model::scorecard::Scorecard;
 
@@ -12,6 +13,7 @@ pub mod diff;
 mod escape;
 mod explain;
 mod failures;
+mod gates;
 mod github;
 mod gradescope;
 mod html;
@@ -90,6 +92,15 @@ pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
         Format::Github => github::render(card, &options.directory),
         Format::Gradescope => gradescope::render(card, options.max_score),
     }
+}
+
+/// Returns the reasons why gates were not met, then the headline that names them.
+pub fn unmet_gates(card: &Scorecard) -> Vec<String> {
+    let unmet = gates::lines(card).into_iter();
+    let reasons = unmet.filter_map(|(outcome, line)| (outcome > GateOutcome::Met).then_some(line));
+    reasons
+        .chain(card.unmet_gates().map(|_| view::headline(card)))
+        .collect()
 }
 
 /// Makes a message that may quote a submission safe to print to a terminal or a CI log.

@@ -142,7 +142,6 @@ pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Op
     let fill = |text: &str| {
         text.replace("@RUST@", rust)
             .replace("@ARCHITECTURE@", architecture)
-            .replace("@PASS_MARK@", &catalog.rules.pass_mark.to_string())
             .replace("@LANG@", locale::current().code())
             .replace("@MEMBERS@", &members)
             .replace("exNN", placeholder)

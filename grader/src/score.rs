@@ -21,13 +21,12 @@ use crate::model::verdict::Verdict;
 mod adjust;
 mod criteria;
 mod exercise;
+pub mod gates;
 mod late;
-mod regressions;
 mod timing;
 
 pub use adjust::adjust;
 pub use criteria::shares;
-pub use regressions::regressions;
 
 #[cfg(test)]
 mod properties;
@@ -69,6 +68,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
             .filter(|exercise| exercise.late.is_some())
             .map(|exercise| exercise.id.clone())
             .collect(),
+        gates: Vec::new(),
         adjustments: Vec::new(),
         notes: session.notes.clone(),
         ignored: session

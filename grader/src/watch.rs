@@ -16,6 +16,7 @@ use crate::course::catalog::Catalog;
 use crate::grade::{GradeError, Grader};
 use crate::model::ids::ExerciseId;
 use crate::model::watch::Update;
+use crate::run::RunError;
 use crate::submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
 mod exercise;
@@ -30,9 +31,9 @@ const REPLACEMENT_DELAY: Duration = Duration::from_millis(150);
 /// The reason why watching cannot start or continue.
 #[derive(Debug, thiserror::Error)]
 pub enum WatchError {
-    /// The folder cannot be read or has no exercise.
+    /// The folder cannot be read or has no exercise, or the course is broken.
     #[error(transparent)]
-    Load(#[from] GradeError),
+    Grade(#[from] GradeError),
     /// File events are unavailable, usually because the limit on watches was reached.
     #[error("cannot watch `{0}` for changes: {1}; use `--poll`")]
     Events(PathBuf, #[source] io::Error),
@@ -76,7 +77,7 @@ impl Watch<'_> {
         let (sender, receiver) = channel(initial);
         tokio::select! {
             biased;
-            never = self.grade_changes(receiver) => Ok(never),
+            broken = self.grade_changes(receiver) => Err(GradeError::Run(broken).into()),
             failed = self.load_changes(files, &sender) => failed,
         }
     }
@@ -110,7 +111,8 @@ impl Watch<'_> {
         }
     }
 
-    async fn grade_changes(&self, mut latest: Receiver<Submission>) -> Infallible {
+    /// Returns only with an error that no later save can cure.
+    async fn grade_changes(&self, mut latest: Receiver<Submission>) -> RunError {
         let initial = latest.borrow_and_update().clone();
         let mut submission = initial.clone();
         let mut due: VecDeque<_> = self.edited_last(&initial).into_iter().collect();
@@ -136,6 +138,7 @@ impl Watch<'_> {
                             &self.grader.preview(self.catalog, &submission, &results),
                         ));
                     }
+                    Err(error @ RunError::Reference { .. }) => return error,
                     Err(error) => {
                         // The next run validates the kit again, and forgets this run's verdicts.
                         watched.remove(id);

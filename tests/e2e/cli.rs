@@ -12,8 +12,10 @@ mod assignments;
 mod broken; // courses with mistakes
 mod colours; // terminals, pipes, colours
 mod commands; // each command does what it says
+mod gates;
 mod init;
 mod languages;
+mod reference;
 mod status; // every exit status and its message
 
 /// Returns patterns for host-specific text, each with its placeholder in snapshots.

@@ -16,7 +16,7 @@
 //!     ex00-<ex>-<kit>.judge/   the judge program
 //!     ex00-<ex>-<kit>.json     the `ExerciseKit`, written last to mark the build complete
 //!     target/                  cargo's target directory
-//!     baselines/               see `build::reference`
+//!     baselines/               see `build::reference` and `grade::reference`
 //! ```
 
 use std::collections::BTreeMap;

@@ -7,13 +7,14 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use jiff::{SignedDuration, Timestamp};
 
-use super::gate::Gate;
+use super::gate::{self, GateArgs};
 use super::report::{self, OutputArgs};
 use super::{CliError, Common, Exit, SandboxArg, output, selection, session};
 use crate::grade::{self, Request};
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
 use crate::model::scorecard::State;
+use crate::report::{Format, Options, render, unmet_gates};
 use crate::run::RunOptions;
 
 /// The arguments of `moulinette grade`.
@@ -27,7 +28,7 @@ pub struct GradeArgs {
     #[command(flatten)]
     output: OutputArgs,
     #[command(flatten)]
-    gate: Gate,
+    gate: GateArgs,
     /// Seed for generated test cases; the same seed gives the same scorecard
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
@@ -80,7 +81,9 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     };
     let course = session::course(common)?;
     let catalog = Arc::new(selection::catalog(&course, &args.exercises, common)?);
-    let reports = args.output.open(Some(&args.dir))?;
+    let mut reports = args.output.open(Some(&args.dir))?;
+    let baseline = args.gate.baseline.as_ref();
+    let mut new_baselines = baseline.map_or(Ok(Vec::new()), |baseline| reports.withhold(baseline))?;
     let machine = session::Machine::new(common, args.sandbox.into())?;
     if args.sandbox == SandboxArg::Off {
         output::warn("the sandbox is off: the submission runs with your rights", common);
@@ -101,7 +104,8 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         ..RunOptions::default()
     };
     let grader = machine.into_grader(course, common, args.jobs, options, args.no_cache);
-    let card = session::run(&grader, grader.grade(&catalog, &request))?;
+    let mut card = session::run(&grader, grader.grade(&catalog, &request))?;
+    card.gates = args.gate.apply(&card, &catalog, common);
     let mark = card.mark;
     let left = card
         .exercises
@@ -109,8 +113,21 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         .filter(|exercise| exercise.state == State::Unfinished);
     let unfinished: Vec<ExerciseId> = left.map(|exercise| exercise.id.clone()).collect();
     let card = args.output.redact(card);
-    report::save_last(&card, common);
+    let last_is_baseline =
+        baseline.is_some_and(|baseline| report::last_scorecard(common).is_ok_and(|path| baseline.file.is_at(&path)));
+    let kept = baseline.and_then(|baseline| Some((baseline.path.display(), baseline.reason_to_keep(&card)?)));
+    if let Some((path, reason)) = kept.as_ref().filter(|_| last_is_baseline || !new_baselines.is_empty()) {
+        output::note(&format!("kept the baseline `{path}` unchanged: {reason}"));
+        new_baselines.clear();
+    }
+    if !last_is_baseline || kept.is_none() {
+        report::save_last(&card, common);
+    }
+    let is_shown_twice = reports.reach_standard_error();
     reports.write(&card, common)?;
+    for file in new_baselines {
+        file.save(&render(&card, Format::Json, &Options::default()))?;
+    }
     if mark.is_none() {
         let left: Vec<String> = unfinished.iter().map(ToString::to_string).collect();
         return Err(CliError::Failed(format!(
@@ -118,5 +135,8 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
             left.join(", ")
         )));
     }
-    Ok(args.gate.check(&card, common))
+    if !is_shown_twice {
+        unmet_gates(&card).iter().for_each(|line| output::complain(line));
+    }
+    Ok(gate::exit(&card))
 }

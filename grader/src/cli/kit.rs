@@ -89,7 +89,8 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
     Ok(Exit::Done)
 }
 
-/// Builds everything for the exercises of `catalog` that does not depend on a submission.
+/// Builds everything for the exercises of `catalog` that does not depend on a submission, and
+/// checks their references.
 pub(super) fn build(
     course: Course,
     catalog: &Catalog,
@@ -97,11 +98,23 @@ pub(super) fn build(
 ) -> Result<(Arc<Environment>, Vec<Context>), CliError> {
     let grader =
         Machine::new(common, SandboxMode::Auto)?.into_grader(course, common, None, RunOptions::default(), false);
-    let builds = catalog
+    for (id, package) in catalog
         .packages
-        .values()
-        .map(|package| reference::prebuild(&grader.env, package));
-    let built = session::run_interruptible(&grader, try_join_all(builds))?.map_err(RunError::from)?;
+        .iter()
+        .filter(|_| grader.env.course.handout().is_none())
+    {
+        if let Some(reason) = grader.unsupported(package) {
+            output::warn(
+                &format!("the reference of {id} is compiled but not tested: {reason}"),
+                common,
+            );
+        }
+    }
+    let builds = catalog.packages.values().map(|package| async {
+        grader.check_reference(package).await?;
+        Ok::<_, RunError>(reference::prebuild(&grader.env, package).await?)
+    });
+    let built = session::run_interruptible(&grader, try_join_all(builds))??;
     Ok((Arc::clone(&grader.env), built))
 }
 

@@ -2,7 +2,8 @@
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal, Write};
-use std::os::unix::fs::PermissionsExt;
+use std::os::fd::{AsFd, BorrowedFd};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
@@ -38,6 +39,11 @@ pub(super) fn warn(message: &str, common: &Common) {
     }
 }
 
+/// Prints a note to standard error, even with `--quiet`.
+pub(super) fn note(message: &str) {
+    let _ = writeln!(io::stderr().lock(), "note: {}", sanitize(message.trim_end()));
+}
+
 /// Returns whether to use colours on standard output.
 pub(super) fn colours(common: &Common) -> bool {
     match common.color {
@@ -52,6 +58,32 @@ pub(super) fn width() -> Option<usize> {
     match terminal_size::terminal_size_of(io::stdout()) {
         Some((width, _)) => Some(width.0.into()),
         None => std::env::var("COLUMNS").ok()?.parse().ok(),
+    }
+}
+
+/// Returns whether standard output and standard error go to the same terminal, pipe or file.
+pub(super) fn streams_are_merged() -> bool {
+    let id = |stream: BorrowedFd<'_>| {
+        let metadata = File::from(stream.try_clone_to_owned().ok()?).metadata();
+        metadata.ok().map(FileId::from)
+    };
+    id(io::stdout().as_fd()) == id(io::stderr().as_fd())
+}
+
+/// The identity of a file, whichever path, link or mount leads to it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct FileId(u64, u64);
+
+impl From<fs::Metadata> for FileId {
+    fn from(metadata: fs::Metadata) -> Self {
+        Self(metadata.dev(), metadata.ino())
+    }
+}
+
+impl FileId {
+    /// Returns whether `path` leads to this file.
+    pub(super) fn is_at(self, path: &Path) -> bool {
+        fs::metadata(path).is_ok_and(|metadata| Self::from(metadata) == self)
     }
 }
 
@@ -102,6 +134,11 @@ impl Destination {
     /// Returns whether saving would replace the file at `path`.
     pub(super) fn replaces(&self, path: &Path) -> bool {
         matches!(&self.sink, Sink::File(target) if resolve(path).is_ok_and(|path| path == *target))
+    }
+
+    /// Returns whether saving would replace `file`.
+    pub(super) fn holds(&self, file: FileId) -> bool {
+        matches!(&self.sink, Sink::File(target) if file.is_at(target))
     }
 
     /// Writes `text`. A regular file keeps its old contents if writing fails.

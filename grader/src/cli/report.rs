@@ -5,6 +5,7 @@ use std::{env, io};
 
 use clap::{Args, ValueEnum};
 
+use super::gate::Baseline;
 use super::output::{self, Destination};
 use super::{CliError, Common, Exit};
 use crate::host::cache;
@@ -133,6 +134,24 @@ pub(super) struct Reports {
 }
 
 impl Reports {
+    /// Takes out the destinations that would replace `baseline`, for the caller to write or drop.
+    pub(super) fn withhold(&mut self, baseline: &Baseline) -> Result<Vec<Destination>, CliError> {
+        let same = self.files.extract_if(.., |(_, file)| file.holds(baseline.file));
+        same.map(|(format, file)| match format {
+            Format::Json => Ok(file),
+            _ => Err(CliError::Usage(format!(
+                "a report would overwrite the baseline `{}`; give another file",
+                baseline.path.display()
+            ))),
+        })
+        .collect()
+    }
+
+    /// Returns whether standard error would show the terminal report too.
+    pub(super) fn reach_standard_error(&self) -> bool {
+        self.format == Format::Terminal && output::streams_are_merged()
+    }
+
     /// Writes every report, even if an earlier one fails, and returns the first error.
     pub(super) fn write(self, card: &Scorecard, common: &Common) -> Result<(), CliError> {
         let mut result = output::print(&report::render(
@@ -221,7 +240,7 @@ pub(super) fn save_last(card: &Scorecard, common: &Common) {
 }
 
 /// Returns the path of the last scorecard. Users who share a cache each have their own.
-fn last_scorecard(common: &Common) -> Result<PathBuf, CliError> {
+pub(super) fn last_scorecard(common: &Common) -> Result<PathBuf, CliError> {
     let root = cache::root(common.cache_dir.as_deref()).map_err(|error| CliError::Failed(error.to_string()))?;
     Ok(root.join(format!("last-scorecard-{}.json", nix::unistd::geteuid())))
 }

@@ -105,7 +105,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         output::print("")?;
     }
     match (ended, write_error.get()) {
-        (Some(Err(WatchError::Load(error))), _) => Err(error.into()),
+        (Some(Err(WatchError::Grade(error))), _) => Err(error.into()),
         (Some(Err(error)), _) => Err(CliError::Failed(error.to_string())),
         (_, Some(error)) if error.kind() != io::ErrorKind::BrokenPipe => {
             Err(CliError::Failed(format!("cannot write to standard output: {error}")))

@@ -40,7 +40,16 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
     let mut catalog = Arc::clone(catalog);
     if catalog.rules.selected_assignment.is_none() {
         if submission.is_single_exercise {
-            // The other exercises do not count as missing.
+            if let Some(id) = submission
+                .exercises
+                .keys()
+                .next()
+                .filter(|_| catalog.packages.len() > 1)
+            {
+                submission.notes.push(format!(
+                    "only {id} counts in this mark, because its folder was given; grade the parent folder for all exercises"
+                ));
+            }
             Arc::make_mut(&mut catalog)
                 .packages
                 .retain(|id, _| submission.exercises.contains_key(id));

@@ -42,6 +42,29 @@ adjusted-mark = Adjusted the mark from { $before } to { $after }: { $reason }
 adjusted-exercise = Adjusted { $exercise } from { $before } to { $after }: { $reason }
 trust = Points reported by the submission's process (public tests, allocations): { $inside }. Verified by the judge: { $outside }.
 
+## Gates
+
+gates-failed =
+    { $count ->
+        [one] failed the gate { $gates }
+       *[other] failed the gates { $gates }
+    }
+gates-undecided =
+    { $count ->
+        [one] could not decide the gate { $gates }; grade again
+       *[other] could not decide the gates { $gates }; grade again
+    }
+gates-met = Gates met: { $gates }
+gate = Gate { $gate }: { $text }
+gate-mark-below = the mark is below { $threshold }
+gate-each-below = exercises below { $threshold }: { $names }
+gate-critical = critical checks fail in { $names }
+gate-regressions = checks no longer pass in { $names }
+gate-undecided-mark = the outcome depends on inconclusive checks, which are not counted against you
+gate-undecided = the outcome depends on inconclusive checks in { $names }
+gate-nothing-compared = nothing was compared, because the baseline has no success among these checks
+gate-no-checks = no check of these exercises is subject to it
+
 ## One exercise
 
 state-missing = not submitted
@@ -49,6 +72,7 @@ state-unfinished = not graded
 state-refused = refused
 state-unbuildable = does not compile
 late = late
+is-capped = capped
 summary-graded = { $count } of { $total } checks passed
 summary-refused = refused, so no check was run
 summary-penalised = { $summary }, but { $points } lost for { $causes }
@@ -192,7 +216,6 @@ github-result = result
 github-missing = missing exercises
 github-notes = notes
 github-summary = summary
-github-capped = capped
 github-omitted = { $count } more { $level }s; `moulinette explain` shows them all.
 gradescope-not-final = The score counts only the points that are certain, and is not final.
 gradescope-regrade = Grading is incomplete: regrade before publishing
@@ -301,6 +324,7 @@ template-phrases =
     .failed = Grading failed, so there is no mark. See the log.
     .grade-script = Grades this repository with the handout from install.sh, and writes reports to
     .arguments = Arguments are passed to
+    .baseline = The previous scorecard may be the baseline.
     .install-script = Downloads, verifies and unpacks the handout, and installs the compiler that it needs.
     .checksum-option = only print the expected checksum, for use as a cache key
     .configured-option = succeed even if no address is set
@@ -325,6 +349,7 @@ stored-sentences =
     .advisory = This mark is advisory. The official mark uses the instructor's seed and weights for hidden checks.
     .public-only = This mark covers the public tests only. The official mark also counts hidden checks and budgets.
     .unreleased = not released yet, so left out: …
+    .single-exercise = only … counts in this mark, because its folder was given; grade the parent folder for all exercises
     .deadline = the time limit for grading was reached; raise `--deadline` or grade fewer exercises
     .no-loopback = this host cannot create a private loopback network; enable user namespaces, or pass … inside a disposable container
     .no-sandbox = graded without a sandbox: the submission had the same access as the grader

@@ -46,6 +46,29 @@ adjusted-mark = Note ajustée de { $before } à { $after } : { $reason }
 adjusted-exercise = Exercice { $exercise } ajusté de { $before } à { $after } : { $reason }
 trust = Points déclarés par le processus du rendu (tests publics, allocations) : { $inside }. Vérifiés par le juge : { $outside }.
 
+## Gates
+
+gates-failed =
+    { $count ->
+        [one] échec à la condition { $gates }
+       *[other] échec aux conditions { $gates }
+    }
+gates-undecided =
+    { $count ->
+        [one] condition { $gates } indécise ; relancez la correction
+       *[other] conditions { $gates } indécises ; relancez la correction
+    }
+gates-met = Conditions remplies : { $gates }
+gate = Condition { $gate } : { $text }
+gate-mark-below = la note est inférieure à { $threshold }
+gate-each-below = exercices en dessous de { $threshold } : { $names }
+gate-critical = des vérifications critiques échouent dans { $names }
+gate-regressions = des vérifications ne réussissent plus dans { $names }
+gate-undecided-mark = l'issue dépend de vérifications indécises, qui ne vous sont pas reprochées
+gate-undecided = l'issue dépend de vérifications indécises dans { $names }
+gate-nothing-compared = rien n'a été comparé, car le relevé de référence ne contient aucune réussite à ces vérifications
+gate-no-checks = elle ne concerne aucune vérification de ces exercices
+
 ## One exercise
 
 state-missing = non rendu
@@ -53,6 +76,7 @@ state-unfinished = non corrigé
 state-refused = refusé
 state-unbuildable = ne compile pas
 late = retard
+is-capped = plafonné
 summary-graded =
     { $count ->
         [one] { $count } vérification réussie sur { $total }
@@ -200,7 +224,6 @@ github-result = résultat
 github-missing = exercices non rendus
 github-notes = remarques
 github-summary = résumé
-github-capped = plafonné
 github-omitted = { $count } autres annotations de niveau `{ $level }` ; `moulinette explain` les montre toutes.
 gradescope-not-final = La note ne compte que les points acquis et n'est pas définitive.
 gradescope-regrade = La correction est incomplète : relancez-la avant de publier
@@ -309,6 +332,7 @@ template-phrases =
     .failed = La correction a échoué, il n'y a donc pas de note. Consultez le journal.
     .grade-script = Corrige ce dépôt avec l'archive obtenue par install.sh et écrit les rapports dans
     .arguments = Les arguments sont transmis à
+    .baseline = Le relevé précédent sert peut-être de référence.
     .install-script = Télécharge, vérifie et extrait l'archive du cours, puis installe le compilateur requis.
     .checksum-option = afficher seulement l'empreinte attendue, qui sert de clé de cache
     .configured-option = réussir même si aucune adresse n'est définie
@@ -333,6 +357,7 @@ stored-sentences =
     .advisory = Cette note est indicative. La note officielle utilise la graine et les poids de l'équipe enseignante pour les vérifications cachées.
     .public-only = Cette note ne couvre que les tests publics. La note officielle compte aussi les vérifications cachées et les budgets.
     .unreleased = exercices omis car pas encore publiés : …
+    .single-exercise = seul … compte dans cette note, car son dossier a été indiqué ; corrigez le dossier parent pour tous les exercices
     .deadline = le temps imparti à la correction est écoulé ; augmentez `--deadline` ou corrigez moins d'exercices
     .no-loopback = cette machine ne peut pas créer de réseau local privé ; activez les espaces de noms utilisateur, ou passez … dans un conteneur jetable
     .no-sandbox = corrigé sans bac à sable : le rendu avait les mêmes droits que le correcteur

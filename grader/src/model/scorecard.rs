@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::adjustment::AppliedAdjustment;
 use super::exercise::{Network, ProcessLimits};
+use super::gate::{GateOutcome, GateResult};
 use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::language::{Language, Translations};
 use super::points::{Points, Weight};
@@ -54,6 +55,9 @@ pub struct Scorecard {
     pub provisional: bool,
     /// Whether an exercise is in state `unfinished`. Such a scorecard is not a final result.
     pub incomplete: bool,
+    /// The gates that `grade` applied. They decide its exit status, regardless of `passed`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub gates: Vec<GateResult>,
     /// The submission time in RFC 3339 format, if known.
     pub submitted_at: Option<String>,
     /// The exercises that were submitted late.
@@ -486,6 +490,12 @@ impl Scorecard {
         !self.passed && self.mark_at_most.is_some_and(|mark| mark >= self.pass_mark)
     }
 
+    /// Returns the worst outcome of the gates, if one failed or is undecided.
+    pub fn unmet_gates(&self) -> Option<GateOutcome> {
+        let worst = self.gates.iter().map(|result| result.outcome).max();
+        worst.filter(|outcome| *outcome > GateOutcome::Met)
+    }
+
     /// The score of one exercise.
     pub fn exercise(&self, id: &ExerciseId) -> Option<&ExerciseScore> {
         self.exercises.iter().find(|exercise| exercise.id == *id)
@@ -507,6 +517,11 @@ impl ExerciseScore {
     /// Returns the checks that did not pass, including inconclusive ones.
     pub fn open(&self) -> impl Iterator<Item = &CheckScore> {
         self.checks.iter().filter(|check| check.verdict != Verdict::Passed)
+    }
+
+    /// Returns whether a critical check did not pass, even if the points are below the cap anyway.
+    pub fn failed_critical(&self) -> bool {
+        self.cap.is_some() || self.open().any(|check| check.critical)
     }
 
     /// Returns the number of passed checks.

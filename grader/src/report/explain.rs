@@ -58,7 +58,11 @@ pub fn explain(
         write_exercise(&mut page, card, exercise, options);
     }
     if exercise.is_none() {
-        for line in view::missing(card).into_iter().chain(view::notices(card)) {
+        for line in view::missing(card)
+            .into_iter()
+            .chain(view::notices(card))
+            .chain(super::gates::texts(card))
+        {
             page.text(0, WARNING, &line);
         }
         page.text(0, BOLD, &view::headline(card));

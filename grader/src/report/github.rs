@@ -9,7 +9,7 @@ use crate::locale::{tr, translate_stored};
 use crate::model::scorecard::{ExerciseScore, Scorecard, State};
 use crate::model::verdict::FindingKind;
 
-use super::{escape, failures, view};
+use super::{escape, failures, gates, view};
 
 /// Annotations that the runner keeps per level.
 const MAX_PER_LEVEL: usize = 10;
@@ -32,6 +32,7 @@ struct Annotation {
 /// Renders one workflow command per line. `directory` is the submission's path in the repository.
 pub fn render(card: &Scorecard, directory: &str) -> String {
     let mut result = vec![view::headline(card)];
+    result.extend(gates::texts(card));
     result.extend(view::ungraded(card));
     result.extend(
         view::submitted(card)
@@ -40,7 +41,11 @@ pub fn render(card: &Scorecard, directory: &str) -> String {
     );
     let mut groups = vec![
         vec![general(
-            if card.incomplete { "error" } else { "notice" },
+            if card.incomplete || card.unmet_gates().is_some() {
+                "error"
+            } else {
+                "notice"
+            },
             &tr!("github-result"),
             result,
         )],
@@ -107,7 +112,7 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         });
     };
     if let Some(cap) = view::cap(exercise) {
-        add("warning", &tr!("github-capped"), "", (0, 0), vec![cap]);
+        add("warning", &tr!("is-capped"), "", (0, 0), vec![cap]);
     }
     if let Some(late) = &exercise.late {
         add("warning", &tr!("late"), "", (0, 0), vec![view::lateness(late)]);

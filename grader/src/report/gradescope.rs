@@ -12,7 +12,7 @@ use crate::locale::tr;
 use crate::model::points::Points;
 use crate::model::scorecard::{ExerciseScore, Scorecard, State};
 
-use super::{escape, json, markdown, view};
+use super::{escape, gates, json, markdown, view};
 
 #[derive(Serialize)]
 struct Results {
@@ -45,6 +45,7 @@ pub fn render(card: &Scorecard, max_score: Points) -> String {
         _ => tests.iter().map(|test| test.score).sum(),
     };
     let mut lines = vec![view::headline(card)];
+    lines.extend(gates::texts(card));
     lines.extend(view::notices(card));
     let is_final = !card.incomplete && !card.provisional;
     if !is_final {

@@ -6,10 +6,11 @@ use sha2::{Digest, Sha256};
 
 use crate::locale::{self, tr};
 use crate::model::diagram::Diagram;
+use crate::model::gate::GateOutcome;
 use crate::model::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
-use super::{escape, view};
+use super::{escape, gates, view};
 
 mod failure;
 mod lanes;
@@ -53,6 +54,7 @@ pub fn render(card: &Scorecard) -> String {
             }
             body {
                 h1 { (headline) }
+                @for (outcome, line) in gates::lines(card) { p.(gate_class(outcome)) { (prose(&line)) } }
                 @for notice in view::notices(card) { p.warning { (prose(&notice)) } }
                 (overview(card, &sections))
                 @for section in &sections { (details(card, section, max_rows)) }
@@ -78,6 +80,24 @@ fn max_rows(sections: &[Section<'_>]) -> usize {
     (MIN_ROWS..=PAGE_ROWS).rev().find(fits).unwrap_or(MIN_ROWS)
 }
 
+fn gate_class(outcome: GateOutcome) -> &'static str {
+    match outcome {
+        GateOutcome::Met => "faint",
+        GateOutcome::Failed => "bad",
+        GateOutcome::NotApplicable | GateOutcome::Undecided => "warning",
+    }
+}
+
+fn mark_class(card: &Scorecard, exercise: &ExerciseScore) -> &'static str {
+    if !exercise.provisional && exercise.percentage < card.pass_mark {
+        "bad"
+    } else if exercise.provisional || exercise.failed_critical() {
+        "warning"
+    } else {
+        "good"
+    }
+}
+
 fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     html! {
         table.overview {
@@ -90,8 +110,9 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
             @for (exercise, failures) in sections {
                 tr {
                     td { a href={ "#" (exercise.id) } { (view::name(exercise)) } }
-                    td.number.(if exercise.provisional { "warning" } else if exercise.percentage >= card.pass_mark { "good" } else { "bad" }) {
+                    td.number.(mark_class(card, exercise)) {
                         (view::mark(exercise))
+                        @if exercise.cap.is_some() && !exercise.is_cap_undecided() { " " (tr!("is-capped")) }
                         @if exercise.provisional { " " (tr!("provisional")) }
                         div.meter style=(format!("--mark:{:.0}%", exercise.percentage.number())) {}
                     }

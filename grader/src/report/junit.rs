@@ -8,6 +8,7 @@ use std::time::Duration;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use crate::locale::{tr, translate_stored};
+use crate::model::gate::GateOutcome;
 use crate::model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 use crate::model::verdict::Verdict;
 
@@ -29,7 +30,12 @@ pub fn render(card: &Scorecard, directory: &str) -> String {
     } else if card.provisional {
         case(&headline, TestCaseStatus::skipped(), &[])
     } else {
-        case(&headline, TestCaseStatus::success(), &[])
+        let status = match card.unmet_gates() {
+            None => TestCaseStatus::success(),
+            Some(GateOutcome::Failed) => TestCaseStatus::non_success(NonSuccessKind::Failure),
+            Some(_) => TestCaseStatus::non_success(NonSuccessKind::Error),
+        };
+        case(&headline, status, &super::unmet_gates(card))
     };
     let mut summary = TestSuite::new("moulinette");
     for mut case in [result].into_iter().chain(notes(&view::notices(card))) {
@@ -82,15 +88,19 @@ fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
             .iter()
             .map(|check| check_case(card, exercise, check))
             .collect();
+        let status = match exercise.cap {
+            Some(_) if exercise.is_cap_undecided() => TestCaseStatus::skipped(),
+            Some(_) => TestCaseStatus::non_success(NonSuccessKind::Failure),
+            None => TestCaseStatus::success(),
+        };
         cases.push(case(
             &tr!("junit-mark", mark = view::mark(exercise)),
-            TestCaseStatus::success(),
-            &[],
+            status,
+            view::cap(exercise).as_slice(),
         ));
         cases.extend(notes(
-            &view::cap(exercise)
+            &view::deductions(exercise)
                 .into_iter()
-                .chain(view::deductions(exercise))
                 .chain(findings)
                 .collect::<Vec<_>>(),
         ));

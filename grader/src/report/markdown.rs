@@ -5,7 +5,7 @@ use crate::model::scorecard::{ExerciseScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure};
-use super::view;
+use super::{gates, view};
 
 /// Bytes shared by the details of all exercises. GitHub rejects a job summary above 1 MiB.
 const MAX_DETAIL_BYTES: usize = 600 << 10;
@@ -13,7 +13,7 @@ const MAX_DETAIL_BYTES: usize = 600 << 10;
 /// Renders the scorecard as a Markdown document.
 pub fn render(card: &Scorecard) -> String {
     let mut text = format!("# {}\n\n", markdown(&view::headline(card)));
-    for notice in view::notices(card) {
+    for notice in gates::texts(card).into_iter().chain(view::notices(card)) {
         text += &format!("> {}\n\n", markdown_prose(&notice));
     }
     text += &format!(
@@ -28,9 +28,14 @@ pub fn render(card: &Scorecard) -> String {
         } else {
             String::new()
         };
+        let capped = if exercise.cap.is_some() && !exercise.is_cap_undecided() {
+            format!(" ({})", tr!("is-capped"))
+        } else {
+            String::new()
+        };
         let name = markdown(&view::name(exercise));
         text += &format!(
-            "| {name} | {}{provisional} | {} |\n",
+            "| {name} | {}{capped}{provisional} | {} |\n",
             view::mark(exercise),
             view::state(exercise)
         );

@@ -1,12 +1,13 @@
 //! The default report: a table of exercises, the first thing to fix in each, and the mark.
 
 use crate::locale::tr;
+use crate::model::gate::GateOutcome;
 use crate::model::points::Points;
 use crate::model::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, view};
+use super::{Options, gates, view};
 
 /// Width of a progress bar.
 const BAR_CELLS: usize = 20;
@@ -58,14 +59,27 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
             &tr!("details-and-hints", command = view::explain_command(exercise, options)),
         );
     }
-    let style = if card.provisional {
-        WARNING
-    } else if card.passed {
-        PASSED
-    } else {
-        FAILED
+    for (outcome, line) in gates::lines(card) {
+        let style = match outcome {
+            GateOutcome::Met => DIM,
+            GateOutcome::Failed => FAILED,
+            GateOutcome::NotApplicable | GateOutcome::Undecided => WARNING,
+        };
+        page.text(0, style, &line);
+    }
+    let style = match card.unmet_gates() {
+        Some(GateOutcome::Failed) => FAILED,
+        Some(_) => WARNING,
+        None if card.provisional => WARNING,
+        None if !card.passed => FAILED,
+        None if card.exercises.iter().any(ExerciseScore::failed_critical) => WARNING,
+        None => PASSED,
     };
-    page.text(0, style.bold(), &view::headline(card));
+    match card.unmet_gates() {
+        // Not wrapped, so that the last line of a log names the gates.
+        Some(_) => page.code(0, style.bold(), &view::headline(card)),
+        None => page.text(0, style.bold(), &view::headline(card)),
+    }
     page.finish()
 }
 
@@ -92,8 +106,9 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
         let style = match exercise.state {
             State::Unfinished => WARNING,
             _ if exercise.provisional => WARNING,
-            _ if exercise.percentage >= card.pass_mark => PASSED,
-            _ => FAILED,
+            _ if exercise.percentage < card.pass_mark => FAILED,
+            _ if exercise.failed_critical() => WARNING,
+            _ => PASSED,
         };
         let bar = if has_bars {
             bar(exercise.percentage)

@@ -13,7 +13,7 @@ use crate::model::scorecard::{
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
 use super::failures::Failure;
-use super::{Options, escape};
+use super::{Options, escape, gates};
 
 /// Maximum number of ignored folders that are named.
 const MAX_IGNORED: usize = 10;
@@ -29,7 +29,7 @@ pub fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore> {
         .filter(|exercise| exercise.state != State::Missing)
 }
 
-/// States the overall mark, or that there is none.
+/// States the overall mark, or that there is none. Unmet gates take the place of "passed".
 pub fn headline(card: &Scorecard) -> String {
     let Some(mark) = card.mark else {
         return tr!(if card.incomplete { "no-mark" } else { "no-mark-preview" });
@@ -41,8 +41,12 @@ pub fn headline(card: &Scorecard) -> String {
         (false, true) => "mark-undecided",
         (false, false) => "mark-not-passed",
     };
-    parts.push(tr!(outcome, threshold = card.pass_mark));
+    let unmet_gates = gates::verdict(card);
+    if unmet_gates.is_none() {
+        parts.push(tr!(outcome, threshold = card.pass_mark));
+    }
     parts.extend(card.provisional.then(|| tr!("provisional")));
+    parts.extend(unmet_gates);
     parts.join(", ")
 }
 

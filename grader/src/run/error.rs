@@ -22,6 +22,17 @@ pub enum RunError {
     /// A judge failed.
     #[error(transparent)]
     Judge(#[from] JudgeError),
+    /// The reference does not pass the exercise's public tests.
+    #[error(
+        "the course is broken: `reference/{exercise}` does not pass its own public tests, so no mark is given\n  {}\ncorrect the reference or the tests; `moulinette verify {exercise}` shows the details",
+        problems.join("\n  ")
+    )]
+    Reference {
+        /// The exercise.
+        exercise: ExerciseId,
+        /// Each test that did not pass, or the reason why none could run.
+        problems: Vec<String>,
+    },
     /// A working directory could not be created.
     #[error(transparent)]
     Workdir(#[from] WorkdirError),

@@ -27,7 +27,7 @@ pub struct ResultCache {
 }
 
 /// A digest of everything that results depend on.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, derive_more::Display)]
 pub struct Key(blake3::Hash);
 
 impl Key {

@@ -418,27 +418,6 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
 }
 
 #[test]
-fn only_checks_that_passed_before_can_regress() {
-    let subject = subject("ex00", two_criteria());
-    let before = card(&[subject.examined(PASSED, &[("spec/a", FAILED)], vec![])]);
-    let changes = [
-        ("spec/a", FAILED),
-        ("spec/b", Verdict::TimedOut),
-        ("budget/e", Verdict::Inconclusive),
-    ];
-    let now = card(&[subject.examined(PASSED, &changes, vec![])]);
-    assert_eq!(
-        super::regressions(&before, &now),
-        [(&exercise_id("ex00"), &check_id("spec/b"))]
-    );
-    assert_eq!(
-        super::regressions(&before, &card(&[subject.with(RunResults::Missing)])).len(),
-        4
-    );
-    assert!(super::regressions(&before, &card(&[])).is_empty());
-}
-
-#[test]
 fn a_voided_check_neither_counts_nor_caps() {
     let mark = |void: &[&str]| {
         let first = criterion("first", 30.0, &["spec/a", "spec/b", "spec/c"]);

@@ -25,7 +25,7 @@ pub struct Submission {
     pub folders: BTreeMap<ExerciseId, String>,
     /// Whether the upload contains no exercise at all, selected or not. `notes` gives the reason.
     pub is_empty: bool,
-    /// Whether the upload is named after its only exercise, so that the others are not expected.
+    /// Whether the upload is a folder named after its only exercise, so that no others are expected.
     pub is_single_exercise: bool,
     /// Messages about folders that were chosen and archives that could not be extracted.
     pub notes: Vec<String>,

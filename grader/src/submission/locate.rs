@@ -55,7 +55,8 @@ pub struct Layout {
     pub notes: Vec<String>,
     /// Whether the upload contains no exercise at all, requested or not.
     pub is_empty: bool,
-    /// Whether the upload is named after the only exercise in it.
+    /// Whether the upload is a folder named after the only exercise in it. Never true of an archive,
+    /// whose name the student chose.
     pub is_single_exercise: bool,
     /// Keeps extracted files on disk until the layout is dropped.
     _scratch: Option<Workdir>,
@@ -80,6 +81,7 @@ pub fn locate(
     let mut graded = course.to_vec();
     graded.retain(|id| wanted.is_empty() || wanted.contains(id));
 
+    let may_select = wanted.is_empty() && named.is_some() && path.is_dir();
     let mut search = search(path, named.clone(), &known, &graded)?;
     if let [id] = wanted {
         assume_exercise(&mut search.folders, id);
@@ -100,7 +102,7 @@ pub fn locate(
     for id in &graded {
         layout.choose(id, &candidates);
     }
-    layout.is_single_exercise = wanted.is_empty() && named.is_some() && layout.exercises.keys().eq(&named);
+    layout.is_single_exercise = may_select && layout.exercises.keys().eq(&named);
     if layout.is_empty {
         let example = graded.first().map_or("exNN", ExerciseId::as_str);
         layout.notes.push(format!(

@@ -68,6 +68,7 @@ impl<'a> Watched<'a> {
             Some(LoadOutcome::Malformed(findings)) => return Ok(RunResults::Refused { findings }),
             None => return Ok(RunResults::Missing),
         };
+        grader.check_reference(self.package).await?;
         let queue = grader.env.scheduler.queue();
         let admitted = match grader.admit(self.package, sources, &queue).await {
             Ok(admitted) => admitted,

@@ -36,24 +36,12 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
     let card = run("--assignment one --fail-under 45").expect(0).json();
     assert_eq!((&card["assignment"], &card["mark"]), (&json!("one"), &json!(45.0)));
     let errors = run("--assignment one --fail-under-each 90").expect(1).stderr;
-    assert!(errors.contains("ex01 scored 0") && !errors.contains("ex00 scored"));
+    assert!(errors.contains("below 90: ex01 (not submitted)\n"));
     let released = run("").expect(0).stdout;
     assert!(released.contains("\"ex03\"") && !released.contains("\"ex02\""));
     assert!(released.len() < 100_000, "missing exercises take little space");
     run("--assignment three").expect(2);
     run("--assignment one -e ex02").expect(2);
-}
-
-#[test]
-fn a_regression_against_the_baseline_fails() {
-    let folder = scratch();
-    let card = folder.path().join("card.json");
-    let [good, bad] = ["perfect", "does-not-compile"].map(|name| Sample::named("ex00", name));
-    let options = ["--baseline", arg(&card), "--output", arg(&card)];
-    grade(&good, options).expect(2);
-    grade(&good, &options[2..]).expect(0);
-    assert!(grade(&bad, options).expect(1).stderr.contains("spec/test_merge passed"));
-    grade(&bad, options).expect(0);
 }
 
 #[test]

@@ -7,8 +7,10 @@ cd "$(dirname "$0")/.."
 source .moulinette/settings.sh
 
 reports=target/moulinette
-rm -rf "$reports"
 mkdir -p "$reports"
+rm -f "$reports"/{summary.md,report.html,junit.xml}
+# The previous scorecard may be the baseline.
+[[ "${GRADE_OPTIONS[*]} $*" == *--baseline* ]] || rm -f "$reports/scorecard.json"
 [[ -z $ASSIGNMENT ]] || GRADE_OPTIONS+=(--assignment "$ASSIGNMENT")
 exec "${HANDOUT_DIR:-.moulinette/local}/moulinette-handout/bin/moulinette" grade . \
   --output "$reports/scorecard.json" \

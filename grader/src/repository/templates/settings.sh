@@ -10,4 +10,4 @@ HANDOUT_SHA256=''
 ASSIGNMENT=''
 
 # More options for `moulinette grade`.
-GRADE_OPTIONS=(--fail-under @PASS_MARK@ --deadline 25m --lang @LANG@)
+GRADE_OPTIONS=(--fail-under pass-mark --fail-on-critical --deadline 25m --lang @LANG@)

@@ -78,7 +78,8 @@ impl Search {
             folder.contents = identify::contents(&folder.path);
             let depth = folder.depth;
             let has_own_label = folder.label.as_ref().is_some_and(|label| label.depth == depth);
-            if !has_own_label
+            // The name of an uploaded archive counts only if nothing inside identifies the code.
+            if (!has_own_label || (depth == 0 && folder.archived))
                 && folder.contents != Contents::Empty
                 && let Some(id) = identify::by_package(&folder.path, &self.course)
                 && folder

@@ -1,0 +1,60 @@
+//! Gates: conditions on a scorecard that decide the exit status of `grade`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::ids::{CheckId, ExerciseId};
+
+/// A condition. It displays as the option that sets it.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema, derive_more::Display)]
+#[serde(rename_all = "kebab-case")]
+pub enum Gate {
+    /// The mark reaches this percentage.
+    #[display("--fail-under {_0}")]
+    FailUnder(f64),
+    /// Every exercise reaches this percentage.
+    #[display("--fail-under-each {_0}")]
+    FailUnderEach(f64),
+    /// Every critical check passes.
+    #[display("--fail-on-critical")]
+    FailOnCritical,
+    /// Every check that passed in an earlier scorecard still passes.
+    #[display("--baseline")]
+    Baseline,
+}
+
+/// The outcome of a gate, from best to worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum GateOutcome {
+    /// No check was subject to the condition.
+    NotApplicable,
+    /// The condition holds.
+    Met,
+    /// The answer depends on inconclusive checks.
+    Undecided,
+    /// The condition does not hold.
+    Failed,
+}
+
+/// A gate that was applied to a scorecard.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct GateResult {
+    /// The condition.
+    pub gate: Gate,
+    /// Whether it holds.
+    pub outcome: GateOutcome,
+    /// The exercises that failed the gate or, if it is undecided, that left it open.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<GateCause>,
+}
+
+/// An exercise that kept a gate from being met.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct GateCause {
+    /// The exercise.
+    pub exercise: ExerciseId,
+    /// The checks concerned. Empty if the gate is a threshold.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub checks: Vec<CheckId>,
+}

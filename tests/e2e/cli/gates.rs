@@ -1,0 +1,126 @@
+//! Gates say what they did, and a baseline survives a run that does not succeed.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::path::Path;
+use std::process::Command;
+
+use super::grade;
+use crate::support::{Outcome, PROGRAM, Sample, cache, command, copy, finish, repository, scratch};
+
+/// Returns a sample that is capped at 60, above the pass mark.
+fn capped() -> Sample {
+    Sample::named("ex00", "merge-forgets-local-tick")
+}
+
+fn last_line(text: &str) -> &str {
+    text.lines().next_back().unwrap_or_default()
+}
+
+fn run(directory: &Path, arguments: &str) -> Outcome {
+    let mut command = command();
+    command.current_dir(directory).args(arguments.split(' '));
+    finish(command)
+}
+
+#[test]
+fn the_last_line_names_the_failed_gate() {
+    for gate in ["--fail-under 71.5", "--fail-under-each 71.5", "--fail-on-critical"] {
+        for (options, passed) in [("--lang en", "passed"), ("--lang fr -q", "validé")] {
+            let outcome = grade(&capped(), format!("{gate} {options}").split(' ')).expect(1);
+            for line in [last_line(&outcome.stdout), last_line(&outcome.stderr)] {
+                assert!(line.ends_with(gate) && !line.contains(passed), "{line}");
+            }
+        }
+    }
+    let json = grade(&capped(), ["--fail-on-critical", "-q", "-f", "json"]).expect(1);
+    assert_eq!(json.json()["gates"][0]["outcome"], "failed");
+    assert!(last_line(&json.stderr).ends_with("--fail-on-critical"));
+    let met = grade(&capped(), ["--fail-under", "pass-mark"]).expect(0).stdout;
+    assert!(met.contains("Gates met: --fail-under 50"), "{met}");
+}
+
+#[test]
+fn only_a_successful_run_replaces_its_baseline() {
+    let place = scratch();
+    let root = place.path();
+    copy(&Sample::named("ex00", "perfect").directory(), &root.join("good/ex00"));
+    copy(&capped().directory(), &root.join("bad/ex00"));
+    run(root, "grade good -e ex00 --baseline card.json -o card.json").expect(2);
+    run(root, "grade good -e ex00 -o card.json").expect(0);
+    symlink("card.json", root.join("link.json")).unwrap();
+    let before = fs::read(root.join("card.json")).unwrap();
+    for (arguments, status) in [
+        ("bad -e ex00 -o card.json", 1),
+        ("bad -e ex00 -o good/../link.json", 1),
+        ("bad -e ex00 --report json=card.json", 1),
+        ("good -e ex00 -e ex01 --fail-under 90 -o card.json", 1),
+        ("good -e ex00 --no-cache --deadline 1ms -o card.json", 70),
+        ("good -e ex01 -o card.json", 0),
+        ("good -e ex00 --report junit=card.json", 2),
+    ] {
+        let outcome = run(root, &format!("grade {arguments} -q --baseline card.json")).expect(status);
+        assert!(
+            outcome.stderr.contains("the baseline `card.json`"),
+            "{}",
+            outcome.stderr
+        );
+        assert!(fs::read(root.join("card.json")).unwrap() == before, "{arguments}");
+    }
+    run(root, "grade bad -e ex00 --baseline card.json -o other.json").expect(1);
+    run(root, "grade good -e ex00 --baseline other.json -o other.json").expect(0);
+    run(root, "grade bad -e ex00 --baseline other.json").expect(1);
+}
+
+#[test]
+fn the_generated_script_follows_the_pass_mark_and_fails_on_critical_checks() {
+    let place = scratch();
+    let root = place.path();
+    run(root, "init . ex00").expect(0);
+    copy(&capped().directory().join("src"), &root.join("ex00/src"));
+    let bin = root.join(".moulinette/local/moulinette-handout/bin");
+    fs::create_dir_all(&bin).unwrap();
+    symlink(PROGRAM, bin.join("moulinette")).unwrap();
+    let rules = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap();
+    fs::create_dir(root.join("later")).unwrap();
+    let rules = rules.replace("pass_mark = 50", "pass_mark = 70");
+    fs::write(root.join("later/course.toml"), rules).unwrap();
+    for (options, end) in [
+        ("-q", "the gate --fail-on-critical"),
+        ("--rubrics later", "--fail-under 70, --fail-on-critical"),
+        ("--baseline target/moulinette/scorecard.json", "gate --fail-on-critical"),
+    ] {
+        let mut script = Command::new("bash");
+        script.args([".moulinette/grade.sh", "-e", "ex00"]);
+        script.args(options.split(' ')).current_dir(root);
+        script.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
+        let report = finish(script).expect(1).stdout;
+        assert!(last_line(&report).ends_with(end), "{report}");
+    }
+    assert!(root.join("target/moulinette/scorecard.json").exists());
+}
+
+#[test]
+fn a_folder_selects_its_exercise_but_an_archive_does_not() {
+    let place = scratch();
+    let root = place.path();
+    copy(&Sample::named("ex00", "perfect").directory(), &root.join("ex00"));
+    let folder = run(root, "grade ex00").expect(0).stdout;
+    assert!(
+        folder.contains("only ex00 counts") && folder.contains("Mark 100.00"),
+        "{folder}"
+    );
+    for (name, contents) in [
+        ("ex00.tar", "-C ex00 ."),
+        ("ex01.tar", "-C ex00 ."),
+        ("ex00.tar", "ex00"),
+    ] {
+        let mut tar = Command::new("tar");
+        tar.args(["cf", name]).args(contents.split(' ')).current_dir(root);
+        finish(tar).expect(0);
+        fs::copy(root.join(name), root.join("hw.tar")).unwrap();
+        let mark = |name| run(root, &format!("grade {name} -f json")).expect(0).json()["mark"].as_f64();
+        assert_eq!(mark(name), mark("hw.tar"), "{name}: {contents}");
+        assert!(mark(name) > Some(0.0) && mark(name) < Some(50.0));
+    }
+}

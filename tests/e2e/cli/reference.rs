@@ -1,0 +1,94 @@
+//! A reference that does not pass its own public tests gives no marks.
+
+use std::fs;
+use std::path::Path;
+
+use tempfile::TempDir;
+
+use crate::support::{Outcome, command, copy, finish, scratch};
+
+const FAILING: &str = "spec/test_order_is_kept";
+
+fn run(directory: &Path, arguments: &str) -> Outcome {
+    let mut command = command();
+    command.current_dir(directory).args(arguments.split(' '));
+    finish(command)
+}
+
+/// Writes a new course, a correct submission in `class/example`, and then edits a course file.
+fn course_with(file: &str, from: &str, to: &str) -> TempDir {
+    let place = scratch();
+    let root = place.path();
+    run(root, "new course course --exercise unique").expect(0);
+    copy(&root.join("course/reference"), &root.join("class/example"));
+    let path = root.join("course").join(file);
+    let text = fs::read_to_string(&path).expect("the course has the file");
+    assert!(text.contains(from), "{text}");
+    fs::write(path, text.replace(from, to)).expect("the file is writable");
+    place
+}
+
+#[test]
+fn a_failing_reference_stops_every_command_but_verify() {
+    let place = course_with(
+        "reference/unique/src/lib.rs",
+        ".copied()",
+        ".copied().filter(|value| *value != 2)",
+    );
+    let root = place.path();
+    let run = |arguments: &str| run(root, &format!("{arguments} --course course"));
+    // This also fills the result cache, which must not bypass the check.
+    let report = run("verify").expect(1).stdout;
+    assert!(report.contains("the reference must pass everything"), "{report}");
+    copy(&root.join("course/reference"), &root.join("same"));
+    for command in [
+        "grade class/example",
+        "grade same",
+        "watch class/example",
+        "cohort class --output marks",
+        "handout handout",
+        "kit build",
+    ] {
+        let outcome = run(command).expect(3);
+        assert!(outcome.stderr.contains(FAILING), "{command}: {}", outcome.stderr);
+        assert!(!outcome.stdout.contains("/ 100"), "{command}: {}", outcome.stdout);
+    }
+    assert!(!root.join("handout/bin").exists());
+
+    let path = root.join("course/rubrics/unique.toml");
+    let rubric = fs::read_to_string(&path).unwrap();
+    fs::write(&path, format!("{rubric}[void]\n'{FAILING}' = 'Wrong'\n")).unwrap();
+    run("grade class/example").expect(0);
+    fs::write(&path, rubric).unwrap();
+    run("grade class/example").expect(3);
+}
+
+#[test]
+fn a_test_that_does_not_compile_with_the_reference_is_named() {
+    let place = course_with(
+        "exercises/unique/spec.rs",
+        "unique(&[3, 1, 2])",
+        "unique::sorted(&[3, 1, 2])",
+    );
+    for command in ["grade class/example", "kit build"] {
+        let errors = run(place.path(), &format!("{command} --course course"))
+            .expect(3)
+            .stderr;
+        assert!(errors.contains(FAILING) && !errors.contains("test_repeats"), "{errors}");
+    }
+}
+
+#[test]
+fn a_passing_reference_is_checked_once() {
+    let place = course_with("reference/unique/src/lib.rs", "seen", "known");
+    run(place.path(), "kit build --course course").expect(0);
+    let runs = |arguments| {
+        let log = run(place.path(), &format!("{arguments} --course course -v")).expect(0);
+        log.stderr
+            .lines()
+            .filter(|line| line.contains("test_order_is_kept"))
+            .count()
+    };
+    assert_eq!(runs("kit build"), 0);
+    assert_eq!(runs("grade class/example --no-cache --seed 9"), 1);
+}
