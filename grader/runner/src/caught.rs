@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo, resume_unwind};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use crate::debugging;
+use crate::{debugging, os_error};
 
 /// Panic messages are truncated to this length.
 const MAX_MESSAGE_BYTES: usize = 4096;
@@ -45,6 +45,7 @@ pub(crate) fn install_panic_hook() {
             debugging::flush();
             print(info);
         }
+        os_error::report_panic(info);
         let place = info
             .location()
             .map(|place| format!("{}:{}", place.file(), place.line()))

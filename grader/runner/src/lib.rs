@@ -82,6 +82,7 @@ mod channel;
 mod debugging;
 pub mod interleave;
 pub mod network;
+pub mod os_error;
 pub mod polling;
 mod protocol;
 mod run;

@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 pub struct Limits {
     /// CPU time. Unlike wall-clock time, it does not depend on the host's load.
     pub cpu: Duration,
-    /// Wall-clock time, for processes that sleep. Usually three to five times the CPU time.
+    /// Elapsed time, for processes that sleep. Usually three to five times the CPU time. Time spent
+    /// stopped, or waiting for a CPU or a disk, does not count.
     pub wall: Duration,
     /// Memory, in bytes.
     pub memory: u64,

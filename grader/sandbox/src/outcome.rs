@@ -22,6 +22,9 @@ pub struct Outcome {
     pub wall: Duration,
     /// The largest resident size of one of its processes, bytes.
     pub max_rss: u64,
+    /// Whether one of its processes was seen stopped, or the host stood still for over a second.
+    /// This time did not count towards the limits, but the program's own clocks have seen it.
+    pub paused: bool,
     /// The output on descriptor 4.
     pub channel: Vec<u8>,
 }
@@ -39,6 +42,8 @@ pub enum Termination {
     Exhausted(Resource),
     /// The job's watchdog found that it could make no more progress.
     Stalled,
+    /// One of its processes was stopped by a signal, and not continued for ten seconds.
+    Suspended,
 }
 
 impl Termination {
@@ -54,6 +59,7 @@ impl fmt::Display for Termination {
             Self::Exited(status) => write!(f, "exited with status {status}"),
             Self::Signalled(signal) => write!(f, "was killed by signal {signal}"),
             Self::Stalled => f.write_str("stopped making progress"),
+            Self::Suspended => f.write_str("was suspended by a signal and not continued"),
             Self::TimedOut(Clock::Cpu) => f.write_str("used up its cpu time"),
             Self::TimedOut(Clock::Wall) => f.write_str("took too long"),
             Self::Exhausted(Resource::Memory) => f.write_str("ran out of memory"),
@@ -69,6 +75,6 @@ impl fmt::Display for Termination {
 pub enum Clock {
     /// The cpu time of its processes.
     Cpu,
-    /// Wall-clock time.
+    /// Elapsed time; see [`Limits::wall`](crate::Limits::wall).
     Wall,
 }

@@ -61,6 +61,7 @@ impl Outcome {
             cpu: Duration::ZERO,
             wall: Duration::ZERO,
             max_rss: 0,
+            paused: false,
             channel: Vec::new(),
         }
     }

@@ -15,6 +15,7 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::signal::{Signal, killpg};
 use nix::sys::wait::{Id, WaitPidFlag, WaitStatus, waitid};
 use nix::unistd::Pid;
+use runner::os_error;
 use runner::wire::{self, Hello};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -34,7 +35,10 @@ const MAX_FINAL_READS: usize = 8;
 /// Exit status of the dynamic loader when it cannot load a program.
 const NOT_LOADED: i32 = 127;
 /// Time that a process gets to exit after closing its channel.
-const EXIT_GRACE: Duration = Duration::from_millis(500);
+const EXIT_GRACE: Timeouts = Timeouts {
+    cpu_ms: 500,
+    idle_ms: 500,
+};
 
 /// A running runner. Dropping it kills its group and reaps it.
 pub(crate) struct Process {
@@ -230,6 +234,9 @@ impl Process {
         match self.errors.as_mut().map(|stream| stream.read(&mut self.buffer)) {
             Some(Ok(count @ 1..)) => {
                 self.stderr.extend_from_slice(&self.buffer[..count]);
+                if os_error::is_reported(&self.buffer[..count]) {
+                    os_error::report();
+                }
                 let surplus = self.stderr.len().saturating_sub(self.stderr_limit);
                 self.stderr.drain(..surplus);
             }
@@ -262,14 +269,14 @@ impl Process {
     /// Waits briefly for the process to exit and classifies the exit.
     pub(crate) fn termination(&mut self) -> Termination {
         self.requests = None;
-        let started = Instant::now();
+        let mut wait = self.monitor.wait(EXIT_GRACE, self.full);
         let status = loop {
             let status = self.status();
             // The abort message may still be in the pipe.
             if status.is_some() {
                 (0..MAX_FINAL_READS).any(|_| !self.read_more_stderr());
             }
-            if status.is_some() || started.elapsed() > EXIT_GRACE {
+            if status.is_some() || wait.is_due() && wait.poll().is_some() {
                 break status;
             }
             std::thread::sleep(Duration::from_millis(1));
@@ -277,8 +284,6 @@ impl Process {
         let stderr = String::from_utf8_lossy(&self.stderr);
         match status {
             Some(WaitStatus::Exited(_, code)) => Termination::Exited(code),
-            // Sent when `RLIMIT_CPU` is exceeded.
-            Some(WaitStatus::Signaled(_, Signal::SIGXCPU, _)) => Termination::Hung(Hang::Busy),
             Some(WaitStatus::Signaled(_, Signal::SIGABRT, _)) if stderr.contains("memory allocation of ") => {
                 Termination::OutOfMemory
             }
@@ -346,6 +351,8 @@ impl Drop for Process {
         let _ = killpg(self.pid(), Signal::SIGKILL);
         let _ = self.child.kill();
         let _ = self.child.wait();
+        // A report of an OS error may still be in the pipe.
+        self.read_stderr();
     }
 }
 

@@ -1,7 +1,7 @@
 //! Monitors another process for deadlocks and timeouts, independently of the host's load.
 //!
-//! On a loaded host a process may wait for a CPU longer than it runs. Only the time that it spends
-//! running or sleeping counts against it.
+//! On a loaded host a process may wait for a CPU or a disk longer than it runs, and it can be
+//! stopped from outside. Only the time that it spends running or sleeping counts against it.
 
 use std::fs;
 use std::time::{Duration, Instant};
@@ -58,8 +58,8 @@ impl Monitor {
         }
     }
 
-    /// Returns whether any thread is running or waiting for a CPU.
-    fn is_runnable(&self) -> bool {
+    /// Returns whether any thread is running, stopped, or waiting for a CPU or a disk.
+    fn is_awake(&self) -> bool {
         let Ok(tasks) = fs::read_dir(format!("/proc/{}/task", self.pid)) else {
             return false;
         };
@@ -68,7 +68,7 @@ impl Monitor {
             // The state follows the thread name, which may itself contain parentheses.
             stat.rsplit(')')
                 .next()
-                .is_some_and(|rest| rest.trim_start().starts_with('R'))
+                .is_some_and(|rest| rest.trim_start().starts_with(['R', 'D', 'T', 't']))
         })
     }
 }
@@ -108,9 +108,9 @@ impl Wait {
             self.start = Some(cpu);
             return None;
         };
-        let runnable = self.monitor.is_runnable();
-        self.waited += if runnable { ran.min(passed) } else { passed };
-        if !runnable
+        let awake = self.monitor.is_awake();
+        self.waited += if awake { ran.min(passed) } else { passed };
+        if !awake
             && ran.is_zero()
             && self
                 .detector
@@ -156,9 +156,14 @@ mod tests {
     }
 
     #[test]
-    fn waiting_for_input_or_being_stopped_is_not_a_deadlock() {
+    fn waiting_for_input_is_not_a_deadlock() {
         assert_eq!(monitor("read line", 300), Some(Hang::Idle));
-        assert_eq!(monitor("kill -STOP $$", 300), Some(Hang::Idle));
+    }
+
+    #[test]
+    fn time_spent_stopped_does_not_count() {
+        let script = "(until grep -q stopped /proc/$$/status; do sleep 0.1; done; sleep 1; kill -CONT $$) & kill -STOP $$";
+        assert_eq!(monitor(script, 300), None);
     }
 
     #[test]

@@ -32,6 +32,7 @@ mod seccomp;
 mod supervise;
 mod tree;
 mod view;
+mod wall_clock;
 
 /// Acts as the sandbox child if this process was started as one, and returns its exit status.
 ///

@@ -22,16 +22,18 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
     match end {
         End::Exited(101) if contains(stderr, OUT_OF_TASKS) => Termination::Exhausted(Resource::Processes),
         End::Exited(status) => Termination::Exited(*status),
-        End::Signalled(libc::SIGXCPU) | End::Cpu => Termination::TimedOut(Clock::Cpu),
+        End::Cpu => Termination::TimedOut(Clock::Cpu),
         End::Signalled(libc::SIGXFSZ) => Termination::Exhausted(Resource::Disk),
         End::Signalled(libc::SIGABRT) if OUT_OF_MEMORY.iter().any(|message| contains(stderr, message)) => {
             Termination::Exhausted(Resource::Memory)
         }
-        // The kernel sends SIGKILL to a program that ignores SIGXCPU.
-        End::Signalled(libc::SIGKILL) if cpu >= limits.cpu => Termination::TimedOut(Clock::Cpu),
+        // The kernel sends SIGKILL to a program that ignores SIGXCPU. It counts in ticks, so it can
+        // be slightly early. Any earlier signal comes from a limit of the host, or from outside.
+        End::Signalled(libc::SIGXCPU | libc::SIGKILL) if cpu >= limits.cpu * 9 / 10 => Termination::TimedOut(Clock::Cpu),
         End::Signalled(signal) => Termination::Signalled(*signal),
         End::Memory => Termination::Exhausted(Resource::Memory),
         End::Wall => Termination::TimedOut(Clock::Wall),
+        End::Suspended => Termination::Suspended,
         End::Processes => Termination::Exhausted(Resource::Processes),
         // The caller handles the other reasons for a stop: cancellation and too much output.
         End::Stopped => Termination::Stalled,
@@ -90,10 +92,9 @@ mod tests {
             of(End::Signalled(libc::SIGKILL), 3, ""),
             Termination::TimedOut(Clock::Cpu)
         );
-        assert_eq!(
-            of(End::Signalled(libc::SIGKILL), 1, ""),
-            Termination::Signalled(libc::SIGKILL)
-        );
+        for signal in [libc::SIGKILL, libc::SIGXCPU] {
+            assert_eq!(of(End::Signalled(signal), 1, ""), Termination::Signalled(signal));
+        }
         assert_eq!(
             of(End::Signalled(libc::SIGXFSZ), 0, ""),
             Termination::Exhausted(Resource::Disk)

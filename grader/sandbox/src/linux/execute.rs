@@ -23,8 +23,8 @@ use crate::{Job, Outcome, Resource, Termination};
 /// The raw results of a supervisor that has exited.
 pub(super) struct Finished {
     pub capture: Capture,
-    /// The report as JSON, or `None` if the supervisor was overdue and had to be killed.
-    pub report: Option<Vec<u8>>,
+    /// The report as JSON. Empty if the supervisor died, or stayed stopped and had to be killed.
+    pub report: Vec<u8>,
     /// The supervisor's own exit status, for error messages.
     pub status: String,
 }
@@ -37,7 +37,7 @@ pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> 
     let (pipes, supervisor) = start(job, argv, lease)?;
     job.supervisor_pid
         .store(supervisor.as_raw().cast_unsigned(), Ordering::Relaxed);
-    let received = runtime.block_on(pipes.communicate(job));
+    let received = runtime.block_on(pipes.communicate(job, supervisor));
     if !matches!(received, Ok((_, Some(_)))) {
         // The supervisor is not reaped yet, so its process ID cannot have been reused.
         let _ = kill(supervisor, Signal::SIGKILL);
@@ -51,7 +51,7 @@ pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> 
     let (capture, report) = received?;
     Ok(Finished {
         capture,
-        report,
+        report: report.unwrap_or_default(),
         status,
     })
 }
@@ -98,6 +98,7 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
         cpu,
         wall,
         max_rss: report.max_rss,
+        paused: report.paused,
         channel,
     }
 }

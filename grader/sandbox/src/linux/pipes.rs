@@ -9,6 +9,8 @@ use std::io::{self, ErrorKind, Read};
 use std::os::fd::{OwnedFd, RawFd};
 use std::time::Duration;
 
+use nix::unistd::Pid;
+use procfs::process::Process;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;
 use tokio::net::unix::pipe::{self, Receiver, Sender};
@@ -16,11 +18,9 @@ use tokio::sync::oneshot;
 use tokio::time::sleep;
 
 use super::capture::{Capture, Stream};
-use super::protocol::CONTROL;
+use super::protocol::{CONTROL, STOP_TIMEOUT};
 use crate::job::Job;
 
-/// Time beyond the wall-clock limit for the supervisor to kill the job and report.
-const GRACE: Duration = Duration::from_secs(10);
 const MAX_REPORT_BYTES: u64 = 64 << 10;
 /// The default of `/proc/sys/fs/pipe-max-size`.
 const MAX_PIPE_BYTES: u64 = 1 << 20;
@@ -71,8 +71,8 @@ impl Pipes {
 
     /// Returns the job's output and the supervisor's report.
     ///
-    /// The report is empty if the supervisor died, and `None` if it did not report in time.
-    pub async fn communicate(mut self, job: &Job) -> io::Result<(Capture, Option<Vec<u8>>)> {
+    /// The report is empty if the supervisor died, and `None` if it stays stopped.
+    pub async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<(Capture, Option<Vec<u8>>)> {
         let capture = RefCell::new(Capture::new(job));
         let stop = job.cancel.child_token();
         let (mut from_supervisor, mut to_supervisor) = self.control.split();
@@ -116,7 +116,7 @@ impl Pipes {
                 ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset => Ok(Vec::new()),
                 _ => Err(error),
             })?),
-            () = sleep(job.limits.wall + GRACE) => None,
+            () = wait_for_suspension(supervisor) => None,
             never = transfer => never,
         };
         // Take the buffered bytes without waiting for end of file: if the supervisor was killed,
@@ -139,6 +139,18 @@ impl Pipes {
 async fn write_and_close(mut pipe: Sender, bytes: &[u8]) {
     // A job does not have to read its input.
     let _ = pipe.write_all(bytes).await;
+}
+
+/// Completes when the supervisor has been stopped or frozen for [`STOP_TIMEOUT`]. There is no
+/// deadline, because the job's limits do not count the time that a loaded host takes.
+async fn wait_for_suspension(supervisor: Pid) {
+    let mut seconds = 0;
+    while seconds < STOP_TIMEOUT.as_secs() {
+        sleep(Duration::from_secs(1)).await;
+        let stat = Process::new(supervisor.as_raw()).and_then(|process| process.stat());
+        let is_held = stat.is_ok_and(|stat| matches!(stat.state, 'T' | 't' | 'D'));
+        seconds = if is_held { seconds + 1 } else { 0 };
+    }
 }
 
 /// Completes when the job's watchdog reports a stall. Never completes without a watchdog.

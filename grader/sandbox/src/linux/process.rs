@@ -278,18 +278,17 @@ impl Sandbox for ProcessSandbox {
             report,
             status,
         } = execute::supervise(job, &self.command(&policy, job), lease.as_ref()).map_err(system("supervise a job"))?;
-        let report = match report.map(|bytes| serde_json::from_slice::<Report>(&bytes)) {
-            Some(Ok(report)) => {
+        let report = match serde_json::from_slice::<Report>(&report) {
+            Ok(report) => {
                 if let Some(lease) = &mut lease {
                     lease.skip_cleanup();
                 }
                 Some(report)
             }
             // A job that runs as the grader's user may have killed or stopped its supervisor.
-            Some(Err(_)) => self
+            Err(_) => self
                 .shares_our_user(job)
                 .then(|| Report::unmeasured(End::Signalled(libc::SIGKILL))),
-            None => Some(Report::unmeasured(End::Wall)),
         };
         if job.cancel.is_cancelled() {
             return Err(SandboxError::Interrupted);

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use std::ffi::OsString;
+use std::time::Duration;
 
 use super::group::Group;
 use crate::{Limits, Network, Profile};
@@ -20,6 +21,9 @@ pub(super) const LOCK: i32 = 6;
 pub(super) const FIRST_UID: u32 = 61_000;
 /// The number of user IDs, which limits the concurrent jobs on one host.
 pub(super) const UID_COUNT: u32 = 256;
+
+/// How long a stopped process is waited for. Then its job is ended, so that it can be run again.
+pub(super) const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The instructions for a sandbox child.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -106,6 +110,8 @@ pub(super) struct Report {
     pub wall: u64,
     /// The largest resident size of a process of the job, bytes.
     pub max_rss: u64,
+    /// See [`Outcome::paused`](crate::Outcome::paused).
+    pub paused: bool,
 }
 
 impl Report {
@@ -116,6 +122,7 @@ impl Report {
             cpu: 0,
             wall: 0,
             max_rss: 0,
+            paused: false,
         }
     }
 }
@@ -136,6 +143,8 @@ pub(super) enum End {
     Processes,
     /// It exceeded the control group's memory limit.
     Memory,
+    /// One of its processes stayed stopped for [`STOP_TIMEOUT`].
+    Suspended,
     /// The grader stopped it.
     Stopped,
     /// It could not be started, for the given reason.

@@ -1,6 +1,7 @@
 //! The supervisor: enforces a job's limits, then kills and reaps all of its processes.
 
 use std::ffi::OsString;
+use std::fs::File;
 use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, OwnedFd, RawFd};
 use std::os::unix::net::UnixStream;
@@ -21,6 +22,7 @@ use nix::unistd::{Pid, dup2_stderr, dup2_stdin, dup2_stdout, getpid, pipe2, sets
 
 use super::init::Init;
 use super::tree::reap;
+use super::wall_clock::{MAX_INTERVAL, WallClock};
 use super::{descriptors, kill, tree};
 use crate::Profile;
 use crate::error::step;
@@ -90,7 +92,8 @@ struct Supervisor {
     policy: Policy,
     program: Pid,
     started: Instant,
-    /// The time of the next CPU time check.
+    clock: WallClock,
+    /// The time of the next check of the limits.
     next_poll: Instant,
     /// Readable when a child ended.
     ended: SignalFd,
@@ -127,8 +130,8 @@ impl Supervisor {
         let init = Init::start(&policy).map_err(step("create a PID namespace"))?;
         policy.isolation.processes = init.is_some();
         control.set_nonblocking(true)?;
-        let (mut error_pipe, writer) =
-            pipe2(OFlag::O_CLOEXEC).map(|(reader, writer)| (std::fs::File::from(reader), writer))?;
+        let (error_pipe, writer) =
+            pipe2(OFlag::O_CLOEXEC).map(|(reader, writer)| (File::from(reader), writer))?;
         policy.stage = Stage::Supervised(getpid().as_raw());
         let started = Instant::now();
         let mut given = channel;
@@ -141,21 +144,38 @@ impl Supervisor {
             policy,
             program,
             started,
+            clock: WallClock::start(),
             next_poll: started,
             ended,
             init,
             killed_before,
         };
         supervisor.schedule_poll(Duration::ZERO);
-        let mut setup_error = String::new();
-        (&mut error_pipe)
-            .take(MAX_ERROR_BYTES)
-            .read_to_string(&mut setup_error)?;
-        if setup_error.is_empty() {
-            return Ok(supervisor);
+        if let Err(error) = supervisor.wait_for_exec(error_pipe) {
+            supervisor.kill_all();
+            return Err(error);
         }
-        supervisor.kill_all();
-        Err(io::Error::other(setup_error))
+        Ok(supervisor)
+    }
+
+    /// Waits until the child has executed the program, which closes `error_pipe`.
+    fn wait_for_exec(&mut self, error_pipe: File) -> io::Result<()> {
+        loop {
+            let mut ready = [PollFd::new(error_pipe.as_fd(), PollFlags::POLLIN)];
+            match poll(&mut ready, self.until_next_poll()) {
+                Ok(0) | Err(Errno::EINTR) => {}
+                Ok(_) => break,
+                Err(error) => return Err(error.into()),
+            }
+            if self.exceeded_limit()? == Some(End::Suspended) {
+                return Err(io::Error::other("it was suspended by a signal and not continued"));
+            }
+        }
+        let mut message = String::new();
+        match error_pipe.take(MAX_ERROR_BYTES).read_to_string(&mut message)? {
+            0 => Ok(()),
+            _ => Err(io::Error::other(message)),
+        }
     }
 
     /// Waits until the program exits, exceeds a limit or is stopped by the grader.
@@ -194,6 +214,7 @@ impl Supervisor {
             cpu: nanoseconds(used.cpu),
             wall: nanoseconds(wall),
             max_rss: used.max_rss,
+            paused: self.clock.was_paused(),
         })
     }
 
@@ -222,37 +243,37 @@ impl Supervisor {
 
     /// Returns the wall-clock, CPU or task limit that the job has exceeded, if any.
     fn exceeded_limit(&mut self) -> io::Result<Option<End>> {
-        if self.started.elapsed() >= self.policy.limits.wall {
-            return Ok(Some(End::Wall));
-        }
         if Instant::now() < self.next_poll {
             return Ok(None);
         }
         let processes = tree::descendants(getpid().as_raw());
         let live = tree::time(processes.iter().map(|process| process.ticks).sum());
         let used = live + reaped()?.cpu;
-        if used >= self.policy.limits.cpu {
-            return Ok(Some(End::Cpu));
-        }
-        let tasks: u64 = processes.iter().map(|process| process.threads).sum();
-        if self.policy.profile != Profile::Trusted && self.policy.confined && tasks > self.policy.limits.tasks {
-            return Ok(Some(End::Processes));
-        }
+        self.clock.sample(&processes, used);
         self.schedule_poll(used);
-        Ok(None)
+        let Policy { limits, profile, confined, .. } = self.policy;
+        let tasks: u64 = processes.iter().map(|process| process.threads).sum();
+        Ok(if used >= limits.cpu {
+            Some(End::Cpu)
+        } else if self.clock.counted() >= limits.wall {
+            Some(End::Wall)
+        } else if profile != Profile::Trusted && confined && tasks > limits.tasks {
+            Some(End::Processes)
+        } else {
+            self.clock.is_suspended().then_some(End::Suspended)
+        })
     }
 
-    /// Schedules the next check for the earliest time at which the CPU limit could be reached.
+    /// Schedules the next check for the earliest time at which a time limit could be reached.
     fn schedule_poll(&mut self, used: Duration) {
         let processors = thread::available_parallelism().map_or(1, |count| u32::try_from(count.get()).unwrap_or(1));
-        self.next_poll =
-            Instant::now() + (self.policy.limits.cpu.saturating_sub(used) / processors).max(MIN_POLL_INTERVAL);
+        let limits = &self.policy.limits;
+        let left = (limits.cpu.saturating_sub(used) / processors).min(limits.wall.saturating_sub(self.clock.counted()));
+        self.next_poll = Instant::now() + left.clamp(MIN_POLL_INTERVAL, MAX_INTERVAL);
     }
 
     fn until_next_poll(&self) -> PollTimeout {
-        let now = Instant::now();
-        let wake = self.next_poll.min(self.started + self.policy.limits.wall);
-        let wait = wake.saturating_duration_since(now) + Duration::from_millis(1);
+        let wait = self.next_poll.saturating_duration_since(Instant::now()) + Duration::from_millis(1);
         PollTimeout::try_from(wait).unwrap_or(PollTimeout::MAX)
     }
 
@@ -286,7 +307,7 @@ impl Supervisor {
 fn kill_descendants() {
     for process in tree::descendants(getpid().as_raw())
         .iter()
-        .filter(|process| process.alive)
+        .filter(|process| process.is_alive())
     {
         // The process may have exited already.
         let _ = kill(Pid::from_raw(process.pid), Signal::SIGKILL);

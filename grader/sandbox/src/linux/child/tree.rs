@@ -18,8 +18,28 @@ pub(super) struct Process {
     pub ticks: u64,
     /// The number of threads.
     pub threads: u64,
-    /// False for a zombie.
-    pub alive: bool,
+    /// The state of its main thread, as in `proc_pid_stat(5)`.
+    pub state: char,
+}
+
+impl Process {
+    /// Returns false for a zombie.
+    pub fn is_alive(&self) -> bool {
+        !matches!(self.state, 'Z' | 'X')
+    }
+
+    /// Returns whether a signal or a debugger has stopped it.
+    pub fn is_stopped(&self) -> bool {
+        matches!(self.state, 'T' | 't')
+    }
+}
+
+/// Returns whether no thread of `pid` is runnable, stopped or waiting for a disk.
+pub(super) fn is_asleep(pid: i32) -> bool {
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    threads
+        .filter_map(|thread| parse(&fs::read(thread.path().join("stat")).ok()?))
+        .all(|thread| thread.state == 'S' || !thread.is_alive())
 }
 
 /// Returns the descendants of `root`. The list is complete if `root` is a subreaper and no process
@@ -60,7 +80,7 @@ fn parse(line: &[u8]) -> Option<Process> {
         parent: stat.ppid,
         ticks: (stat.utime + stat.stime).saturating_add_signed(stat.cutime + stat.cstime),
         threads: stat.num_threads.unsigned_abs(),
-        alive: !matches!(stat.state, 'Z' | 'X'),
+        state: stat.state,
     })
 }
 
@@ -94,7 +114,7 @@ mod tests {
                 parent: 7,
                 ticks: 110,
                 threads: 5,
-                alive: true
+                state: 'S'
             })
         );
     }
@@ -103,7 +123,7 @@ mod tests {
     fn zombies_are_marked_and_malformed_lines_are_skipped() {
         let dead =
             parse(b"42 (x) Z 7 42 42 0 -1 4194560 100 0 0 0 11 22 33 44 20 0 5 0 900 1 1 0 0 0 0 0 0 0 0 0 0 0 0 0");
-        assert!(!dead.unwrap().alive);
+        assert!(!dead.unwrap().is_alive());
         assert_eq!(parse(b"42 (x) S 7"), None);
         assert_eq!(parse(b""), None);
     }
@@ -115,7 +135,7 @@ mod tests {
             parent,
             ticks: 0,
             threads: 1,
-            alive: true,
+            state: 'S',
         };
         let all = [
             process(2, 1),
