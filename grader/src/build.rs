@@ -1,6 +1,7 @@
 //! Compiles submissions, and the prebuilt crates and programs that grading needs.
 
 pub mod context;
+pub mod control;
 pub mod diagnostics;
 pub mod incremental;
 pub mod kit;

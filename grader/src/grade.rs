@@ -17,7 +17,6 @@ use crate::model::run_results::RunResults;
 use crate::model::scope::Scope;
 use crate::model::scorecard::Scorecard;
 use crate::progress::Event;
-use crate::run::control::Control;
 use crate::run::result_cache::{Key, ResultCache};
 use crate::run::{self, RunError, RunOptions};
 use crate::submission::load::{LoadOutcome, Sources, Submission};
@@ -44,8 +43,6 @@ pub struct Grader {
     pub options: RunOptions,
     /// Stores results for reuse, if present.
     pub cache: Option<ResultCache>,
-    /// Rules out faults of the host.
-    pub control: Control,
 }
 
 impl Grader {
@@ -76,16 +73,13 @@ impl Grader {
 
                 // 3. Build: compile the sources and link them with the exercise's driver.
                 let context = Context::prepare(&self.env, package, &queue).await?;
-                let built = programs::compile(&context, admitted, &Scope::All).await;
-                let built = self.control.diagnose(&context, built).await?;
-
-                // 4. Run: public checks, hidden checks and budgets. Then rule out host faults.
-                let results = match built {
-                    Ok(programs) => run::run_checks(&context, &programs, &Scope::All, &self.options).await?,
-                    Err(rejected) => rejected,
+                let programs = match programs::compile(&context, admitted, &Scope::All).await? {
+                    Ok(programs) => programs,
+                    Err(rejected) => return Ok(rejected),
                 };
-                self.control.confirm(&context, &results).await?;
-                Ok(results)
+
+                // 4. Run: public checks, hidden checks and budgets.
+                run::run_checks(&context, &programs, &Scope::All, &self.options).await
             })
         });
         let graded = try_join_all(exercises).await?;
@@ -100,13 +94,10 @@ impl Grader {
             Err(refused) => return Ok(refused),
         };
         let context = Context::prepare(&self.env, package, &queue).await?;
-        let built = programs::compile(&context, admitted, scope).await;
-        let results = match self.control.diagnose(&context, built).await? {
-            Ok(programs) => run::run_checks(&context, &programs, scope, &self.options).await?,
-            Err(rejected) => rejected,
-        };
-        self.control.confirm(&context, &results).await?;
-        Ok(results)
+        match programs::compile(&context, admitted, scope).await? {
+            Ok(programs) => run::run_checks(&context, &programs, scope, &self.options).await,
+            Err(rejected) => Ok(rejected),
+        }
     }
 
     /// Scores results that were obtained outside the pipeline. The scorecard lists only their

@@ -3,6 +3,7 @@
 pub mod cache;
 pub mod isolation;
 pub mod permissions;
+pub mod retry;
 pub mod scheduler;
 pub mod signals;
 pub mod toolchain;

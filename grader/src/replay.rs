@@ -9,7 +9,7 @@ use crate::course::catalog::Package;
 use crate::grade::Grader;
 use crate::model::check::CheckInfo;
 use crate::model::ids::CheckKind;
-use crate::model::run_results::{CheckRecord, RunResults, StoredScript};
+use crate::model::run_results::{CheckRecord, StoredScript};
 use crate::model::scope::Scope;
 use crate::model::verdict::Verdict;
 use crate::run::replay::Replayed;
@@ -88,17 +88,12 @@ impl Replay {
             CheckKind::Budget => programs::compile(&context, admitted, &Scope::Only(vec![check.id.clone()])).await,
             kind => programs::compile_for_debugging(&context, admitted, kind == CheckKind::Spec).await,
         };
-        let programs = match grader.control.diagnose(&context, built).await? {
+        let programs = match built? {
             Ok(programs) => programs,
             Err(rejected) => return Ok(Err(rejected)),
         };
         let mut outcome =
             run::replay::with_output(&context, &programs, check.id.clone(), script, &grader.options).await?;
-        let results = RunResults::Graded {
-            checks: vec![outcome.record.clone()],
-            findings: Vec::new(),
-        };
-        grader.control.confirm(&context, &results).await?;
         for call in &mut outcome.calls {
             call.output = backtrace::shorten(&call.output, &sources);
         }

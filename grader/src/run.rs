@@ -1,6 +1,5 @@
 //! The run stage: public checks, hidden checks and performance budgets of a compiled submission.
 
-use std::cell::OnceCell;
 use std::ffi::OsString;
 use std::sync::Arc;
 
@@ -18,9 +17,11 @@ use crate::model::scope::Scope;
 use crate::model::verdict::Verdict;
 
 pub mod checks;
-pub mod control;
+mod control;
 mod error;
+pub mod evidence;
 mod hidden;
+mod job;
 mod judging;
 pub mod performance;
 mod public;
@@ -28,8 +29,9 @@ pub mod replay;
 pub mod result_cache;
 pub mod streaming;
 
-use checks::{Checking, record};
+use checks::record;
 pub use error::RunError;
+use job::check_job;
 pub use judging::JudgeError;
 use performance::Measuring;
 
@@ -99,40 +101,15 @@ async fn run_functional(
     let mut records = Vec::new();
     if !public.is_empty() {
         let known = *hangs;
-        (records, *hangs) = check_job(context, runner, options, move |context, checking| {
-            run_public(context, checking, &public, known)
-        })
-        .await?;
+        (records, *hangs) = check_job(context, runner, options, move |job| job.public(&public, known)).await?;
     }
     let hangs = *hangs;
     let batches = split(&hidden, context.package.exercise.network)
         .into_iter()
-        .map(|batch| {
-            check_job(context, runner, options, move |_, checking| {
-                Ok(checking.hidden(&batch.iter().map(CheckId::name).collect::<Vec<_>>(), hangs)?)
-            })
-        });
+        .map(|batch| check_job(context, runner, options, move |job| job.hidden(&batch, hangs)));
     records.extend(try_join_all(batches).await?.into_iter().flatten());
     records.sort_by_cached_key(|record| ids.iter().position(|id| *id == record.id));
     Ok(records)
-}
-
-/// Runs public checks in order, so that the limits of each depend only on the checks before it.
-fn run_public(
-    context: &Context,
-    checking: &Checking<'_>,
-    ids: &[CheckId],
-    mut hangs: Hangs,
-) -> Result<(Vec<CheckRecord>, Hangs), RunError> {
-    let built = OnceCell::new();
-    let reference = || built.get_or_init(|| reference::runner(context)).as_ref().ok()?.as_ref();
-    let records = ids
-        .iter()
-        .map(|id| checking.public(id.name(), &mut hangs, &reference))
-        .collect::<Result<_, _>>()?;
-    // A reference that failed to build is a fault of the host or the course.
-    built.into_inner().transpose()?;
-    Ok((records, hangs))
 }
 
 /// Splits hidden checks into batches, each for one judge process.
@@ -149,35 +126,6 @@ fn split(ids: &[CheckId], network: Network) -> Vec<Vec<CheckId>> {
         .collect()
 }
 
-/// Runs `work` as one job with its own scratch directories.
-async fn check_job<T: Send + 'static>(
-    context: &Context,
-    runner: &Arc<Executable>,
-    options: &RunOptions,
-    work: impl FnOnce(&Context, &Checking<'_>) -> Result<T, RunError> + Send + 'static,
-) -> Result<T, RunError> {
-    let (runner, options) = (Arc::clone(runner), options.clone());
-    let job = move |context: &Context| {
-        let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
-        work(
-            context,
-            &Checking {
-                program: &runner.program,
-                kit: &context.kit,
-                sandbox: context.sandbox(),
-                scratch: &workdir.scratch("run")?,
-                judge_scratch: &workdir.scratch("judge")?,
-                limits: exercise.limits.limits(),
-                network: exercise.network,
-                env: &options.env,
-                seed: options.seed,
-                shrinks: options.shrink,
-            },
-        )
-    };
-    context.job(Stage::Checks, job).await
-}
-
 fn measure(
     context: &Context,
     bench: &Executable,
@@ -185,22 +133,25 @@ fn measure(
     hangs: Hangs,
     env: &[(OsString, OsString)],
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
-    let selected = |budget: &&Budget| ids.iter().any(|id| id.name() == budget.id);
-    let budgets: Vec<_> = exercise.budgets.iter().filter(selected).cloned().collect();
-    let measuring = Measuring {
-        candidate: &bench.program,
-        baseline: &reference::baseline(context)?,
-        judge: &context.kit.judge,
-        sandbox: context.sandbox(),
-        scratch: [
-            &workdir.scratch("measure")?,
-            &workdir.scratch("measure-baseline")?,
-            &workdir.scratch("measure-judge")?,
-        ],
-        limits: exercise.limits.limits(),
-        network: exercise.network,
-        env,
-    };
-    Ok(measuring.measure(&budgets, hangs)?)
+    let (exercise, baseline) = (&context.package.exercise, reference::baseline(context)?);
+    evidence::settle(context, ids, |ids| {
+        let workdir = context.workdir()?;
+        let selected = |budget: &&Budget| ids.iter().any(|id| id.name() == budget.id);
+        let budgets: Vec<_> = exercise.budgets.iter().filter(selected).cloned().collect();
+        let measuring = Measuring {
+            candidate: &bench.program,
+            baseline: &baseline,
+            judge: &context.kit.judge,
+            sandbox: context.sandbox(),
+            scratch: [
+                &workdir.scratch("measure")?,
+                &workdir.scratch("measure-baseline")?,
+                &workdir.scratch("measure-judge")?,
+            ],
+            limits: exercise.limits.limits(),
+            network: exercise.network,
+            env,
+        };
+        Ok(measuring.measure(&budgets, hangs)?)
+    })
 }

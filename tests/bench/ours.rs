@@ -22,7 +22,6 @@ use moulinette::model::scope::Scope;
 use moulinette::model::verdict::Verdict;
 use moulinette::progress::Silent;
 use moulinette::run::RunOptions;
-use moulinette::run::control::Control;
 use moulinette::submission::load::{self, LoadLimits, LoadOutcome, Submission};
 use sandbox::{ProcessSandbox, SandboxMode};
 
@@ -196,7 +195,6 @@ impl RunChecks {
                 ..RunOptions::default()
             },
             cache: None,
-            control: Control::default(),
         };
         let startup = started.elapsed().as_secs_f64();
         // In the order in which the program begins them.

@@ -11,7 +11,6 @@ use moulinette::host::scheduler::{HostSlots, ScheduledSandbox, Scheduler};
 use moulinette::host::toolchain::Toolchain;
 use moulinette::progress::Silent;
 use moulinette::run::RunOptions;
-use moulinette::run::control::Control;
 use sandbox::{ProcessSandbox, Sandbox, SandboxMode};
 
 use crate::support;
@@ -40,6 +39,5 @@ pub fn grader(sandbox: Arc<dyn Sandbox>) -> Grader {
         env: Arc::new(env),
         options: RunOptions::default(),
         cache: None,
-        control: Control::default(),
     }
 }

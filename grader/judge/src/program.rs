@@ -36,7 +36,7 @@ impl<L: Protocol> Check<L> {
 /// The `main` of a judge program: reads a request, answers in events.
 pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
     // Panics in checks are caught and reported as errors.
-    panic::set_hook(Box::new(|_| {}));
+    panic::set_hook(Box::new(runner::os_error::report_panic));
     match answer(checks, reference) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {

@@ -1,11 +1,12 @@
 //! The shared state that build and run jobs work with.
 
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use tokio::sync::Mutex;
 
 use super::kit::{ExerciseKit, Kit, KitError};
+use super::programs::Executable;
 use super::rustc::{BuildError, BuildProfile, Builder};
 use crate::course::Course;
 use crate::course::catalog::Package;
@@ -61,6 +62,8 @@ pub struct Context {
     pub kit: Arc<ExerciseKit>,
     /// The queue that jobs are submitted to.
     pub queue: Queue,
+    /// The control program for checks, once one was needed.
+    pub control: Arc<OnceLock<Executable>>,
 }
 
 impl Context {
@@ -84,6 +87,7 @@ impl Context {
             package,
             kit: Arc::new(kit),
             queue: queue.clone(),
+            control: Arc::default(),
         })
     }
 
@@ -129,6 +133,7 @@ impl Context {
             directory: workdir.path(),
             limits: self.package.exercise.limits.compiling(),
             incremental: None,
+            control: Some(self),
         }
     }
 }

@@ -11,19 +11,28 @@ use fs_err as fs;
 
 use super::context::{Context, Environment, PrepareError};
 use super::kit::file_error;
-use super::rustc::{BuildError, BuildProfile, Compiled, Program};
+use super::rustc::{BuildError, BuildProfile, Builder, Compiled, Program};
 use super::scaffold::{self, Scaffold};
 use crate::course::Course;
 use crate::course::catalog::Package;
 use crate::host::scheduler::Stage;
 use crate::host::workdir::Workdir;
 use crate::host::{cache, permissions};
+use crate::model::exercise::Exercise;
 use crate::submission::load::Sources;
 use crate::submission::policy::{self, Admission};
 
 /// Returns the reference solution as a submission. It has no files if the course omits references.
 pub fn sources(course: &Course, package: &Package) -> Sources {
-    let root = format!("reference/{}/", package.exercise.id);
+    sources_below(course, &format!("reference/{}/", package.exercise.id))
+}
+
+/// Returns the starter crate as a submission.
+pub(super) fn starter(course: &Course, package: &Package) -> Sources {
+    sources_below(course, &format!("templates/{}/", package.exercise.id))
+}
+
+fn sources_below(course: &Course, root: &str) -> Sources {
     let folder = format!("{root}src");
     let files = course.below(&folder).filter(|(path, _)| path.ends_with(".rs"));
     let files = files.map(|(path, bytes)| {
@@ -69,19 +78,32 @@ pub fn program(
     profile: BuildProfile,
 ) -> Result<Program, BuildError> {
     let exercise = &context.package.exercise;
-    let invalid = |text| BuildError::Checks {
-        exercise: exercise.id.clone(),
-        text,
-        errors: Vec::new(),
-    };
+    let program = partial_program(&context.builder(workdir), exercise, sources, plan, profile)?;
+    match program.lost.first_key_value() {
+        None => Ok(program),
+        Some(((_, name), loss)) => Err(invalid(
+            exercise,
+            format!("`{name}` does not compile with the reference: {}", loss.message),
+        )),
+    }
+}
+
+/// Like [`program`], but removes the checks that need items which `sources` lack.
+pub(super) fn partial_program(
+    builder: &Builder<'_>,
+    exercise: &Exercise,
+    sources: Sources,
+    plan: &Scaffold,
+    profile: BuildProfile,
+) -> Result<Program, BuildError> {
+    let refused = |findings| Err(invalid(exercise, format!("refused by the policy: {findings:?}")));
     let admitted = match policy::scan(sources, exercise) {
         Admission::Admitted(admitted) => admitted,
-        Admission::Refused(findings) => return Err(invalid(format!("refused by the policy: {findings:?}"))),
+        Admission::Refused(findings) => return refused(findings),
     };
-    let builder = context.builder(workdir);
-    let program = match builder.submission(&admitted, &exercise.entry, profile)? {
-        Compiled::Library { path, .. } => builder.program(plan, &path, profile)?,
-        Compiled::Refused(findings) => return Err(invalid(format!("refused by the policy: {findings:?}"))),
+    match builder.submission(&admitted, &exercise.entry, profile)? {
+        Compiled::Library { path, .. } => builder.program(plan, &path, profile),
+        Compiled::Refused(findings) => refused(findings),
         Compiled::Rejected(errors) => {
             let errors = errors.into_iter().map(|error| {
                 if error.rendered.is_empty() {
@@ -90,15 +112,16 @@ pub fn program(
                     error.rendered
                 }
             });
-            return Err(invalid(errors.collect::<Vec<_>>().join("\n")));
+            Err(invalid(exercise, errors.collect::<Vec<_>>().join("\n")))
         }
-    };
-    match program.lost.first_key_value() {
-        None => Ok(program),
-        Some(((_, name), loss)) => Err(invalid(format!(
-            "`{name}` does not compile with the reference: {}",
-            loss.message
-        ))),
+    }
+}
+
+fn invalid(exercise: &Exercise, text: String) -> BuildError {
+    BuildError::Checks {
+        exercise: exercise.id.clone(),
+        text,
+        errors: Vec::new(),
     }
 }
 

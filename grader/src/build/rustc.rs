@@ -6,14 +6,14 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use nix::libc;
-use nix::sys::statvfs::statvfs;
 use sandbox::{Job, Outcome, Profile, Sandbox, Termination};
 
+use crate::build::context::Context;
+use crate::build::control;
 use crate::build::diagnostics::{self, Message};
 use crate::build::kit::ExerciseKit;
-use crate::host::permissions;
 use crate::host::toolchain::{self, Toolchain};
+use crate::host::{permissions, retry};
 use crate::model::ids::ExerciseId;
 use crate::model::limits::Limits;
 use crate::model::run_results::CompileError;
@@ -29,9 +29,6 @@ pub use error::BuildError;
 pub use library::Compiled;
 pub use profile::BuildProfile;
 pub use program::Program;
-
-/// With less free disk space than this, a compiler failure is blamed on the disk.
-const MIN_FREE_BYTES: u64 = 16 << 20;
 
 /// Compiles the crates of one exercise in one working directory.
 pub struct Builder<'a> {
@@ -49,6 +46,9 @@ pub struct Builder<'a> {
     pub limits: Limits,
     /// The folder for rustc's incremental state, inside the output directory. Only for watch mode.
     pub incremental: Option<&'a Path>,
+    /// The exercise whose control is built if a call fails without evidence. With `None`, such a
+    /// call is not repeated.
+    pub control: Option<&'a Context>,
 }
 
 impl Builder<'_> {
@@ -79,55 +79,32 @@ impl Builder<'_> {
         job
     }
 
-    fn run(&self, job: &Job) -> Result<Outcome, BuildError> {
-        let outcome = self.sandbox.run(job)?;
-        match outcome.ending {
-            // Success, compile errors, or an internal compiler error.
-            Termination::Exited(0 | 1 | 101) => Ok(outcome),
-            // No submission causes another status. The loader may have failed, for example.
-            ending @ Termination::Exited(_) => Err(BuildError::Compiler {
-                ending,
-                text: String::from_utf8_lossy(&outcome.stderr).chars().take(400).collect(),
-            }),
-            _ => Ok(outcome),
+    /// Runs a compiler job that writes the file `output`. Unless this fails, the host is not the
+    /// cause of the outcome.
+    fn run(&self, job: &Job, output: &Path, profile: BuildProfile) -> Result<Outcome, BuildError> {
+        let is_built = |outcome: &Outcome| outcome.ending.success() && output.is_file();
+        let attempt = || {
+            let outcome = self.sandbox.run(job)?;
+            // A damaged library or generated file can cause errors anywhere.
+            match if is_built(&outcome) {
+                None
+            } else {
+                self.kit.damaged().pop()
+            } {
+                Some(file) => Err(BuildError::DamagedKit(file)),
+                None => Ok(outcome),
+            }
+        };
+        let is_final = |outcome: &Outcome| is_built(outcome) || control::has_evidence(outcome, &job.limits);
+        match self.control {
+            Some(context) => retry::with_control(attempt, is_final, || control::compile(context, profile)),
+            None => attempt(),
         }
     }
 
     /// Returns the only directory that the compiler may write to.
     fn out(&self, profile: BuildProfile) -> PathBuf {
         self.directory.join(profile.directory())
-    }
-
-    /// Returns an error if the host may have caused a compiler failure.
-    fn check_host(&self, outcome: &Outcome) -> Result<(), BuildError> {
-        let fault = |reason: String| {
-            Err(BuildError::Host {
-                exercise: self.exercise.clone(),
-                reason,
-            })
-        };
-        // These signals can only come from outside the compiler.
-        if let Termination::Signalled(signal) = outcome.ending
-            && [libc::SIGKILL, libc::SIGTERM, libc::SIGINT, libc::SIGHUP].contains(&signal)
-        {
-            return fault(format!(
-                "the compiler was killed by signal {signal} from outside; try again"
-            ));
-        }
-        if let Some(file) = self.kit.damaged().first() {
-            return fault(format!(
-                "`{}` of the kit is damaged; try again, it will be rebuilt",
-                file.display()
-            ));
-        }
-        let free = statvfs(self.directory).map_or(u64::MAX, |disk| disk.blocks_available() * disk.fragment_size());
-        if free < MIN_FREE_BYTES {
-            let directory = self.directory.display();
-            return fault(format!(
-                "`{directory}` is on a full disk; free some space or set TMPDIR"
-            ));
-        }
-        Ok(())
     }
 }
 
@@ -161,6 +138,14 @@ fn errors(messages: &[Message], outcome: &Outcome, root: &Path, entry: &str) -> 
     errors
 }
 
+/// Describes how the compiler ended, with the first line that it printed besides diagnostics.
 fn describe(outcome: &Outcome) -> String {
-    format!("it {}", outcome.ending)
+    let stderr = String::from_utf8_lossy(&outcome.stderr);
+    match stderr.lines().find(|line| !line.is_empty() && !line.starts_with('{')) {
+        // Other ends are described by the limit or the signal.
+        Some(line) if matches!(outcome.ending, Termination::Exited(status) if status != 101) => {
+            format!("it {}: {}", outcome.ending, diagnostics::plain(line, 400))
+        }
+        _ => format!("it {}", outcome.ending),
+    }
 }

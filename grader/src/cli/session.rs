@@ -15,7 +15,6 @@ use crate::host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
 use crate::host::signals;
 use crate::host::toolchain::{Toolchain, pinned};
 use crate::run::RunOptions;
-use crate::run::control::Control;
 use crate::run::result_cache::ResultCache;
 use sandbox::{ProcessSandbox, SandboxMode};
 
@@ -125,7 +124,6 @@ impl Machine {
             env: Arc::new(env),
             options,
             cache: Some(ResultCache::new(&self.cache, no_cache)),
-            control: Control::default(),
         }
     }
 }

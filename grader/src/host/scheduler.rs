@@ -89,8 +89,6 @@ pub enum Stage {
     Checks,
     /// Measuring performance budgets.
     Budgets,
-    /// Confirming that known-good code works on this host.
-    Control,
 }
 
 impl Stage {
@@ -103,7 +101,6 @@ impl Stage {
             Self::Build => "build",
             Self::Checks => "checks",
             Self::Budgets => "budgets",
-            Self::Control => "control",
         }
     }
 }

@@ -72,7 +72,7 @@ impl TestCrate {
         let runner = Arc::clone(runner);
         let job = move |context: &Context| {
             let workdir = context.build_dir(BuildProfile::Checked)?;
-            let library = context.builder(&runner.workdir).checked_library();
+            let library = context.builder(&runner.workdir).library(BuildProfile::Checked);
             let starter = manifest::starter_dependencies(context);
             let crates: Vec<String> = starter.keys().map(|name| name.replace('-', "_")).collect();
             let program = context

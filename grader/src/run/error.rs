@@ -3,8 +3,8 @@
 use super::judging::JudgeError;
 use crate::build::context::PrepareError;
 use crate::build::kit::KitError;
+use crate::build::rustc::BuildError;
 use crate::host::workdir::WorkdirError;
-use crate::model::ids::ExerciseId;
 use sandbox::SandboxError;
 
 /// A fault of the host, the course or the grader. A submission's faults are verdicts instead.
@@ -36,14 +36,10 @@ pub enum RunError {
     /// A working directory could not be created.
     #[error(transparent)]
     Workdir(#[from] WorkdirError),
-    /// The control program failed.
-    #[error(
-        "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `moulinette doctor`, or repeat the command with `-v`"
-    )]
-    Control {
-        /// The exercise whose kit and limits were used.
-        exercise: ExerciseId,
-        /// How the control program failed.
-        reason: String,
-    },
+}
+
+impl From<BuildError> for RunError {
+    fn from(error: BuildError) -> Self {
+        Self::Prepare(error.into())
+    }
 }

@@ -5,18 +5,19 @@ use judge::wire::{Event, Request};
 use sandbox::{Launcher, SandboxError};
 
 use super::checks::{Checking, record, timeouts};
-use super::judging::{self, JudgeError};
+use super::evidence::Attempt;
+use super::judging::{self, JudgeError, Judged};
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::run_results::CheckRecord;
 
 impl Checking<'_> {
-    /// Runs hidden checks in one judge process and returns their records in order. `hangs` comes
+    /// Runs hidden checks in one judge process and returns their results in order. `hangs` comes
     /// from the public checks.
     ///
     /// # Errors
     ///
     /// Fails if the judge cannot run or does not report every check.
-    pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<CheckRecord>, JudgeError> {
+    pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
         if names.is_empty() {
             return Ok(Vec::new());
         }
@@ -29,8 +30,10 @@ impl Checking<'_> {
             timeouts: timeouts(&self.limits),
             hangs,
         };
-        let events = judging::run(self.sandbox, &self.kit.judge, self.judge_scratch, &request)?;
-        self.hidden_records(names, events)
+        match judging::run(self.sandbox, &self.kit.judge, self.judge_scratch, &request) {
+            Ok(judged) => self.hidden_attempts(names, judged),
+            Err(error) => judging::blame_submission(error, self.sandbox, ids(names)),
+        }
     }
 
     /// Returns the command with which a judge starts the runner.
@@ -44,10 +47,10 @@ impl Checking<'_> {
         self.sandbox.launcher(&job)
     }
 
-    /// Converts a judge's events to the records of the checks `names`.
-    pub(super) fn hidden_records(&self, names: &[&str], events: Vec<Event>) -> Result<Vec<CheckRecord>, JudgeError> {
+    /// Converts a judge's events to the results of the checks `names`.
+    pub(super) fn hidden_attempts(&self, names: &[&str], judged: Judged) -> Result<Vec<Attempt>, JudgeError> {
         let mut records = Vec::new();
-        for event in events {
+        for event in judged.events {
             if let Event::Check {
                 name,
                 verdict,
@@ -69,10 +72,14 @@ impl Checking<'_> {
                 });
             }
         }
-        let expected = names.iter().map(|name| CheckId::new(CheckKind::Hidden, *name));
-        if !records.iter().map(|record| record.id.clone()).eq(expected) {
+        if !records.iter().map(|record| record.id.clone()).eq(ids(names)) {
             return Err(JudgeError::Incomplete(self.kit.judge.clone()));
         }
-        Ok(records)
+        let attempt = |record| Attempt::new(record, &judged.outcome, &self.limits);
+        Ok(records.into_iter().map(attempt).collect())
     }
+}
+
+fn ids(names: &[&str]) -> impl Iterator<Item = CheckId> {
+    names.iter().map(|name| CheckId::new(CheckKind::Hidden, *name))
 }

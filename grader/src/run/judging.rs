@@ -3,11 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use judge::wire::{self, Event, Request};
+use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGTERM};
 
+use super::checks::record;
+use super::evidence::Attempt;
+use crate::host::isolation;
+use crate::model::ids::CheckId;
 use crate::model::limits::Limits;
 use crate::model::run_results::{Counterexample, CounterexampleStep, StoredScript};
 use crate::model::verdict::{Resource, Verdict};
-use sandbox::{Job, Launcher, Profile, Sandbox, SandboxError};
+use sandbox::{Job, Launcher, Outcome, Profile, Sandbox, SandboxError, Termination};
 
 /// The output limit of a judge, far above normal use.
 const MAX_OUTPUT_BYTES: u64 = 64 << 20;
@@ -28,6 +33,16 @@ pub enum JudgeError {
         /// The tail of its standard error.
         stderr: String,
     },
+    /// Another process killed or stopped the judge or its runner.
+    #[error(
+        "the judge `{program}` {ending}, so no mark is given; check that the host has enough memory, and try again"
+    )]
+    Interrupted {
+        /// The judge's path.
+        program: PathBuf,
+        /// How its job ended.
+        ending: Termination,
+    },
     /// The judge omitted a result.
     #[error("the judge `{0}` did not answer every check; run `moulinette kit clean` and try again")]
     Incomplete(PathBuf),
@@ -46,13 +61,52 @@ pub(super) fn argv(launcher: &Launcher) -> Result<Vec<String>, JudgeError> {
     launcher.argv().iter().map(text).collect()
 }
 
-/// Runs a judge on one request and returns its events.
+/// The output of a judge.
+pub(super) struct Judged {
+    /// The events before [`Event::Done`].
+    pub events: Vec<Event>,
+    /// The judge's job, which includes the submission's processes.
+    pub outcome: Outcome,
+}
+
+/// Returns crashes of the checks `ids` if the submission itself could have ended its judge with
+/// `error`, and otherwise returns `error`. This takes a sandbox that lets it send signals.
+pub(super) fn blame_submission(
+    error: JudgeError,
+    sandbox: &dyn Sandbox,
+    ids: impl Iterator<Item = CheckId>,
+) -> Result<Vec<Attempt>, JudgeError> {
+    let JudgeError::Interrupted { ending, .. } = error else {
+        return Err(error);
+    };
+    let protections: &[&str] = match ending {
+        Termination::Suspended => &["seccomp"],
+        _ => &["seccomp", "user", "landlock-scope"],
+    };
+    if isolation::active_layers(sandbox)
+        .iter()
+        .any(|layer| protections.contains(&layer.as_str()))
+    {
+        return Err(error);
+    }
+    let crash = |id| Attempt {
+        record: record(
+            id,
+            Verdict::Crashed,
+            &format!("the process that ran this check {ending}"),
+        ),
+        is_final: false,
+    };
+    Ok(ids.map(crash).collect())
+}
+
+/// Runs a judge on one request.
 pub(super) fn run(
     sandbox: &dyn Sandbox,
     judge: &Path,
     directory: &Path,
     request: &Request,
-) -> Result<Vec<Event>, JudgeError> {
+) -> Result<Judged, JudgeError> {
     let limits = Limits {
         output: MAX_OUTPUT_BYTES,
         ..Limits::trusted()
@@ -69,6 +123,14 @@ pub(super) fn run(
             stderr: stderr[start..].trim().to_owned(),
         }
     };
+    if let ending @ (Termination::Suspended | Termination::Signalled(SIGKILL | SIGTERM | SIGINT | SIGHUP)) =
+        outcome.ending
+    {
+        return Err(JudgeError::Interrupted {
+            program: judge.to_owned(),
+            ending,
+        });
+    }
     if !outcome.ending.success() {
         return Err(failed(outcome.ending.to_string()));
     }
@@ -81,7 +143,7 @@ pub(super) fn run(
         events.push(serde_json::from_slice(line).map_err(|error| failed(format!("printed invalid output ({error})")))?);
     }
     match events.pop() {
-        Some(Event::Done) => Ok(events),
+        Some(Event::Done) => Ok(Judged { events, outcome }),
         _ => Err(JudgeError::Incomplete(judge.to_owned())),
     }
 }

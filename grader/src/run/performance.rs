@@ -13,7 +13,8 @@ use crate::model::limits::Limits;
 use crate::model::run_results::{CheckRecord, MeasuredPoint, Measurement};
 use crate::model::verdict::Verdict;
 use crate::run::checks::{record, timeouts};
-use crate::run::judging::{self, JudgeError};
+use crate::run::evidence::Attempt;
+use crate::run::judging::{self, JudgeError, Judged};
 use sandbox::{Job, Profile, Sandbox};
 
 /// The programs and environment for measuring the budgets of one exercise.
@@ -43,7 +44,7 @@ impl Measuring<'_> {
     /// # Errors
     ///
     /// Fails if the judge or the baseline cannot run.
-    pub fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<CheckRecord>, JudgeError> {
+    pub fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
         let lost = |budget: &Budget| self.candidate.lost("workload.rs", &budget.workload);
         let wanted: Vec<wire::Budget> = budgets
             .iter()
@@ -61,18 +62,21 @@ impl Measuring<'_> {
             .map(|budget| {
                 let id = CheckId::new(CheckKind::Budget, budget.id.clone());
                 match lost(budget) {
-                    Some(loss) => Ok(record(id, Verdict::NotCompiled, &loss.message)),
+                    Some(loss) => Ok(Attempt::settled(record(id, Verdict::NotCompiled, &loss.message))),
                     None => measured
                         .next()
-                        .filter(|record| record.id == id)
+                        .filter(|attempt| attempt.record.id == id)
                         .ok_or_else(|| JudgeError::Incomplete(self.judge.to_owned())),
                 }
-                .map(|record| with_limit(record, budget))
+                .map(|attempt| Attempt {
+                    record: with_limit(attempt.record, budget),
+                    ..attempt
+                })
             })
             .collect()
     }
 
-    fn run_judge(&self, budgets: Vec<wire::Budget>, hangs: Hangs) -> Result<Vec<CheckRecord>, JudgeError> {
+    fn run_judge(&self, budgets: Vec<wire::Budget>, hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
         let mut limits = self.limits;
         limits.cpu *= 60;
         limits.wall = limits.cpu * 4;
@@ -84,6 +88,10 @@ impl Measuring<'_> {
         };
         let candidate = bench(&self.candidate.path, self.scratch[0], self.env)?;
         let baseline = bench(self.baseline, self.scratch[1], &[])?;
+        let ids: Vec<_> = budgets
+            .iter()
+            .map(|budget| CheckId::new(CheckKind::Budget, budget.id.clone()))
+            .collect();
         let request = Request::Measure {
             candidate: judging::argv(&candidate)?,
             baseline: judging::argv(&baseline)?,
@@ -91,8 +99,15 @@ impl Measuring<'_> {
             timeouts: timeouts(&self.limits),
             hangs,
         };
-        let events = judging::run(self.sandbox, self.judge, self.scratch[2], &request)?;
-        Ok(events.into_iter().filter_map(to_record).collect())
+        match judging::run(self.sandbox, self.judge, self.scratch[2], &request) {
+            Ok(Judged { events, outcome }) => {
+                let records = events.into_iter().filter_map(to_record);
+                Ok(records
+                    .map(|record| Attempt::new(record, &outcome, &self.limits))
+                    .collect())
+            }
+            Err(error) => judging::blame_submission(error, self.sandbox, ids.into_iter()),
+        }
     }
 }
 

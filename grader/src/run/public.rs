@@ -11,9 +11,10 @@ use judge::monitor::{Monitor, POLL_INTERVAL};
 use judge::{Cost, Hang, Hangs, Timeouts};
 use nix::libc::SIGABRT;
 use runner::wire::{self, Hello, SpecOutcome, SpecReply};
-use sandbox::{Clock, Outcome, SandboxError, Termination, Watchdog};
+use sandbox::{Clock, Limits, Outcome, SandboxError, Termination, Watchdog};
 
 use super::checks::{Checking, record, timeouts};
+use super::evidence::Attempt;
 use crate::build::rustc::Program;
 use crate::model::ids::{CheckId, CheckKind};
 use crate::model::run_results::CheckRecord;
@@ -21,8 +22,8 @@ use crate::model::verdict::Verdict;
 
 const MAX_REPLY_BYTES: u32 = 64 << 10;
 const MAX_DETAIL_CHARS: usize = 2000;
-/// The watchdog enforces the time limits. The sandbox's wall clock depends on load, so it is
-/// relaxed by this factor and serves only as a backstop.
+/// The watchdog enforces the time limits. The sandbox's wall clock is relaxed by this factor, and
+/// serves only as a backstop.
 const WALL_FACTOR: u32 = 12;
 
 impl Checking<'_> {
@@ -39,10 +40,10 @@ impl Checking<'_> {
         name: &str,
         hangs: &mut Hangs,
         reference: &dyn Fn() -> Option<&'r Program>,
-    ) -> Result<CheckRecord, SandboxError> {
+    ) -> Result<Attempt, SandboxError> {
         let id = CheckId::new(CheckKind::Spec, name);
         if let Some(loss) = self.program.lost("spec.rs", name) {
-            return Ok(record(id, Verdict::NotCompiled, &loss.message));
+            return Ok(Attempt::settled(record(id, Verdict::NotCompiled, &loss.message)));
         }
         let full = timeouts(&self.limits);
         let reference_cost = || match reference() {
@@ -57,33 +58,28 @@ impl Checking<'_> {
         };
         let cost = if hangs.any() { reference_cost()? } else { None };
         let run = self.execute(name, cost.map_or(full, |cost| hangs.timeouts(full, cost)))?;
+        let attempt = run.attempt(id, &self.limits);
         if let Some(hang @ (Hang::Busy | Hang::Idle)) = run.hang
+            && attempt.is_final
             && let Some(cost) = if cost.is_some() { cost } else { reference_cost()? }
         {
             hangs.record(hang, full, cost);
         }
-        let (verdict, detail) = run.verdict();
-        Ok(CheckRecord {
-            resource: match run.outcome.ending {
-                Termination::Exhausted(resource) => Some(resource),
-                _ => None,
-            },
-            wall_ms: run.outcome.wall.as_secs_f64() * 1e3,
-            cpu_ms: run.outcome.cpu.as_secs_f64() * 1e3,
-            ..record(id, verdict, &detail)
-        })
+        Ok(attempt)
     }
 
     /// Runs one public check with the full limits, and also returns its standard error.
-    pub(super) fn public_with_output(&self, name: &str) -> Result<(CheckRecord, String), SandboxError> {
+    pub(super) fn public_with_output(&self, name: &str) -> Result<(Attempt, String), SandboxError> {
         let id = CheckId::new(CheckKind::Spec, name);
         if let Some(loss) = self.program.lost("spec.rs", name) {
-            return Ok((record(id, Verdict::NotCompiled, &loss.message), String::new()));
+            return Ok((
+                Attempt::settled(record(id, Verdict::NotCompiled, &loss.message)),
+                String::new(),
+            ));
         }
         let run = self.execute(name, timeouts(&self.limits))?;
-        let (verdict, detail) = run.verdict();
         let output = String::from_utf8_lossy(&run.outcome.stderr).into_owned();
-        Ok((record(id, verdict, &detail), output))
+        Ok((run.attempt(id, &self.limits), output))
     }
 
     fn execute(&self, name: &str, limits: Timeouts) -> Result<Execution, SandboxError> {
@@ -142,6 +138,20 @@ impl Execution {
         })
     }
 
+    fn attempt(&self, id: CheckId, limits: &Limits) -> Attempt {
+        let (verdict, detail) = self.verdict();
+        let record = CheckRecord {
+            resource: match self.outcome.ending {
+                Termination::Exhausted(resource) => Some(resource),
+                _ => None,
+            },
+            wall_ms: self.outcome.wall.as_secs_f64() * 1e3,
+            cpu_ms: self.outcome.cpu.as_secs_f64() * 1e3,
+            ..record(id, verdict, &detail)
+        };
+        Attempt::new(record, &self.outcome, limits)
+    }
+
     fn verdict(&self) -> (Verdict, String) {
         if let Some(hang) = self.hang {
             return (Verdict::TimedOut, format!("the test did not finish: {hang}"));
@@ -198,14 +208,9 @@ mod tests {
 
     fn verdict(ending: Termination, channel: Vec<u8>) -> Verdict {
         let outcome = Outcome {
-            ending,
             stdout: b"test result: ok. 1 passed".to_vec(),
-            stderr: Vec::new(),
-            truncated: false,
-            cpu: Duration::ZERO,
-            wall: Duration::ZERO,
-            max_rss: 0,
             channel,
+            ..Outcome::silent(ending)
         };
         Execution::new(outcome, NONCE, None).verdict().0
     }

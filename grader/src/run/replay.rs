@@ -1,5 +1,6 @@
 //! Runs stored counterexamples again. Nothing is generated or shrunk, so no seed is needed.
 
+use std::slice;
 use std::sync::Arc;
 
 use judge::ReplayedCall;
@@ -7,6 +8,7 @@ use judge::wire::{Event, Request};
 use runner::wire::DEBUG_VARIABLE;
 
 use super::checks::{Checking, timeouts};
+use super::evidence::Attempt;
 use super::judging::{self, JudgeError};
 use super::{RunError, RunOptions, check_job, run_checks};
 use crate::build::context::Context;
@@ -39,8 +41,12 @@ pub async fn counterexamples(
     if cases.is_empty() {
         return Ok(Vec::new());
     }
-    check_job(context, runner, options, move |_, checking| {
-        Ok(checking.replay(&cases, None)?.0)
+    check_job(context, runner, options, move |job| {
+        let ids: Vec<_> = cases.iter().map(|(id, _)| id.clone()).collect();
+        job.settle(&ids, |checking, ids| {
+            let cases: Vec<_> = cases.iter().filter(|(id, _)| ids.contains(id)).cloned().collect();
+            Ok(checking.replay(&cases, None)?.0)
+        })
     })
     .await
 }
@@ -68,32 +74,43 @@ pub async fn with_output(
     options
         .env
         .extend([DEBUG_VARIABLE, "RUST_BACKTRACE"].map(|name| (name.into(), "1".into())));
-    check_job(context, runner, &options, move |context, checking| {
-        if let Some(script) = script {
-            let program = reference::runner(context)?;
-            let program = program.ok_or_else(|| JudgeError::Incomplete(context.kit.judge.clone()))?;
-            let workdir = context.workdir()?;
-            let reference = Checking {
-                program: &program,
-                scratch: &workdir.scratch("run")?,
-                env: &[],
-                ..*checking
-            };
-            let (mut records, calls) = checking.replay(&[(id, script)], Some(&reference))?;
-            return Ok(Replayed {
-                record: records.remove(0),
-                calls,
-            });
-        }
-        let (record, output) = checking.public_with_output(id.name())?;
-        let call = ReplayedCall {
-            call: format!("{}()", id.name()),
-            result: String::new(),
-            output,
+    check_job(context, runner, &options, move |job| {
+        let (context, mut calls) = (job.context, Vec::new());
+        let reference = if script.is_some() {
+            reference::runner(context)?
+        } else {
+            None
         };
+        let mut records = job.settle(slice::from_ref(&id), |checking, _| {
+            let attempts;
+            (attempts, calls) = match &script {
+                Some(script) => {
+                    let workdir = context.workdir()?;
+                    let reference = Checking {
+                        program: reference
+                            .as_ref()
+                            .ok_or_else(|| JudgeError::Incomplete(context.kit.judge.clone()))?,
+                        scratch: &workdir.scratch("run")?,
+                        env: &[],
+                        ..*checking
+                    };
+                    checking.replay(&[(id.clone(), script.clone())], Some(&reference))?
+                }
+                None => {
+                    let (attempt, output) = checking.public_with_output(id.name())?;
+                    let call = ReplayedCall {
+                        call: format!("{}()", id.name()),
+                        result: String::new(),
+                        output,
+                    };
+                    (vec![attempt], vec![call])
+                }
+            };
+            Ok(attempts)
+        })?;
         Ok(Replayed {
-            record,
-            calls: vec![call],
+            record: records.remove(0),
+            calls,
         })
     })
     .await
@@ -119,7 +136,7 @@ impl Checking<'_> {
         &self,
         cases: &[(CheckId, StoredScript)],
         reference: Option<&Checking<'_>>,
-    ) -> Result<(Vec<CheckRecord>, Vec<ReplayedCall>), JudgeError> {
+    ) -> Result<(Vec<Attempt>, Vec<ReplayedCall>), JudgeError> {
         let launcher = self.script_launcher()?;
         let reference = reference.map(Checking::script_launcher).transpose()?;
         let convert = |(id, StoredScript { part, steps }): (CheckId, _)| {
@@ -132,14 +149,14 @@ impl Checking<'_> {
             timeouts: timeouts(&self.limits),
             detailed: reference.is_some(),
         };
-        let mut events = judging::run(self.sandbox, &self.kit.judge, self.judge_scratch, &request)?;
+        let mut judged = judging::run(self.sandbox, &self.kit.judge, self.judge_scratch, &request)?;
         let mut calls = Vec::new();
-        for event in &mut events {
+        for event in &mut judged.events {
             if let Event::Calls(more) = event {
                 calls.append(more);
             }
         }
         let names: Vec<&str> = cases.iter().map(|(id, _)| id.name()).collect();
-        Ok((self.hidden_records(&names, events)?, calls))
+        Ok((self.hidden_attempts(&names, judged)?, calls))
     }
 }

@@ -10,7 +10,7 @@ use futures_util::future::try_join_all;
 use judge::Hangs;
 use tokio::sync::mpsc;
 
-use super::{RunError, RunOptions, check_job, run_public};
+use super::{RunError, RunOptions, check_job};
 use crate::build::context::Context;
 use crate::build::programs::Executable;
 use crate::model::ids::CheckId;
@@ -40,11 +40,11 @@ impl Streaming<'_> {
         let next = Arc::new(AtomicUsize::new(0));
         let jobs = try_join_all((0..count).map(|_| {
             let (ids, next, sender) = (ids.to_vec(), Arc::clone(&next), sender.clone());
-            check_job(self.context, self.runner, self.options, move |context, checking| {
+            check_job(self.context, self.runner, self.options, move |job| {
                 iter::from_fn(|| ids.get(next.fetch_add(1, Ordering::Relaxed))).try_fold(
                     Hangs::default(),
                     |hangs, id| {
-                        let (records, hangs) = run_public(context, checking, slice::from_ref(id), hangs)?;
+                        let (records, hangs) = job.public(slice::from_ref(id), hangs)?;
                         // A cancelled run has no receiver.
                         let _ = sender.send(records);
                         Ok(hangs)
@@ -66,8 +66,8 @@ impl Streaming<'_> {
     /// Runs hidden checks. `hangs` comes from the public checks.
     pub async fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<(), RunError> {
         let jobs = ids.chunks(HIDDEN_BATCH).map(<[_]>::to_vec).map(|batch| async move {
-            let job = check_job(self.context, self.runner, self.options, move |_, checking| {
-                Ok(checking.hidden(&batch.iter().map(CheckId::name).collect::<Vec<_>>(), hangs)?)
+            let job = check_job(self.context, self.runner, self.options, move |job| {
+                job.hidden(&batch, hangs)
             });
             job.await.map(|records| records.into_iter().for_each(self.report))
         });

@@ -96,9 +96,7 @@ impl<'a> Batch<'a> {
         match run::run_checks(context, programs, scope, &options).await? {
             // A check that did not compile may have been broken by another member.
             RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict != Verdict::NotCompiled) => {
-                let results = RunResults::Graded { checks, findings };
-                self.grader.control.confirm(context, &results).await?;
-                Ok(Some(results))
+                Ok(Some(RunResults::Graded { checks, findings }))
             }
             _ => Ok(None),
         }

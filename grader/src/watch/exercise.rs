@@ -81,13 +81,11 @@ impl<'a> Watched<'a> {
                 .insert(Context::prepare(&grader.env, self.package, &queue).await?)
                 .clone(),
         };
-        let built = self.build.runner(&context, admitted.clone()).await;
-        let results = match grader.control.diagnose(&context, built).await? {
+        let results = match self.build.runner(&context, admitted.clone()).await? {
             Ok((runner, findings)) => {
                 self.run_functional(&context, &runner, started).await?;
                 let budgets = Scope::Only(self.failures_first(CheckKind::Budget));
-                let built = programs::compile(&context, admitted, &budgets).await;
-                if let Ok(programs) = grader.control.diagnose(&context, built).await?
+                if let Ok(programs) = programs::compile(&context, admitted, &budgets).await?
                     && let RunResults::Graded { checks, .. } =
                         run::run_checks(&context, &programs, &budgets, &grader.options).await?
                 {
@@ -102,7 +100,6 @@ impl<'a> Watched<'a> {
         if let RunResults::Unbuildable { errors, .. } = &results {
             (self.show)(Update::Errors(errors));
         }
-        grader.control.confirm(&context, &results).await?;
         Ok(results)
     }
 

@@ -69,7 +69,10 @@ fn with<T>(
 
 fn spec(channel: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) -> CheckRecord {
     with(Vec::new(), channel, |checking| {
-        checking.public("some_check", &mut Hangs::default(), &|| None).unwrap()
+        checking
+            .public("some_check", &mut Hangs::default(), &|| None)
+            .unwrap()
+            .record
     })
 }
 
@@ -77,7 +80,10 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
     with(
         stdout,
         |_| Vec::new(),
-        |checking| checking.hidden(&["a", "b"], Hangs::default()),
+        |checking| {
+            let attempts = checking.hidden(&["a", "b"], Hangs::default())?;
+            Ok(attempts.into_iter().map(|attempt| attempt.record).collect())
+        },
     )
 }
 

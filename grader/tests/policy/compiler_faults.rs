@@ -26,10 +26,9 @@ fn a_compiler_that_hits_a_limit_or_crashes_gives_a_verdict() {
     for (script, wall_seconds, expected) in [
         ("exec sleep 60", 1, Termination::TimedOut(Clock::Wall).to_string()),
         ("kill -ABRT $$", 60, Termination::Signalled(6).to_string()),
-        // Depending on the host, the allocation fails or the job is killed. Status 9 is a host
-        // fault.
+        // Depending on the host, the allocation fails or the job is killed.
         (
-            "dd if=/dev/zero of=/dev/null bs=256M count=1 && exit 9",
+            "dd if=/dev/zero of=/dev/null bs=256M count=1 && echo '{\"message\":\"no limit\",\"level\":\"error\"}' >&2",
             60,
             "did not finish".to_owned(),
         ),
@@ -40,13 +39,4 @@ fn a_compiler_that_hits_a_limit_or_crashes_gives_a_verdict() {
             "{script}: {result:?}"
         );
     }
-}
-
-#[test]
-fn a_compiler_that_is_killed_or_cannot_start_gives_no_verdict() {
-    let fixture = Fixture::new();
-    let killed = compile_with(&fixture, "kill -TERM $$", 60);
-    assert!(matches!(killed, Err(BuildError::Host { .. })), "{killed:?}");
-    let broken = compile_with(&fixture, "exit 127", 60);
-    assert!(matches!(broken, Err(BuildError::Compiler { .. })), "{broken:?}");
 }

@@ -81,6 +81,7 @@ impl Fixture {
             directory: workdir.path(),
             limits: exercise.limits.compiling(),
             incremental: None,
+            control: None,
         };
         builder.submission(&admitted, &exercise.entry, BuildProfile::Checked)
     }

@@ -162,7 +162,8 @@ mod tests {
 
     #[test]
     fn time_spent_stopped_does_not_count() {
-        let script = "(until grep -q stopped /proc/$$/status; do sleep 0.1; done; sleep 1; kill -CONT $$) & kill -STOP $$";
+        let script =
+            "(until grep -q stopped /proc/$$/status; do sleep 0.1; done; sleep 1; kill -CONT $$) & kill -STOP $$";
         assert_eq!(monitor(script, 300), None);
     }
 

@@ -29,7 +29,9 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
         }
         // The kernel sends SIGKILL to a program that ignores SIGXCPU. It counts in ticks, so it can
         // be slightly early. Any earlier signal comes from a limit of the host, or from outside.
-        End::Signalled(libc::SIGXCPU | libc::SIGKILL) if cpu >= limits.cpu * 9 / 10 => Termination::TimedOut(Clock::Cpu),
+        End::Signalled(libc::SIGXCPU | libc::SIGKILL) if cpu >= limits.cpu * 9 / 10 => {
+            Termination::TimedOut(Clock::Cpu)
+        }
         End::Signalled(signal) => Termination::Signalled(*signal),
         End::Memory => Termination::Exhausted(Resource::Memory),
         End::Wall => Termination::TimedOut(Clock::Wall),

@@ -3,8 +3,9 @@
 use std::io;
 use std::path::PathBuf;
 
-use sandbox::{SandboxError, Termination};
+use sandbox::SandboxError;
 
+use crate::host::workdir::WorkdirError;
 use crate::model::ids::ExerciseId;
 use crate::model::run_results::CompileError;
 
@@ -22,21 +23,21 @@ pub enum BuildError {
     /// The sandbox failed.
     #[error(transparent)]
     Sandbox(#[from] SandboxError),
-    /// The compiler failed on a faulty host, so its errors cannot be blamed on the submission.
-    #[error("compiling {exercise} failed because of a problem on this machine: {reason}; nothing was graded")]
-    Host {
-        /// The exercise.
+    /// A working directory could not be created.
+    #[error(transparent)]
+    Workdir(#[from] WorkdirError),
+    /// This file of the kit changed after the kit was validated.
+    #[error("`{0}` of the kit is damaged, so no mark is given; try again, it will be rebuilt")]
+    DamagedKit(PathBuf),
+    /// The control program failed.
+    #[error(
+        "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `moulinette doctor`, or repeat the command with `-v`"
+    )]
+    Control {
+        /// The exercise whose kit and limits were used.
         exercise: ExerciseId,
-        /// The fault and its remedy.
+        /// How the control program failed.
         reason: String,
-    },
-    /// The compiler did not start properly.
-    #[error("the compiler {ending} before it compiled anything: {text}\nrun `moulinette doctor`")]
-    Compiler {
-        /// How it terminated.
-        ending: Termination,
-        /// The start of its standard error.
-        text: String,
     },
     /// The checks do not compile, even in part. This is the submission's fault only if they compile
     /// with the reference.

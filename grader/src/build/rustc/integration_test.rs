@@ -2,18 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::{BuildError, BuildProfile, Builder, Program, describe, flag, write};
 use crate::build::diagnostics;
 
 impl Builder<'_> {
-    /// Returns the path of the library that was compiled for checks in this directory.
-    pub fn checked_library(&self) -> PathBuf {
-        self.out(BuildProfile::Checked)
-            .join(format!("lib{}.rlib", self.exercise.crate_name()))
-    }
-
     /// Compiles the crate root `root` and its `modules` against `library` and the allowed crates
     /// named in `crates`. The inner error is the compiler's first.
     pub fn integration_test(
@@ -43,14 +37,13 @@ impl Builder<'_> {
         job.args.extend([flag("-o", &program), folder.join("replay.rs").into()]);
         job.reads
             .extend([&folder, library.parent().unwrap_or(&folder)].map(Path::to_owned));
-        let outcome = self.run(&job)?;
+        let outcome = self.run(&job, &program, BuildProfile::Checked)?;
         if outcome.ending.success() {
             return Ok(Ok(Program {
                 path: self.keep(&program)?,
                 lost: BTreeMap::new(),
             }));
         }
-        self.check_host(&outcome)?;
         let first = diagnostics::read(&outcome.stderr)
             .into_iter()
             .find(|message| message.is_error());

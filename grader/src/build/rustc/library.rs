@@ -56,7 +56,7 @@ impl Builder<'_> {
         let root = self.directory.join(format!("crate-{}", profile.directory()));
         write_sources(&root, sources)?;
         let job = self.library_job(manifest, &root, &entry, profile);
-        let (outcome, mut messages) = self.run_lowering_lints(job, sources)?;
+        let (outcome, mut messages) = self.run_lowering_lints(job, sources, profile)?;
         messages.retain(|message| message.is_error() || !admitted.exercise().allowed_lints.contains(&message.code));
 
         let Some(compiled) = self.files_read(&outcome, &root) else {
@@ -75,20 +75,12 @@ impl Builder<'_> {
         if findings.iter().any(|finding| finding.rule == rules::UNSAFE.id) {
             return Ok(Compiled::Refused(findings));
         }
-        let extension = if profile == BuildProfile::CheckOnly {
-            "rmeta"
-        } else {
-            "rlib"
-        };
-        let path = self
-            .out(profile)
-            .join(format!("lib{}.{extension}", self.exercise.crate_name()));
+        let path = self.library(profile);
         if outcome.ending == Termination::Exited(0) && path.is_file() {
             findings.extend(diagnostics::findings(&messages, &root));
             self.rebuild_with_shims(admitted, &root, &entry, profile)?;
             return Ok(Compiled::Library { path, findings });
         }
-        self.check_host(&outcome)?;
         let mut all = causes::find(admitted, &self.kit.allowed, self.toolchain.host(), &messages);
         all.extend(errors(&messages, &outcome, &root, &entry));
         Ok(Compiled::Rejected(all))
@@ -117,13 +109,21 @@ impl Builder<'_> {
             };
             write_sources(root, &sources)?;
             let job = builder.library_job(admitted.manifest(), root, entry, profile);
-            let (outcome, _) = self.run_lowering_lints(job, &sources)?;
-            if outcome.ending == Termination::Exited(0) {
-                return Ok(Some(()));
-            }
-            self.check_host(&outcome).map(|()| None)
+            let (outcome, _) = self.run_lowering_lints(job, &sources, profile)?;
+            Ok(outcome.ending.success().then_some(()))
         };
         shims::apply(&admitted.exercise().shims, &admitted.sources().files, compile).map(drop)
+    }
+
+    /// Returns the path of the library that is compiled with `profile` in this directory.
+    pub fn library(&self, profile: BuildProfile) -> PathBuf {
+        let extension = if profile == BuildProfile::CheckOnly {
+            "rmeta"
+        } else {
+            "rlib"
+        };
+        self.out(profile)
+            .join(format!("lib{}.{extension}", self.exercise.crate_name()))
     }
 
     fn library_job(&self, manifest: &Manifest, root: &Path, entry: &str, profile: BuildProfile) -> Job {
@@ -186,10 +186,15 @@ impl Builder<'_> {
     ///
     /// Lint attributes and `[lints]` are disabled, so code that allows a deny-by-default lint would
     /// otherwise build with cargo but not here.
-    fn run_lowering_lints(&self, mut job: Job, sources: &Sources) -> Result<(Outcome, Vec<Message>), BuildError> {
+    fn run_lowering_lints(
+        &self,
+        mut job: Job,
+        sources: &Sources,
+        profile: BuildProfile,
+    ) -> Result<(Outcome, Vec<Message>), BuildError> {
         let mut retries = 0;
         loop {
-            let outcome = self.run(&job)?;
+            let outcome = self.run(&job, &self.library(profile), profile)?;
             let messages = diagnostics::read(&outcome.stderr);
             let codes: BTreeSet<_> = messages
                 .iter()

@@ -59,7 +59,6 @@ impl Builder<'_> {
                 let path = self.keep(&program)?;
                 return Ok(Program { path, lost });
             }
-            self.check_host(&outcome)?;
             // Most submissions need no edits, so the checks are parsed only now.
             if round == 0 {
                 let parsed = scaffold
@@ -71,7 +70,11 @@ impl Builder<'_> {
                     .map_err(|error| self.checks_error(&error.to_string(), Vec::new()))?;
             }
             let messages = diagnostics::read(&outcome.stderr);
-            if !self.edit(&mut editors, scaffold, &folder, &messages, round == MAX_ROUNDS)? {
+            // Removing checks cannot help a linker error or a crash, and would hide its message.
+            let is_located = messages
+                .iter()
+                .any(|message| message.is_error() && !message.spans.is_empty());
+            if !is_located || !self.edit(&mut editors, scaffold, &folder, &messages, round == MAX_ROUNDS)? {
                 let text: Vec<_> = messages
                     .iter()
                     .filter(|message| message.is_error())
@@ -148,7 +151,7 @@ impl Builder<'_> {
             .extend(["-o".into(), program.into(), folder.join("main.rs").into()]);
         job.reads
             .extend([folder, library.parent().unwrap_or(folder)].map(Path::to_owned));
-        self.run(&job)
+        self.run(&job, program, profile)
     }
 
     /// Moves a program to a directory that no sandboxed job can write to.

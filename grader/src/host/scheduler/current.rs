@@ -7,6 +7,8 @@ use tokio_util::sync::CancellationToken;
 
 use sandbox::{Job, Launcher, Layer, Outcome, Sandbox, SandboxError};
 
+use crate::host::retry;
+
 tokio::task_local! {
     static CURRENT: CurrentJob;
 }
@@ -70,7 +72,7 @@ impl Sandbox for ScheduledSandbox {
             job.cancel = current.cancel;
             job.supervisor_pid = current.supervisor_pid;
         }
-        self.0.run(&job)
+        retry::between_retries(|| self.0.run(&job))
     }
 
     fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {

@@ -103,14 +103,16 @@ fn checked(profile: Profile, network: Network) -> Vec<(i64, Vec<Argument>)> {
         values.iter().map(|value| (call, vec![is(index, *value)])).collect()
     };
     let own = u64::from(getpid().as_raw().unsigned_abs());
-    let mut rules = vec![(libc::SYS_tgkill, vec![is(0, own)])];
+    // A job cannot stop itself, so a stop always comes from the host.
+    let no_stop = |index| (index, Width::Dword, Is::Ne, libc::SIGSTOP as u64);
+    let mut rules = vec![(libc::SYS_tgkill, vec![is(0, own), no_stop(2)])];
     // Only connected pairs are allowed: a datagram socket could send to other addresses.
     for kind in [libc::SOCK_STREAM, libc::SOCK_SEQPACKET] {
         let kind = (1, Width::Dword, Is::MaskedEq(SOCKET_TYPE), kind as u64);
         rules.push((libc::SYS_socketpair, vec![is(0, libc::AF_UNIX as u64), kind]));
     }
     // A process may target only itself or its own process group.
-    rules.extend(one_of(libc::SYS_kill, 0, &[own, 0]));
+    rules.extend([own, 0].map(|target| (libc::SYS_kill, vec![is(0, target), no_stop(1)])));
     rules.extend(one_of(libc::SYS_prlimit64, 0, &[own, 0]));
     let prctl = [libc::PR_SET_NAME as u64, libc::PR_GET_NAME as u64, PR_SET_VMA];
     rules.extend(one_of(libc::SYS_prctl, 0, &prctl));

@@ -130,8 +130,7 @@ impl Supervisor {
         let init = Init::start(&policy).map_err(step("create a PID namespace"))?;
         policy.isolation.processes = init.is_some();
         control.set_nonblocking(true)?;
-        let (error_pipe, writer) =
-            pipe2(OFlag::O_CLOEXEC).map(|(reader, writer)| (File::from(reader), writer))?;
+        let (error_pipe, writer) = pipe2(OFlag::O_CLOEXEC).map(|(reader, writer)| (File::from(reader), writer))?;
         policy.stage = Stage::Supervised(getpid().as_raw());
         let started = Instant::now();
         let mut given = channel;
@@ -251,7 +250,12 @@ impl Supervisor {
         let used = live + reaped()?.cpu;
         self.clock.sample(&processes, used);
         self.schedule_poll(used);
-        let Policy { limits, profile, confined, .. } = self.policy;
+        let Policy {
+            limits,
+            profile,
+            confined,
+            ..
+        } = self.policy;
         let tasks: u64 = processes.iter().map(|process| process.threads).sum();
         Ok(if used >= limits.cpu {
             Some(End::Cpu)

@@ -36,7 +36,10 @@ impl Process {
 
 /// Returns whether no thread of `pid` is runnable, stopped or waiting for a disk.
 pub(super) fn is_asleep(pid: i32) -> bool {
-    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    let threads = fs::read_dir(format!("/proc/{pid}/task"))
+        .into_iter()
+        .flatten()
+        .flatten();
     threads
         .filter_map(|thread| parse(&fs::read(thread.path().join("stat")).ok()?))
         .all(|thread| thread.state == 'S' || !thread.is_alive())

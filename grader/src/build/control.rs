@@ -1,0 +1,135 @@
+//! The control for a compiler call that fails without evidence. See [`crate::host::retry`].
+//!
+//! The control is a whole build of the reference solution, which needs about as much memory and
+//! disk as a submission. A handout has no reference, so it builds the starter.
+
+use nix::sys::statvfs::statvfs;
+use sandbox::{Clock, Limits, Outcome, Resource, Termination};
+
+use super::context::Context;
+use super::diagnostics::{self, Message};
+use super::rustc::{BuildError, BuildProfile, Builder};
+use super::{reference, scaffold};
+
+/// Errors that rustc reports at a line of source when it cannot load a crate.
+const LOAD_ERRORS: [&str; 7] = ["E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0786"];
+/// With less free space than this, an error says that the disk is full.
+const MIN_FREE_BYTES: u64 = 64 << 20;
+
+/// Returns whether a failed compiler call shows that the code is at fault: by errors that point
+/// into it, or by reaching one of the job's own `limits`.
+pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits) -> bool {
+    match outcome.ending {
+        Termination::Exited(1) => {
+            let messages = diagnostics::read(&outcome.stderr);
+            let errors = || messages.iter().filter(|message| message.is_error());
+            errors().next().is_some() && errors().all(is_in_code)
+        }
+        Termination::TimedOut(Clock::Cpu) | Termination::Exhausted(Resource::Output) => true,
+        // The host may have run out of memory before the job reached its limit.
+        Termination::Exhausted(Resource::Memory) => outcome.max_rss >= limits.memory / 4 * 3,
+        _ => false,
+    }
+}
+
+fn is_in_code(error: &Message) -> bool {
+    // Unreadable files and procedural macros are reported at the line that needs them.
+    let is_system_error = runner::os_error::is_mentioned(&error.text) || error.text.contains(".so: ");
+    !error.spans.is_empty() && !LOAD_ERRORS.contains(&error.code.as_str()) && !is_system_error
+}
+
+/// Builds known-good code into the kind of program that `profile` is used for.
+pub(super) fn compile(context: &Context, profile: BuildProfile) -> Result<(), BuildError> {
+    let (course, package) = (&context.env.course, &context.package);
+    let id = &package.exercise.id;
+    let mut sources = reference::sources(course, package);
+    if sources.files.is_empty() {
+        sources = reference::starter(course, package);
+    }
+    let (plan, profile) = match (&package.workload, profile) {
+        (Some(workload), BuildProfile::Optimised | BuildProfile::Plain) => (scaffold::bench(id, workload), profile),
+        _ => (
+            scaffold::runner(id, &package.driver, Some(&package.specs)),
+            BuildProfile::Checked,
+        ),
+    };
+    let workdir = context.build_dir(profile)?;
+    let builder = Builder {
+        control: None,
+        ..context.builder(&workdir)
+    };
+    match reference::partial_program(&builder, &package.exercise, sources, &plan, profile) {
+        Err(BuildError::Checks { text, .. }) => Err(failure(context, &format!("does not compile: {text}"))),
+        built => built.map(drop),
+    }
+}
+
+/// Returns the error for a control that failed in the way described by `how`.
+pub fn failure(context: &Context, how: &str) -> BuildError {
+    let mut reason = format!("the control program {}", how.trim_end());
+    let scratch = &context.env.scratch;
+    if statvfs(scratch).is_ok_and(|disk| disk.blocks_available() * disk.fragment_size() < MIN_FREE_BYTES) {
+        reason += &format!(
+            "\n`{}` is on a full disk; free some space or set TMPDIR",
+            scratch.display()
+        );
+    }
+    BuildError::Control {
+        exercise: context.package.exercise.id.clone(),
+        reason,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SPAN: &str =
+        r#"{"file_name":"src/lib.rs","byte_start":0,"byte_end":1,"line_start":1,"column_start":1,"is_primary":true}"#;
+
+    fn error(text: &str, code: &str, span: &str) -> String {
+        format!(r#"{{"message":"{text}","level":"error","code":{{"code":"{code}"}},"spans":[{span}]}}"#) + "\n"
+    }
+
+    fn is_evidence(ending: Termination, stderr: &str) -> bool {
+        let outcome = Outcome {
+            stderr: stderr.into(),
+            ..Outcome::silent(ending)
+        };
+        has_evidence(&outcome, &Limits::compile())
+    }
+
+    #[test]
+    fn only_errors_in_the_code_are_evidence() {
+        let (syntax, linker) = (
+            error("expected `;`", "", SPAN),
+            error("linking with `cc` failed", "", ""),
+        );
+        assert!(is_evidence(Termination::Exited(1), &syntax));
+        for stderr in [
+            String::new(),
+            format!("{syntax}{linker}"),
+            linker,
+            error("can't find crate for `std`", "E0463", SPAN),
+            error("couldn't read `a.rs`: Input/output error (os error 5)", "", SPAN),
+        ] {
+            assert!(!is_evidence(Termination::Exited(1), &stderr), "{stderr}");
+        }
+    }
+
+    #[test]
+    fn only_the_limits_of_the_job_are_evidence() {
+        assert!(is_evidence(Termination::TimedOut(Clock::Cpu), ""));
+        for ending in [
+            Termination::Exited(101),
+            Termination::Signalled(9),
+            Termination::Suspended,
+            Termination::TimedOut(Clock::Wall),
+            Termination::Exhausted(Resource::Memory),
+            Termination::Exhausted(Resource::Processes),
+            Termination::Exhausted(Resource::Disk),
+        ] {
+            assert!(!is_evidence(ending, ""), "{ending}");
+        }
+    }
+}
