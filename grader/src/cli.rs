@@ -289,7 +289,7 @@ impl From<KitError> for CliError {
 impl From<GradeError> for CliError {
     fn from(error: GradeError) -> Self {
         match error {
-            GradeError::Load(LoadError::Extract(_)) => Self::Failed(error.to_string()),
+            GradeError::Load(LoadError::Extract(_) | LoadError::Read { .. }) => Self::Failed(error.to_string()),
             GradeError::Load(LoadError::Unreadable { .. })
             | GradeError::Empty { .. }
             | GradeError::NothingReleased(_) => Self::Usage(error.to_string()),

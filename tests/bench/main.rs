@@ -7,6 +7,7 @@
 //! cargo run --release -p moulinette-tests --bin bench -- watch [--runs 7]
 //! cargo run --release -p moulinette-tests --bin bench -- sandbox [--runs 60]
 //! cargo run --release -p moulinette-tests --bin bench -- load [--runs 20] [--exercise exNN]...
+//! cargo run --release -p moulinette-tests --bin bench -- faults [--gradings 500]
 //! cargo run --release -p moulinette-tests --bin bench -- hangs OTHER_PROGRAM OTHER_CACHE
 //! cargo run --release -p moulinette-tests --bin bench -- cohort OTHER_PROGRAM OTHER_CACHE
 //! ```
@@ -24,6 +25,7 @@ mod baseline;
 mod class;
 mod clock;
 mod cohort;
+mod faults;
 mod hangs;
 mod load;
 mod ours;
@@ -65,6 +67,8 @@ enum Command {
     Sandbox(sandbox::SandboxCost),
     /// Check that verdicts are the same on an idle and on a busy machine
     Load(load::UnderLoad),
+    /// Check that killed or stopped processes and shortages never change a mark
+    Faults(faults::Campaign),
     /// Compare the grading time of deadlocks and endless loops with another build
     Hangs(hangs::Hangs),
     /// Compare `cohort` on a generated class with a loop of another build's `grade`
@@ -94,6 +98,7 @@ fn main() -> ExitCode {
         Command::Rescore(rescore) => rescore.run(),
         Command::Watch(watch) => watch.run(),
         Command::Sandbox(cost) => cost.run(),
+        Command::Faults(campaign) => campaign.run(),
         Command::Hangs(hangs) => hangs.run(),
         Command::Cohort(cohort) => cohort.run(),
         Command::Load(cost) => cost.run(),

@@ -1,15 +1,13 @@
-//! Full disks, killed compilers, read-only caches and concurrent graders give either the correct
+//! Full disks, read-only caches and concurrent graders give either the correct
 //! scorecard or none.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
-use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -17,8 +15,6 @@ use crate::support::{Outcome, Sample, cache, command, command_with_cache, finish
 
 /// How many graders start at once.
 const GRADER_COUNT: usize = 16;
-/// The number of attempts to kill a compiler, each after a longer delay.
-const KILLS: u64 = 6;
 
 /// A grading of one exercise with a temporary directory of its own.
 pub fn grading(mut command: Command, temporary: &Path) -> Command {
@@ -137,31 +133,6 @@ fn a_read_only_cache_is_usable() {
         assert_correct_or_no_mark(outcome, &right, "a read-only cache"),
         "it holds all that is needed"
     );
-}
-
-#[test]
-fn a_killed_compiler_never_lowers_a_mark() {
-    let right = right();
-    let mut killed = 0;
-    for pause in 0..KILLS {
-        let place = accessible_dir();
-        let child = start(grading(command(), place.path()));
-        killed += u32::from(kill_compiler(place.path(), Duration::from_millis(20 * pause)));
-        assert_correct_or_no_mark(end(child), &right, &format!("a compiler killed after {pause}"));
-    }
-    assert!(killed > 0, "no compiler was met");
-}
-
-/// Kills a compiler that works in a directory, some time after it is first seen.
-fn kill_compiler(place: &Path, pause: Duration) -> bool {
-    let started = Instant::now();
-    while started.elapsed() < Duration::from_secs(20) {
-        if let Some(compiler) = compilers(place).first() {
-            std::thread::sleep(pause);
-            return kill(Pid::from_raw(*compiler), Signal::SIGKILL).is_ok();
-        }
-    }
-    false
 }
 
 /// Returns the PIDs of the compilers that work in `place`, excluding their supervisors.

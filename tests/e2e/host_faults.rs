@@ -3,19 +3,11 @@
 use std::fs;
 use std::path::Path;
 use std::process::Command;
-use std::sync::Arc;
 
-use moulinette::course::catalog::Catalog;
-use moulinette::grade::{GradeError, Request};
 use moulinette::host::cache::{read_checked, write_checked};
-use moulinette::host::scheduler::block_on;
-use moulinette::run::RunError;
-use moulinette::run::result_cache::ResultCache;
-use sandbox::{Job, Launcher, Layer, ProcessSandbox, Profile, Sandbox, SandboxError};
 use tempfile::TempDir;
 
-use crate::in_process;
-use crate::support::{Outcome, PROGRAM, cache, copy, finish, moulinette, names, repository, scratch};
+use crate::support::{Outcome, PROGRAM, cache, copy, finish, moulinette, repository, scratch};
 
 /// Returns a command that starts the program from a shell, after running `setup` there.
 pub fn after_shell(setup: &str, cache: &Path) -> Command {
@@ -68,16 +60,39 @@ fn a_file_size_limit_of_the_host_gives_status_70_and_is_not_cached() {
 }
 
 #[test]
-fn the_control_runs_only_for_errors_that_the_host_could_cause() {
-    for (extra, controlled) in [("const WRONG: u8 = ();", false), ("extern crate absent;", true)] {
-        let card = grade("true", &fresh_submission(extra), &[]).expect(0).json();
-        assert_eq!(card["mark"], 0.0);
-        assert_eq!(
-            card["timing"]["stages_ms"].get("control").is_some(),
-            controlled,
-            "{extra}"
-        );
+fn only_failures_without_evidence_are_retried() {
+    for (extra, retried) in [
+        ("const WRONG: u8 = ();", false),
+        ("fn (", false),
+        ("mod absent;", false),
+        ("extern crate absent;", true),
+    ] {
+        let outcome = grade("true", &fresh_submission(extra), &["-v"]).expect(0);
+        assert_eq!(outcome.json()["mark"], 0.0);
+        assert_eq!(outcome.stderr.contains("retrying a failure"), retried, "{extra}");
     }
+}
+
+#[test]
+fn a_submission_that_the_host_cannot_read_gets_no_mark() {
+    use std::os::unix::fs::PermissionsExt;
+
+    let submission = fresh_submission("");
+    let entry = submission.path().join("ex26/src/lib.rs");
+    fs::set_permissions(entry, fs::Permissions::from_mode(0o000)).unwrap();
+    // Root reads any file unless it gives up these capabilities.
+    let as_user = "exec setpriv --bounding-set=-dac_override,-dac_read_search \"$0\" \"$@\"";
+    let setup = if nix::unistd::geteuid().is_root() {
+        as_user
+    } else {
+        "true"
+    };
+    let outcome = grade(setup, &submission, &[]).expect(70);
+    assert!(
+        outcome.stderr.contains("src/lib.rs`: Permission denied"),
+        "{}",
+        outcome.stderr
+    );
 }
 
 #[test]
@@ -100,71 +115,4 @@ fn no_cache_replaces_the_stored_result() {
         [is_stale(&[]), is_stale(&["--no-cache"]), is_stale(&[])],
         [true, false, false]
     );
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Fault {
-    CompilerFails,
-    LinkerIsMissing,
-    RunnerDoesNotStart,
-    LaunchedRunnerDoesNotStart,
-}
-
-struct FaultySandbox(ProcessSandbox, Fault);
-
-impl Sandbox for FaultySandbox {
-    fn run(&self, job: &Job) -> Result<sandbox::Outcome, SandboxError> {
-        let mut job = job.clone();
-        match (self.1, job.profile) {
-            (Fault::CompilerFails, Profile::Compile) | (Fault::RunnerDoesNotStart, Profile::Run) => {
-                job.program = "/usr/bin/false".into()
-            }
-            (Fault::LinkerIsMissing, Profile::Compile) => job.args.push("-Clinker=absent".into()),
-            _ => {}
-        }
-        self.0.run(&job)
-    }
-
-    fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {
-        let mut job = job.clone();
-        if self.1 == Fault::LaunchedRunnerDoesNotStart {
-            job.program = "/usr/bin/false".into();
-        }
-        self.0.launcher(&job)
-    }
-
-    fn layers(&self) -> &[Layer] {
-        self.0.layers()
-    }
-
-    fn has_loopback(&self) -> bool {
-        self.0.has_loopback()
-    }
-}
-
-#[test]
-fn a_broken_compiler_linker_or_loader_gives_no_mark_and_is_not_cached() {
-    let (submission, results) = (fresh_submission(""), scratch());
-    let request = Request {
-        path: submission.path().into(),
-        ..Request::default()
-    };
-    for fault in [
-        Fault::CompilerFails,
-        Fault::LinkerIsMissing,
-        Fault::RunnerDoesNotStart,
-        Fault::LaunchedRunnerDoesNotStart,
-    ] {
-        let mut grader = in_process::grader(Arc::new(FaultySandbox(in_process::sandbox(), fault)));
-        grader.cache = Some(ResultCache::new(results.path(), false));
-        let catalog = Arc::new(Catalog::read(&grader.env.course, &["ex26".parse().unwrap()]).unwrap());
-        let result = block_on(grader.grade(&catalog, &request)).map(|card| card.mark);
-        // A judge detects by itself that its runner did not start.
-        match (&result, fault == Fault::LaunchedRunnerDoesNotStart) {
-            (Err(GradeError::Run(RunError::Control { .. })), false)
-            | (Err(GradeError::Run(RunError::Judge(_))), true) => {}
-            _ => panic!("{fault:?}: {result:?}"),
-        }
-        assert!(names(results.path()).is_empty(), "{fault:?}");
-    }
 }

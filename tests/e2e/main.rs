@@ -18,6 +18,7 @@ mod partial; // a missing public item costs only the checks that need it
 mod policy; // what the policy refuses is not run, and what it only prices is graded
 mod replay;
 mod rescore;
+mod retries;
 mod samples; // every sample submission gets its expected verdicts and points
 mod sandbox; // what is said of the sandbox, and what a killed grader leaves
 mod scheduling; // job slots, deadlines, logging, many submissions

@@ -157,6 +157,7 @@ impl Input {
         match load::read(&path, exercises, known, &wanted, &LoadLimits::default()) {
             Ok(submission) => Ok(Ok(submission)),
             Err(LoadError::Extract(source) | LoadError::Unreadable { source, .. }) => blame(source),
+            Err(error @ LoadError::Read { .. }) => Ok(Err(error.to_string())),
         }
     }
 }

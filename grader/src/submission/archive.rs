@@ -4,13 +4,16 @@
 //! one out of the destination. Declared sizes, owners and permissions are not trusted.
 
 use std::cell::Cell;
+use std::error::Error;
 use std::ffi::OsStr;
-use std::fmt::Display;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek, Write};
+use std::iter;
 use std::path::{Component, Path, PathBuf};
 
 use flate2::bufread::MultiGzDecoder;
 use fs_err::{self as fs, File};
+
+use super::locate::is_host_fault;
 
 /// Maximum number of components in the path of an entry.
 const MAX_PATH_DEPTH: usize = 32;
@@ -54,7 +57,7 @@ pub enum ArchiveError {
     /// The [`Budget`] ran out.
     #[error("it is too large or has too many files; submit the source code only, without `target/`")]
     TooLarge,
-    /// The archive could not be opened, or the destination could not be written.
+    /// The archive could not be read, or the destination could not be written.
     #[error(transparent)]
     Host(#[from] io::Error),
 }
@@ -81,7 +84,8 @@ pub fn stem(name: &str) -> Option<&str> {
 ///
 /// See [`ArchiveError`]. The destination may then contain part of the archive.
 pub fn extract(archive: &Path, destination: &Path, budget: &mut Budget) -> Result<usize, ArchiveError> {
-    let file = File::open(archive)?;
+    // A plain file keeps the error codes that `damaged` needs.
+    let (file, _) = File::open(archive)?.into_parts();
     spend(&mut budget.read_bytes, file.metadata()?.len())?;
     let mut reader = BufReader::new(file);
     let mut extractor = Extractor {
@@ -249,7 +253,15 @@ fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
     Ok(())
 }
 
-/// Wraps an error of an archive reader.
-pub fn damaged(error: impl Display) -> ArchiveError {
-    ArchiveError::Damaged(error.to_string().chars().take(100).collect())
+/// Wraps an error of an archive reader. A failed read of the archive's file is the host's fault.
+pub fn damaged(error: impl Into<Box<dyn Error>>) -> ArchiveError {
+    let error = error.into();
+    let causes = iter::successors(Some(&*error), |cause| (*cause).source());
+    match causes
+        .filter_map(|cause| cause.downcast_ref())
+        .find(|cause| is_host_fault(cause))
+    {
+        Some(cause) => ArchiveError::Host(io::Error::new(cause.kind(), cause.to_string())),
+        None => ArchiveError::Damaged(error.to_string().chars().take(100).collect()),
+    }
 }

@@ -40,7 +40,7 @@ pub struct Submission {
 ///
 /// # Errors
 ///
-/// Fails if `path` cannot be read, or if the host cannot store extracted files.
+/// Fails if the host cannot read `path` or a file in it, or cannot store extracted files.
 pub fn read(
     path: &Path,
     course: &BTreeMap<ExerciseId, Exercise>,
@@ -53,7 +53,7 @@ pub fn read(
     let (mut exercises, mut folders) = (BTreeMap::new(), BTreeMap::new());
     for (id, candidates) in &layout.exercises {
         let loaded = match candidates.as_slice() {
-            [folder] => read::exercise(&folder.path, &course[id], limits),
+            [folder] => read::exercise(&folder.path, &course[id], limits)?,
             several => LoadOutcome::Malformed(vec![ambiguous(id, several)]),
         };
         exercises.insert(id.clone(), loaded);

@@ -39,9 +39,25 @@ pub enum LoadError {
         /// The underlying error.
         source: io::Error,
     },
+    /// The host failed to read a part of the submission, which therefore cannot be graded.
+    #[error("cannot read `{path}`: {source}; no mark is given, so check the disk and the permissions, and try again")]
+    Read {
+        /// The file or folder.
+        path: PathBuf,
+        /// The underlying error.
+        source: io::Error,
+    },
     /// The host failed to extract an archive, for example because the disk is full.
     #[error("cannot extract the submission: {0}; check permissions and the free space in TMPDIR")]
     Extract(#[source] io::Error),
+}
+
+/// Returns whether a read failed because of the host, and not because of the upload's contents.
+pub(super) fn is_host_fault(error: &io::Error) -> bool {
+    use nix::libc::{EINVAL, EISDIR, ELOOP, ENAMETOOLONG, ENODEV, ENOENT, ENOTDIR, ENXIO};
+    // Missing files, links, sockets and invalid names cause these.
+    let of_contents = [EINVAL, EISDIR, ELOOP, ENAMETOOLONG, ENODEV, ENOENT, ENOTDIR, ENXIO];
+    error.raw_os_error().is_some_and(|code| !of_contents.contains(&code))
 }
 
 /// The exercise folders of an upload.

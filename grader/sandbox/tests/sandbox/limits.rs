@@ -3,9 +3,11 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
-use sandbox::{Clock, Job, Profile, Resource, Sandbox, Termination};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use sandbox::{Clock, Job, Profile, Resource, Sandbox, Termination, Watchdog};
 
-use crate::support::{has_users, limits, program, run, run_at, sandbox, scratch, shell, text};
+use crate::support::{full, has, has_users, limits, program, run, run_at, sandbox, scratch, shell, text};
 
 #[test]
 fn an_exit_status_and_both_streams_come_back() {
@@ -64,6 +66,39 @@ fn a_sleeper_runs_out_of_wall_time() {
     assert_eq!(outcome.ending, Termination::TimedOut(Clock::Wall));
     assert!(outcome.wall >= job.limits.wall);
     assert!(started.elapsed() < Duration::from_secs(5));
+}
+
+#[test]
+fn time_spent_stopped_does_not_count_and_is_reported() {
+    let dir = scratch();
+    let mut job = shell(dir.path(), "exec sleep 2");
+    job.limits.wall = Duration::from_secs(1);
+    let mut stopped = None;
+    job.watchdog = Some(Watchdog::new(Duration::from_millis(1), move |pid| {
+        let is_over = stopped.get_or_insert_with(Instant::now).elapsed() > Duration::from_secs(3);
+        let signal = if is_over { Signal::SIGCONT } else { Signal::SIGSTOP };
+        let _ = kill(Pid::from_raw(pid.cast_signed()), signal);
+        false
+    }));
+    let outcome = sandbox().run(&job).unwrap();
+    assert!(outcome.paused && outcome.wall > Duration::from_secs(3), "{outcome:?}");
+}
+
+#[test]
+fn a_job_that_stays_stopped_ends_as_suspended() {
+    let dir = scratch();
+    let mut job = shell(dir.path(), "kill -STOP $$");
+    job.limits.wall = Duration::from_secs(2);
+    assert_eq!(sandbox().run(&job).unwrap().ending, Termination::Suspended);
+}
+
+#[test]
+fn a_job_cannot_stop_itself_under_seccomp() {
+    let (dir, sandbox) = (scratch(), full());
+    if has(&sandbox, "seccomp") {
+        let outcome = sandbox.run(&shell(dir.path(), "kill -STOP $$ || exit 3")).unwrap();
+        assert_eq!(outcome.ending, Termination::Exited(3));
+    }
 }
 
 #[test]

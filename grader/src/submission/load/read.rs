@@ -4,6 +4,7 @@
 //! This module loads a superset: every file whose name occurs in a file that is already loaded.
 //! Apart from the entry file, a file that cannot be loaded matters only if the build needs it.
 
+use std::cell::OnceCell;
 use std::collections::HashSet;
 use std::fs::{self, OpenOptions};
 use std::io::{self, Read};
@@ -14,6 +15,7 @@ use nix::fcntl::OFlag;
 
 use crate::model::exercise::Exercise;
 use crate::model::verdict::Finding;
+use crate::submission::locate::{LoadError, is_host_fault};
 use crate::submission::manifest::{self, Manifest};
 use crate::submission::sources::{Sources, note, words};
 
@@ -57,10 +59,14 @@ const MAX_ENTRIES: usize = 50_000;
 const WORKSPACE_LEVELS: usize = 3;
 
 /// Reads the manifest of one exercise and the files that its library may need.
-pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) -> LoadOutcome {
+///
+/// # Errors
+///
+/// Fails if the host cannot read one of them.
+pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) -> Result<LoadOutcome, LoadError> {
     if folder.is_symlink() {
         let message = "the exercise folder is a symbolic link; submit the folder itself";
-        return LoadOutcome::Malformed(vec![note("symlink", "", message)]);
+        return Ok(LoadOutcome::Malformed(vec![note("symlink", "", message)]));
     }
     let mut reader = Reader {
         folder: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()),
@@ -70,6 +76,7 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) 
         quoted_words: HashSet::new(),
         bytes: 0,
         entries: 0,
+        fault: OnceCell::new(),
     };
     reader.load_manifests();
     if !exercise.generated && folder.join("build.rs").exists() {
@@ -79,15 +86,18 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) 
     let manifest = Manifest::read(&reader.sources);
     let candidates = manifest.entry_candidates(&exercise.entry);
     for path in &candidates {
-        if folder.join(path).symlink_metadata().is_ok() {
+        if reader.observe(path, folder.join(path).symlink_metadata()).is_ok() {
             reader.load(path);
         }
     }
-    let Some(entry) = manifest.entry(&reader.sources, &exercise.entry) else {
-        return LoadOutcome::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]);
+    let outcome = match manifest.entry(&reader.sources, &exercise.entry) {
+        Some(entry) => {
+            reader.load_named_files(&entry);
+            LoadOutcome::Received(reader.sources)
+        }
+        None => LoadOutcome::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]),
     };
-    reader.load_named_files(&entry);
-    LoadOutcome::Received(reader.sources)
+    reader.fault.into_inner().map_or(Ok(outcome), Err)
 }
 
 struct Reader<'a> {
@@ -101,13 +111,28 @@ struct Reader<'a> {
     quoted_words: HashSet<String>,
     bytes: u64,
     entries: usize,
+    /// The first read that failed because of the host.
+    fault: OnceCell<LoadError>,
 }
 
 impl Reader<'_> {
+    /// Passes on the result of reading `path`, and records a fault of the host.
+    fn observe<T>(&self, path: &str, result: io::Result<T>) -> io::Result<T> {
+        if let Err(error) = &result
+            && is_host_fault(error)
+        {
+            self.fault.get_or_init(|| LoadError::Read {
+                path: self.folder.join(path),
+                source: io::Error::new(error.kind(), error.to_string()),
+            });
+        }
+        result
+    }
+
     fn load_manifests(&mut self) {
         let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
         let read = |folder: &Path| read_inside(folder, manifest::FILE, self.limits.file_bytes).map(text);
-        match read(&self.folder) {
+        match self.observe(manifest::FILE, read(&self.folder)) {
             Ok(own) => {
                 if manifest::inherits(&own) {
                     let parents = self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS);
@@ -155,9 +180,10 @@ impl Reader<'_> {
 
     /// Returns the sorted paths in a folder, and whether each is a folder.
     fn list(&mut self, folder: &str) -> Vec<(String, bool)> {
-        let entries = fs::read_dir(self.folder.join(folder)).into_iter().flatten().flatten();
+        let entries = self.observe(folder, fs::read_dir(self.folder.join(folder)));
         let mut paths = Vec::new();
-        for entry in entries.take(MAX_ENTRIES - self.entries) {
+        for entry in entries.into_iter().flatten().take(MAX_ENTRIES - self.entries) {
+            let Ok(entry) = self.observe(folder, entry) else { break };
             self.entries += 1;
             let path = Path::new(folder).join(entry.file_name());
             if let Some(path) = path.to_str().filter(|path| !path.contains(char::is_control)) {
@@ -204,7 +230,7 @@ impl Reader<'_> {
             total_bytes,
             ..
         } = *self.limits;
-        let bytes = read_inside(&self.folder, path, file_bytes)?;
+        let bytes = self.observe(path, read_inside(&self.folder, path, file_bytes))?;
         let count = self.sources.files.len() + self.sources.assets.len();
         if count >= files || self.bytes + bytes.len() as u64 > total_bytes {
             return Err(io::Error::other(format!(

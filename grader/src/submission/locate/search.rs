@@ -5,8 +5,8 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::PathBuf;
 use std::{env, fs, io};
 
-use super::LoadError;
 use super::identify::{self, Contents, Match};
+use super::{LoadError, is_host_fault};
 use crate::host::workdir::Workdir;
 use crate::model::ids::ExerciseId;
 use crate::submission::archive::{self, ArchiveError, Budget};
@@ -100,6 +100,16 @@ impl Search {
                     Ok(children) => queue.extend(children),
                     Err(source) if depth == 0 => {
                         return Err(LoadError::Unreadable {
+                            path: folder.path,
+                            source,
+                        });
+                    }
+                    // A closed folder such as `lost+found` matters only if it is named after an exercise.
+                    Err(source)
+                        if is_host_fault(&source)
+                            && (folder.label.is_some() || source.kind() != io::ErrorKind::PermissionDenied) =>
+                    {
+                        return Err(LoadError::Read {
                             path: folder.path,
                             source,
                         });

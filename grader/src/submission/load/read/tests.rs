@@ -18,7 +18,7 @@ fn tree(files: &[(&str, &[u8])]) -> TempDir {
 }
 
 fn load(folder: &Path) -> Result<Sources, String> {
-    match exercise(folder, &fixtures::exercise(), &LoadLimits::default()) {
+    match exercise(folder, &fixtures::exercise(), &LoadLimits::default()).unwrap() {
         LoadOutcome::Received(sources) => Ok(sources),
         LoadOutcome::Malformed(findings) => Err(findings[0].message.clone()),
     }

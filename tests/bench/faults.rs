@@ -1,0 +1,138 @@
+//! The fault campaign: disturbs gradings of right and wrong solutions, and checks that each ends
+//! with the undisturbed mark or with none, and that the next run gives the undisturbed mark.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::{env, thread};
+
+use clap::Args;
+use rand::SeedableRng;
+use rand::rngs::StdRng;
+
+use crate::{Result, print_table};
+
+mod fault;
+mod grading;
+mod processes;
+mod shortage;
+
+use fault::Fault;
+use grading::{Ending, Subject};
+
+/// The solutions: a sample, and code to put at the start of one of its functions.
+const SUBJECTS: [(&str, Option<(&str, &str)>); 10] = [
+    ("ex00/perfect", None),
+    ("ex00/merge-forgets-local-tick", None),
+    ("ex00/half-finished", None),
+    ("ex00/does-not-compile", None),
+    ("ex00/perfect", Some(("pub fn merge(", "std::process::abort();"))),
+    (
+        "ex00/perfect",
+        Some((
+            "pub fn merge(",
+            "let m = std::sync::Mutex::new(0); let _a = m.lock(); let _b = m.lock();",
+        )),
+    ),
+    ("ex26/perfect", None),
+    ("ex26/as-printed", None),
+    // These start threads and read the clock.
+    ("ex07/perfect", None),
+    ("ex07/trusts-the-header", None),
+];
+
+/// Gradings that may miss their fault, per counted one. The process may have ended by then.
+const MAX_MISSES: usize = 30;
+
+#[derive(Args)]
+pub struct Campaign {
+    /// The number of disturbed gradings
+    #[arg(long, default_value_t = 500)]
+    gradings: u64,
+    /// The number of the first grading, which decides its fault and its solution
+    #[arg(long, default_value_t = 0)]
+    first: u64,
+    /// Gradings at a time
+    #[arg(long, default_value_t = 2)]
+    jobs: usize,
+    /// The moulinette program [default: the one beside this program]
+    #[arg(long)]
+    program: Option<PathBuf>,
+}
+
+/// The number of gradings that ended with the same mark, with none, and in any other way.
+type Counts = [u32; 3];
+
+impl Campaign {
+    pub fn run(&self) -> Result<()> {
+        let program = match &self.program {
+            Some(program) => program.canonicalize()?,
+            None => env::current_exe()?.with_file_name("moulinette-under-test"),
+        };
+        let subjects = SUBJECTS
+            .iter()
+            .map(|(sample, edit)| Subject::prepare(&program, sample, *edit));
+        let subjects = subjects.collect::<Result<Vec<_>>>()?;
+        let faults = Fault::all()?;
+        let (next, table) = (AtomicU64::new(self.first), Mutex::new(BTreeMap::<_, Counts>::new()));
+        let work = || -> Result<(), String> {
+            loop {
+                let number = next.fetch_add(1, Ordering::Relaxed);
+                if number >= self.first + self.gradings {
+                    return Ok(());
+                }
+                // The stride is prime, so a short campaign meets different faults and a long one all.
+                let fault = faults[(number * 17) as usize % faults.len()];
+                let column = trial(number, fault, &subjects).map_err(|error| format!("grading {number}: {error}"))?;
+                let mut table = table.lock().map_err(|error| error.to_string())?;
+                table.entry(fault).or_default()[column] += 1;
+            }
+        };
+        thread::scope(|scope| {
+            let workers: Vec<_> = (0..self.jobs).map(|_| scope.spawn(work)).collect();
+            workers
+                .into_iter()
+                .try_for_each(|worker| worker.join().expect("no worker panics"))
+        })?;
+        report(&table.into_inner()?)
+    }
+}
+
+/// Runs one disturbed grading and the next run. Returns the column of [`Counts`] for it.
+fn trial(number: u64, fault: Fault, subjects: &[Subject]) -> Result<usize> {
+    let mut random = StdRng::seed_from_u64(number);
+    for _ in 0..MAX_MISSES {
+        let subject = fault.choose(subjects, &mut random)?;
+        let upload = subject.upload()?;
+        let Some((detail, disturbed)) = fault.inject(&upload, &mut random)? else {
+            continue;
+        };
+        let next = upload.grade()?;
+        let column = match (&disturbed, &next) {
+            (Ending::Same, Ending::Same) => 0,
+            (Ending::NoMark(_), Ending::Same) => 1,
+            _ => 2,
+        };
+        eprintln!(
+            "{number}: {}: {fault}, {detail}: {disturbed}; next run: {next}",
+            subject.name
+        );
+        return Ok(column);
+    }
+    Err(format!("could not {fault} in {MAX_MISSES} tries").into())
+}
+
+fn report(table: &BTreeMap<Fault, Counts>) -> Result<()> {
+    let mut text = "| Fault | Same mark | No mark | Wrong |\n|---|--:|--:|--:|\n".to_owned();
+    let total: Counts = std::array::from_fn(|column| table.values().map(|counts| counts[column]).sum());
+    let rows = table.iter().map(|(fault, counts)| (fault.to_string(), counts));
+    for (name, [same, none, wrong]) in rows.chain([("total".to_owned(), &total)]) {
+        text += &format!("| {name} | {same} | {none} | {wrong} |\n");
+    }
+    print_table(&text)?;
+    match total {
+        [_, _, 0] => Ok(()),
+        [_, _, wrong] => Err(format!("{wrong} gradings went wrong; repeat one with `--first N --gradings 1`").into()),
+    }
+}
