@@ -56,12 +56,7 @@ pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     let variable = |name| env::var_os(name).map(PathBuf::from);
     let is_root = geteuid().is_root();
     let chosen = choose(given, is_root, variable("XDG_CACHE_HOME"), variable("HOME")).ok_or(CacheError::Nowhere)?;
-    let created = if is_root {
-        permissions::create_dir_all(&chosen)
-    } else {
-        fs::DirBuilder::new().recursive(true).mode(0o700).create(&chosen)
-    };
-    let path = created.and_then(|()| chosen.canonicalize());
+    let path = create(&chosen, is_root).and_then(|()| chosen.canonicalize());
     let path = path.map_err(|source| CacheError::Create { path: chosen, source })?;
     match access(&path, AccessFlags::W_OK) {
         // A cache on a read-only mount can still be read.
@@ -74,6 +69,19 @@ pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     match closed_to_others(&path) {
         Some(blocked) if is_root => Err(CacheError::Unreachable { path, blocked }),
         _ => Ok(path),
+    }
+}
+
+/// Creates the cache. Root's jobs run as other users, so only root's cache is open to others.
+fn create(path: &Path, is_root: bool) -> io::Result<()> {
+    if let Some(file) = path.ancestors().find(|part| part.exists() && !part.is_dir()) {
+        let reason = format!("`{}` is not a directory", file.display());
+        return Err(io::Error::new(io::ErrorKind::NotADirectory, reason));
+    }
+    if is_root {
+        permissions::create_dir_all(path)
+    } else {
+        fs::DirBuilder::new().recursive(true).mode(0o700).create(path)
     }
 }
 

@@ -16,6 +16,11 @@ const OUT_OF_MEMORY: &[&[u8]] = &[
 ];
 /// The panic message of a Rust program that cannot start another thread.
 const OUT_OF_TASKS: &[u8] = b"failed to spawn thread: Os { code: 11";
+/// Messages of a new thread that finds no memory left for its signal stack. The program aborts.
+const THREAD_WITHOUT_STACK: &[&[u8]] = &[
+    b"failed to allocate an alternative stack",
+    b"failed to set up alternative stack guard page",
+];
 
 /// Classifies the end that the supervisor reported.
 pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u8]) -> Termination {
@@ -24,6 +29,10 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
         End::Exited(status) => Termination::Exited(*status),
         End::Cpu => Termination::TimedOut(Clock::Cpu),
         End::Signalled(libc::SIGXFSZ) => Termination::Exhausted(Resource::Disk),
+        // Where the task limit is approximate, too many threads can reach the memory limit first.
+        End::Signalled(libc::SIGABRT) if THREAD_WITHOUT_STACK.iter().any(|message| contains(stderr, message)) => {
+            Termination::Exhausted(Resource::Processes)
+        }
         End::Signalled(libc::SIGABRT) if OUT_OF_MEMORY.iter().any(|message| contains(stderr, message)) => {
             Termination::Exhausted(Resource::Memory)
         }
@@ -100,6 +109,15 @@ mod tests {
         assert_eq!(
             of(End::Signalled(libc::SIGXFSZ), 0, ""),
             Termination::Exhausted(Resource::Disk)
+        );
+    }
+
+    #[test]
+    fn a_thread_that_gets_no_signal_stack_exhausts_the_task_limit() {
+        let message = "failed to allocate an alternative stack: Cannot allocate memory (os error 12)";
+        assert_eq!(
+            of(End::Signalled(libc::SIGABRT), 0, message),
+            Termination::Exhausted(Resource::Processes)
         );
     }
 
