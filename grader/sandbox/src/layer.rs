@@ -8,6 +8,10 @@ use serde::{Deserialize, Serialize};
 /// The layer that is listed as off when jobs may use the host's network.
 pub const PRIVATE_LOOPBACK: &str = "private-loopback";
 
+/// The layer that is listed as unavailable when the host's CPU clocks are too coarse to compare
+/// running times. Other hosts do not list it.
+pub const CPU_CLOCK: &str = "cpu-clock";
+
 /// One isolation mechanism and its state.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Layer {

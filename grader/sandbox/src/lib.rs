@@ -30,7 +30,7 @@ pub use config::{Limits, Network, Profile, Resource, SandboxMode};
 pub use error::SandboxError;
 pub use interface::{Launcher, Sandbox};
 pub use job::{Job, Watchdog};
-pub use layer::{Layer, LayerName, LayerState, PRIVATE_LOOPBACK, Without};
+pub use layer::{CPU_CLOCK, Layer, LayerName, LayerState, PRIVATE_LOOPBACK, Without};
 #[cfg(target_os = "linux")]
 pub use linux::{ProcessSandbox, closed_to_others, run_if_child};
 pub use outcome::{Clock, Outcome, Termination};

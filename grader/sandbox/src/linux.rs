@@ -16,6 +16,7 @@ mod process;
 mod protocol;
 mod slots;
 mod spawn;
+mod users;
 
 pub use child::run_if_child;
 pub use host::closed_to_others;

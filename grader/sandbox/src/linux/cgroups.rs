@@ -1,17 +1,18 @@
 //! Control groups, which limit the total memory and task count of a job.
 //!
 //! Creating a group takes longer than most jobs, so each slot reuses one group. Groups are removed
-//! when the sandbox is dropped. Their names contain the grader's process ID, so that the next
-//! grader can remove those of a killed one.
+//! when the sandbox is dropped. Their names contain the grader's process ID and PID namespace, so
+//! that the next grader in that namespace can remove those of a killed one.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs;
 use std::io::{self, ErrorKind};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{LazyLock, Mutex};
 
 use nix::errno::Errno;
 use nix::sys::signal::kill;
@@ -131,7 +132,7 @@ impl Cgroups {
     }
 
     fn directories(&self, slot: u32) -> Vec<PathBuf> {
-        let name = format!("{}-{}-slot-{slot:03}", process::id(), self.number);
+        let name = format!("{}-{}-slot-{slot:03}{}", process::id(), self.number, namespace_suffix());
         self.roots().into_iter().map(|root| root.join(&name)).collect()
     }
 
@@ -149,7 +150,8 @@ impl Cgroups {
             let Ok(entries) = fs::read_dir(root) else { continue };
             for entry in entries.flatten() {
                 let name = entry.file_name();
-                let owner = name.to_str().and_then(|name| name.split_once('-')?.0.parse().ok());
+                let name = name.to_str().filter(|name| name.ends_with(namespace_suffix()));
+                let owner = name.and_then(|name| name.split_once('-')?.0.parse().ok());
                 if owner.is_some_and(is_gone) {
                     let members = vec![entry.path().join("cgroup.procs").into()];
                     let events = OsString::new();
@@ -171,6 +173,14 @@ impl Cgroups {
             let _ = fs::remove_dir(root);
         }
     }
+}
+
+/// Returns the end of the names of this PID namespace's groups. Containers may share a hierarchy,
+/// and a process ID from another one means nothing here.
+fn namespace_suffix() -> &'static str {
+    static SUFFIX: LazyLock<String> =
+        LazyLock::new(|| format!("-ns{}", fs::metadata("/proc/self/ns/pid").map_or(0, |it| it.ino())));
+    &SUFFIX
 }
 
 /// Creates a directory. Returns false if it already existed.
@@ -360,7 +370,9 @@ mod tests {
         };
         groups.prepare(7, &Limits::compile()).unwrap();
         let group = groups.group(7);
-        let slot = root.path().join(format!("moulinette/{}-0-slot-007", process::id()));
+        let slot = root
+            .path()
+            .join(format!("moulinette/{}-0-slot-007{}", process::id(), namespace_suffix()));
         assert_eq!(group.members, [slot.join("cgroup.procs").into_os_string()]);
         assert_eq!(fs::read_to_string(slot.join("pids.max")).unwrap(), "64");
         let memory: u64 = fs::read_to_string(slot.join("memory.max")).unwrap().parse().unwrap();
@@ -373,9 +385,17 @@ mod tests {
         let directory = root.path().join(NAME);
         let mut gone = process::Command::new("true").spawn().unwrap();
         gone.wait().unwrap();
-        let own = |number: u32| format!("{}-{number}-slot-001", process::id());
-        let living = [own(0), own(1), "1-0-slot-002".to_owned()];
-        for name in living.iter().chain([&format!("{}-0-slot-041", gone.id())]) {
+        let own = |number: u32| format!("{}-{number}-slot-001{}", process::id(), namespace_suffix());
+        let living = [
+            own(0),
+            own(1),
+            format!("1-0-slot-002{}", namespace_suffix()),
+            format!("{}-0-slot-003-ns1", gone.id()),
+        ];
+        for name in living
+            .iter()
+            .chain([&format!("{}-0-slot-041{}", gone.id(), namespace_suffix())])
+        {
             fs::create_dir_all(directory.join(name)).unwrap();
         }
         let groups = Cgroups {
@@ -394,6 +414,6 @@ mod tests {
         living.sort();
         assert_eq!(left, living);
         groups.close();
-        assert_eq!(fs::read_dir(&directory).unwrap().count(), 2, "those of others stay");
+        assert_eq!(fs::read_dir(&directory).unwrap().count(), 3, "those of others stay");
     }
 }

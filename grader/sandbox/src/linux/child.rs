@@ -28,6 +28,7 @@ mod kill;
 mod landlock;
 mod namespaces;
 mod probe;
+mod rlimits;
 mod seccomp;
 mod supervise;
 mod tree;

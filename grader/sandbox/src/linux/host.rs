@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use nix::unistd::geteuid;
 
-use super::protocol::{FIRST_UID, UID_COUNT};
+use super::users::{LARGE, SMALL, UserRange, is_job_user};
 use crate::error::{SandboxError, system};
 
 /// The required capabilities and their bit numbers.
 const NEEDED: [(&str, u32); 4] = [("CAP_CHOWN", 0), ("CAP_KILL", 5), ("CAP_SETGID", 6), ("CAP_SETUID", 7)];
 
-/// Checks that jobs can run as separate users. The error says why not.
-pub(super) fn users() -> Result<(), String> {
+/// Returns the users that jobs can run as. The error says why there are none.
+pub(super) fn users() -> Result<UserRange, String> {
     if !geteuid().is_root() {
         return Err("separate users for jobs require root".to_owned());
     }
@@ -22,17 +22,20 @@ pub(super) fn users() -> Result<(), String> {
         return Err(format!("root lacks {name} here"));
     }
     // A user namespace may map only some IDs.
-    for (map, what) in [("uid_map", "users"), ("gid_map", "groups")] {
-        if !is_mapped(&own(map), FIRST_UID, 2 * UID_COUNT) {
-            return Err(format!(
-                "this container does not map the {what} starting at ID {FIRST_UID}"
-            ));
-        }
-    }
+    let maps = [own("uid_map"), own("gid_map")];
+    let range = [LARGE, SMALL]
+        .into_iter()
+        .find(|range| maps.iter().all(|map| is_mapped(map, *range)))
+        .ok_or_else(|| {
+            format!(
+                "this container does not map the users and groups starting at ID {}",
+                SMALL.first
+            )
+        })?;
     if own("setgroups").trim() == "deny" {
         return Err("this container may not change groups".to_owned());
     }
-    Ok(())
+    Ok(range)
 }
 
 fn missing_capability(status: &str) -> Option<&'static str> {
@@ -46,15 +49,15 @@ fn missing_capability(status: &str) -> Option<&'static str> {
         .map(|(name, _)| *name)
 }
 
-/// Returns whether one line of an ID map covers `count` IDs starting at `first`.
-fn is_mapped(map: &str, first: u32, count: u32) -> bool {
+/// Returns whether one line of an ID map covers a range and its guard IDs.
+fn is_mapped(map: &str, UserRange { first, count }: UserRange) -> bool {
     map.lines().any(|line| {
         let numbers: Vec<u64> = line
             .split_ascii_whitespace()
             .filter_map(|number| number.parse().ok())
             .collect();
         let [inside, _, length] = numbers[..] else { return false };
-        inside <= u64::from(first) && u64::from(first) + u64::from(count) <= inside + length
+        inside <= u64::from(first) && u64::from(first) + 2 * u64::from(count) <= inside + length
     })
 }
 
@@ -80,7 +83,7 @@ pub(super) fn check_readable(path: &Path) -> Result<(), SandboxError> {
     };
     let needed = if metadata.is_dir() { 0o001 } else { 0o004 };
     // The permissions of an earlier job's output are not the host's fault.
-    if metadata.mode() & needed != 0 || (FIRST_UID..FIRST_UID + UID_COUNT).contains(&metadata.uid()) {
+    if metadata.mode() & needed != 0 || is_job_user(metadata.uid()) {
         return Ok(());
     }
     Err(SandboxError::Unreachable {
@@ -112,14 +115,11 @@ mod tests {
 
     #[test]
     fn an_id_map_must_cover_all_sandbox_users() {
-        assert!(is_mapped(
-            "         0          0 4294967295\n",
-            FIRST_UID,
-            2 * UID_COUNT
-        ));
-        assert!(is_mapped("0 1000 1\n1 100000 65536\n", FIRST_UID, 2 * UID_COUNT));
-        assert!(!is_mapped("0 1000 1\n", FIRST_UID, 2 * UID_COUNT));
-        assert!(!is_mapped("0 100000 61100\n", FIRST_UID, 2 * UID_COUNT));
-        assert!(!is_mapped("", FIRST_UID, 2 * UID_COUNT));
+        assert!(is_mapped("         0          0 4294967295\n", LARGE));
+        assert!(is_mapped("0 1000 1\n1 100000 65536\n", SMALL));
+        assert!(!is_mapped("0 1000 1\n1 100000 65536\n", LARGE));
+        assert!(!is_mapped("0 1000 1\n", SMALL));
+        assert!(!is_mapped("0 100000 61300\n", SMALL));
+        assert!(!is_mapped("", SMALL));
     }
 }

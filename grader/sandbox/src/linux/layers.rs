@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use super::protocol::{ARGUMENT, Isolation, Policy, Support};
+use super::protocol::{ADDRESS_SPACE, ARGUMENT, Isolation, Policy, Support};
 use crate::{Layer, LayerName, LayerState, Without};
 
 /// The first Landlock ABI that restricts TCP.
@@ -33,7 +33,7 @@ impl Layers {
     }
 
     /// Records the probe's results, and returns the layers that are available and not disabled.
-    pub fn add_probed(&mut self, found: &Support, without: &Without) -> Isolation {
+    pub fn add_probed(&mut self, found: &Support, shared_proc: bool, without: &Without) -> Isolation {
         let wanted = |name, state| {
             if without.contains(&name) {
                 LayerState::Off
@@ -56,6 +56,7 @@ impl Layers {
                 .filter(|_| namespaces == LayerState::Active)
                 .copied(),
             processes: false,
+            shared_proc,
             landlock: landlock == LayerState::Active,
             seccomp: seccomp == LayerState::Active,
         };
@@ -67,10 +68,17 @@ impl Layers {
         };
         let (tcp, scope) = (part(LANDLOCK_TCP), part(LANDLOCK_SCOPE));
         self.add("namespaces", namespaces);
+        if shared_proc && isolation.namespaces.is_some() {
+            let reason = "a new `/proc` cannot be mounted, so compilers see the host's";
+            self.add("private-proc", LayerState::Unavailable(reason.to_owned()));
+        }
         self.add("landlock", landlock);
         self.add("landlock-tcp", tcp);
         self.add("landlock-scope", scope);
         self.add("seccomp", seccomp);
+        for (name, reason) in found.refused_limits.iter().chain(&found.defects) {
+            self.add(name, LayerState::Unavailable(reason.clone()));
+        }
         isolation
     }
 
@@ -108,7 +116,7 @@ impl Layers {
         let lacking = REQUIRED
             .iter()
             .filter(|(_, layers, _)| !layers.iter().any(|layer| self.has(layer)));
-        lacking
+        let mut messages: Vec<String> = lacking
             .map(|(what, layers, remedy)| {
                 let reasons: Vec<String> = self
                     .0
@@ -121,7 +129,13 @@ impl Layers {
                     reasons.join(", ")
                 )
             })
-            .collect()
+            .collect();
+        if !self.has("cgroup") && self.0.iter().any(|layer| layer.name == ADDRESS_SPACE) {
+            messages.push(format!(
+                "memory would not be limited ({ADDRESS_SPACE} is unavailable; remedy: a writable control group)"
+            ));
+        }
+        messages
     }
 
     /// Returns all layers.

@@ -8,13 +8,13 @@ use nix::libc;
 
 use super::cgroups::Cgroups;
 use super::layers::Layers;
-use super::protocol::{ARGUMENT, Channel, End, Isolation, Policy, Report, Stage, Support};
+use super::protocol::{ARGUMENT, Channel, End, Isolation, Owner, Policy, Report, Stage, Support};
 use super::slots::{Lease, Slots, chown_directory};
 use super::{execute, host, layers};
 use crate::error::system;
 use crate::{
-    Job, Launcher, Layer, LayerName, LayerState, Limits, Outcome, PRIVATE_LOOPBACK, Profile, Sandbox, SandboxError,
-    SandboxMode, Without,
+    Job, Launcher, Layer, LayerName, LayerState, Limits, Network, Outcome, PRIVATE_LOOPBACK, Profile, Sandbox,
+    SandboxError, SandboxMode, Without,
 };
 
 /// Runs jobs as supervised processes.
@@ -30,6 +30,8 @@ pub struct ProcessSandbox {
     cgroups: Option<Cgroups>,
     /// The optional layers that are applied to untrusted jobs.
     isolation: Isolation,
+    /// The resource limits that this host does not let a process lower.
+    refused_limits: Vec<String>,
     layers: Layers,
     landlock_abi: Option<i32>,
     host_loopback: bool,
@@ -54,6 +56,7 @@ impl ProcessSandbox {
             users: false,
             cgroups: None,
             isolation: Isolation::default(),
+            refused_limits: Vec::new(),
             layers: Layers::new(),
             landlock_abi: None,
             host_loopback: false,
@@ -78,13 +81,14 @@ impl ProcessSandbox {
         sandbox.layers.add("no-new-privileges", LayerState::Active);
         let users = sandbox.open_users(without);
         let mut cgroup = sandbox.open_cgroups(without);
-        let found = sandbox.probe()?;
+        let (found, shared_proc) = sandbox.probe()?;
         if let (LayerState::Active, Err(reason)) = (&cgroup, found.group.as_ref()) {
             cgroup = LayerState::Unavailable(reason.clone());
             sandbox.close_cgroups();
         }
         sandbox.layers.add("user", users);
-        sandbox.isolation = sandbox.layers.add_probed(&found, without);
+        sandbox.isolation = sandbox.layers.add_probed(&found, shared_proc, without);
+        sandbox.refused_limits = found.refused_limits.into_iter().map(|(layer, _)| layer).collect();
         sandbox.layers.add("cgroup", cgroup);
         sandbox.landlock_abi = found.landlock.ok().filter(|_| sandbox.isolation.landlock);
         if mode == SandboxMode::Strict {
@@ -124,7 +128,7 @@ impl ProcessSandbox {
         if without.contains(&LayerName::User) {
             return LayerState::Off;
         }
-        match host::users().and_then(|()| Slots::open(true)) {
+        match host::users().and_then(|users| Slots::open(Some(users))) {
             Ok(slots) => {
                 self.slots = Some(slots);
                 self.users = true;
@@ -138,7 +142,7 @@ impl ProcessSandbox {
         if without.contains(&LayerName::Cgroup) {
             return LayerState::Off;
         }
-        let slots = self.slots.take().map_or_else(|| Slots::open(false), Ok);
+        let slots = self.slots.take().map_or_else(|| Slots::open(None), Ok);
         let opened = slots.and_then(|slots| {
             let groups = Cgroups::open();
             // Users need the slots whether there are groups or not.
@@ -165,13 +169,34 @@ impl ProcessSandbox {
         }
     }
 
-    fn probe(&self) -> Result<Support, SandboxError> {
+    /// Probes the host with each kind of namespaces, strongest first. Also returns whether the kind
+    /// that works needs the host's `/proc`.
+    fn probe(&self) -> Result<(Support, bool), SandboxError> {
         let lease = self.slots.as_ref().map(Slots::lease).transpose()?;
         // Any directory that exists; nothing is written there.
         let job = Job::new(&self.executable, "/usr", Limits::trusted(), Profile::Compile);
         self.prepare_group(lease.as_ref(), &job)?;
         let policy = self.policy(&job, Stage::Probe, lease.as_ref(), Channel::None);
-        Ok(layers::probe(&self.executable, &policy))
+        let attempt = |owner, shared_proc| {
+            let mut policy = policy.clone();
+            policy.network = Network::Loopback;
+            policy.isolation.namespaces = Some(owner);
+            policy.isolation.shared_proc = shared_proc;
+            (layers::probe(&self.executable, &policy), shared_proc)
+        };
+        // In a container, root usually lacks CAP_SYS_ADMIN, but may be allowed a user namespace.
+        let owners: &[Owner] = if self.users {
+            &[Owner::Root, Owner::User]
+        } else {
+            &[Owner::User]
+        };
+        let works = |(found, _): &(Support, bool)| found.namespaces.is_ok();
+        let strongest = attempt(owners[0], false);
+        if works(&strongest) {
+            return Ok(strongest);
+        }
+        let weaker = owners.iter().map(|owner| attempt(*owner, true)).find(works);
+        Ok(weaker.unwrap_or(strongest))
     }
 
     /// Returns the control groups if the job can fork. Otherwise rlimits are enough, and the job
@@ -200,6 +225,7 @@ impl ProcessSandbox {
             reads: job.reads.iter().map(OsString::from).collect(),
             network: job.network,
             confined: self.mode != SandboxMode::Off,
+            refused_limits: self.refused_limits.clone(),
             isolation: if job.profile == Profile::Trusted {
                 Isolation::default()
             } else {

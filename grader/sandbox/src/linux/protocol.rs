@@ -17,10 +17,12 @@ pub const ARGUMENT: &str = "__sandbox";
 pub(super) const CONTROL: i32 = 5;
 /// The descriptor of the slot's lock file, which the supervisor holds until it exits.
 pub(super) const LOCK: i32 = 6;
-/// The first user id for jobs; job slot `n` runs as this plus `n`.
-pub(super) const FIRST_UID: u32 = 61_000;
-/// The number of user IDs, which limits the concurrent jobs on one host.
-pub(super) const UID_COUNT: u32 = 256;
+/// The number of slots, which limits the concurrent jobs on one host.
+pub(super) const SLOT_COUNT: u32 = 256;
+/// The layer that stands for `RLIMIT_DATA`.
+pub(super) const DATA: &str = "rlimit-data";
+/// The layer that stands for `RLIMIT_AS`.
+pub(super) const ADDRESS_SPACE: &str = "rlimit-as";
 
 /// How long a stopped process is waited for. Then its job is ended, so that it can be run again.
 pub(super) const STOP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -44,6 +46,8 @@ pub(super) struct Policy {
     pub network: Network,
     /// Whether resource limits and no-new-privs are applied.
     pub confined: bool,
+    /// The resource limits that the host does not let a process lower, by layer name.
+    pub refused_limits: Vec<String>,
     /// The optional layers to apply.
     pub isolation: Isolation,
     /// The control group to join.
@@ -61,6 +65,8 @@ pub(super) struct Isolation {
     pub namespaces: Option<Owner>,
     /// Whether the supervisor has created a PID namespace.
     pub processes: bool,
+    /// Whether compilers get the host's `/proc`, because a new one cannot be mounted.
+    pub shared_proc: bool,
     /// Whether Landlock is used.
     pub landlock: bool,
     /// Whether seccomp is used.
@@ -157,6 +163,16 @@ impl Policy {
         self.uid.is_some() || self.group.is_some()
     }
 
+    /// Returns the owner of the job's PID namespace, if it needs one and can have one.
+    ///
+    /// A job that cannot fork needs none. A user namespace around the supervisor would not map the
+    /// job's own user, who then keeps the job apart instead.
+    pub fn pid_namespace(&self) -> Option<Owner> {
+        let may_fork = self.profile == Profile::Compile || !self.isolation.seccomp;
+        let is_possible = |owner: &Owner| *owner == Owner::Root || self.uid.is_none();
+        self.isolation.namespaces.filter(|owner| may_fork && is_possible(owner))
+    }
+
     /// Serializes the policy as a command-line argument.
     pub fn to_argument(&self) -> OsString {
         serde_json::to_string(self).expect("a policy is plain data").into()
@@ -184,6 +200,10 @@ pub(crate) struct Support {
     pub seccomp: Result<(), String>,
     /// Whether the control group can be joined.
     pub group: Result<(), String>,
+    /// The resource limits that cannot be lowered: the layer's name, and the reason.
+    pub refused_limits: Vec<(String, String)>,
+    /// Other defects of the host, in the same form.
+    pub defects: Vec<(String, String)>,
 }
 
 impl Support {
@@ -195,6 +215,8 @@ impl Support {
             landlock: Err(reason()),
             seccomp: Err(reason()),
             group: Err(reason()),
+            refused_limits: Vec::new(),
+            defects: Vec::new(),
         }
     }
 }

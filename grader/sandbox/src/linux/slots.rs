@@ -14,7 +14,8 @@ use std::process::{Command, Stdio};
 
 use nix::unistd::geteuid;
 
-use super::protocol::{FIRST_UID, UID_COUNT};
+use super::protocol::SLOT_COUNT;
+use super::users::{self, UserRange};
 use crate::error::{SandboxError, system};
 
 /// The directory of root's lock files.
@@ -24,7 +25,8 @@ const DIRECTORY: &str = "/run/moulinette";
 #[derive(Debug)]
 pub(super) struct Slots {
     directory: PathBuf,
-    users: bool,
+    /// The users of jobs, and the place among them where this container starts.
+    users: Option<(UserRange, u32)>,
 }
 
 /// Exclusive use of a slot, until dropped.
@@ -39,7 +41,7 @@ pub struct Lease {
 
 impl Slots {
     /// Opens the current user's slot directory. With `users`, each slot has a user ID.
-    pub fn open(users: bool) -> Result<Self, String> {
+    pub fn open(users: Option<UserRange>) -> Result<Self, String> {
         let own = geteuid();
         let directory = if own.is_root() {
             PathBuf::from(DIRECTORY)
@@ -49,9 +51,10 @@ impl Slots {
         Self::at(directory, users)
     }
 
-    pub(super) fn at(directory: PathBuf, users: bool) -> Result<Self, String> {
+    pub(super) fn at(directory: PathBuf, users: Option<UserRange>) -> Result<Self, String> {
         let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(&directory);
         created.map_err(|error| format!("cannot create `{}`: {error}", directory.display()))?;
+        let users = users.map(|range| (range, users::container_offset(&directory)));
         Ok(Self { directory, users })
     }
 
@@ -62,14 +65,17 @@ impl Slots {
 
     /// Locks the first free slot.
     pub fn lease(&self) -> Result<Lease, SandboxError> {
-        for slot in 0..UID_COUNT {
+        for index in 0..SLOT_COUNT {
+            let uid = self.users.map(|(range, offset)| range.user(offset, index));
+            // Graders that share the directory may start at different users.
+            let slot = uid.unwrap_or(index);
             let failed = || format!("lock slot {slot} in `{}`", self.directory.display());
             let lock = self.file(slot).map_err(system(failed()))?;
             match lock.try_lock() {
                 Ok(()) => {
                     return Ok(Lease {
                         slot,
-                        uid: self.users.then_some(FIRST_UID + slot),
+                        uid,
                         lock,
                         cleanup: None,
                     });
@@ -79,7 +85,7 @@ impl Slots {
             }
         }
         Err(SandboxError::NoSlot {
-            count: UID_COUNT,
+            count: SLOT_COUNT,
             directory: self.directory.clone(),
         })
     }
@@ -135,7 +141,7 @@ pub(super) fn chown_directory(directory: &Path, uid: u32) -> io::Result<()> {
     for entry in walkdir::WalkDir::new(directory).follow_links(false).min_depth(1) {
         let Ok(entry) = entry else { continue };
         let Ok(metadata) = entry.metadata() else { continue };
-        if (FIRST_UID..FIRST_UID + UID_COUNT).contains(&metadata.uid()) {
+        if users::is_job_user(metadata.uid()) {
             lchown(entry.path(), Some(uid), Some(uid))?;
         }
     }
@@ -150,8 +156,8 @@ mod tests {
     fn two_leases_never_share_a_user() {
         let directory = tempfile::tempdir().unwrap();
         let (slots, others) = (
-            Slots::at(directory.path().into(), true).unwrap(),
-            Slots::at(directory.path().into(), true).unwrap(),
+            Slots::at(directory.path().into(), Some(users::SMALL)).unwrap(),
+            Slots::at(directory.path().into(), Some(users::SMALL)).unwrap(),
         );
         let first = slots.lease().unwrap();
         let second = others.lease().unwrap();
@@ -162,10 +168,24 @@ mod tests {
     }
 
     #[test]
+    fn graders_with_separate_lock_directories_use_different_users() {
+        let directories = [(); 3].map(|()| tempfile::tempdir().unwrap());
+        let first_user = |directory: &Path| {
+            Slots::at(directory.into(), Some(users::LARGE))
+                .unwrap()
+                .lease()
+                .unwrap()
+                .uid()
+        };
+        let [a, b, c] = directories.each_ref().map(|directory| first_user(directory.path()));
+        assert!(a != b || b != c);
+    }
+
+    #[test]
     fn running_out_of_users_is_our_error() {
         let directory = tempfile::tempdir().unwrap();
-        let slots = Slots::at(directory.path().into(), true).unwrap();
-        let _held: Vec<Lease> = (0..UID_COUNT).map(|_| slots.lease().unwrap()).collect();
+        let slots = Slots::at(directory.path().into(), Some(users::SMALL)).unwrap();
+        let _held: Vec<Lease> = (0..SLOT_COUNT).map(|_| slots.lease().unwrap()).collect();
         assert!(matches!(slots.lease(), Err(SandboxError::NoSlot { .. })));
     }
 }

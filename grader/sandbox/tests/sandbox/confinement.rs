@@ -87,7 +87,7 @@ fn jobs_of_root_run_as_an_unprivileged_user() {
     let stdout = text(&outcome.stdout);
     let lines: Vec<&str> = stdout.lines().collect();
     let uid: u32 = lines[0].parse().unwrap();
-    assert!((61_000..61_256).contains(&uid));
+    assert!(uid >= 61_000);
     assert_eq!((lines[1], lines[2]), (lines[0], lines[0]));
     assert!(
         stdout.contains("NoNewPrivs:\t1") && stdout.contains("CapEff:\t0000000000000000"),

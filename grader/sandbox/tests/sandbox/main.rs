@@ -6,6 +6,7 @@ mod channels;
 mod cleanup;
 mod compile;
 mod confinement;
+mod hosts;
 mod launcher;
 mod layers;
 mod limits;

@@ -12,25 +12,18 @@ use std::process::{Command, ExitCode};
 use nix::fcntl::{FcntlArg, fcntl};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
-use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{SigSet, Signal};
 use nix::sys::stat::{Mode, umask};
 use nix::unistd::{Gid, Uid, dup2_stdin, dup2_stdout, getpgrp, getpid, setgroups, setresgid, setresuid, setsid};
 
 use super::namespaces::Namespaces;
-use super::{descriptors, landlock, namespaces, seccomp, view};
+use super::rlimits::Rlimit;
+use super::{descriptors, landlock, namespaces, rlimits, seccomp, view};
 use crate::error::step;
 use crate::linux::protocol::{CONTROL, Channel, Owner, Policy, Stage};
-use crate::{Network, Profile};
 
 /// The exit status when the program could not be executed.
 const FAILED: u8 = 125;
-/// The stack of the main thread, bytes.
-const STACK: u64 = 8 << 20;
-/// Address space that each thread reserves, in bytes: a 64 MiB malloc arena and a stack.
-const RESERVED_BY_THREAD: u64 = 72 << 20;
-/// Descriptors that a program may have open.
-const OPEN_FILES: u64 = 1024;
 
 /// Executes the program. Returns only on failure.
 pub(super) fn main(policy: &Policy, command: &[OsString]) -> ExitCode {
@@ -52,6 +45,7 @@ pub(super) fn main(policy: &Policy, command: &[OsString]) -> ExitCode {
 ///
 /// - Descriptors are arranged before anything is opened.
 /// - Limits and root-owned namespaces come before the change of user, user namespaces after it.
+///   The task limit follows the user namespace, so that it counts only the job.
 /// - The parent-death signal is set after the change of user, which clears it.
 /// - Landlock needs the final mounts.
 /// - Seccomp is last, because it denies calls that the other steps need.
@@ -78,13 +72,10 @@ fn exec_program(
     }
     if policy.confined {
         prefer_for_oom_killer();
-        limit_resources(policy).map_err(step("limit resources"))?;
     }
-    let config = Namespaces {
-        allowed_paths: &allowed_paths,
-        network: (policy.network == Network::Loopback || !policy.isolation.seccomp).then_some(policy.network),
-        processes: policy.isolation.processes,
-    };
+    let (task_limit, other_limits): (Vec<_>, Vec<_>) = rlimits::of(policy).into_iter().partition(Rlimit::is_on_tasks);
+    rlimits::apply(&other_limits).map_err(step("limit resources"))?;
+    let config = Namespaces::of(policy, &allowed_paths);
     let enter_namespaces = |owner| {
         if policy.isolation.namespaces == Some(owner) {
             namespaces::enter(owner, &config).map_err(step("enter namespaces"))
@@ -97,6 +88,7 @@ fn exec_program(
         change_user(uid).map_err(step("change user"))?;
     }
     enter_namespaces(Owner::User)?;
+    rlimits::apply(&task_limit).map_err(step("limit resources"))?;
     env::set_current_dir(&policy.dir).map_err(step(&format!("enter `{}`", policy.dir.display())))?;
     if policy.confined {
         prctl::set_no_new_privs().map_err(step("set no-new-privs"))?;
@@ -159,51 +151,6 @@ fn new_session() -> io::Result<()> {
 /// effort: it changes no verdict.
 fn prefer_for_oom_killer() {
     let _ = fs::write("/proc/self/oom_score_adj", "1000");
-}
-
-fn limit_resources(policy: &Policy) -> io::Result<()> {
-    let limits = &policy.limits;
-    set(Resource::RLIMIT_CORE, 0, 0)?;
-    if policy.profile == Profile::Trusted {
-        return Ok(());
-    }
-    // Private memory counts as data; shared mappings do not, so the address space is bounded as
-    // well. It has to be larger: threads reserve much that they never touch.
-    set(Resource::RLIMIT_DATA, limits.memory, limits.memory)?;
-    let space = limits
-        .memory
-        .saturating_mul(2)
-        .saturating_add(limits.tasks.saturating_mul(RESERVED_BY_THREAD));
-    set(Resource::RLIMIT_AS, space, space)?;
-    // This limit is per process and in whole seconds; the supervisor enforces the exact total.
-    // SIGXCPU comes one second before SIGKILL.
-    let seconds = limits.cpu.as_secs() + u64::from(limits.cpu.subsec_nanos() > 0);
-    set(Resource::RLIMIT_CPU, seconds, seconds + 1)?;
-    set(Resource::RLIMIT_FSIZE, limits.file_size, limits.file_size)?;
-    set(Resource::RLIMIT_NOFILE, OPEN_FILES, OPEN_FILES)?;
-    set(Resource::RLIMIT_STACK, STACK, STACK)?;
-    set(Resource::RLIMIT_MEMLOCK, 64 << 10, 64 << 10)?;
-    set(Resource::RLIMIT_MSGQUEUE, 0, 0)?;
-    // The limit counts all tasks of the user, including those outside a user namespace.
-    let tasks = limits.tasks + if policy.uid.is_some() { 0 } else { tasks_of_host() };
-    set(Resource::RLIMIT_NPROC, tasks, tasks)
-}
-
-/// Sets a limit, or leaves a stricter one.
-fn set(resource: Resource, soft: u64, hard: u64) -> io::Result<()> {
-    let (_, ceiling) = getrlimit(resource)?;
-    Ok(setrlimit(resource, soft.min(ceiling), hard.min(ceiling))?)
-}
-
-/// Returns the number of tasks on the host: a cheap upper bound for those of the current user,
-/// which count towards `RLIMIT_NPROC` when the job shares that user.
-fn tasks_of_host() -> u64 {
-    let load = fs::read_to_string("/proc/loadavg").unwrap_or_default();
-    let tasks = load
-        .split_ascii_whitespace()
-        .nth(3)
-        .and_then(|pair| pair.split_once('/')?.1.parse().ok());
-    tasks.unwrap_or(1 << 15)
 }
 
 /// Switches permanently to a job's user and group.

@@ -14,7 +14,6 @@ use nix::unistd::{Pid, pipe2};
 
 use super::tree::reap;
 use super::{descriptors, namespaces};
-use crate::Profile;
 use crate::linux::protocol::{CONTROL, Policy, Stage};
 use crate::linux::spawn::spawn_child;
 
@@ -28,10 +27,9 @@ pub(super) struct Init {
 
 impl Init {
     /// Creates a PID namespace for this process's children and starts its init process. Returns
-    /// `None` without namespaces, or if the job cannot fork and so does not need one.
+    /// `None` if the job has no PID namespace.
     pub(super) fn start(policy: &Policy) -> io::Result<Option<Self>> {
-        let may_fork = policy.profile == Profile::Compile || !policy.isolation.seccomp;
-        let Some(owner) = policy.isolation.namespaces.filter(|_| may_fork) else {
+        let Some(owner) = policy.pid_namespace() else {
             return Ok(None);
         };
         namespaces::separate_processes(owner)?;

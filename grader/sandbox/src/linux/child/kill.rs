@@ -8,7 +8,7 @@ use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, Uid, setresuid};
 
-use crate::linux::protocol::{FIRST_UID, UID_COUNT};
+use crate::linux::users;
 
 /// Kills every process of a job's user. Requires root.
 ///
@@ -16,11 +16,8 @@ use crate::linux::protocol::{FIRST_UID, UID_COUNT};
 /// the job's user as its effective ID, which selects the targets. Its real ID is an unused one, so
 /// that the job cannot signal it back. Its saved ID stays root, to switch back.
 pub(super) fn kill_by_uid(uid: u32) -> io::Result<()> {
-    if !(FIRST_UID..FIRST_UID + UID_COUNT).contains(&uid) {
-        return Err(io::Error::other(format!("{uid} is not a sandbox user ID")));
-    }
-    let guard = Uid::from_raw(uid + UID_COUNT);
-    setresuid(guard, Uid::from_raw(uid), Uid::from_raw(0))?;
+    let guard = users::guard(uid).ok_or_else(|| io::Error::other(format!("{uid} is not a sandbox user ID")))?;
+    setresuid(Uid::from_raw(guard), Uid::from_raw(uid), Uid::from_raw(0))?;
     let killed = kill(Pid::from_raw(-1), Signal::SIGKILL);
     setresuid(Uid::from_raw(0), Uid::from_raw(0), Uid::from_raw(0))?;
     match killed {

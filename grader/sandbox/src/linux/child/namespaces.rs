@@ -17,9 +17,10 @@ use nix::sys::statvfs::{FsFlags, statvfs};
 use nix::unistd::{getegid, geteuid, pivot_root};
 
 use super::view::{Access, AllowedPath};
-use crate::Network;
 use crate::error::step;
-use crate::linux::protocol::{FIRST_UID, Owner};
+use crate::linux::protocol::{Owner, Policy};
+use crate::linux::users;
+use crate::{Network, Profile};
 
 /// The mount point on which the new root is assembled. It exists everywhere and no job needs it.
 const STAGING_ROOT: &str = "/sys";
@@ -29,12 +30,39 @@ const ROOT_SIZE: &str = "size=256k,nr_inodes=512,mode=755";
 /// The contents of a job's namespaces.
 pub(super) struct Namespaces<'a> {
     /// The paths to mount in the new root.
-    pub allowed_paths: &'a [AllowedPath],
+    allowed_paths: &'a [AllowedPath],
     /// The network namespace, if one is needed. It is slow to create, and unnecessary when seccomp
     /// denies all sockets.
-    pub network: Option<Network>,
-    /// Whether the job has a PID namespace, and so its own `/proc`, which compilers read.
-    pub processes: bool,
+    network: Option<Network>,
+    /// Whether the job has a PID namespace.
+    processes: bool,
+    /// The job's `/proc`, if it has one.
+    proc: Option<Proc>,
+}
+
+/// The origin of a job's `/proc`. The compiler and the linker find their libraries through it.
+enum Proc {
+    /// A new one, which shows only the job's PID namespace.
+    Private,
+    /// The host's. The kernel refuses a new one in a container that has masked parts of it.
+    Shared,
+}
+
+impl<'a> Namespaces<'a> {
+    /// Returns the namespaces that a policy asks for.
+    pub fn of(policy: &Policy, allowed_paths: &'a [AllowedPath]) -> Self {
+        let isolation = policy.isolation;
+        Self {
+            allowed_paths,
+            network: (policy.network == Network::Loopback || !isolation.seccomp).then_some(policy.network),
+            processes: isolation.processes,
+            proc: if isolation.shared_proc {
+                (policy.profile == Profile::Compile).then_some(Proc::Shared)
+            } else {
+                isolation.processes.then_some(Proc::Private)
+            },
+        }
+    }
 }
 
 /// Moves this single-threaded process into new namespaces that contain only the allowed paths.
@@ -68,7 +96,7 @@ pub(super) fn separate_processes(owner: Owner) -> io::Result<()> {
 
 /// Enters a user namespace as a non-root user, so that `execve` drops all capabilities.
 fn become_user_of_namespace(namespaces: CloneFlags) -> io::Result<()> {
-    let inside = |id: u32| if id == 0 { FIRST_UID } else { id };
+    let inside = |id: u32| if id == 0 { users::SMALL.first } else { id };
     enter_user_namespace(namespaces, inside(geteuid().as_raw()), inside(getegid().as_raw()))
 }
 
@@ -91,11 +119,14 @@ fn change_root(config: &Namespaces<'_>) -> io::Result<()> {
     let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
     mount(Some("none"), STAGING_ROOT, Some("tmpfs"), flags, Some(ROOT_SIZE)).map_err(step("mount a root"))?;
     let mut made: Vec<&AllowedPath> = Vec::new();
-    if config.processes {
+    if let Some(proc) = &config.proc {
         let target = Path::new(STAGING_ROOT).join("proc");
         fs::create_dir(&target)?;
-        let flags = flags | MsFlags::MS_NOEXEC;
-        mount(Some("none"), &target, Some("proc"), flags, none).map_err(step("mount /proc"))?;
+        let mounted = match proc {
+            Proc::Private => mount(Some("none"), &target, Some("proc"), flags | MsFlags::MS_NOEXEC, none),
+            Proc::Shared => mount(Some("/proc"), &target, none, MsFlags::MS_BIND | MsFlags::MS_REC, none),
+        };
+        mounted.map_err(step("mount /proc"))?;
     }
     for allowed in config.allowed_paths {
         let is_there = |other: &&&AllowedPath| other.access == allowed.access && allowed.path.starts_with(&other.path);

@@ -110,7 +110,11 @@ impl Supervisor {
         control: &UnixStream,
         channel: Vec<(OwnedFd, RawFd)>,
     ) -> io::Result<Self> {
-        prctl::set_child_subreaper(true).map_err(step("adopt orphans"))?;
+        match prctl::set_child_subreaper(true) {
+            // Older versions of gVisor lack the call, which the probe reports.
+            Ok(()) | Err(Errno::EINVAL) => {}
+            Err(error) => return Err(step("adopt orphans")(error)),
+        }
         // Keep a job of the same user from tracing this process.
         prctl::set_dumpable(false)?;
         // Ctrl-C must reach only the grader, so that the supervisor survives to clean up.

@@ -1,0 +1,84 @@
+//! The user IDs that jobs run as.
+//!
+//! The kernel counts a user's tasks across containers, and lets a user signal its own processes in
+//! every container that it can see. Containers share no lock files, so each starts at a different
+//! place in a large range of IDs.
+
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+
+use procfs::process::Process;
+
+/// A range of user IDs for jobs. It is followed by as many IDs for [`guard`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct UserRange {
+    pub first: u32,
+    pub count: u32,
+}
+
+/// The usual range. It lies above the IDs that systemd gives to containers.
+pub(super) const LARGE: UserRange = UserRange {
+    first: 0x7000_0000,
+    count: 1 << 25,
+};
+/// The range for containers that map only 65,536 IDs. Neighbours may choose the same user here.
+pub(super) const SMALL: UserRange = UserRange {
+    first: 61_000,
+    count: 256,
+};
+
+impl UserRange {
+    /// Returns whether `uid` is a job's user in this range.
+    pub fn contains(self, uid: u32) -> bool {
+        (self.first..self.first + self.count).contains(&uid)
+    }
+
+    /// Returns the user of a slot, in a container whose users start at `offset`.
+    pub fn user(self, offset: u32, slot: u32) -> u32 {
+        self.first + (offset % self.count + slot) % self.count
+    }
+}
+
+/// Returns whether a job may run as `uid`.
+pub(super) fn is_job_user(uid: u32) -> bool {
+    guard(uid).is_some()
+}
+
+/// Returns an ID that is reserved together with a job's user, and that no job runs as.
+pub(super) fn guard(uid: u32) -> Option<u32> {
+    let range = [LARGE, SMALL].into_iter().find(|range| range.contains(uid))?;
+    Some(uid + range.count)
+}
+
+/// Returns a number that differs between containers. It stays the same within one, so that a grader
+/// finds the processes that a killed one left. `locks` is the directory of the slots.
+pub(super) fn container_offset(locks: &Path) -> u32 {
+    let mut hasher = DefaultHasher::new();
+    // The directory may come from a shared image, and the kernel reuses the numbers of namespaces.
+    let directory = fs::metadata(locks).map(|it| (it.dev(), it.ino(), it.created().ok()));
+    let started = Process::new(1).and_then(|init| init.stat()).map(|stat| stat.starttime);
+    (directory.ok(), fs::read_link("/proc/self/ns/mnt").ok(), started.ok()).hash(&mut hasher);
+    hasher.finish() as u32
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::linux::protocol::SLOT_COUNT;
+
+    #[test]
+    fn slots_have_distinct_users_and_guards_at_any_offset() {
+        for range in [LARGE, SMALL] {
+            for offset in [0, 255, range.count - 1, u32::MAX] {
+                let users: BTreeSet<_> = (0..SLOT_COUNT).map(|slot| range.user(offset, slot)).collect();
+                assert_eq!(users.len(), SLOT_COUNT as usize);
+                assert!(users.iter().all(|uid| !is_job_user(guard(*uid).unwrap())));
+            }
+        }
+        assert!(!is_job_user(0) && !is_job_user(1000) && !is_job_user(65_534));
+    }
+}

@@ -1,0 +1,119 @@
+//! Hosts that refuse a step of isolation. A system call filter gives the same answers as they do.
+
+use std::collections::BTreeMap;
+use std::thread;
+
+use nix::libc;
+use sandbox::{CPU_CLOCK, Job, LayerState, ProcessSandbox, Profile, Resource, Sandbox, Termination};
+use seccompiler::{
+    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,
+};
+
+use crate::support::{full, has, limits, program, scratch, shell, text};
+
+/// Runs `test` on a thread whose descendants get `EPERM` from `call` if all `conditions` hold.
+fn refusing(call: i64, conditions: &[(u8, SeccompCmpOp, u64)], test: impl FnOnce() + Send) {
+    let conditions = conditions
+        .iter()
+        .map(|(index, is, value)| SeccompCondition::new(*index, SeccompCmpArgLen::Qword, is.clone(), *value).unwrap());
+    let rules = BTreeMap::from([(call, vec![SeccompRule::new(conditions.collect()).unwrap()])]);
+    let refuse = SeccompAction::Errno(libc::EPERM as u32);
+    let architecture = std::env::consts::ARCH.try_into().unwrap();
+    let filter = SeccompFilter::new(rules, SeccompAction::Allow, refuse, architecture).unwrap();
+    let filter: BpfProgram = filter.try_into().unwrap();
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            seccompiler::apply_filter(&filter).unwrap();
+            test();
+        });
+    });
+}
+
+fn lacks(sandbox: &ProcessSandbox, name: &str) -> bool {
+    let mut layers = sandbox.layers().iter();
+    layers.any(|layer| layer.name == name && matches!(layer.state, LayerState::Unavailable(_)))
+}
+
+/// Asserts that a compile job can find its own program, and cannot see the host's files.
+fn assert_compilers_have_namespaces(sandbox: &ProcessSandbox) {
+    assert!(sandbox.has_loopback() && lacks(sandbox, "private-proc"), "{sandbox:?}");
+    let dir = scratch();
+    let mut job = shell(dir.path(), "readlink /proc/self/exe; test ! -e /etc/passwd");
+    job.profile = Profile::Compile;
+    let outcome = sandbox.run(&job).unwrap();
+    assert!(outcome.ending.success(), "{}", text(&outcome.stderr));
+    assert!(text(&outcome.stdout).starts_with('/'));
+    let outcome = sandbox.run(&shell(dir.path(), "test ! -e /proc/1")).unwrap();
+    assert!(outcome.ending.success(), "{}", text(&outcome.stderr));
+}
+
+#[test]
+fn a_limit_that_cannot_be_lowered_is_listed_and_the_others_apply() {
+    for (resource, layer) in [
+        (libc::RLIMIT_MSGQUEUE, "rlimit-msgqueue"),
+        (libc::RLIMIT_CORE, "rlimit-core"),
+        (libc::RLIMIT_NPROC, "rlimit-nproc"),
+    ] {
+        let lowering = [(1, SeccompCmpOp::Eq, resource.into()), (2, SeccompCmpOp::Ne, 0)];
+        refusing(libc::SYS_prlimit64, &lowering, || {
+            let (sandbox, dir) = (full(), scratch());
+            assert!(lacks(&sandbox, layer) && !lacks(&sandbox, "rlimit-nofile"));
+            let mut job = shell(dir.path(), "ulimit -n");
+            assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "1024\n");
+            job.profile = Profile::Trusted;
+            assert!(sandbox.run(&job).unwrap().ending.success());
+        });
+    }
+}
+
+#[test]
+fn namespaces_are_used_where_proc_cannot_be_mounted() {
+    if !has(&full(), "namespaces") {
+        return;
+    }
+    let flags = libc::MS_NOSUID | libc::MS_NODEV | libc::MS_NOEXEC;
+    refusing(libc::SYS_mount, &[(3, SeccompCmpOp::Eq, flags)], || {
+        assert_compilers_have_namespaces(&full());
+    });
+}
+
+#[test]
+fn root_falls_back_to_a_user_namespace() {
+    let mut unshare = std::process::Command::new("setpriv");
+    unshare.args(["--reuid=65534", "unshare", "--map-root-user", "--mount", "true"]);
+    if !has(&full(), "user") || !unshare.output().is_ok_and(|output| output.status.success()) {
+        return;
+    }
+    let privileged = [(0, SeccompCmpOp::MaskedEq(libc::CLONE_NEWUSER as u64), 0)];
+    refusing(libc::SYS_unshare, &privileged, || {
+        let sandbox = full();
+        assert!(has(&sandbox, "user"));
+        assert_compilers_have_namespaces(&sandbox);
+    });
+}
+
+#[test]
+fn the_task_limit_is_exact_with_a_user_or_a_user_namespace() {
+    let sandbox = full();
+    let kernel = procfs::KernelVersion::current().unwrap();
+    if !has(&sandbox, "namespaces") || kernel < procfs::KernelVersion::new(5, 14, 0) {
+        return;
+    }
+    let source = r#"fn main() {
+        for count in 1.. {
+            println!("{count}");
+            std::thread::spawn(|| loop { std::thread::park() });
+        }
+    }"#;
+    let (dir, home) = (scratch(), scratch());
+    let job = Job::new(program(dir.path(), source), home.path(), limits(), Profile::Run);
+    let outcome = sandbox.run(&job).unwrap();
+    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Processes));
+    assert_eq!(text(&outcome.stdout).lines().count() as u64, limits().tasks);
+}
+
+#[test]
+fn linux_has_a_fine_cpu_clock_and_enforces_the_data_limit() {
+    let sandbox = full();
+    assert!(!lacks(&sandbox, CPU_CLOCK) && !lacks(&sandbox, "rlimit-data"));
+}
