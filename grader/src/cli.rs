@@ -9,7 +9,7 @@ use clap::{Args, CommandFactory, Parser, Subcommand, ValueEnum};
 use crate::build::kit::KitError;
 use crate::cohort::CohortError;
 use crate::grade::GradeError;
-use crate::host::signals;
+use crate::host::{advice, cache, signals, waiting};
 use crate::locale::{self, Language};
 use crate::model::ids::ExerciseId;
 use crate::run::RunError;
@@ -26,6 +26,7 @@ mod handout;
 mod init;
 mod keep;
 mod kit;
+mod last_card;
 mod new;
 mod output;
 mod progress;
@@ -333,6 +334,17 @@ impl CliError {
     }
 }
 
+/// Returns the message of an error, followed by a remedy if it shows a known fault of the host.
+fn with_remedy(error: &CliError, common: &Common) -> String {
+    let message = error.message().trim_end();
+    // A linker that is missing while a kit is built makes the course look invalid.
+    let remedy = match error {
+        CliError::Usage(_) => None,
+        _ => advice::remedy(message, cache::locate(common.cache_dir.as_deref()).as_deref()),
+    };
+    remedy.map_or_else(|| message.to_owned(), |remedy| format!("{message}\n{remedy}"))
+}
+
 fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut Cli::command(), "moulinette", &mut script);
@@ -353,6 +365,9 @@ pub fn main() -> ExitCode {
             .with_level(false)
             .with_writer(std::io::stderr)
             .init();
+    }
+    if !common.quiet {
+        waiting::listen(output::progress);
     }
     if let Err(error) = signals::listen() {
         output::complain(&format!("cannot listen for signals: {error}"));
@@ -387,7 +402,7 @@ pub fn main() -> ExitCode {
     let exit = done.unwrap_or_else(|error| {
         match signals::received() {
             Some(signal) => output::complain(&format!("interrupted by {signal}; no mark is given")),
-            None => output::complain(error.message()),
+            None => output::complain(&with_remedy(&error, &common)),
         }
         error.exit()
     });

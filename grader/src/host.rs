@@ -1,5 +1,6 @@
 //! Access to the host: the scheduler, signals, the toolchain, the cache and working directories.
 
+pub mod advice;
 pub mod cache;
 pub mod isolation;
 pub mod permissions;
@@ -7,4 +8,5 @@ pub mod retry;
 pub mod scheduler;
 pub mod signals;
 pub mod toolchain;
+pub mod waiting;
 pub mod workdir;

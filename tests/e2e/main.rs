@@ -11,6 +11,7 @@ mod handout;
 mod hangs; // deadlocks and endless loops
 mod host_faults; // a fault of the host is never a mark
 mod hostile; // attacks: contained, forging nothing, leaving nothing
+mod hosts; // real hosts: mounts, missing tools, suspended neighbours
 mod in_process; // a grader inside the test process
 mod kits; // kits that are interrupted, or built by two at once
 mod offline; // grading without cargo and without a network

@@ -24,11 +24,13 @@ mod integration_test;
 mod library;
 mod profile;
 mod program;
+mod self_test;
 
 pub use error::BuildError;
 pub use library::Compiled;
 pub use profile::BuildProfile;
 pub use program::Program;
+pub use self_test::{SelfTestError, self_test};
 
 /// Compiles the crates of one exercise in one working directory.
 pub struct Builder<'a> {

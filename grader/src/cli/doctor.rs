@@ -1,13 +1,16 @@
 //! `moulinette doctor`: checks that this host can grade, and suggests remedies.
 
-use std::error::Error;
+use std::path::Path;
 
-use sandbox::{Job, LayerState, Limits, Network, Profile, Sandbox, SandboxMode};
+use nix::unistd::{AccessFlags, access, geteuid};
+use sandbox::{CPU_CLOCK, LayerState, Network, Sandbox, SandboxMode};
 
 use super::{CliError, Common, Exit, output, session};
 use crate::build::kit;
-use crate::host::isolation;
-use crate::host::workdir::Workdir;
+use crate::build::rustc::self_test;
+use crate::host::cache::closed_to_others;
+use crate::host::{advice, isolation};
+use crate::locale::tr;
 
 /// The oldest toolchain that builds the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
@@ -49,6 +52,14 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
         None => "linker      missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)\n".to_owned(),
     };
     text += &format!("cache       {}\n", machine.cache.display());
+    let cache_fault = find_cache_fault(&machine.cache, kit.directory().is_dir());
+    if let Some(fault) = &cache_fault {
+        text += &format!("            {fault}\n");
+    }
+    // A handout is used in place, unless root's jobs cannot reach it there.
+    let needs_cache = course
+        .handout()
+        .is_none_or(|handout| geteuid().is_root() && closed_to_others(&handout.root).is_some());
     text += &format!("scratch     {}\n", machine.scratch.display());
     text += &format!("cores       {}\n", crate::host::scheduler::available_cpus());
     text += &format!(
@@ -60,51 +71,52 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     if let Some(handout) = course.handout() {
         text += &format!("handout     intact at {}\n", handout.root.display());
     }
-    let test = test_sandbox(&machine);
-    text += &describe_sandbox(&machine.sandbox, test.as_ref().err().map(AsRef::as_ref));
+    let test = self_test(&machine.toolchain, &machine.sandbox, &machine.scratch);
+    text += &describe_sandbox(&machine.sandbox, test.is_ok());
+    text += &match &test {
+        Ok(()) => "self-test   compiled, linked and ran a program in the sandbox\n".to_owned(),
+        Err(error) => {
+            let remedy = advice::remedy(&error.to_string(), Some(&machine.cache)).unwrap_or_default();
+            format!("self-test   failed: {error}\n{remedy}")
+        }
+    };
     output::print(&text)?;
-    Ok(if linker.is_some() && cargo.is_ok() && !is_old && test.is_ok() {
+    let has_cache = cache_fault.is_none() || !needs_cache;
+    Ok(if has_cache && cargo.is_ok() && !is_old && test.is_ok() {
         Exit::Done
     } else {
         Exit::Failed
     })
 }
 
-/// Starts the compiler in the sandbox, as grading would.
-fn test_sandbox(machine: &session::Machine) -> Result<(), Box<dyn Error>> {
-    let workdir = Workdir::create(&machine.scratch)
-        .map_err(|error| format!("cannot write to `{}`: {error}", machine.scratch.display()))?;
-    let mut job = Job::new(
-        machine.toolchain.rustc(),
-        workdir.scratch("doctor")?,
-        Limits::compile(),
-        Profile::Compile,
-    );
-    job.args = vec!["--version".into()];
-    job.reads = vec![machine.toolchain.root().to_owned()];
-    let outcome = machine.sandbox.run(&job)?;
-    if outcome.ending.success() {
-        return Ok(());
+/// Returns why no kit can be built in the cache, with the remedy. A read-only cache that already
+/// holds the kit is fine.
+fn find_cache_fault(cache: &Path, has_kit: bool) -> Option<String> {
+    let path = cache.display();
+    if advice::is_noexec(cache) {
+        Some(tr!("advice-noexec-cache", path = path))
+    } else if access(cache, AccessFlags::W_OK).is_err() {
+        (!has_kit).then(|| tr!("advice-read-only-cache", path = path))
+    } else {
+        advice::is_full(cache).then(|| tr!("advice-full-cache", path = path))
     }
-    let stderr = String::from_utf8_lossy(&outcome.stderr);
-    Err(format!("`rustc --version` {}: {}", outcome.ending, stderr.trim()).into())
 }
 
-/// Lists the layers. None is called active if the test job failed.
-fn describe_sandbox(sandbox: &dyn Sandbox, failure: Option<&dyn Error>) -> String {
-    let mut text = match failure {
-        Some(error) => format!("sandbox     cannot run jobs: {error}\n"),
-        None => "sandbox\n".to_owned(),
-    };
+/// Lists the layers. None is called active if the self-test failed.
+fn describe_sandbox(sandbox: &dyn Sandbox, is_confirmed: bool) -> String {
+    let mut text = "sandbox\n".to_owned();
     for layer in sandbox.layers() {
         let state = match &layer.state {
-            LayerState::Active if failure.is_some() => "not confirmed".to_owned(),
+            LayerState::Active if !is_confirmed => "not confirmed".to_owned(),
             state => state.to_string(),
         };
         text += &format!("  {:<20} {state}\n", layer.name);
     }
     if let Some(reason) = isolation::unsupported(sandbox, Network::Loopback) {
         text += &format!("network exercises cannot be graded: {reason}\n");
+    }
+    if sandbox.layers().iter().any(|layer| layer.name == CPU_CLOCK) {
+        text += "time budgets cannot be measured with this CPU clock, so marks that depend on them are provisional\n";
     }
     text
 }

@@ -8,8 +8,8 @@ use clap::Args;
 use jiff::{SignedDuration, Timestamp};
 
 use super::gate::{self, GateArgs};
-use super::report::{self, OutputArgs};
-use super::{CliError, Common, Exit, SandboxArg, output, selection, session};
+use super::report::OutputArgs;
+use super::{CliError, Common, Exit, SandboxArg, last_card, output, selection, session};
 use crate::grade::{self, Request};
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
@@ -114,14 +114,14 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let unfinished: Vec<ExerciseId> = left.map(|exercise| exercise.id.clone()).collect();
     let card = args.output.redact(card);
     let last_is_baseline =
-        baseline.is_some_and(|baseline| report::last_scorecard(common).is_ok_and(|path| baseline.file.is_at(&path)));
+        baseline.is_some_and(|baseline| last_card::path(common).is_ok_and(|path| baseline.file.is_at(&path)));
     let kept = baseline.and_then(|baseline| Some((baseline.path.display(), baseline.reason_to_keep(&card)?)));
     if let Some((path, reason)) = kept.as_ref().filter(|_| last_is_baseline || !new_baselines.is_empty()) {
         output::note(&format!("kept the baseline `{path}` unchanged: {reason}"));
         new_baselines.clear();
     }
     if !last_is_baseline || kept.is_none() {
-        report::save_last(&card, common);
+        last_card::save(&card, common);
     }
     let is_shown_twice = reports.reach_standard_error();
     reports.write(&card, common)?;

@@ -44,6 +44,11 @@ pub(super) fn note(message: &str) {
     let _ = writeln!(io::stderr().lock(), "note: {}", sanitize(message.trim_end()));
 }
 
+/// Prints a line of progress to standard error, ignoring write failures.
+pub(super) fn progress(message: &str) {
+    let _ = writeln!(io::stderr().lock(), "{}", sanitize(message));
+}
+
 /// Returns whether to use colours on standard output.
 pub(super) fn colours(common: &Common) -> bool {
     match common.color {

@@ -8,7 +8,6 @@ use clap::{Args, ValueEnum};
 use super::gate::Baseline;
 use super::output::{self, Destination};
 use super::{CliError, Common, Exit};
-use crate::host::cache;
 use crate::model::ids::ExerciseId;
 use crate::model::points::Points;
 use crate::model::scorecard::{Audience, Scorecard};
@@ -224,29 +223,8 @@ pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliEr
     Ok(Exit::Done)
 }
 
-/// Stores `card` as the default for `explain` and `report`. A failure does not affect grading.
-pub(super) fn save_last(card: &Scorecard, common: &Common) {
-    let Ok(path) = last_scorecard(common) else { return };
-    let json = report::render(card, Format::Json, &Options::default());
-    if let Err(error) = cache::write_atomically(&path, json.as_bytes()) {
-        let reason = error.kind();
-        output::warn(
-            &format!(
-                "cannot store the scorecard in the cache ({reason}); use `--output FILE` and `explain --card FILE`"
-            ),
-            common,
-        );
-    }
-}
-
-/// Returns the path of the last scorecard. Users who share a cache each have their own.
-pub(super) fn last_scorecard(common: &Common) -> Result<PathBuf, CliError> {
-    let root = cache::root(common.cache_dir.as_deref()).map_err(|error| CliError::Failed(error.to_string()))?;
-    Ok(root.join(format!("last-scorecard-{}.json", nix::unistd::geteuid())))
-}
-
 pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
-    let path = given.map_or_else(|| last_scorecard(common), |path| Ok(path.to_owned()))?;
+    let path = given.map_or_else(|| super::last_card::find(common), |path| Ok(path.to_owned()))?;
     let bytes = fs_err::read(&path).map_err(|error| {
         CliError::Usage(if given.is_none() && error.kind() == io::ErrorKind::NotFound {
             "nothing has been graded yet; run `moulinette grade DIR` first".to_owned()

@@ -10,10 +10,11 @@ use crate::build::kit::Kit;
 use crate::course::handout::{Damaged, Handout};
 use crate::course::{Course, embedded};
 use crate::grade::Grader;
-use crate::host::cache;
 use crate::host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
 use crate::host::signals;
 use crate::host::toolchain::{Toolchain, pinned};
+use crate::host::{advice, cache};
+use crate::locale::tr;
 use crate::run::RunOptions;
 use crate::run::result_cache::ResultCache;
 use sandbox::{ProcessSandbox, SandboxMode};
@@ -66,6 +67,10 @@ impl Machine {
     /// Locates the cache and the toolchain, and probes the sandbox.
     pub fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
         let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
+        let scratch = env::temp_dir();
+        if advice::is_noexec(&scratch) {
+            return Err(CliError::Failed(tr!("advice-noexec-scratch", path = scratch.display())));
+        }
         let cache = cache::root(common.cache_dir.as_deref()).map_err(|error| failed(&error))?;
         let rustc = env::var_os("RUSTC");
         let toolchain = match handout(common)? {
@@ -88,7 +93,7 @@ impl Machine {
             cache,
             toolchain,
             sandbox,
-            scratch: env::temp_dir(),
+            scratch,
         })
     }
 

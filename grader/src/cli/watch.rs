@@ -76,7 +76,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     let (log, stop, write_error) = (RefCell::new(Log::default()), signals::token(), OnceCell::new());
     let show = |update: Update<'_>| {
         match update {
-            Update::Finished(_, card) => report::save_last(&card.clone().for_audience(Audience::Student), common),
+            Update::Finished(_, card) => super::last_card::save(&card.clone().for_audience(Audience::Student), common),
             Update::Failed(error) => status.0.suspend(|| output::complain(error)),
             _ => {}
         }

@@ -5,14 +5,15 @@ use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access, geteuid};
 pub use sandbox::closed_to_others;
 use tempfile::NamedTempFile;
 
-use super::{permissions, scheduler};
+use super::{permissions, scheduler, waiting};
+use crate::locale::tr;
 
 /// The default cache for root. Jobs then run as other users, who cannot enter root's home.
 const SYSTEM: &str = "/var/cache/moulinette";
@@ -51,11 +52,16 @@ pub enum CacheError {
     },
 }
 
-/// Creates and returns the cache directory: `given`, or this user's default.
-pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
+/// Returns the cache directory, which need not exist: `given`, or this user's default.
+pub fn locate(given: Option<&Path>) -> Option<PathBuf> {
     let variable = |name| env::var_os(name).map(PathBuf::from);
+    choose(given, geteuid().is_root(), variable("XDG_CACHE_HOME"), variable("HOME"))
+}
+
+/// Creates and returns the directory that [`locate`] chooses.
+pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     let is_root = geteuid().is_root();
-    let chosen = choose(given, is_root, variable("XDG_CACHE_HOME"), variable("HOME")).ok_or(CacheError::Nowhere)?;
+    let chosen = locate(given).ok_or(CacheError::Nowhere)?;
     let path = create(&chosen, is_root).and_then(|()| chosen.canonicalize());
     let path = path.map_err(|source| CacheError::Create { path: chosen, source })?;
     match access(&path, AccessFlags::W_OK) {
@@ -131,10 +137,20 @@ pub fn digest(path: &Path) -> io::Result<String> {
 
 /// Locks a file, creating it if needed. The lock is held until the returned file is closed.
 ///
-/// Waits for other holders, and fails if the current job is cancelled meanwhile.
+/// Waits for other holders, and fails if the current job is cancelled meanwhile. A long wait is
+/// announced, and again if the holder changes or is suspended.
 pub fn lock(path: &Path) -> io::Result<File> {
     let file = File::options().create(true).truncate(false).write(true).open(path)?;
+    let (mut checked, mut announced) = (Instant::now(), None);
     loop {
+        if checked.elapsed() >= waiting::ANNOUNCE_AFTER {
+            checked = Instant::now();
+            let message = describe_wait(path);
+            if let Some(message) = message.filter(|message| Some(message) != announced.as_ref()) {
+                waiting::announce(&message);
+                announced = Some(message);
+            }
+        }
         match file.try_lock() {
             Ok(()) => return Ok(file),
             Err(TryLockError::WouldBlock) if !scheduler::is_cancelled() => {
@@ -142,6 +158,17 @@ pub fn lock(path: &Path) -> io::Result<File> {
             }
             Err(error) => return Err(error.into()),
         }
+    }
+}
+
+/// Says who holds the lock on `path`. Returns `None` if it is another thread of this process.
+fn describe_wait(path: &Path) -> Option<String> {
+    let (holder, path) = (waiting::holder(path), path.display());
+    match holder {
+        Some(holder) if holder.pid.cast_unsigned() == std::process::id() => None,
+        Some(holder) if holder.is_suspended => Some(tr!("waiting-lock-suspended", path = path, pid = holder.pid)),
+        Some(holder) => Some(tr!("waiting-lock-process", path = path, pid = holder.pid)),
+        None => Some(tr!("waiting-lock", path = path)),
     }
 }
 

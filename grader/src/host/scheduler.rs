@@ -3,6 +3,7 @@
 //! Callers express concurrency with ordinary futures and submit blocking work to a [`Queue`].
 //!
 //! - A job starts once it has a slot. The host has one slot per CPU, shared by all graders.
+//!   The slots of a suspended grader are used by the others.
 //! - Older queues go first, so exercises are finished one by one instead of all at the end.
 //! - A check whose processes are all asleep gives up its slot until they wake up.
 //! - Dropping the future of a job cancels the job and kills its processes.

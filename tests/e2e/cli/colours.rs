@@ -18,7 +18,7 @@ fn the_report_and_the_progress_do_not_mix() {
     let sample = Sample::named("ex00", "does-not-compile");
     for format in ["json", "terminal", "markdown", "junit", "github", "html", "gradescope"] {
         let outcome = grade(&sample, ["--no-cache", "--format", format]).expect(0);
-        let progress = |line: &str| line.starts_with("ex00: ");
+        let progress = |line: &str| line.starts_with("ex00: ") || line.starts_with("waiting for ");
         assert!(
             outcome.stderr.lines().all(progress) && !outcome.stderr.is_empty(),
             "{format}: {}",

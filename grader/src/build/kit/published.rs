@@ -39,9 +39,12 @@ pub(super) fn prepare(handout: &Handout, exercise: &ExerciseId, mirror: &Path) -
     if !is_unreachable && !lost_modes {
         return Ok(kit);
     }
+    let kit = read(handout, exercise, mirror)?;
+    if kit.damaged().is_empty() {
+        return Ok(kit);
+    }
     permissions::create_dir_all(mirror)?;
     let _lock = cache::lock(&mirror.join("lock")).map_err(file_error("lock", mirror))?;
-    let kit = read(handout, exercise, mirror)?;
     for copy in kit.damaged() {
         permissions::create_dir_all(copy.parent().unwrap_or(mirror))?;
         // Another exercise's compiler may be scanning the shared library directory.

@@ -7,13 +7,17 @@ use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 
 use super::slots::{HostSlot, HostSlots};
+use crate::host::waiting;
+use crate::locale::tr;
 
 /// Sleeping jobs need no CPU but do use memory, so their number is limited too.
 const RUNNING_JOBS_PER_SLOT: usize = 5;
 /// How often to check whether another process has released a slot.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
+/// How often to check whether the holders of slots are suspended.
+const SUSPENSION_INTERVAL: Duration = Duration::from_secs(1);
 /// A grader that gets no slot for this long runs one job at a time without one, because the
-/// holders may be suspended.
+/// holders may be suspended where it cannot see them.
 const STARVATION_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The queue's rank, then the order of arrival. Jobs that are already running have no rank.
@@ -33,6 +37,9 @@ struct State {
     held: usize,
     running: usize,
     starved_since: Option<Instant>,
+    /// The number of slots that suspended graders hold, and when they were counted.
+    suspended: Option<(usize, Instant)>,
+    has_announced_wait: bool,
 }
 
 /// The right to use one CPU, until dropped.
@@ -105,8 +112,7 @@ impl Dispatcher {
         let host = self.host.try_acquire();
         if host.is_some() {
             state.starved_since = None;
-        } else if state.held > 0 || state.starved_since.get_or_insert_with(Instant::now).elapsed() < STARVATION_TIMEOUT
-        {
+        } else if !self.may_run_without_slot(&mut state) {
             return None;
         }
         state.held += 1;
@@ -114,6 +120,25 @@ impl Dispatcher {
             _host: host,
             _held: Guard(Arc::clone(self), Entry::Held),
         })
+    }
+
+    /// Returns whether a job may start although other graders hold the remaining slots.
+    fn may_run_without_slot(&self, state: &mut State) -> bool {
+        let recent = state.suspended.filter(|(_, at)| at.elapsed() < SUSPENSION_INTERVAL);
+        let counted = recent.unwrap_or_else(|| (self.host.count_suspended(), Instant::now()));
+        state.suspended = Some(counted);
+        if state.held < counted.0 {
+            state.starved_since = None;
+            return true;
+        }
+        if state.held > 0 {
+            return false;
+        }
+        let waited = state.starved_since.get_or_insert_with(Instant::now).elapsed();
+        if waited >= waiting::ANNOUNCE_AFTER && !std::mem::replace(&mut state.has_announced_wait, true) {
+            waiting::announce(&tr!("waiting-slots"));
+        }
+        waited >= STARVATION_TIMEOUT
     }
 
     fn state(&self) -> MutexGuard<'_, State> {

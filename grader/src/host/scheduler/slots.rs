@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use nix::sched::{CpuSet, sched_getaffinity};
 use nix::unistd::Pid;
 
-use crate::host::permissions;
+use crate::host::{permissions, waiting};
 
 const SYSFS_CPUS: &str = "/sys/devices/system/cpu";
 
@@ -47,6 +47,12 @@ impl HostSlots {
             }
         }
         Self { paths }
+    }
+
+    /// Returns the number of slots whose holders are suspended, and so leave their CPUs unused.
+    pub(super) fn count_suspended(&self) -> usize {
+        let holders = self.paths.iter().filter_map(|path| waiting::holder(path));
+        holders.filter(|holder| holder.is_suspended).count()
     }
 
     /// Returns a slot if one is free.

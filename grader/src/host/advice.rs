@@ -1,0 +1,99 @@
+//! Remedies for faults of the host, whose errors rarely name their cause.
+
+use std::path::Path;
+
+use nix::sys::statvfs::{FsFlags, statvfs};
+
+use crate::locale::tr;
+
+/// A disk with less free space than this counts as full.
+const MIN_FREE_BYTES: u64 = 16 << 20;
+/// Files that every program is linked with, as a linker's errors name them.
+const C_RUNTIME: [&str; 8] = [
+    "crt1.o",
+    "crti.o",
+    "crtn.o",
+    "crtbeginS.o",
+    "crtendS.o",
+    "-lgcc_s",
+    "-lc",
+    "libc_nonshared.a",
+];
+/// The ways in which GNU ld and lld report a missing file.
+const NOT_FOUND: [&str; 3] = ["cannot find ", "cannot open ", "unable to find library "];
+
+/// Returns the cause and the remedy of an error `message`, if its symptoms are known. `cache` is
+/// the cache directory, if there is one.
+pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
+    if message.contains("linker `cc` not found") {
+        return Some(tr!("advice-linker"));
+    }
+    if let Some(file) = missing_runtime_file(message) {
+        return Some(tr!("advice-c-runtime", file = file));
+    }
+    let is_denied = ["Permission denied", "failed to map segment"]
+        .iter()
+        .any(|symptom| message.contains(symptom));
+    if let Some(cache) = cache.filter(|cache| is_denied && is_noexec(cache)) {
+        return Some(tr!("advice-noexec-cache", path = cache.display()));
+    }
+    let is_out_of_space = ["No space left on device", "quota exceeded"]
+        .iter()
+        .any(|symptom| message.contains(symptom));
+    is_out_of_space.then(|| match cache.filter(|cache| is_full(cache)) {
+        Some(cache) => tr!("advice-full-cache", path = cache.display()),
+        None => tr!("advice-full-disk"),
+    })
+}
+
+/// Returns whether programs below `directory` cannot be executed, because of how it is mounted.
+pub fn is_noexec(directory: &Path) -> bool {
+    statvfs(directory).is_ok_and(|disk| disk.flags().contains(FsFlags::ST_NOEXEC))
+}
+
+/// Returns whether the disk of `directory` has too little space for a build.
+pub fn is_full(directory: &Path) -> bool {
+    // Some file systems report no size at all.
+    statvfs(directory)
+        .is_ok_and(|disk| disk.blocks() > 0 && disk.blocks_available() * disk.fragment_size() < MIN_FREE_BYTES)
+}
+
+fn missing_runtime_file(message: &str) -> Option<&str> {
+    message.lines().find_map(|line| {
+        let (_, rest) = NOT_FOUND.iter().find_map(|words| line.split_once(words))?;
+        let file = rest.split([':', ' ']).next()?;
+        C_RUNTIME.iter().any(|name| file.ends_with(name)).then_some(file)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_c_runtime_file_is_named_for_both_linkers() {
+        for (message, file) in [
+            (
+                "rust-lld: error: cannot open Scrt1.o: No such file or directory",
+                "Scrt1.o",
+            ),
+            ("/usr/bin/ld: cannot find crti.o: No such file or directory", "crti.o"),
+            ("rust-lld: error: unable to find library -lc\ncollect2", "-lc"),
+        ] {
+            let advice = remedy(message, None).unwrap();
+            assert!(advice.contains(file) && advice.contains("libc6-dev"), "{advice}");
+        }
+    }
+
+    #[test]
+    fn other_errors_get_no_remedy() {
+        for message in [
+            "unable to find library -lcrypto",
+            "cannot find function `merge` in this scope",
+            "\"cc\" \"crti.o\" failed: undefined symbol",
+            "Permission denied",
+        ] {
+            assert_eq!(remedy(message, Some(Path::new("/usr"))), None, "{message}");
+        }
+    }
+}

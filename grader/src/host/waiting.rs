@@ -1,0 +1,55 @@
+//! Finds the process that holds a lock, and tells the user about long waits for one.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use procfs::LockType;
+use procfs::process::Process;
+
+/// A wait for another grader is announced after this long.
+pub const ANNOUNCE_AFTER: Duration = Duration::from_secs(5);
+
+static LISTENER: OnceLock<fn(&str)> = OnceLock::new();
+
+/// The process that holds a lock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Holder {
+    /// Its process ID.
+    pub pid: i32,
+    /// Whether it is stopped, as by Ctrl-Z.
+    pub is_suspended: bool,
+}
+
+/// Sets the function that shows announcements. Only the first call has an effect.
+pub fn listen(listener: fn(&str)) {
+    LISTENER.get_or_init(|| listener);
+}
+
+/// Passes a message to the listener, if there is one.
+pub fn announce(message: &str) {
+    if let Some(listener) = LISTENER.get() {
+        listener(message);
+    }
+}
+
+/// Returns the holder of the lock on `path`, unless `/proc` hides it, as it does for the processes
+/// of other containers.
+pub fn holder(path: &Path) -> Option<Holder> {
+    let file = fs::metadata(path).ok()?;
+    let device = (nix::sys::stat::major(file.dev()), nix::sys::stat::minor(file.dev()));
+    let locks = procfs::locks().ok()?;
+    // Btrfs and overlays list their locks under another device, so the device only breaks ties.
+    let lock = locks
+        .iter()
+        .filter(|lock| matches!(lock.lock_type, LockType::FLock) && lock.inode == file.ino())
+        .min_by_key(|lock| (lock.devmaj.into(), lock.devmin.into()) != device)?;
+    let pid = lock.pid?;
+    let state = Process::new(pid).ok()?.stat().ok()?.state;
+    Some(Holder {
+        pid,
+        is_suspended: state == 'T',
+    })
+}
