@@ -13,6 +13,7 @@ use nix::unistd::Pid;
 use procfs::process::Process;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;
+use tokio::net::unix::ReadHalf;
 use tokio::net::unix::pipe::{self, Receiver, Sender};
 use tokio::sync::oneshot;
 use tokio::time::sleep;
@@ -21,7 +22,7 @@ use super::capture::{Capture, Stream};
 use super::protocol::{CONTROL, STOP_TIMEOUT};
 use crate::job::Job;
 
-const MAX_REPORT_BYTES: u64 = 64 << 10;
+const MAX_REPORT_BYTES: usize = 64 << 10;
 /// The default of `/proc/sys/fs/pipe-max-size`.
 const MAX_PIPE_BYTES: u64 = 1 << 20;
 
@@ -79,9 +80,7 @@ impl Pipes {
         let (send_pid, pid) = oneshot::channel();
         let report = async {
             let _ = send_pid.send(from_supervisor.read_u32().await?);
-            let mut report = Vec::new();
-            from_supervisor.take(MAX_REPORT_BYTES).read_to_end(&mut report).await?;
-            io::Result::Ok(report)
+            read_report(&from_supervisor).await
         };
         let collect = async |(stream, pipe): &mut (Stream, Receiver)| {
             let mut chunk = vec![0; 64 << 10];
@@ -134,6 +133,24 @@ impl Pipes {
         }
         Ok((capture, report))
     }
+}
+
+/// Reads until end of file.
+///
+/// After a short read, tokio's `read_to_end` waits for another event unless it has seen a hang-up.
+/// gVisor 20221219 reports none for Unix sockets, so this reads until the socket would block.
+async fn read_report(socket: &ReadHalf<'_>) -> io::Result<Vec<u8>> {
+    let (mut report, mut chunk) = (Vec::new(), [0; 4096]);
+    while report.len() < MAX_REPORT_BYTES {
+        socket.readable().await?;
+        match socket.try_read(&mut chunk) {
+            Ok(0) => break,
+            Ok(count) => report.extend(&chunk[..count]),
+            Err(error) if error.kind() == ErrorKind::WouldBlock => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(report)
 }
 
 async fn write_and_close(mut pipe: Sender, bytes: &[u8]) {
