@@ -10,7 +10,6 @@ use crate::build::kit;
 use crate::build::rustc::self_test;
 use crate::host::cache::closed_to_others;
 use crate::host::{advice, isolation};
-use crate::locale::tr;
 
 /// The oldest toolchain that builds the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
@@ -94,11 +93,13 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
 fn find_cache_fault(cache: &Path, has_kit: bool) -> Option<String> {
     let path = cache.display();
     if advice::is_noexec(cache) {
-        Some(tr!("advice-noexec-cache", path = path))
+        Some(advice::noexec_cache(cache))
     } else if access(cache, AccessFlags::W_OK).is_err() {
-        (!has_kit).then(|| tr!("advice-read-only-cache", path = path))
+        (!has_kit).then(|| {
+            format!("the cache `{path}` is read-only and holds no kit; choose another directory with --cache-dir")
+        })
     } else {
-        advice::is_full(cache).then(|| tr!("advice-full-cache", path = path))
+        advice::is_full(cache).then(|| advice::full_cache(cache))
     }
 }
 

@@ -10,7 +10,6 @@ use nix::unistd::geteuid;
 
 use super::{CliError, Common, output};
 use crate::host::cache;
-use crate::locale::tr;
 use crate::model::scorecard::Scorecard;
 use crate::report::{self, Format, Options};
 
@@ -26,8 +25,14 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
     let _ = fs::File::create(&usual);
     let reason = error.kind();
     let warning = match cache::write_atomically(&spare, json.as_bytes()) {
-        Ok(()) => tr!("last-card-moved", reason = reason, path = spare.display()),
-        Err(_) => tr!("last-card-unsaved", reason = reason),
+        Ok(()) => format!(
+            "cannot write to the cache ({reason}); `explain` will read the scorecard from `{}`",
+            spare.display()
+        ),
+        Err(_) => format!(
+            "cannot store the scorecard in the cache ({reason}); \
+             use `--output FILE` and `explain --card FILE`"
+        ),
     };
     output::warn(&warning, common);
 }
@@ -40,7 +45,11 @@ pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
         return Ok(spare);
     }
     match fs::metadata(&usual) {
-        Ok(file) if file.len() == 0 => Err(CliError::Usage(tr!("last-card-lost", path = usual.display()))),
+        Ok(file) if file.len() == 0 => Err(CliError::Usage(format!(
+            "the last scorecard could not be stored in `{}`; \
+             free some space and grade again, or use `grade --output FILE` and `explain --card FILE`",
+            usual.display()
+        ))),
         _ => Ok(usual),
     }
 }

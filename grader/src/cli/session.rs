@@ -14,7 +14,6 @@ use crate::host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
 use crate::host::signals;
 use crate::host::toolchain::{Toolchain, pinned};
 use crate::host::{advice, cache};
-use crate::locale::tr;
 use crate::run::RunOptions;
 use crate::run::result_cache::ResultCache;
 use sandbox::{ProcessSandbox, SandboxMode};
@@ -69,7 +68,11 @@ impl Machine {
         let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
         let scratch = env::temp_dir();
         if advice::is_noexec(&scratch) {
-            return Err(CliError::Failed(tr!("advice-noexec-scratch", path = scratch.display())));
+            return Err(CliError::Failed(format!(
+                "the temporary directory `{}` is mounted `noexec`, so compiled programs cannot run there; \
+             set TMPDIR to another directory",
+                scratch.display()
+            )));
         }
         let cache = cache::root(common.cache_dir.as_deref()).map_err(|error| failed(&error))?;
         let rustc = env::var_os("RUSTC");

@@ -4,8 +4,6 @@ use std::path::Path;
 
 use nix::sys::statvfs::{FsFlags, statvfs};
 
-use crate::locale::tr;
-
 /// A disk with less free space than this counts as full.
 const MIN_FREE_BYTES: u64 = 16 << 20;
 /// Files that every program is linked with, as a linker's errors name them.
@@ -26,24 +24,45 @@ const NOT_FOUND: [&str; 3] = ["cannot find ", "cannot open ", "unable to find li
 /// the cache directory, if there is one.
 pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
     if message.contains("linker `cc` not found") {
-        return Some(tr!("advice-linker"));
+        return Some("this host has no C linker; install one (on Debian: apt-get install gcc libc6-dev)".to_owned());
     }
     if let Some(file) = missing_runtime_file(message) {
-        return Some(tr!("advice-c-runtime", file = file));
+        return Some(format!(
+            "the linker needs `{file}`; \
+             install the development files of the C library (on Debian: apt-get install gcc libc6-dev)"
+        ));
     }
     let is_denied = ["Permission denied", "failed to map segment"]
         .iter()
         .any(|symptom| message.contains(symptom));
     if let Some(cache) = cache.filter(|cache| is_denied && is_noexec(cache)) {
-        return Some(tr!("advice-noexec-cache", path = cache.display()));
+        return Some(noexec_cache(cache));
     }
     let is_out_of_space = ["No space left on device", "quota exceeded"]
         .iter()
         .any(|symptom| message.contains(symptom));
     is_out_of_space.then(|| match cache.filter(|cache| is_full(cache)) {
-        Some(cache) => tr!("advice-full-cache", path = cache.display()),
-        None => tr!("advice-full-disk"),
+        Some(cache) => full_cache(cache),
+        None => "a disk is full; free some space, or choose other directories with TMPDIR and --cache-dir".to_owned(),
     })
+}
+
+/// Describes a cache that is mounted `noexec`, with the remedy.
+pub fn noexec_cache(cache: &Path) -> String {
+    format!(
+        "the cache `{}` is mounted `noexec`, so the checks cannot run there; \
+         choose another directory with --cache-dir",
+        cache.display()
+    )
+}
+
+/// Describes a cache on a full disk, with the remedy.
+pub fn full_cache(cache: &Path) -> String {
+    format!(
+        "the disk of the cache `{}` is full; \
+         free some space, or choose another directory with --cache-dir",
+        cache.display()
+    )
 }
 
 /// Returns whether programs below `directory` cannot be executed, because of how it is mounted.

@@ -237,19 +237,6 @@ replay-written =
     Wrote { $path }
     Run it in your crate: cargo test --test { $name }
 
-## Faults of the host
-
-advice-linker = this host has no C linker; install one (on Debian: apt-get install gcc libc6-dev)
-advice-c-runtime = the linker needs `{ $file }`; install the development files of the C library (on Debian: apt-get install gcc libc6-dev)
-advice-noexec-scratch = the temporary directory `{ $path }` is mounted `noexec`, so compiled programs cannot run there; set TMPDIR to another directory
-advice-noexec-cache = the cache `{ $path }` is mounted `noexec`, so the checks cannot run there; choose another directory with --cache-dir
-advice-read-only-cache = the cache `{ $path }` is read-only and holds no kit; choose another directory with --cache-dir
-advice-full-cache = the disk of the cache `{ $path }` is full; free some space, or choose another directory with --cache-dir
-advice-full-disk = a disk is full; free some space, or choose other directories with TMPDIR and --cache-dir
-last-card-moved = cannot write to the cache ({ $reason }); `explain` will read the scorecard from `{ $path }`
-last-card-unsaved = cannot store the scorecard in the cache ({ $reason }); use `--output FILE` and `explain --card FILE`
-last-card-lost = the last scorecard could not be stored in `{ $path }`; free some space and grade again, or use `grade --output FILE` and `explain --card FILE`
-
 ## Progress
 
 kit-started = building the kit ({ $count } packages, once per course version)

@@ -245,19 +245,6 @@ replay-written =
     Test écrit dans { $path }
     À lancer dans votre crate : cargo test --test { $name }
 
-## Faults of the host
-
-advice-linker = cette machine n'a pas d'éditeur de liens C ; installez-en un (sous Debian : apt-get install gcc libc6-dev)
-advice-c-runtime = l'éditeur de liens a besoin de `{ $file }` ; installez les fichiers de développement de la bibliothèque C (sous Debian : apt-get install gcc libc6-dev)
-advice-noexec-scratch = le dossier temporaire `{ $path }` est monté en `noexec`, les programmes compilés ne peuvent donc pas s'y exécuter ; indiquez un autre dossier dans TMPDIR
-advice-noexec-cache = le cache `{ $path }` est monté en `noexec`, les vérifications ne peuvent donc pas s'y exécuter ; choisissez un autre dossier avec --cache-dir
-advice-read-only-cache = le cache `{ $path }` est en lecture seule et ne contient aucun kit ; choisissez un autre dossier avec --cache-dir
-advice-full-cache = le disque du cache `{ $path }` est plein ; libérez de la place, ou choisissez un autre dossier avec --cache-dir
-advice-full-disk = un disque est plein ; libérez de la place, ou choisissez d'autres dossiers avec TMPDIR et --cache-dir
-last-card-moved = impossible d'écrire dans le cache ({ $reason }) ; `explain` lira le bulletin dans `{ $path }`
-last-card-unsaved = impossible d'enregistrer le bulletin dans le cache ({ $reason }) ; utilisez `--output FICHIER` et `explain --card FICHIER`
-last-card-lost = le dernier bulletin n'a pas pu être enregistré dans `{ $path }` ; libérez de la place et relancez la correction, ou utilisez `grade --output FICHIER` et `explain --card FICHIER`
-
 ## Progress
 
 kit-started = compilation du kit ({ $count } paquets, une fois par version du cours)
