@@ -5,6 +5,7 @@ use crate::build::context::PrepareError;
 use crate::build::kit::KitError;
 use crate::build::rustc::BuildError;
 use crate::host::workdir::WorkdirError;
+use crate::model::ids::ExerciseId;
 use sandbox::SandboxError;
 
 /// A fault of the host, the course or the grader. A submission's faults are verdicts instead.
