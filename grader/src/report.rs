@@ -64,6 +64,21 @@ pub struct Options {
     pub max_score: Points,
     /// The scorecard file to name in suggested `explain` commands; `None` for the last grading.
     pub card_file: Option<String>,
+    /// The subject of an HTML report, if it is one of a class.
+    pub heading: Option<Heading>,
+}
+
+/// The facts that let a student check that a report is about their work.
+#[derive(Debug, Clone)]
+pub struct Heading {
+    /// The student, or the members of a team.
+    pub students: Vec<String>,
+    /// The name of the assignment, or its exercises.
+    pub assignment: String,
+    /// The name of the upload.
+    pub upload: String,
+    /// The submission time, if known.
+    pub submitted_at: Option<String>,
 }
 
 impl Default for Options {
@@ -74,6 +89,7 @@ impl Default for Options {
             directory: String::new(),
             max_score: Points::FULL,
             card_file: None,
+            heading: None,
         }
     }
 }
@@ -87,7 +103,7 @@ pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
         Format::Terminal => terminal::render(card, options),
         Format::Json => json::render(card),
         Format::Markdown => escape::disarm(&markdown::render(card)),
-        Format::Html => escape::disarm(&html::render(card)),
+        Format::Html => escape::disarm(&html::render(card, options.heading.as_ref())),
         Format::Junit => escape::disarm(&junit::render(card, &options.directory)),
         Format::Github => github::render(card, &options.directory),
         Format::Gradescope => gradescope::render(card, options.max_score),

@@ -10,7 +10,9 @@ use jiff::Timestamp;
 use super::export::{ExportArgs, Exports};
 use super::rescore::{keep_rubrics, with_applied_rubrics};
 use super::{CliError, Common, Exit, output, selection, session};
-use crate::cohort::{self, Class, CohortError, Completion, Input, Manifest, Partition, Platform, Roster, Settings};
+use crate::cohort::{
+    self, Class, CohortError, Completion, Input, Manifest, Partition, Platform, Roster, RosterFiles, Settings,
+};
 use crate::course::Course;
 use crate::course::catalog::Catalog;
 use crate::host::signals;
@@ -33,6 +35,9 @@ pub struct CohortArgs {
     /// A CSV file with identities, teams, submission times and extensions
     #[arg(long, value_name = "FILE")]
     roster: Option<PathBuf>,
+    /// The zone of the times in the roster and the Moodle worksheet [default: as before, or the course's]
+    #[arg(long, value_name = "ZONE")]
+    time_zone: Option<String>,
     /// The layout of the input [default: detected]
     #[arg(long, value_name = "PLATFORM")]
     from: Option<Platform>,
@@ -75,8 +80,16 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     let catalog = Arc::new(select(args, earlier.as_ref(), &course, common)?);
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
     let seed = choose_seed(args, earlier.as_ref())?;
-    let roster = read_roster(args, earlier.as_ref(), &catalog, common)?;
-    let input = Input::open(&args.input, args.from, &exercises)?;
+    let input = Input::open(&args.input, args.from, &exercises, &args.output)?;
+    let files = RosterFiles {
+        roster: args.roster.as_deref(),
+        worksheet: args
+            .exports
+            .worksheet()
+            .filter(|_| input.platform() == Platform::Moodle),
+        time_zone: args.time_zone.as_deref(),
+    };
+    let roster = read_roster(args, files, earlier.as_ref(), &catalog, common)?;
     let grader = args.engine.grader(course, seed, common)?;
 
     let settings = Settings::of(&grader, &catalog);
@@ -103,6 +116,13 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         .map_err(CohortError::Host)?;
     drop(input);
     keep_rubrics(&class, common)?;
+    if let Some(path) = cohort::write_suggestions(&class, files).map_err(CohortError::Host)? {
+        let path = path.display();
+        output::warn(
+            &format!("to confirm doubtful uploads, check `{path}` and give it as `--roster`"),
+            common,
+        );
+    }
     display::warn_about_input(&class, &catalog, common);
 
     // Parts may share the directory: from here on they write only their own results.
@@ -175,7 +195,7 @@ fn finish(
 ) -> Result<Exit, CliError> {
     let rows = cohort::write_outputs(class, catalog)?;
     output::print(&display::summary(class, &rows))?;
-    exports.write(class, &rows, common)?;
+    exports.write(class, &rows, &catalog.rules, common)?;
     match rows
         .iter()
         .filter(|row| row.student.upload.is_some() && row.mark.is_none())
@@ -227,11 +247,12 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, Cohort
 
 fn read_roster(
     args: &CohortArgs,
+    files: RosterFiles<'_>,
     earlier: Option<&Class>,
     catalog: &Catalog,
     common: &Common,
 ) -> Result<Option<Roster>, CliError> {
-    let Some(path) = &args.roster else {
+    let Some(roster) = files.read(None, &catalog.rules, &Vec::from_iter(catalog.packages.keys().cloned()))? else {
         // Forgetting the option would silently drop extensions and late deductions.
         if earlier.is_some_and(|class| class.manifest.has_roster) {
             return Err(CliError::Usage(format!(
@@ -241,12 +262,6 @@ fn read_roster(
         }
         return Ok(None);
     };
-    let roster = Roster::read(path, &catalog.rules.time_zone)?;
-    if !roster.unknown_columns.is_empty() {
-        output::warn(
-            &format!("ignoring unknown roster columns: {}", roster.unknown_columns.join(", ")),
-            common,
-        );
-    }
+    roster.warnings.iter().for_each(|warning| output::warn(warning, common));
     Ok(Some(roster))
 }

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::{CliError, Common, output};
-use crate::cohort::export::{self, Gradebook, Worksheet};
-use crate::cohort::{Class, Platform, Row, Student};
+use crate::cohort::export::{self, Gradebook, Withheld, Worksheet};
+use crate::cohort::{Class, Row};
+use crate::model::rules::CourseRules;
 use crate::report;
 
 const WORKSHEET: &str = "moodle-worksheet.csv";
@@ -28,6 +29,9 @@ pub(super) struct ExportArgs {
     /// The title or ID of the Canvas assignment, if the gradebook has several
     #[arg(long, value_name = "TITLE", requires = "canvas_gradebook")]
     canvas_column: Option<String>,
+    /// Also export marks of these kinds, which are otherwise left out
+    #[arg(long, value_name = "KIND", value_delimiter = ',')]
+    export_anyway: Vec<Withheld>,
 }
 
 /// The requested exports, with their input files validated.
@@ -35,9 +39,15 @@ pub(super) struct Exports {
     worksheet: Option<Worksheet>,
     feedback: bool,
     gradebook: Option<Gradebook>,
+    allowed: Vec<Withheld>,
 }
 
 impl ExportArgs {
+    /// Returns the path of the Moodle worksheet, if one is given.
+    pub fn worksheet(&self) -> Option<&Path> {
+        self.moodle_worksheet.as_deref()
+    }
+
     /// Reads the instructor's sheets.
     pub fn open(&self) -> Result<Exports, CliError> {
         if self.moodle_feedback && self.moodle_worksheet.is_none() {
@@ -54,6 +64,7 @@ impl ExportArgs {
             gradebook: read(self.canvas_gradebook.as_deref(), |bytes| {
                 Gradebook::parse(bytes, self.canvas_column.as_deref())
             })?,
+            allowed: self.export_anyway.clone(),
         })
     }
 }
@@ -66,33 +77,9 @@ fn read<T>(path: Option<&Path>, parse: impl Fn(&[u8]) -> Result<T, String>) -> R
     parsed.transpose().map_err(CliError::Usage)
 }
 
-/// Returns the students, changed so that numbers of another platform match nobody on `target`.
-fn students_for(target: Platform, class: &Class, rows: &[Row<'_>]) -> Vec<Student> {
-    let mut students: Vec<_> = rows.iter().map(|row| row.student.clone()).collect();
-    if ![target, Platform::Folders].contains(&class.manifest.platform) {
-        for student in &mut students {
-            // Without an LMS ID, the ID is compared with ID numbers. That suits only an SID.
-            if class.manifest.platform != Platform::Gradescope && student.id.as_str() == student.lms_id {
-                student.lms_id.insert_str(0, "foreign:");
-            } else {
-                student.lms_id.clear();
-            }
-        }
-    }
-    students
-}
-
-fn with_students<'a>(rows: &[Row<'a>], students: &'a [Student]) -> Vec<Row<'a>> {
-    let pairs = rows.iter().cloned().zip(students);
-    pairs.map(|(row, student)| Row { student, ..row }).collect()
-}
-
 impl Exports {
     /// Writes the files into the class directory, whose reports must be up to date.
-    pub fn write(&self, class: &Class, rows: &[Row<'_>], common: &Common) -> Result<(), CliError> {
-        let [moodle, canvas] = [Platform::Moodle, Platform::Canvas].map(|target| students_for(target, class, rows));
-        let (moodle, canvas) = (with_students(rows, &moodle), with_students(rows, &canvas));
-
+    pub fn write(&self, class: &Class, rows: &[Row<'_>], rules: &CourseRules, common: &Common) -> Result<(), CliError> {
         let warn = |file: &str, message: &str| output::warn(&format!("{file}: {message}"), common);
         let failed = |file: &str, error: io::Error| CliError::Failed(format!("cannot export {file}: {error}"));
         let skip = |file: &str| {
@@ -101,8 +88,14 @@ impl Exports {
             }
         };
         for (file, filled) in [
-            (WORKSHEET, self.worksheet.as_ref().map(|sheet| sheet.fill(&moodle))),
-            (GRADEBOOK, self.gradebook.as_ref().map(|sheet| sheet.fill(&canvas))),
+            (
+                WORKSHEET,
+                self.worksheet.as_ref().map(|sheet| sheet.fill(rows, &self.allowed)),
+            ),
+            (
+                GRADEBOOK,
+                self.gradebook.as_ref().map(|sheet| sheet.fill(rows, &self.allowed)),
+            ),
         ] {
             let Some(filled) = filled.transpose().map_err(|error| failed(file, error))? else {
                 skip(file);
@@ -112,24 +105,26 @@ impl Exports {
             filled.warnings.iter().for_each(|warning| warn(file, warning));
             let grades = report::count(filled.grades, "grade");
             output::print(&format!("Wrote {} with {grades}.", class.dir.join(file).display()))?;
+            filled.advice.into_iter().try_for_each(output::print)?;
         }
         let Some(worksheet) = self.worksheet.as_ref().filter(|_| self.feedback) else {
             skip(FEEDBACK);
             return Ok(());
         };
-        let warnings = Self::write_feedback(class, &moodle, worksheet).map_err(|error| match error.kind() {
-            io::ErrorKind::InvalidInput => CliError::Usage(format!("{FEEDBACK} was not written: {error}")),
-            _ => failed(FEEDBACK, error),
-        })?;
-        warnings.iter().for_each(|warning| warn(FEEDBACK, warning));
-        output::print(&format!("Wrote {}.", class.dir.join(FEEDBACK).display()))
-    }
-
-    fn write_feedback(class: &Class, rows: &[Row<'_>], worksheet: &Worksheet) -> io::Result<Vec<String>> {
         let path = class.dir.join(FEEDBACK);
-        let mut file = output::temporary_beside(&path)?;
-        let warnings = export::write_feedback(class, rows, worksheet, BufWriter::new(&mut file))?;
-        file.persist(path)?;
-        Ok(warnings)
+        let write = || -> io::Result<Vec<String>> {
+            let mut file = output::temporary_beside(&path)?;
+            let out = BufWriter::new(&mut file);
+            let warnings = export::write_feedback(class, rows, rules, worksheet, &self.allowed, out)?;
+            file.as_file().sync_all()?;
+            file.persist(&path)?;
+            Ok(warnings)
+        };
+        let warnings = write().map_err(|error| failed(FEEDBACK, error))?;
+        warnings.iter().for_each(|warning| warn(FEEDBACK, warning));
+        output::print(&format!(
+            "Wrote {}.\nUpload the worksheet first, then the zip; in the other order, Moodle skips the grades.",
+            path.display()
+        ))
     }
 }

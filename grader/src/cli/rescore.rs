@@ -40,7 +40,12 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     if args.apply {
         class.set_language(common.lang)?;
         keep_rubrics(&class, common)?;
-        exports.write(&class, &cohort::write_outputs(&class, &catalog)?, common)?;
+        exports.write(
+            &class,
+            &cohort::write_outputs(&class, &catalog)?,
+            &catalog.rules,
+            common,
+        )?;
         output::print(&format!("Updated {}.", args.dir.display()))?;
     } else {
         output::print("Nothing was written. Add `--apply` to use these marks.")?;

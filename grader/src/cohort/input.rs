@@ -7,16 +7,21 @@ use std::path::Path;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{CohortError, Platform};
+use super::{Attention, CohortError, Platform, Student};
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
 use crate::submission::archive::ArchiveError;
 use crate::submission::load::{self, LoadError, LoadLimits, Submission};
 
+mod attempts;
 mod gradescope;
 mod names;
+#[cfg(test)]
+mod tests;
 mod tree;
 
+#[cfg(test)]
+pub(super) use names::parse as parse_name;
 use tree::{Entries, Tree};
 
 /// The uploads of a class.
@@ -35,8 +40,13 @@ pub struct Input {
 pub struct Found {
     /// The layout of its download.
     pub platform: Platform,
-    /// Orders the uploads of one download that have no time, as Canvas's file IDs do; else 0.
+    /// Orders the attempts in one upload, or is 0 if there is only one. For Canvas it follows from
+    /// file IDs, and also orders attempts of different uploads and downloads.
     pub sequence: u64,
+    /// The files or folders that set this attempt apart from those others.
+    pub version: String,
+    /// Remarks for the instructor.
+    pub notes: Vec<Attention>,
     /// Its name in the input.
     pub name: String,
     /// Never empty.
@@ -45,9 +55,21 @@ pub struct Found {
     pub submitted_at: Option<Timestamp>,
     /// Whether the LMS flags the upload as late.
     pub late: bool,
-    /// Entries of the input, each with the file name it was uploaded under. A folder has none.
+    /// The entries of the input that it consists of.
     #[serde(skip)]
-    pub parts: Vec<(String, String)>,
+    pub(super) parts: Vec<Part>,
+}
+
+/// An entry of the input.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Part {
+    entry: String,
+    /// The name that it was uploaded under. A folder has none.
+    file: String,
+    /// Canvas's number of the file, which grows with time.
+    file_id: Option<u64>,
+    /// Whether Canvas flags it as late.
+    late: bool,
 }
 
 /// A student or team, as the input names them. Unknown fields are empty.
@@ -60,11 +82,39 @@ pub struct Author {
     pub lms_id: String,
     /// The email address.
     pub email: String,
+    /// Other ways to split the name of a Canvas entry into a name and a number.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub alternatives: Vec<Author>,
 }
 
+impl Author {
+    /// Returns a student with this identity and no ID yet.
+    pub(super) fn to_student(&self, platform: Platform) -> Student {
+        // Gradescope's number is the university's, which other lists may have too.
+        let is_student_number = platform == Platform::Gradescope && !self.lms_id.is_empty();
+        Student {
+            name: self.name.clone(),
+            email: self.email.clone(),
+            lms_id: self.lms_id.clone(),
+            lms_platform: platform,
+            identifiers: Vec::from_iter(is_student_number.then(|| self.lms_id.clone())),
+            ..Student::default()
+        }
+    }
+}
+
+/// One attempt, with its files or the reason why they cannot be read.
+pub(super) type Loaded = (Found, Result<Submission, String>);
+
 impl Input {
-    /// Lists the uploads in `path`, detecting the platform unless one is given.
-    pub fn open(path: &Path, platform: Option<Platform>, exercises: &[ExerciseId]) -> Result<Self, CohortError> {
+    /// Lists the uploads in `path`, detecting the platform unless one is given. The class
+    /// directory `output` is no upload, even if it is inside `path`.
+    pub fn open(
+        path: &Path,
+        platform: Option<Platform>,
+        exercises: &[ExerciseId],
+        output: &Path,
+    ) -> Result<Self, CohortError> {
         let invalid =
             |reason: &str| CohortError::Input(format!("cannot read a class from `{}`: {reason}", path.display()));
         fs_err::File::open(path).map_err(|error| CohortError::Input(error.to_string()))?;
@@ -80,7 +130,7 @@ impl Input {
             };
             entries.contains_key("src") || entries.keys().any(is_exercise)
         };
-        let mut tree = Tree::open(path).map_err(unreadable)?;
+        let mut tree = Tree::open(path, output).map_err(unreadable)?;
         let mut entries = tree.list("")?;
         if let [(wrapper, true)] = entries.iter().collect::<Vec<_>>()[..]
             && detect(&entries) == Platform::Folders
@@ -108,12 +158,21 @@ impl Input {
                 ))
             })?;
         }
-        let mut ignored = Vec::new();
+        // Of the names that start with a dot, only those in an LMS's form are uploads.
+        let (mut ignored, hidden) = (Vec::new(), tree.list_hidden()?);
+        if platform == Platform::Moodle {
+            entries.extend(hidden);
+        } else {
+            ignored.extend(hidden.into_keys());
+        }
         for (entry, is_dir) in entries {
             match names::parse(platform, &entry, is_dir) {
                 Some(mut found) => {
                     let parts = std::mem::take(&mut found.parts);
-                    uploads.entry(found.name.clone()).or_insert(found).parts.extend(parts);
+                    let is_late = found.late;
+                    let upload = uploads.entry(found.name.clone()).or_insert(found);
+                    upload.parts.extend(parts);
+                    upload.late |= is_late;
                 }
                 None => ignored.push(entry),
             }
@@ -131,13 +190,39 @@ impl Input {
         })
     }
 
-    /// Loads one upload. The inner error concerns only this upload, the outer one the host.
+    /// Returns the layout of the input.
+    pub fn platform(&self) -> Platform {
+        self.platform
+    }
+
+    /// Loads the attempts in one upload, oldest first. There is at least one.
+    ///
+    /// # Errors
+    ///
+    /// Fails only if the host does. Other errors are returned with the upload that they concern.
     pub(super) fn load(
         &self,
         found: &Found,
         exercises: &BTreeMap<ExerciseId, Exercise>,
         known: &[ExerciseId],
-    ) -> io::Result<Result<Submission, String>> {
+    ) -> io::Result<Vec<Loaded>> {
+        let mut loaded = Vec::new();
+        for snapshot in attempts::snapshots(found) {
+            match self.read(&snapshot, exercises, known)? {
+                Ok(versions) => loaded.extend(attempts::describe(&snapshot, versions)),
+                Err(reason) => loaded.push((snapshot, Err(reason))),
+            }
+        }
+        attempts::number(&mut loaded);
+        Ok(loaded)
+    }
+
+    fn read(
+        &self,
+        found: &Found,
+        exercises: &BTreeMap<ExerciseId, Exercise>,
+        known: &[ExerciseId],
+    ) -> io::Result<Result<load::Versions, String>> {
         if found.parts.is_empty() {
             return Ok(Err(
                 "the download has no files for this upload; look at it in the LMS".to_owned()
@@ -153,9 +238,16 @@ impl Input {
             }
             Err(error) => return Ok(Err(format!("cannot extract the upload: {error}"))),
         };
-        let wanted: Vec<_> = exercises.keys().cloned().collect();
-        match load::read(&path, exercises, known, &wanted, &LoadLimits::default()) {
-            Ok(submission) => Ok(Ok(submission)),
+        let times = match found.platform {
+            Platform::Moodle => self.tree.upload_times(&found.parts),
+            _ => found
+                .parts
+                .iter()
+                .filter_map(|part| Some((part.file.clone(), part.file_id?)))
+                .collect(),
+        };
+        match load::read_versions(&path, exercises, known, &LoadLimits::default(), &times) {
+            Ok(versions) => Ok(Ok(versions)),
             Err(LoadError::Extract(source) | LoadError::Unreadable { source, .. }) => blame(source),
             Err(error @ LoadError::Read { .. }) => Ok(Err(error.to_string())),
         }
@@ -163,7 +255,7 @@ impl Input {
 }
 
 /// A full disk stops the run, so that it does not hide the marks of uploads graded earlier.
-fn blame(error: io::Error) -> io::Result<Result<Submission, String>> {
+fn blame<T>(error: io::Error) -> io::Result<Result<T, String>> {
     match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Err(error),
         _ => Ok(Err(format!("cannot read the upload: {error}"))),

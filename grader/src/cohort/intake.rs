@@ -71,32 +71,38 @@ impl Class {
             if signals::received().is_some() {
                 return Err(io::ErrorKind::Interrupted.into());
             }
-            let mut upload = Upload {
-                name: found.name.clone(),
-                found: super::Found {
-                    parts: Vec::new(),
-                    ..found.clone()
-                },
-                ..Upload::default()
-            };
             let loaded = catch_unwind(AssertUnwindSafe(|| {
                 input.load(found, &exercises, &catalog.rules.exercises)
             }));
-            match loaded.unwrap_or_else(|_| Ok(Err(super::PANICKED.to_owned())))? {
-                Ok(submission) => {
-                    let json = serde_json::to_vec(&submission)?;
-                    let digest = blake3::Hasher::new().update(&settings).update(&json).finalize();
-                    upload.key = digest.to_hex()[..32].to_owned();
-                    let file = file_of(SUBMISSIONS, &upload);
-                    if !std::fs::read(self.dir.join(&file)).is_ok_and(|stored| stored == json) {
-                        self.write(file, &json)?;
+            for (found, loaded) in
+                loaded.unwrap_or_else(|_| Ok(vec![(found.clone(), Err(super::PANICKED.to_owned()))]))?
+            {
+                let mut upload = Upload {
+                    name: found.name.clone(),
+                    found,
+                    ..Upload::default()
+                };
+                match loaded {
+                    Ok(submission) => {
+                        let json = serde_json::to_vec(&submission)?;
+                        let digest = blake3::Hasher::new().update(&settings).update(&json).finalize();
+                        upload.key = digest.to_hex()[..32].to_owned();
+                        let file = file_of(SUBMISSIONS, &upload);
+                        if !std::fs::read(self.dir.join(&file)).is_ok_and(|stored| stored == json) {
+                            self.write(file, &json)?;
+                        }
                     }
+                    Err(reason) => upload.error = Some(reason),
                 }
-                Err(reason) => upload.error = Some(reason),
+                uploads.push(upload);
             }
-            uploads.push(upload);
         }
         self.manifest.students = matching::students(&uploads, roster);
+        for student in &mut self.manifest.students {
+            student.upload = student.attempts.last().map(|attempt| uploads[attempt.upload].clone());
+            let time = student.upload.as_ref().and_then(|upload| upload.found.submitted_at);
+            student.submitted_at = student.submitted_at.or(time);
+        }
         self.manifest.has_roster = roster.is_some();
         self.manifest.platform = input.platform;
         self.manifest.ignored.clone_from(&input.ignored);

@@ -1,250 +1,373 @@
-//! Assigns uploads to the students of the roster. An ambiguity is reported, never guessed.
+//! Assigns uploads to the students of the roster. See "Matching" in `docs/cohort.md`.
+//!
+//! An exact identifier matches, and so does an exact name or a platform's rewriting of one, if it
+//! is unique and nothing contradicts it. Anything looser is only a suggestion, which the
+//! instructor confirms in the roster's `upload` column. Exports follow the same rule.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::input::{Author, Found};
+use super::moodle::Stage;
 use super::roster::{Line, Roster};
-use super::{Attention, Concern, Platform, Student, StudentId, Upload};
+use super::{Attempt, Attention, Author, Concern, Platform, Student, StudentId, Upload, safe_cell};
 
-/// The reason to believe that an upload is a student's, strongest first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Evidence {
-    /// The roster names the upload.
-    Explicit,
-    /// It comes before IDs, because Moodle's group numbers look like participant numbers.
-    Team,
-    Id,
-    Name,
-    /// A folder is named `PREFIX-ID`, with a prefix of this length.
-    Suffix(usize),
+mod decision;
+mod evidence;
+pub(super) mod names;
+#[cfg(test)]
+mod properties;
+#[cfg(test)]
+pub(super) mod tests;
+
+use decision::{Basis, Decision, Doubt};
+use evidence::{Candidate, Claim};
+
+/// The value of the `upload` column that says that no upload is the student's.
+const NO_UPLOAD: &str = "none";
+/// The most students that one message names.
+const MAX_NAMED: usize = 5;
+
+/// One author of an upload, with the lines that they fit.
+struct Authorship<'a> {
+    /// The index of the upload.
+    upload: usize,
+    author: &'a Author,
+    decision: Decision,
 }
 
-/// An author of an upload, with the upload as found and as read.
-type Claim<'a> = (&'a Author, &'a Found, &'a Upload);
-
 /// Returns the students of the roster and the authors of all other uploads, sorted by ID.
+///
+/// `uploads` are in order of arrival. Appending to them changes nobody's ID.
 pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Student> {
     let lines = roster.map_or(&[][..], |roster| &roster.lines);
-    let claims = uploads.iter().flat_map(|upload| {
-        upload
-            .found
-            .authors
+    let candidates: Vec<_> = lines.iter().map(|line| Candidate::new(&line.student)).collect();
+    let authorships = authorships(uploads, &candidates);
+    let mut students: Vec<Student> = lines.iter().map(Line::to_student).collect();
+
+    let own = assign(uploads, lines, &authorships, &mut students);
+    share_within_teams(lines, &candidates, &own, &mut students);
+
+    let mut others = Others::new(&students);
+    for authorship in &authorships {
+        let upload = &uploads[authorship.upload];
+        let owners = own.iter().filter(|own| own.contains(&authorship.upload)).count();
+        let mut possible = authorship.decision.lines.iter();
+        let has_it = |at: &usize| {
+            students[*at]
+                .attempts
+                .iter()
+                .any(|attempt| attempt.upload == authorship.upload)
+        };
+        let is_settled = owners >= upload.found.authors.len() || possible.any(has_it);
+        if !is_settled {
+            let attention = roster.map(|_| suggest(upload, authorship, lines, &mut students));
+            others.add(upload, authorship, attention);
+        }
+    }
+    for ((line, student), own) in lines.iter().zip(&mut students).zip(&own) {
+        if !student.suggestion.is_empty() {
+            // The cell must name all of the student's uploads.
+            student
+                .suggestion
+                .extend(own.iter().map(|at| uploads[*at].name.clone()));
+        }
+        student.attention.extend(check_status(line, student, uploads));
+    }
+    students.extend(others.students);
+    for student in &mut students {
+        let notes = student
+            .attempts
             .iter()
-            .map(move |author| (author, &upload.found, upload))
-    });
-    let claims: Vec<Claim<'_>> = claims.collect();
-    let spellings: Vec<_> = lines.iter().map(|line| Spellings::of(&line.student)).collect();
-    let mut candidates = vec![Vec::new(); lines.len()];
-    for (index, claim) in claims.iter().enumerate() {
-        let name = fold(&claim.0.name);
-        let weigh = |at: usize| {
-            Some((
-                evidence(&lines[at], &spellings[at], *claim, &name, claim.1.platform)?,
-                at,
-            ))
-        };
-        let (explicit, others): (Vec<_>, Vec<_>) = (0..lines.len())
-            .filter_map(weigh)
-            .partition(|owner| owner.0 == Evidence::Explicit);
-        let mut owners = strongest(others);
-        let is_unique = owners.len() == 1;
-        owners.retain(|owner| {
-            owner.0 == Evidence::Team || (is_unique && (explicit.is_empty() || owner.0 == Evidence::Id))
-        });
-        for (evidence, at) in explicit.into_iter().chain(owners) {
-            candidates[at].push((evidence, index));
-        }
-    }
-
-    let (mut students, mut used) = (Vec::new(), BTreeSet::new());
-    for (line, candidates) in lines.iter().zip(candidates) {
-        let mut student = line.student.clone();
-        let mut best = strongest(candidates);
-        best.dedup_by_key(|(_, index)| &claims[*index].1.name);
-        match best[..] {
-            [] if line.upload.is_empty() => {}
-            [] => student.upload = Some(unresolved(&format!("there is no upload `{}`", line.upload))),
-            [(evidence, index)] => {
-                used.insert(index);
-                let is_personal = evidence >= Evidence::Id;
-                assign(&mut student, claims[index], is_personal);
-            }
-            _ => {
-                let names: Vec<&str> = best.iter().map(|(_, index)| claims[*index].1.name.as_str()).collect();
-                student.upload = Some(unresolved(&format!("several uploads match: {}", names.join(", "))));
-            }
-        }
-        students.push(student);
-    }
-    share_within_teams(&mut students);
-
-    let mut ids = students
-        .iter()
-        .map(|student| student.id.as_str().to_lowercase())
-        .collect();
-    for (_, claim) in claims.iter().enumerate().filter(|(index, _)| !used.contains(index)) {
-        let mut student = Student {
-            id: unique_id(*claim, &mut ids),
-            unmatched: roster.is_some(),
-            ..Student::default()
-        };
-        student
-            .attention
-            .extend(roster.map(|_| Attention::new(Concern::Unmatched, "not matched to the roster")));
-        assign(&mut student, *claim, true);
-        students.push(student);
+            .flat_map(|attempt| &uploads[attempt.upload].found.notes);
+        student.attention.extend(notes.cloned());
+        student.attention.sort();
+        student.attention.dedup();
     }
     students.sort_by(|a, b| a.id.cmp(&b.id));
     students
 }
 
-/// The folded names under which a student may appear.
-struct Spellings {
-    team: String,
-    /// The name, starting at each of its words, since the family name may come first.
-    names: Vec<String>,
-}
-
-impl Spellings {
-    fn of(student: &Student) -> Self {
-        let (team, words) = (
-            fold(&student.team),
-            student.name.split(' ').map(fold).collect::<Vec<_>>(),
-        );
-        let rotated = (0..words.len()).map(|at| words[at..].concat() + &words[..at].concat());
-        // Older versions of Moodle write `Team-Full Name`.
-        let names = rotated.chain([team.clone() + &words.concat()]).collect();
-        Self { team, names }
-    }
-}
-
-fn evidence(
-    line: &Line,
-    spellings: &Spellings,
-    (author, found, _): Claim<'_>,
-    name: &str,
-    platform: Platform,
-) -> Option<Evidence> {
-    let same = |a: &str, b: &str| !a.is_empty() && a.eq_ignore_ascii_case(b);
-    let (student, id) = (&line.student, line.student.id.as_str());
-    let has_id = match platform {
-        Platform::Folders => [id, &student.email, &student.lms_id]
-            .iter()
-            .any(|id| same(id, &author.name)),
-        Platform::Gradescope => same(id, &author.lms_id),
-        Platform::Moodle | Platform::Canvas => false,
-    };
-    // Moodle's number may be that of a group, so the name must not contradict it.
-    let has_number = same(&student.lms_id, &author.lms_id)
-        && (platform != Platform::Moodle
-            || student.name.is_empty()
-            || spellings
-                .names
-                .iter()
-                .any(|spelling| names_participant(&author.name, spelling)));
-    let has_id = has_id || has_number || same(&student.email, &author.email);
-    if !line.upload.is_empty() {
-        (line.upload == found.name).then_some(Evidence::Explicit)
-    } else if same(&spellings.team, name) {
-        Some(Evidence::Team)
-    } else if has_id {
-        Some(Evidence::Id)
-    } else if spellings.names.iter().any(|spelling| same(spelling, name)) {
-        // With different IDs, they are namesakes.
-        (student.lms_id.is_empty() || author.lms_id.is_empty()).then_some(Evidence::Name)
-    } else if platform == Platform::Folders {
-        let mut starts = author.name.match_indices(['-', '_']).map(|(at, _)| at + 1);
-        starts.find(|at| same(id, &author.name[*at..])).map(Evidence::Suffix)
-    } else {
-        None
-    }
-}
-
-/// Returns whether the `owner` of a Moodle upload fits a person's folded `name`.
+/// Finds each student's lines in another list of the class, such as an LMS's sheet.
 ///
-/// Blind marking writes `Participant`, and older versions put `Team-` in front.
-pub(super) fn names_participant(owner: &str, name: &str) -> bool {
-    let starts = owner.match_indices('-').map(|(at, _)| at + 1).chain([0]);
-    starts
-        .map(|at| fold(&owner[at..]))
-        .any(|rest| rest == "participant" || (!rest.is_empty() && rest == name))
+/// A student has several lines only if they stand for a team's upload. The error has the reason
+/// and the lines that might be the student's.
+pub(super) fn find_lines(students: &[&Student], lines: &[Line]) -> Vec<Result<Vec<usize>, (Doubt, Vec<usize>)>> {
+    let candidates: Vec<_> = lines.iter().map(|line| Candidate::new(&line.student)).collect();
+    let claims = students.iter().map(|student| {
+        let found = student.upload.as_ref().map(|upload| &upload.found);
+        match found.map(|found| (found.platform, &found.authors[..])) {
+            Some((platform, [author])) if !student.on_roster => Claim::Author(platform, author),
+            _ => Claim::Student(student),
+        }
+    });
+    let decisions = decision::decide_all(&claims.collect::<Vec<_>>(), &candidates);
+    let result = |decision: Decision| match decision.outcome {
+        Ok(_) => Ok(decision.lines),
+        Err(doubt) => Err((doubt, decision.lines)),
+    };
+    decisions.into_iter().map(result).collect()
 }
 
-/// Removes case, accents and punctuation.
-pub(super) fn fold(name: &str) -> String {
-    deunicode::deunicode(name)
-        .to_lowercase()
-        .replace(|c: char| !c.is_alphanumeric(), "")
+fn authorships<'a>(uploads: &'a [Upload], candidates: &[Candidate<'_>]) -> Vec<Authorship<'a>> {
+    let mut authors = Vec::new();
+    for (index, upload) in uploads.iter().enumerate() {
+        authors.extend(upload.found.authors.iter().map(|author| (index, author)));
+    }
+    let claim = |(index, author): &(usize, &'a Author)| Claim::Author(uploads[*index].found.platform, author);
+    let decisions = decision::decide_all(&authors.iter().map(claim).collect::<Vec<_>>(), candidates);
+    let authorship = |((upload, author), decision)| Authorship {
+        upload,
+        author,
+        decision,
+    };
+    authors.into_iter().zip(decisions).map(authorship).collect()
 }
 
-fn strongest(mut candidates: Vec<(Evidence, usize)>) -> Vec<(Evidence, usize)> {
-    let best = candidates.iter().map(|candidate| candidate.0).min();
-    candidates.retain(|candidate| Some(candidate.0) == best);
-    candidates
-}
-
-/// Gives the upload to `student`. If its author `is_personal`, also completes the identity.
-fn assign(student: &mut Student, (author, found, upload): Claim<'_>, is_personal: bool) {
-    for (field, value) in [
-        (&mut student.name, &author.name),
-        (&mut student.email, &author.email),
-        (&mut student.lms_id, &author.lms_id),
-    ] {
-        if is_personal && field.is_empty() {
-            field.clone_from(value);
+/// Returns the indices of the uploads that each line names or certainly matches.
+fn assign(
+    uploads: &[Upload],
+    lines: &[Line],
+    authorships: &[Authorship<'_>],
+    students: &mut [Student],
+) -> Vec<BTreeSet<usize>> {
+    let named = lines.iter().zip(&mut *students);
+    let mut own: Vec<_> = named
+        .map(|(line, student)| named_uploads(line, uploads, student))
+        .collect();
+    let confirmed: BTreeSet<usize> = own.iter().flatten().copied().collect();
+    for authorship in authorships {
+        let (index, decision) = (authorship.upload, &authorship.decision);
+        let found = &uploads[index].found;
+        let is_overruled =
+            decision.outcome == Ok(Basis::Name) && confirmed.contains(&index) && found.authors.len() == 1;
+        for &at in &decision.lines {
+            if decision.outcome.is_err() || is_overruled || !lines[at].upload.is_empty() {
+                continue;
+            }
+            own[at].insert(index);
+            if decision.outcome != Ok(Basis::Team) {
+                complete(&mut students[at], authorship.author, found.platform);
+            }
+            if found.authors.len() > 1 && lines[at].student.team.is_empty() {
+                students[at].team.clone_from(&found.name);
+            }
         }
     }
-    if found.authors.len() > 1 && student.team.is_empty() {
-        student.team.clone_from(&found.name);
-    }
-    student.upload = Some(upload.clone());
-    student.submitted_at = student.submitted_at.or(found.submitted_at);
-    if found.late && student.submitted_at.is_none() {
-        student.attention.push(Attention::new(
-            Concern::Time,
-            "late according to the LMS, but nothing is deducted without `submitted_at`",
-        ));
-    }
+    own
 }
 
-/// Gives members without an upload that of their team, and its submission time.
-fn share_within_teams(students: &mut [Student]) {
-    let before = students.to_vec();
-    for student in students.iter_mut().filter(|student| !student.team.is_empty()) {
-        let team = before.iter().filter(|other| other.team == student.team);
-        let mut uploads = team.clone().filter_map(|other| other.upload.as_ref());
-        if student.upload.is_none()
-            && let Some(first) = uploads.next()
-        {
-            let agree = uploads.all(|other| other.key == first.key);
-            student.upload = Some(if agree {
-                first.clone()
-            } else {
-                unresolved("the team has several uploads")
-            });
+/// Returns the uploads that the `upload` cell names, and reports names that do not exist.
+fn named_uploads(line: &Line, uploads: &[Upload], student: &mut Student) -> BTreeSet<usize> {
+    let find = |name: &str| -> BTreeSet<usize> {
+        // The name may have been copied from `grades.csv`.
+        let is_named = |upload: &Upload| upload.name.trim() == name || safe_cell(&upload.name).trim() == name;
+        (0..uploads.len()).filter(|at| is_named(&uploads[*at])).collect()
+    };
+    if line.upload.is_empty() || line.upload == NO_UPLOAD {
+        return BTreeSet::new();
+    }
+    let mut all = find(&line.upload);
+    if all.is_empty() {
+        for name in line.upload.split('|').map(str::trim) {
+            let found = find(name);
+            if found.is_empty() {
+                let text = format!("there is no upload `{name}`; correct the roster's `upload` column");
+                student.attention.push(Attention::new(Concern::Roster, text));
+            }
+            all.extend(found);
         }
-        let times = team
-            .filter(|other| other.upload == student.upload)
-            .filter_map(|other| other.submitted_at);
-        student.submitted_at = student.submitted_at.or(times.max());
+    }
+    all
+}
+
+/// Fills in the parts of the student's identity that only the download has.
+fn complete(student: &mut Student, author: &Author, platform: Platform) {
+    let is_blind = author.name == "Participant";
+    if platform == Platform::Moodle && student.name.is_empty() && !is_blind {
+        let text = "matched by the number alone, which could be a Moodle group's; add `name` to the roster to confirm";
+        student.attention.push(Attention::new(Concern::Roster, text));
+    }
+    // A folder's name is an identifier, and Canvas's may be a group's.
+    if student.name.is_empty() && matches!(platform, Platform::Moodle | Platform::Gradescope) && !is_blind {
+        student.name.clone_from(&author.name);
+    }
+    if platform == Platform::Gradescope && !author.lms_id.is_empty() && !student.identifiers.contains(&author.lms_id) {
+        student.identifiers.push(author.lms_id.clone());
+    }
+    if student.email.is_empty() {
+        student.email.clone_from(&author.email);
+    }
+    if student.lms_id.is_empty() && author.alternatives.is_empty() {
+        student.lms_id.clone_from(&author.lms_id);
+    }
+    if student.lms_platform == Platform::Folders && student.lms_id == author.lms_id {
+        student.lms_platform = platform;
     }
 }
 
-fn unresolved(problem: &str) -> Upload {
-    Upload {
-        error: Some(format!("{problem}; name the right one in the roster's `upload` column")),
-        ..Upload::default()
+/// Gives each student their `own` uploads and those of their team, and members the team's time.
+fn share_within_teams(lines: &[Line], candidates: &[Candidate<'_>], own: &[BTreeSet<usize>], students: &mut [Student]) {
+    let mut teams: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for (at, line) in lines.iter().enumerate() {
+        teams.entry(&line.student.team).or_default().push(at);
+        students[at].attempts = own[at].iter().copied().map(Attempt::of).collect();
+    }
+    for (team, members) in teams.into_iter().filter(|(team, _)| !team.is_empty()) {
+        let uploads: BTreeSet<usize> = members.iter().flat_map(|at| &own[*at]).copied().collect();
+        let time = members.iter().filter_map(|at| students[*at].submitted_at).max();
+        // If members upload separately, each upload has the time of its author.
+        let is_split = members.iter().any(|at| !own[*at].is_empty() && own[*at] != uploads);
+        let attempt = |&upload: &usize| {
+            let authors = members.iter().filter(|at| is_split && own[**at].contains(&upload));
+            Attempt {
+                submitted_at: authors.filter_map(|at| students[*at].submitted_at).max(),
+                ..Attempt::of(upload)
+            }
+        };
+        let attempts: Vec<Attempt> = uploads.iter().map(attempt).collect();
+        for &at in members.iter().filter(|at| lines[**at].upload.is_empty()) {
+            let student = &mut students[at];
+            if candidates[at].has_team {
+                student.attempts.clone_from(&attempts);
+                student.submitted_at = student.submitted_at.or(time);
+            } else if own[at].is_empty() && !uploads.is_empty() {
+                let text = format!(
+                    "`{team}` is not taken as a team, so its uploads are not shared; if it is one, rename it or \
+                     fill in the roster's `upload` column"
+                );
+                student.attention.push(Attention::new(Concern::Roster, text));
+            }
+        }
     }
 }
 
-/// IDs also differ without regard to case, because some file systems ignore it.
-fn unique_id((author, found, _): Claim<'_>, taken: &mut BTreeSet<String>) -> StudentId {
-    let names = [&author.lms_id, &author.email, &author.name];
-    let base = names.into_iter().find(|name| !name.is_empty()).unwrap_or(&found.name);
-    let (mut id, mut number) = (StudentId::new(base), 1);
-    while !taken.insert(id.as_str().to_lowercase()) {
-        number += 1;
-        id = StudentId::new(&format!("{base:.25}-{number}"));
+/// Tells the possible owners of an upload about it, and returns the entry for the upload itself.
+fn suggest(upload: &Upload, authorship: &Authorship<'_>, lines: &[Line], students: &mut [Student]) -> Attention {
+    let (name, decision) = (&upload.name, &authorship.decision);
+    let mut possible = decision.lines.clone();
+    possible.retain(|at| lines[*at].upload != NO_UPLOAD);
+    if possible.is_empty() {
+        let text = format!("`{name}` fits nobody on the roster; to assign it, name it in the roster's `upload` column");
+        return Attention::new(Concern::Unmatched, text);
     }
-    id
+    let reason = match decision.outcome {
+        Ok(_) => "the roster names other uploads".to_owned(),
+        Err(doubt) => doubt.to_string(),
+    };
+    let mut ids: Vec<String> = possible
+        .iter()
+        .take(MAX_NAMED)
+        .map(|at| students[*at].id.to_string())
+        .collect();
+    if possible.len() > MAX_NAMED {
+        ids.push(format!("{} more", possible.len() - MAX_NAMED));
+    }
+    let text = format!(
+        "`{name}` may be the work of {}, but {reason}; to confirm, name it in the roster's `upload` column",
+        ids.join(", ")
+    );
+    let attention = Attention::new(Concern::Doubtful, text);
+    for at in possible {
+        students[at].attention.push(attention.clone());
+        if decision.outcome == Err(Doubt::Inexact) && lines[at].upload.is_empty() {
+            students[at].suggestion.insert(name.clone());
+        }
+    }
+    attention
+}
+
+/// Compares the student's status in a Moodle worksheet with their uploads.
+fn check_status(line: &Line, student: &Student, uploads: &[Upload]) -> Option<Attention> {
+    let mut platforms = student
+        .attempts
+        .iter()
+        .map(|attempt| uploads[attempt.upload].found.platform);
+    let is_from_moodle = platforms.next_back() == Some(Platform::Moodle);
+    let is_doubtful = student.attention.iter().any(|item| item.concern == Concern::Doubtful);
+    let is_absent = student.attempts.is_empty() && !is_doubtful && line.upload.is_empty();
+    let (concern, text) = match line.moodle.as_ref()?.stage {
+        Stage::Draft if is_from_moodle || student.attempts.is_empty() => (
+            Concern::Draft,
+            "a draft that was not submitted in Moodle; its mark is exported only with `--export-anyway drafts`",
+        ),
+        Stage::Reopened => (
+            Concern::Attempts,
+            "reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted",
+        ),
+        Stage::Submitted if is_absent => (
+            Concern::Conflict,
+            "submitted according to Moodle, but no upload matches; download the submissions again",
+        ),
+        Stage::Missing if is_from_moodle => (
+            Concern::Conflict,
+            "there is an upload, but no submission according to Moodle; download the worksheet again",
+        ),
+        _ => return None,
+    };
+    Some(Attention::new(concern, text))
+}
+
+/// The authors who are not on the roster, in order of arrival.
+struct Others {
+    students: Vec<Student>,
+    by_author: BTreeMap<(u8, [String; 3]), usize>,
+    /// The IDs in use, in lower case because some file systems ignore case.
+    ids: BTreeSet<String>,
+}
+
+impl Others {
+    fn new(enrolled: &[Student]) -> Self {
+        Self {
+            students: Vec::new(),
+            by_author: BTreeMap::new(),
+            ids: enrolled
+                .iter()
+                .map(|student| student.id.as_str().to_lowercase())
+                .collect(),
+        }
+    }
+
+    /// Gives the upload to the line of its author. `attention` is present if there is a roster.
+    fn add(&mut self, upload: &Upload, authorship: &Authorship<'_>, attention: Option<Attention>) {
+        let (author, platform) = (authorship.author, upload.found.platform);
+        let key = match platform {
+            // Only the address is sure to identify an account. Without one, a name is not enough.
+            Platform::Gradescope if !author.email.is_empty() => {
+                ["", "", &author.email.to_lowercase()].map(str::to_owned)
+            }
+            Platform::Gradescope if author.lms_id.is_empty() => [&author.name, "", &upload.name].map(str::to_owned),
+            _ => [&author.name, &author.lms_id, ""].map(str::to_owned),
+        };
+        let at = *self
+            .by_author
+            .entry((platform as u8, key))
+            .or_insert(self.students.len());
+        if at == self.students.len() {
+            let student = Student {
+                id: self.new_id(author, &upload.name),
+                unmatched: attention.is_some(),
+                ..author.to_student(platform)
+            };
+            self.students.push(student);
+        }
+        let student = &mut self.students[at];
+        if upload.found.authors.len() > 1 {
+            student.team.clone_from(&upload.name);
+        }
+        student.attempts.push(Attempt::of(authorship.upload));
+        student.attention.extend(attention);
+    }
+
+    fn new_id(&mut self, author: &Author, upload: &str) -> StudentId {
+        let names = [&author.lms_id, &author.email, &author.name];
+        let base = names
+            .into_iter()
+            .find(|name| !name.is_empty())
+            .map_or(upload, String::as_str);
+        let (mut id, mut number) = (StudentId::new(base), 1);
+        while !self.ids.insert(id.as_str().to_lowercase()) {
+            number += 1;
+            id = StudentId::new(&format!("{base:.25}-{number}"));
+        }
+        id
+    }
 }

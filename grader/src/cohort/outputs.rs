@@ -8,10 +8,7 @@ use fs_err as fs;
 
 use super::{Class, CohortError, Entry, Row, Student, grades, page};
 use crate::course::catalog::Catalog;
-use crate::locale;
-use crate::model::scorecard::Audience;
 use crate::report::class::ClassPage;
-use crate::report::{self, Format, Options};
 
 /// Scores the class with the rubrics of `catalog`, writes all outputs, and returns the grades.
 pub fn write_outputs<'a>(class: &'a Class, catalog: &Catalog) -> Result<Vec<Row<'a>>, CohortError> {
@@ -22,6 +19,7 @@ pub fn write_outputs<'a>(class: &'a Class, catalog: &Catalog) -> Result<Vec<Row<
         |student| {
             write_student(
                 class,
+                catalog,
                 class.entry(student, catalog).adjust(&adjustments, &catalog.rules),
             )
         },
@@ -50,14 +48,11 @@ impl Student {
     }
 }
 
-fn write_student<'a>(class: &Class, entry: Entry<'a>) -> io::Result<Entry<'a>> {
+fn write_student<'a>(class: &Class, catalog: &Catalog, entry: Entry<'a>) -> io::Result<Entry<'a>> {
     if let Some(card) = &entry.card {
         let student = entry.row.student;
         class.write(student.scorecard_path(), &serde_json::to_vec(card)?)?;
-        let redacted = card.clone().for_audience(Audience::Student);
-        let html = locale::with(class.manifest.language, || {
-            report::render(&redacted, Format::Html, &Options::default())
-        });
+        let html = class.render_report(card, &[student], &catalog.rules);
         class.write(student.report_path(), html.as_bytes())?;
     }
     Ok(entry)

@@ -1,152 +1,162 @@
 //! Reads a roster: our own CSV columns, a Moodle grading worksheet or a Canvas gradebook.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
-use super::{CohortError, Student, StudentId, time};
+use super::moodle::{Stage, Status};
+use super::sheet::Sheet;
+use super::{CohortError, Platform, Student, StudentId, time};
 
-const COLUMNS: [&str; 9] = [
-    "id",
-    "name",
-    "email",
-    "lms_id",
-    "team",
-    "upload",
-    "submitted_at",
-    "extension_days",
-    "due",
-];
+mod columns;
+mod deadlines;
+mod files;
+pub(super) mod suggestions;
+#[cfg(test)]
+mod tests;
 
-/// Headings of other programs, with our names for them.
-type Aliases = &'static [(&'static str, &'static str)];
-
-const MOODLE: Aliases = &[
-    ("identifier", "lms_id"),
-    ("identifiant", "lms_id"),
-    ("full name", "name"),
-    ("nom complet", "name"),
-    ("email address", "email"),
-    ("adresse de courriel", "email"),
-    ("group", "team"),
-    ("groupe", "team"),
-    ("last modified (submission)", "submitted_at"),
-    ("dernière modification (travail remis)", "submitted_at"),
-];
-const CANVAS: Aliases = &[("student", "name"), ("id", "lms_id")];
+pub(super) use columns::canvas_assignment;
+use columns::{Column, Columns};
+pub use files::RosterFiles;
+pub use suggestions::write_suggestions;
 
 /// The enrolled students.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Roster {
     pub(super) lines: Vec<Line>,
-    /// Headings that mean nothing to us, and may be misspelt.
-    pub unknown_columns: Vec<String>,
+    /// Problems that concern the whole roster, such as unknown columns.
+    pub warnings: Vec<String>,
+    /// The zone in which its times were read, if that is not the course's.
+    time_zone: Option<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// One student of a roster.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct Line {
+    /// The identity, and the times that the instructor gave.
     pub student: Student,
-    /// The name of the student's upload, or empty to match it automatically.
+    /// The names of the student's uploads, separated by `|`, or empty to match them automatically.
     pub upload: String,
+    /// The student's line in a Moodle worksheet.
+    pub moodle: Option<Status>,
 }
 
 impl Roster {
     /// Reads a CSV file. Times without an offset are in `zone`.
-    pub fn read(path: &Path, zone: &TimeZone) -> Result<Self, CohortError> {
+    fn read(path: &Path, zone: &TimeZone) -> Result<Self, CohortError> {
         let bytes = fs_err::read(path).map_err(|error| CohortError::Input(error.to_string()))?;
-        let text = String::from_utf8(bytes).map_err(|_| "it is not UTF-8; save it as \"CSV UTF-8\"".to_owned());
-        text.and_then(|text| Self::parse(&text, zone))
+        Self::parse(&bytes, zone)
             .map_err(|reason| CohortError::Input(format!("invalid roster `{}`: {reason}", path.display())))
     }
 
-    pub(super) fn parse(text: &str, zone: &TimeZone) -> Result<Self, String> {
-        let heading = text.lines().next().unwrap_or_default();
-        let delimiter = heading.bytes().find(|byte| b",;\t".contains(byte)).unwrap_or(b',');
-        let text = text.replace("\r\n", "\n");
-        let mut reader = csv::ReaderBuilder::new()
-            .delimiter(delimiter)
-            .flexible(true)
-            .trim(csv::Trim::All)
-            .from_reader(text.as_bytes());
-        let headings = reader.headers().map_err(|error| error.to_string())?;
-        let headings: Vec<String> = headings.iter().map(str::to_lowercase).collect();
-        let mut columns: Vec<&str> = headings.iter().map(String::as_str).collect();
-        let aliases = match columns[..] {
-            ["identifier" | "identifiant", ..] => MOODLE,
-            ["student", "id", ..] => CANVAS,
-            _ => &[],
-        };
-        for column in &mut columns {
-            *column = aliases
-                .iter()
-                .find(|alias| alias.0 == *column)
-                .map_or(*column, |alias| alias.1);
-        }
-        let unknown = columns
-            .iter()
-            .filter(|column| aliases.is_empty() && !COLUMNS.contains(column));
-        let mut roster = Self {
-            lines: Vec::new(),
-            unknown_columns: unknown.map(ToString::to_string).collect(),
-        };
-        let mut ids = BTreeSet::new();
-        for record in reader.records() {
-            let record = record.map_err(|error| error.to_string())?;
-            let at_line = |reason: &str| format!("line {}: {reason}", record.position().map_or(0, csv::Position::line));
-            if record.iter().skip(columns.len()).any(|cell| !cell.is_empty()) {
-                return Err(at_line(
-                    "more cells than headings; put quotes around cells that contain the separator",
-                ));
-            }
-            let cells = columns.iter().copied().zip(&record);
-            let cells: BTreeMap<_, _> = cells.filter(|(_, cell)| !["", "-"].contains(cell)).collect();
-            // Canvas has extra heading lines, such as "Points Possible".
-            if cells.is_empty() || (aliases == CANVAS && !cells.contains_key("lms_id")) {
-                continue;
-            }
-            let line = parse_line(&cells, zone).map_err(|reason| at_line(&reason))?;
-            if !ids.insert(line.student.id.as_str().to_lowercase()) {
-                return Err(at_line(&format!(
-                    "`{}` is listed twice; give each student a distinct `id`",
-                    line.student.id
-                )));
-            }
-            roster.lines.push(line);
-        }
-        if roster.lines.is_empty() {
+    pub(super) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, String> {
+        let sheet = Sheet::parse(bytes)?;
+        let lines: Vec<Line> = parse_lines(&sheet, zone)?.into_iter().map(|(_, line)| line).collect();
+        if lines.is_empty() {
             return Err("it lists nobody; write a line of headings, then one line per student".to_owned());
         }
-        Ok(roster)
+        let columns = Columns::of(&sheet)?;
+        let mut warnings = Vec::from_iter(columns.warning(&sheet));
+        let mut statuses = sheet.lines.iter().map(|line| columns.cell(line, Column::MoodleStatus));
+        let is_unknown = |text: &&str| Status::parse(text, zone).is_ok_and(|status| status.stage == Stage::Unknown);
+        if let Some(text) = statuses.find(|text| !text.is_empty() && is_unknown(text)) {
+            warnings.push(format!(
+                "the status `{text}` is unknown, so drafts and extensions may go unnoticed; check them in Moodle"
+            ));
+        }
+        Ok(Self {
+            lines,
+            warnings,
+            time_zone: None,
+        })
     }
 }
 
-fn parse_line(cells: &BTreeMap<&str, &str>, zone: &TimeZone) -> Result<Line, String> {
-    let cell = |column| cells.get(column).copied().unwrap_or_default();
-    let invalid = |column, example| format!("invalid {column} `{}`; write it like `{example}`", cell(column));
-    let time = |column| {
-        let parse = |text: &&str| time::parse(text, zone).ok_or_else(|| invalid(column, "2027-01-31 23:59"));
-        cells.get(column).map(parse).transpose()
+impl Line {
+    /// Returns the student, with Moodle's times where the instructor gave none.
+    pub fn to_student(&self) -> Student {
+        let mut student = self.student.clone();
+        if let Some(status) = &self.moodle {
+            student.submitted_at = student.submitted_at.or(status.submitted_at);
+            student.due = student.due.or(status.due.max(status.extension));
+        }
+        student
+    }
+}
+
+/// Returns the students of `sheet`, each with the index of their line.
+pub(super) fn parse_lines(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<(usize, Line)>, String> {
+    let columns = Columns::of(sheet)?;
+    let (mut lines, mut ids) = (Vec::new(), BTreeSet::new());
+    for (index, cells) in sheet.lines.iter().enumerate() {
+        // Canvas has extra heading lines, such as "Points Possible".
+        let is_heading = columns.platform == Platform::Canvas && cells[1].trim().is_empty();
+        if is_heading || cells.iter().all(|cell| ["", "-"].contains(&cell.trim())) {
+            continue;
+        }
+        let at_line = |reason: &str| format!("line {}: {reason}", sheet.line_numbers[index]);
+        let line = parse_line(&columns, cells, zone).map_err(|reason| at_line(&reason))?;
+        if !ids.insert(line.student.id.as_str().to_lowercase()) {
+            return Err(at_line(&format!(
+                "`{}` is listed twice; give each student an `id` that differs in more than case and punctuation",
+                line.student.id
+            )));
+        }
+        lines.push((index, line));
+    }
+    Ok(lines)
+}
+
+fn parse_line(columns: &Columns, cells: &[String], zone: &TimeZone) -> Result<Line, String> {
+    let cell = |column| columns.cell(cells, column);
+    let time = |column, title: &str| match cell(column) {
+        "" => Ok(None),
+        text => time::parse(text, zone)
+            .map(Some)
+            .ok_or_else(|| format!("invalid {title} `{text}`; write it like `2027-01-31 23:59`")),
     };
-    let lms_id = cell("lms_id").trim_start_matches("Participant").trim();
-    let id = [cell("id"), lms_id, cell("email"), cell("name")]
+    let lms_id = cell(Column::LmsId).trim_start_matches("Participant").trim();
+    let id = [cell(Column::Id), lms_id, cell(Column::Email), cell(Column::Name)]
         .into_iter()
-        .find(|id| !id.is_empty());
-    let days = cells.get("extension_days").map_or(Ok(0), |days| days.parse());
+        .find(|id| !id.is_empty())
+        .ok_or("no identity; fill in a column headed `id`, `lms_id`, `email` or `name`")?;
+    let identifiers = [columns.cells(cells, Column::Id), columns.cells(cells, Column::OtherId)].concat();
+    let extension_days = match cell(Column::ExtensionDays) {
+        "" => 0,
+        days => days
+            .parse()
+            .map_err(|_| format!("invalid extension_days `{days}`; write it like `3`"))?,
+    };
     let student = Student {
-        id: StudentId::new(id.ok_or("no identity; fill in a column headed `id`, `lms_id`, `email` or `name`")?),
-        name: cell("name").to_owned(),
-        email: cell("email").to_owned(),
+        id: StudentId::new(id),
+        name: cell(Column::Name).to_owned(),
+        email: cell(Column::Email).to_owned(),
         lms_id: lms_id.to_owned(),
-        team: cell("team").to_owned(),
-        submitted_at: time("submitted_at")?,
-        extension_days: days.map_err(|_| invalid("extension_days", "3"))?,
-        due: time("due")?,
+        lms_platform: columns.platform,
+        identifiers: identifiers.into_iter().map(str::to_owned).collect(),
+        on_roster: true,
+        team: cell(Column::Team).to_owned(),
+        submitted_at: time(Column::SubmittedAt, "submitted_at")?,
+        extension_days,
+        due: time(Column::Due, "due")?,
         ..Student::default()
     };
+    let mut moodle = None;
+    if columns.platform == Platform::Moodle {
+        let mut status = Status::parse(cell(Column::MoodleStatus), zone)?;
+        status.due = time(Column::MoodleDue, "due date")?;
+        // Reopening and removing a submission also set this time.
+        if !matches!(status.stage, Stage::Reopened | Stage::Missing) {
+            status.submitted_at = time(Column::MoodleSubmittedAt, "submission time")?;
+        }
+        moodle = Some(status);
+    }
     Ok(Line {
         student,
-        upload: cell("upload").to_owned(),
+        upload: cell(Column::Upload).to_owned(),
+        moodle,
     })
 }

@@ -1,5 +1,7 @@
 //! Students and their uploads.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -48,6 +50,12 @@ pub struct Student {
     pub email: String,
     /// Moodle's participant number, Canvas's user ID or Gradescope's SID.
     pub lms_id: String,
+    /// The platform that `lms_id` is from, or [`Platform::Folders`] if that is not known.
+    pub lms_platform: Platform,
+    /// The roster's `id` as it was written, logins and student numbers.
+    pub identifiers: Vec<String>,
+    /// Whether the identity comes from a roster, and not from an upload.
+    pub on_roster: bool,
     /// The name of the team. Its members have the same upload.
     pub team: String,
     /// The submission time of [`Self::upload`]. In a roster's line, the time that the roster gives.
@@ -62,6 +70,8 @@ pub struct Student {
     pub upload: Option<Upload>,
     /// Whether there is a roster and this upload belongs to nobody on it.
     pub unmatched: bool,
+    /// The names to put in the roster's `upload` column, if an upload is probably the student's.
+    pub suggestion: BTreeSet<String>,
     /// Problems that matching found.
     pub attention: Vec<Attention>,
 }

@@ -27,6 +27,7 @@ pub(super) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
 
 /// Parses the long English and French forms, which start with the day of the week.
 fn moodle(text: &str) -> Option<DateTime> {
+    let text = text.replace(char::is_whitespace, " ");
     let mut text = text.split_once(' ')?.1.replace(',', "");
     for (number, month) in (1..).zip(FRENCH_MONTHS.split(' ')) {
         text = text.replace(month, &number.to_string());

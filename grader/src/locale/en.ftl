@@ -178,6 +178,14 @@ finding-note = note: { $text }
 
 ## HTML
 
+html-students = { $count ->
+        [one] Student
+       *[other] Students
+    }
+html-assignment = Assignment
+html-upload = Upload
+html-submitted = Submitted
+html-time-unknown = time unknown, counted as on time
 html-fix-first = Fix first
 html-calls = Calls and results
 diagram-title = Space-time diagram

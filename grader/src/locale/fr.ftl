@@ -186,6 +186,14 @@ finding-note = remarque : { $text }
 
 ## HTML
 
+html-students = { $count ->
+        [one] Nom
+       *[other] Noms
+    }
+html-assignment = Devoir
+html-upload = Dépôt
+html-submitted = Remis le
+html-time-unknown = date inconnue, compté comme remis à temps
 html-fix-first = À corriger d'abord
 html-calls = Appels et résultats
 diagram-title = Diagramme espace-temps

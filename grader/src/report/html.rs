@@ -10,7 +10,7 @@ use crate::model::gate::GateOutcome;
 use crate::model::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
-use super::{escape, gates, view};
+use super::{Heading, escape, gates, view};
 
 mod failure;
 mod lanes;
@@ -33,7 +33,7 @@ const MIN_ROWS: usize = 20;
 type Section<'c> = (&'c ExerciseScore, Vec<Failure<'c>>);
 
 /// Renders the scorecard as an HTML document.
-pub fn render(card: &Scorecard) -> String {
+pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     let headline = escape::line(&view::headline(card));
     let sections: Vec<Section<'_>> = view::submitted(card)
         .map(|exercise| (exercise, failures::by_priority(exercise)))
@@ -54,6 +54,7 @@ pub fn render(card: &Scorecard) -> String {
             }
             body {
                 h1 { (headline) }
+                @if let Some(heading) = heading { (subject(heading)) }
                 @for (outcome, line) in gates::lines(card) { p.(gate_class(outcome)) { (prose(&line)) } }
                 @for notice in view::notices(card) { p.warning { (prose(&notice)) } }
                 (overview(card, &sections))
@@ -65,6 +66,22 @@ pub fn render(card: &Scorecard) -> String {
         }
     };
     page.into_string() + "\n"
+}
+
+fn subject(heading: &Heading) -> Markup {
+    let facts = [
+        (
+            tr!("html-students", count = heading.students.len()),
+            heading.students.join(", "),
+        ),
+        (tr!("html-assignment"), heading.assignment.clone()),
+        (tr!("html-upload"), heading.upload.clone()),
+        (
+            tr!("html-submitted"),
+            heading.submitted_at.clone().unwrap_or_else(|| tr!("html-time-unknown")),
+        ),
+    ];
+    html! { dl.reason { @for (term, value) in facts { dt { (term) } dd { (escape::line(&value)) } } } }
 }
 
 /// Returns the largest limit on the rows of one diagram with which all fit in [`PAGE_ROWS`].

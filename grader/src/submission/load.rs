@@ -5,16 +5,18 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::locate::{self, Folder};
+use super::locate::{self, Folder, Layout};
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
 use crate::model::verdict::{Finding, FindingKind};
 
 mod read;
+mod versions;
 
 pub use super::locate::LoadError;
 pub use super::sources::Sources;
 pub use read::{LoadLimits, LoadOutcome};
+pub use versions::{Version, Versions, read_versions};
 
 /// The exercises that one student submitted.
 #[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize)]
@@ -49,7 +51,15 @@ pub fn read(
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
     let ids: Vec<ExerciseId> = course.keys().cloned().collect();
-    let layout = locate::locate(path, &ids, known, wanted)?;
+    read_layout(&locate::locate(path, &ids, known, wanted)?, course, limits)
+}
+
+/// Reads the best folder of each exercise.
+fn read_layout(
+    layout: &Layout,
+    course: &BTreeMap<ExerciseId, Exercise>,
+    limits: &LoadLimits,
+) -> Result<Submission, LoadError> {
     let (mut exercises, mut folders) = (BTreeMap::new(), BTreeMap::new());
     for (id, candidates) in &layout.exercises {
         let loaded = match candidates.as_slice() {
@@ -62,8 +72,8 @@ pub fn read(
     Ok(Submission {
         exercises,
         folders,
-        ignored: layout.ignored,
-        notes: layout.notes,
+        ignored: layout.ignored.clone(),
+        notes: layout.notes.clone(),
         is_empty: layout.is_empty,
         is_single_exercise: layout.is_single_exercise,
     })

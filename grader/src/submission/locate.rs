@@ -17,6 +17,7 @@ mod search;
 #[cfg(test)]
 mod tests;
 
+pub(super) use identify::is_spare_copy;
 use identify::{Contents, Match};
 pub use search::Folder;
 use search::{Label, Search};
@@ -65,6 +66,8 @@ pub(super) fn is_host_fault(error: &io::Error) -> bool {
 pub struct Layout {
     /// The best folder for each exercise that was found, or several in case of a tie.
     pub exercises: BTreeMap<ExerciseId, Vec<Folder>>,
+    /// All folders with a crate of each exercise, best first, including those in `exercises`.
+    pub copies: BTreeMap<ExerciseId, Vec<Folder>>,
     /// Folders that contain no exercise.
     pub ignored: Vec<String>,
     /// Messages about choices that were made and parts that could not be read.
@@ -86,6 +89,21 @@ pub fn locate(
     known: &[ExerciseId],
     wanted: &[ExerciseId],
 ) -> Result<Layout, LoadError> {
+    find(upload, course, known, wanted, false)
+}
+
+/// Like [`locate`] with all of `course` wanted, but opens every archive to find every copy.
+pub fn locate_copies(upload: &Path, course: &[ExerciseId], known: &[ExerciseId]) -> Result<Layout, LoadError> {
+    find(upload, course, known, course, true)
+}
+
+fn find(
+    upload: &Path,
+    course: &[ExerciseId],
+    known: &[ExerciseId],
+    wanted: &[ExerciseId],
+    opens_all: bool,
+) -> Result<Layout, LoadError> {
     let path = upload.canonicalize().map_err(|source| LoadError::Unreadable {
         path: upload.to_owned(),
         source,
@@ -98,7 +116,7 @@ pub fn locate(
     graded.retain(|id| wanted.is_empty() || wanted.contains(id));
 
     let may_select = wanted.is_empty() && named.is_some() && path.is_dir();
-    let mut search = search(path, named.clone(), &known, &graded)?;
+    let mut search = search(path, named.clone(), &known, &graded, opens_all)?;
     if let [id] = wanted {
         assume_exercise(&mut search.folders, id);
     }
@@ -129,12 +147,13 @@ pub fn locate(
     Ok(layout)
 }
 
-/// Walks the upload. Archives in it are opened only if its folders lack some exercise.
+/// Walks the upload. Unless it `opens_all`, archives are opened only if some exercise is missing.
 fn search(
     path: PathBuf,
     named: Option<ExerciseId>,
     known: &[ExerciseId],
     graded: &[ExerciseId],
+    opens_all: bool,
 ) -> Result<Search, LoadError> {
     let root = Folder {
         path,
@@ -154,13 +173,15 @@ fn search(
     } else {
         search.walk(root)?;
     }
-    let is_final = |folder: &Folder| folder.contents == Contents::Crate && !identify::is_spare_copy(&folder.name);
-    if !graded.iter().all(|id| {
-        search
-            .folders
-            .iter()
-            .any(|folder| holds(folder, id) && is_final(folder))
-    }) {
+    let is_final = |folder: &Folder| folder.contents == Contents::Crate && !is_spare_copy(&folder.name);
+    if opens_all
+        || !graded.iter().all(|id| {
+            search
+                .folders
+                .iter()
+                .any(|folder| holds(folder, id) && is_final(folder))
+        })
+    {
         while let Some(archive) = search.archives.pop_front() {
             search.open(archive)?;
         }
@@ -209,7 +230,7 @@ fn rank(folder: &Folder) -> impl Ord + use<> {
     parts.dedup();
     let quality = label.map(|label| label.quality);
     let is_unnamed = folder.depth > 0 && (parts.is_empty() || quality == Some(Match::Inferred));
-    let is_spare = identify::is_spare_copy(&folder.name);
+    let is_spare = is_spare_copy(&folder.name);
     (
         folder.contents == Contents::Empty,
         is_spare,
@@ -229,6 +250,13 @@ impl Layout {
         let Some(top) = matching.clone().map(rank).min() else {
             return;
         };
+        let mut copies: Vec<Folder> = matching
+            .clone()
+            .filter(|folder| folder.contents == Contents::Crate)
+            .cloned()
+            .collect();
+        copies.sort_by_key(rank);
+        self.copies.insert(id.clone(), copies);
         let (best, mut others): (Vec<_>, Vec<_>) = matching.cloned().partition(|folder| rank(folder) == top);
         if let [chosen] = best.as_slice()
             && chosen.depth > 0

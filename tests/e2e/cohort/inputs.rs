@@ -1,6 +1,7 @@
 //! LMS downloads, rosters and teams. A fixed seed lets these tests share cached results.
 
-use std::io::{Cursor, Write};
+use std::fs;
+use std::io::{self, Cursor, Write};
 
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
@@ -135,7 +136,7 @@ submission_5:
     );
     site.write(
         "roster.csv",
-        "id,name,email,extension_days,due\n007\nbob,,bob@example.org,1\nzoe,EXAMPLE Zoe,,,2026-12-05\n",
+        "id,name,email,extension_days,due\n007\nbob,,bob@example.org,1\nzoe,Zoé Example,,,2026-12-05\n",
     );
     site.run(&format!("{GRADE} --roster roster.csv --rubrics rubrics"))
         .expect(0);
@@ -146,31 +147,83 @@ submission_5:
 }
 
 #[test]
-fn ambiguous_matches_are_reported() {
+fn doubtful_uploads_count_once_the_roster_confirms_them() {
     let site = Site::new();
-    for folder in ["hw-ann", "hw-mary-ann", "a-bob", "b-bob", "Sam Example", "misc"] {
+    for folder in ["hw-ann", "bob", "Sam Example"] {
         site.submit(folder, &broken(0));
     }
     site.write(
         "roster.csv",
-        "id,name,team,upload\nann,,red\nmary-ann\nbob\ncy,,red\ndi,,,misc\ns1,Sam Example\ns2,Sam Example\n",
+        "id,name,team\nann,,red\nbob,Bob Example\ncy,,red\ns1,Sam Example\ns2,Sam Example\n",
     );
-    site.run(&format!("{GRADE} --roster roster.csv")).expect(70);
+    site.run(&format!("{GRADE} --roster roster.csv")).expect(0);
     assert_eq!(
-        site.grades("out", "id status upload"),
+        site.grades("out", "id upload"),
         [
-            "Sam_Example|graded|Sam Example",
-            "a-bob|graded|a-bob",
-            "ann|graded|hw-ann",
-            "b-bob|graded|b-bob",
-            "bob|failed|",
-            "cy|graded|hw-ann",
-            "di|graded|misc",
-            "mary-ann|graded|hw-mary-ann",
-            "s1|absent|",
-            "s2|absent|",
+            "Sam_Example|Sam Example",
+            "ann|",
+            "bob|bob",
+            "cy|",
+            "hw-ann|hw-ann",
+            "s1|",
+            "s2|"
         ]
     );
+    assert!(!site.path("out/reports/ann.html").exists());
+
+    site.write("roster.csv", site.read("out/suggested-roster.csv"));
+    site.run(&format!("{GRADE} --roster roster.csv")).expect(0);
+    assert_eq!(
+        site.grades("out", "id upload"),
+        [
+            "Sam_Example|Sam Example",
+            "ann|hw-ann",
+            "bob|bob",
+            "cy|hw-ann",
+            "s1|",
+            "s2|"
+        ]
+    );
+}
+
+#[test]
+fn a_moodle_group_gets_its_extension_its_grades_and_one_report() {
+    let site = Site::new();
+    site.submit("Qamp;A_7_assignsubmission_file", &source("perfect"));
+    let line = |number: u32, name: &str| {
+        format!(
+            "\"Participant {number}\",{name} Example,\"Submitted for grading - Extension granted until: Tuesday, \
+             9 March 2027, 6:00 PM -  - \",Q&A,,20.00,\"Monday, 8 March 2027, 9:00 AM\",-,Well done\n"
+        )
+    };
+    let heading = "Identifier,Full name,Status,Group,Grade,Maximum grade,Last modified (submission),\
+        Last modified (grade),Feedback comments\n";
+    site.write("sheet.csv", [heading, &line(21, "Ada"), &line(22, "Bob")].concat());
+    let rules = include_str!("../../../rubrics/course.toml");
+    site.write(
+        "rubrics/course.toml",
+        rules.replace("[late]\n", "[late]\ndue = 2027-03-05\n"),
+    );
+    let options = "--rubrics rubrics --moodle-worksheet sheet.csv --moodle-feedback";
+    let summary = site.run(&format!("{GRADE} {options}")).expect(0).stdout;
+    assert!(summary.contains("Upload the worksheet first"), "{summary}");
+    let filled = site.read("out/moodle-worksheet.csv");
+    assert_eq!(filled.matches("Q&A,20.00,20.00").count(), 2, "{filled}");
+    assert!(!filled.contains("Well done"));
+
+    let mut zip = zip::ZipArchive::new(fs::File::open(site.path("out/moodle-feedback.zip")).unwrap()).unwrap();
+    assert_eq!(zip.len(), 1);
+    let shared = io::read_to_string(zip.by_name("Q A_7_assignsubmission_file_feedback.html").unwrap()).unwrap();
+    let own = site.read("out/reports/21.html");
+    for text in [
+        "Ada Example (21)",
+        "<dd>ex26</dd>",
+        "Qamp;A_7_assign",
+        "2027-03-08 09:00 +01:00",
+    ] {
+        assert!(shared.contains(text) && own.contains(text), "{text}");
+    }
+    assert!(shared.contains("Bob Example") && !own.contains("Bob Example"));
 }
 
 #[test]

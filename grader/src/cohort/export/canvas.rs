@@ -2,15 +2,18 @@
 
 use std::io;
 
-use super::sheet::{self, Filled, Sheet, Tally, same};
+use super::recipients::{self, Table};
+use super::{Filled, Withheld};
 use crate::cohort::Row;
+use crate::cohort::roster::canvas_assignment;
+use crate::cohort::sheet::{self, Sheet, is_one_of};
 
 /// A gradebook, reduced to the columns that identify students and one assignment.
 ///
 /// Importing the other assignments would undo any grading done since the download.
 #[derive(Debug)]
 pub struct Gradebook {
-    sheet: Sheet,
+    table: Table,
     maximum: f64,
     decimal_separator: &'static str,
 }
@@ -20,10 +23,15 @@ impl Gradebook {
     /// The error gives the problem and its remedy.
     pub fn parse(bytes: &[u8], assignment: Option<&str>) -> Result<Self, String> {
         let mut sheet = Sheet::parse(bytes)?;
-        let section = sheet.column(&["ID"]).and(sheet.column(&["Section"]));
-        let section = section.ok_or("it lacks the column `ID` or `Section`; use \"Export\" in the Canvas gradebook")?;
+        let starts_right = sheet.column(&["Student"]) == Some(0) && sheet.column(&["ID"]) == Some(1);
+        let section = sheet.column(&["Section"]).filter(|_| starts_right);
+        let section = section
+            .ok_or("it lacks the column `Student`, `ID` or `Section`; use \"Export\" in the Canvas gradebook")?;
         let column = section + select(&sheet.header[section..], assignment)?;
-        let points = sheet.lines.iter().find(|line| same(&line[0], "Points Possible"));
+        let points = sheet
+            .lines
+            .iter()
+            .find(|line| is_one_of(&line[0], &["Points Possible"]));
         let points = points.map_or("", |line| &line[column]);
         let maximum = sheet::number(points).filter(|maximum| *maximum > 0.0);
         let maximum = maximum.ok_or("the assignment has no `Points Possible`; set them in Canvas and export again")?;
@@ -32,43 +40,27 @@ impl Gradebook {
         } else {
             "."
         };
-        for line in sheet.lines.iter_mut().chain([&mut sheet.header]) {
-            line.swap(section + 1, column);
-            line.truncate(section + 2);
-        }
+        sheet.select(&Vec::from_iter((0..=section).chain([column])));
         Ok(Self {
-            sheet,
+            table: Table::new(sheet)?,
             maximum,
             decimal_separator,
         })
     }
 
     /// Enters the marks, scaled to the points possible. Excused students stay excused.
-    pub fn fill(&self, rows: &[Row<'_>]) -> io::Result<Filled> {
-        let (mut filled, mut tally) = (self.sheet.clone(), Tally::default());
+    pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
+        let (mut filled, mut recipients) = (self.table.sheet.clone(), self.table.recipients(rows, allowed));
         let grade = filled.header.len() - 1;
-        for line in &mut filled.lines {
-            let [id, sis_id, login] =
-                ["ID", "SIS User ID", "SIS Login ID"].map(|title| self.sheet.cell(line, &[title]));
-            if id.is_empty() {
-                continue;
-            }
-            let found = sheet::find(
-                rows,
-                &[
-                    &|student| same(login, &student.email),
-                    &|student| same(id, &student.lms_id),
-                    &|student| {
-                        student.lms_id.is_empty() && [sis_id, login].iter().any(|id| same(id, student.id.as_str()))
-                    },
-                ],
-            );
-            let excused = same(&line[grade], "EX").then_some("the student is excused");
-            if let Some(mark) = tally.mark(&line[0], &found, excused) {
-                line[grade] = sheet::scale(mark, self.maximum).replace('.', self.decimal_separator);
+        for (recipient, position) in recipients.rows.iter_mut().zip(&self.table.positions) {
+            let cell = &mut filled.lines[*position][grade];
+            if is_one_of(cell, &["EX"]) {
+                *recipient = Err("the student is excused".to_owned());
+            } else if let Some(mark) = recipient.as_ref().ok().and_then(|row| row.mark) {
+                *cell = recipients::scale(mark, self.maximum).replace('.', self.decimal_separator);
             }
         }
-        Ok(tally.finish(rows, filled.render(None)?))
+        recipients.finish(&self.table, filled, Vec::new())
     }
 }
 
@@ -76,11 +68,9 @@ impl Gradebook {
 fn select(header: &[String], wanted: Option<&str>) -> Result<usize, String> {
     let (mut all, mut matching) = (Vec::new(), Vec::new());
     for (index, heading) in header.iter().enumerate() {
-        if let Some((title, id)) = heading.strip_suffix(')').and_then(|rest| rest.rsplit_once(" ("))
-            && id.parse::<u64>().is_ok()
-        {
+        if let Some((title, id)) = canvas_assignment(heading) {
             all.push(heading.as_str());
-            if wanted.is_none_or(|wanted| [heading, title, id].iter().any(|name| same(name, wanted))) {
+            if wanted.is_none_or(|wanted| is_one_of(wanted, &[heading, title, id])) {
                 matching.push(index);
             }
         }

@@ -1,4 +1,7 @@
 //! The zip for Moodle's "Upload multiple feedback files in a zip".
+//!
+//! The number in an entry's name is a participant's. In a group assignment it is a group's, and
+//! every member gets the file.
 
 use std::collections::BTreeMap;
 use std::io::{self, Seek, Write};
@@ -6,55 +9,116 @@ use std::io::{self, Seek, Write};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-use super::Worksheet;
-use crate::cohort::{Class, Row};
+use super::moodle::moodle_author;
+use super::{Withheld, Worksheet};
+use crate::cohort::matching::names;
+use crate::cohort::moodle::GROUP;
+use crate::cohort::{Class, Row, Student};
+use crate::model::rules::CourseRules;
+use crate::model::scorecard::Scorecard;
 
-/// Writes each student's report under their participant number, and returns warnings.
-///
-/// The numbers come from `worksheet`, since the number of an upload may be that of a group. If a
-/// recipient is in doubt, this writes nothing and fails with [`io::ErrorKind::InvalidInput`].
+/// A file of the zip.
+pub(super) struct Delivery<'a> {
+    /// The name of the participant or the group, for people who open the zip.
+    pub name: String,
+    /// The number by which Moodle finds them.
+    pub number: String,
+    /// The students who will get the file.
+    pub students: Vec<&'a Student>,
+}
+
+/// Writes the reports of the students whose marks the worksheet takes, and returns warnings.
 pub fn write_feedback(
     class: &Class,
     rows: &[Row<'_>],
+    rules: &CourseRules,
     worksheet: &Worksheet,
+    allowed: &[Withheld],
     out: impl Write + Seek,
 ) -> io::Result<Vec<String>> {
-    let participants = worksheet
-        .participants(rows)
-        .map_err(|doubt| io::Error::new(io::ErrorKind::InvalidInput, doubt))?;
-    let mut by_number: BTreeMap<u64, Vec<&Row<'_>>> = BTreeMap::new();
-    for (number, row) in participants {
-        if let Ok(number) = number.parse() {
-            by_number.entry(number).or_default().push(row);
-        }
-    }
-    let mut missing: Vec<_> = rows
-        .iter()
-        .filter(|row| row.mark.is_some())
-        .map(|row| &row.student.id)
-        .collect();
+    let (deliveries, mut warnings) = plan(rows, worksheet, allowed);
     let mut zip = ZipWriter::new(out);
-    for (number, rows) in by_number {
-        if let [
-            Row {
-                student, mark: Some(_), ..
-            },
-        ] = rows[..]
-        {
-            // Moodle splits the entry's name at underscores, and ignores the first part.
-            let name = student.name.replace(|c: char| !c.is_alphanumeric(), " ");
-            let name = if name.trim().is_empty() {
-                "Participant"
-            } else {
-                name.trim()
-            };
-            let path = format!("{name}_{number}_assignsubmission_file_feedback.html");
-            zip.start_file(path, SimpleFileOptions::default())?;
-            zip.write_all(&fs_err::read(class.dir.join(student.report_path()))?)?;
-            missing.retain(|id| **id != student.id);
+    for Delivery { name, number, students } in deliveries {
+        let mut reports = Vec::new();
+        for student in &students {
+            let card: Scorecard = serde_json::from_slice(&fs_err::read(class.dir.join(student.scorecard_path()))?)?;
+            reports.push(class.render_report(&card, &students, rules));
         }
+        // An extension or an adjustment is personal.
+        if reports.iter().any(|report| *report != reports[0]) {
+            warnings.push(left_out(&name, "its members' reports differ"));
+            continue;
+        }
+        // Moodle splits the entry's name at underscores, and ignores the first part.
+        let name = name.replace(|c: char| !c.is_alphanumeric(), " ");
+        let name = Some(name.trim())
+            .filter(|name| !name.is_empty())
+            .unwrap_or("Participant");
+        let path = format!("{name}_{number}_assignsubmission_file_feedback.html");
+        zip.start_file(path, SimpleFileOptions::default())?;
+        zip.write_all(reports[0].as_bytes())?;
     }
     zip.finish()?.flush()?;
-    let warning = |id| format!("{id} is left out: no row of the worksheet matches them alone; check the roster");
-    Ok(missing.into_iter().map(warning).collect())
+    Ok(warnings)
+}
+
+/// Decides who gets which file, and returns warnings about the groups that get none.
+pub(super) fn plan<'a>(
+    rows: &'a [Row<'a>],
+    worksheet: &Worksheet,
+    allowed: &[Withheld],
+) -> (Vec<Delivery<'a>>, Vec<String>) {
+    let recipients = worksheet.recipients(rows, allowed).rows;
+    let (mut deliveries, mut warnings) = (Vec::new(), Vec::new());
+    let mut groups: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for (at, line) in worksheet.table.lines.iter().enumerate() {
+        if worksheet.has_groups() {
+            groups.entry(worksheet.cell(at, GROUP)).or_default().push(at);
+        } else if let Ok(row) = recipients[at] {
+            deliveries.push(Delivery {
+                name: line.student.name.clone(),
+                number: line.student.lms_id.clone(),
+                students: vec![row.student],
+            });
+        }
+    }
+    for (group, members) in groups {
+        let rows: Vec<&Row<'_>> = members
+            .iter()
+            .filter_map(|at| recipients[*at].as_ref().ok().copied())
+            .collect();
+        let Some(first) = rows.first() else { continue };
+        let author = moodle_author(first).filter(|author| worksheet.is_member(members[0], author));
+        let problem = match author {
+            _ if group.is_empty() || names::is_default_group(group) => "Moodle takes no files for it",
+            _ if rows.len() < members.len() => "not all of its members have a mark to export",
+            _ if rows.iter().any(|row| moodle_author(row) != moodle_author(first)) => {
+                "its members have different uploads"
+            }
+            Some(author) if !author.lms_id.is_empty() => {
+                let mut students: Vec<&Student> = rows.iter().map(|row| row.student).collect();
+                students.dedup_by_key(|student| &student.id);
+                deliveries.push(Delivery {
+                    name: group.to_owned(),
+                    number: author.lms_id.clone(),
+                    students,
+                });
+                continue;
+            }
+            _ => "its number is known only from its folder in Moodle's download",
+        };
+        warnings.push(left_out(group, problem));
+    }
+    // Two groups whose names look alike in a download may have been given the same upload.
+    let numbers: Vec<String> = deliveries.iter().map(|delivery| delivery.number.clone()).collect();
+    deliveries.retain(|delivery| {
+        let is_unique = numbers.iter().filter(|number| **number == delivery.number).count() == 1;
+        warnings.extend((!is_unique).then(|| left_out(&delivery.name, "another group has the same upload")));
+        is_unique
+    });
+    (deliveries, warnings)
+}
+
+fn left_out(group: &str, problem: &str) -> String {
+    format!("the group `{group}` is left out, because {problem}; send its members their files in `reports/`")
 }

@@ -2,27 +2,35 @@
 
 use std::io;
 
-use super::sheet::{self, Filled, Sheet, Tally, same};
-use crate::cohort::matching::{fold, names_participant};
-use crate::cohort::{Row, Student};
+use super::recipients::{self, Recipients, Table};
+use super::{Filled, Withheld};
+use crate::cohort::matching::names;
+use crate::cohort::moodle::{
+    EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT, WORKFLOW,
+};
+use crate::cohort::sheet::{self, Sheet};
+use crate::cohort::{Author, Platform, Row};
 use crate::model::points::Points;
 
-const IDENTIFIER: &[&str] = &["Identifier", "Identifiant"];
-const NAME: &[&str] = &["Full name", "Nom complet"];
-const EMAIL: &[&str] = &["Email address", "Adresse de courriel"];
-const LOGIN: &[&str] = &["Username", "Nom d'utilisateur", "Nom d’utilisateur"];
-const ID_NUMBER: &[&str] = &["ID number", "Numéro d'identification", "Numéro d’identification"];
-const GROUP: &[&str] = &["Group", "Groupe"];
-const GRADE: &[&str] = &["Grade", "Note"];
-const MAXIMUM: &[&str] = &["Maximum grade", "Note maximale"];
-const EDITABLE: &[&str] = &["Grade can be changed", "La note peut être modifiée"];
-const MODIFIED: &[&str] = &["Last modified (grade)", "Dernière modification (note)"];
-const COMMENTS: &[&str] = &["Feedback comments", "Feedback par commentaires"];
+/// The columns that are sent back. Moodle would replace the teacher's comments with their export,
+/// which lacks links and layout, and plugins may import further columns.
+const KEPT: [&[&str]; 10] = [
+    IDENTIFIER,
+    NAME,
+    EMAIL,
+    STATUS,
+    GROUP,
+    GRADE,
+    MAXIMUM,
+    EDITABLE,
+    SUBMITTED_AT,
+    GRADED_AT,
+];
 
 /// A validated grading worksheet.
 #[derive(Debug)]
 pub struct Worksheet {
-    sheet: Sheet,
+    pub(super) table: Table,
     grade: usize,
     maximum: f64,
 }
@@ -38,7 +46,7 @@ impl Worksheet {
                 .ok_or_else(|| format!("it has no column `{}`; {remedy}", titles.join("` or `")))
         };
         require(IDENTIFIER)?;
-        require(MODIFIED)?;
+        require(GRADED_AT)?;
         let grade = require(GRADE)?;
         let first = sheet
             .lines
@@ -46,106 +54,124 @@ impl Worksheet {
             .ok_or("it lists nobody; clear the filters in Moodle and download it again")?;
         let maximum = sheet::number(sheet.cell(first, MAXIMUM)).filter(|maximum| *maximum > 0.0);
         let maximum = maximum.ok_or("it has no maximum grade; set the assignment's grade type to \"Point\"")?;
-        Ok(Self { sheet, grade, maximum })
+        Ok(Self {
+            table: Table::new(sheet)?,
+            grade,
+            maximum,
+        })
     }
 
-    /// Enters the marks, scaled to the maximum grade. Other cells keep their values.
-    pub fn fill(&self, rows: &[Row<'_>]) -> io::Result<Filled> {
-        let (mut filled, mut tally) = (self.sheet.clone(), Tally::default());
-        for line in &mut filled.lines {
-            let cell = |titles| self.sheet.cell(line, titles);
-            let name = cell(if cell(NAME).is_empty() { IDENTIFIER } else { NAME });
-            let locked = matches!(cell(EDITABLE), "No" | "Non").then_some("it is locked in Moodle");
-            let found = self.find(line, rows);
-            let doubt = found.iter().find_map(|row| self.check_owner(line, row.student).err());
-            if let Some(mark) = tally.mark(name, &found, locked.or(doubt.as_deref())) {
-                if mark > Points::FULL {
-                    tally
-                        .warnings
-                        .push(format!("{name}: {mark} was lowered to Moodle's maximum grade"));
-                }
-                // Moodle reads a decimal point in every language, but a comma only in some.
-                line[self.grade] = sheet::scale(mark.min(Points::FULL), self.maximum);
+    /// Enters the marks, scaled to the maximum grade.
+    ///
+    /// Other grades are left empty. Moodle skips those, so an old worksheet undoes no newer grade.
+    pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
+        let (table, mut recipients) = (&self.table, self.recipients(rows, allowed));
+        let (mut filled, mut warnings) = (table.sheet.clone(), Vec::new());
+        let (mut replaces, mut has_late) = (false, false);
+        for (at, recipient) in recipients.rows.iter_mut().enumerate() {
+            if matches!(self.cell(at, EDITABLE), "No" | "Non") {
+                *recipient = Err("it is locked in Moodle".to_owned());
+            }
+            let cell = &mut filled.lines[table.positions[at]][self.grade];
+            let old = std::mem::take(cell);
+            let Ok(row @ Row { mark: Some(mark), .. }) = &*recipient else {
+                continue;
+            };
+            // Moodle reads a decimal point in every language, but a comma only in some.
+            *cell = recipients::scale((*mark).min(Points::FULL), self.maximum);
+            if *mark > Points::FULL {
+                warnings.push(format!(
+                    "{}: {mark} was lowered to Moodle's maximum grade",
+                    table.name(at)
+                ));
+            }
+            if sheet::number(&old).is_some_and(|old| Some(old) != sheet::number(cell)) {
+                warnings.push(format!("{}: {cell} replaces the grade {old}", table.name(at)));
+                replaces = true;
+            }
+            has_late |= row.days_late > 0
+                || table.lines[at]
+                    .moodle
+                    .as_ref()
+                    .is_some_and(|status| status.late.is_some());
+        }
+        let mut columns: Vec<usize> = KEPT.iter().filter_map(|titles| filled.column(titles)).collect();
+        columns.sort_unstable();
+        filled.select(&columns);
+        Ok(Filled {
+            advice: self.advice(replaces, has_late),
+            ..recipients.finish(table, filled, warnings)?
+        })
+    }
+
+    fn advice(&self, replaces: bool, has_late: bool) -> Vec<&'static str> {
+        let has = |titles| self.table.sheet.column(titles).is_some();
+        let advice = [
+            (
+                has_late,
+                "Moodle's own late penalty, if the assignment has one, comes on top of these grades; turn off \
+                 either that or the course's.",
+            ),
+            (
+                replaces,
+                "To replace grades, allow updating records that were modified more recently.",
+            ),
+            (
+                has(WORKFLOW),
+                "Grades reach the gradebook once you release them in the marking workflow.",
+            ),
+            (
+                !has(NAME),
+                "Grades reach the gradebook once you reveal the students' identities.",
+            ),
+        ];
+        advice
+            .into_iter()
+            .filter(|advice| advice.0)
+            .map(|advice| advice.1)
+            .collect()
+    }
+
+    /// Matches students with lines, and refuses to give a line the upload of another group.
+    ///
+    /// A roster without names and groups may have given a student the upload of the group that has
+    /// their number.
+    pub(super) fn recipients<'a>(&self, rows: &'a [Row<'a>], allowed: &[Withheld]) -> Recipients<'a> {
+        let mut recipients = self.table.recipients(rows, allowed);
+        for (at, recipient) in recipients.rows.iter_mut().enumerate().filter(|_| self.has_groups()) {
+            if let Ok(row) = recipient
+                && let Some(author) = moodle_author(row)
+                && !self.is_member(at, author)
+                && (0..self.table.lines.len()).any(|other| self.is_member(other, author))
+            {
+                *recipient = Err(format!(
+                    "the upload is that of the group `{}`, which the student is not in; run `cohort` with this \
+                     worksheet as `--roster`",
+                    author.name
+                ));
             }
         }
-        Ok(tally.finish(rows, filled.render(filled.column(COMMENTS))?))
+        recipients
     }
 
-    /// Pairs participant numbers with the students whose marks they get.
-    ///
-    /// Fails if a participant might get the report of another group.
-    pub(super) fn participants<'a>(&'a self, rows: &'a [Row<'a>]) -> Result<Vec<(&'a str, &'a Row<'a>)>, String> {
-        let mut pairs = Vec::new();
-        for line in &self.sheet.lines {
-            if let [row] = self.find(line, rows)[..] {
-                self.check_owner(line, row.student)?;
-                pairs.push((self.number(line), row));
-            }
-        }
-        Ok(pairs)
+    /// Returns whether the assignment is submitted in groups.
+    pub(super) fn has_groups(&self) -> bool {
+        self.table.sheet.column(GROUP).is_some()
     }
 
-    /// Requires a numbered Moodle upload to be from the group of `line`, or from a listed person.
-    ///
-    /// The identity of `student` is no proof, since they may have got the upload by its number.
-    fn check_owner(&self, line: &[String], student: &Student) -> Result<(), String> {
-        let upload = student.upload.as_ref().map_or("", |upload| upload.name.as_str());
-        let stem = upload.strip_suffix("_assignsubmission_file").unwrap_or_default();
-        let Some((owner, number)) = stem.rsplit_once('_') else {
-            return Ok(());
-        };
-        let is_author = |other: &[String]| {
-            self.number(other) == number && names_participant(owner, &fold(self.sheet.cell(other, NAME)))
-        };
-        if self.is_member(line, owner)
-            || same(&student.team, owner)
-            || (self.sheet.lines.iter().any(|other| is_author(other)) && !self.is_group(owner))
-        {
-            return Ok(());
-        }
-        Err(format!(
-            "cannot tell whether `{upload}` belongs to participant {}: it may be a group's upload, and the \
-             worksheet gives them another name and group; download this assignment's submissions and \
-             whole worksheet again, and run `cohort` with the worksheet as `--roster`",
-            self.number(line)
-        ))
+    /// Returns whether a download would call the group of a line by the name of `author`.
+    pub(super) fn is_member(&self, at: usize, author: &Author) -> bool {
+        names::moodle_group(self.cell(at, GROUP)).contains(&author.name)
     }
 
-    /// Returns whether `name`, as written in a download, is that of the group of `line`.
-    fn is_member(&self, line: &[String], name: &str) -> bool {
-        let group = self.sheet.cell(line, GROUP);
-        // File names lack some punctuation, so ignore it unless it tells two groups apart.
-        let is_alike = |other: &str| !other.is_empty() && fold(other) == fold(name);
-        let mut groups = self.sheet.lines.iter().map(|other| self.sheet.cell(other, GROUP));
-        same(&group.replace('_', " "), name)
-            || (!name.is_empty() && is_alike(group) && groups.all(|other| other == group || !is_alike(other)))
+    pub(super) fn cell(&self, at: usize, titles: &[&str]) -> &str {
+        let sheet = &self.table.sheet;
+        sheet.cell(&sheet.lines[self.table.positions[at]], titles)
     }
+}
 
-    fn is_group(&self, name: &str) -> bool {
-        self.sheet.lines.iter().any(|line| self.is_member(line, name))
-    }
-
-    fn number<'a>(&self, line: &'a [String]) -> &'a str {
-        self.sheet
-            .cell(line, IDENTIFIER)
-            .trim_start_matches(|c: char| !c.is_ascii_digit())
-    }
-
-    fn find<'a>(&self, line: &[String], rows: &'a [Row<'a>]) -> Vec<&'a Row<'a>> {
-        let [email, login, id_number] = [EMAIL, LOGIN, ID_NUMBER].map(|titles| self.sheet.cell(line, titles));
-        let number = self.number(line);
-        sheet::find(
-            rows,
-            &[
-                &|student| same(email, &student.email),
-                // A team's folder has the group's number, which may also be a participant's.
-                &|student| same(number, &student.lms_id) && !self.is_group(&student.name),
-                &|student| self.is_member(line, &student.name),
-                &|student| {
-                    student.lms_id.is_empty()
-                        && [email, login, id_number].iter().any(|id| same(id, student.id.as_str()))
-                },
-            ],
-        )
-    }
+/// Returns the owner in the name of the counted upload, if that is from Moodle.
+pub(super) fn moodle_author<'a>(row: &Row<'a>) -> Option<&'a Author> {
+    let found = &row.student.upload.as_ref()?.found;
+    found.authors.first().filter(|_| found.platform == Platform::Moodle)
 }

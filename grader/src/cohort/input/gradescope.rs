@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufRead};
 
+use jiff::Timestamp;
 use yaml_rust2::{Yaml, YamlLoader};
 
 use super::{Author, Found};
-use crate::cohort::time;
+use crate::cohort::{Attention, Concern, time};
 
 pub(super) const METADATA: &str = "submission_metadata.yml";
 
@@ -21,6 +22,7 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
             name: text(&person[":name"]),
             lms_id: text(&person[":sid"]),
             email: text(&person[":email"]),
+            ..Author::default()
         };
         let authors: Vec<_> = fields[":submitters"]
             .as_vec()
@@ -37,6 +39,7 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
                     name,
                     authors,
                     submitted_at: Some(created),
+                    notes: Vec::from_iter(check_history(&fields[":history"], created)),
                     ..Found::default()
                 },
             );
@@ -45,15 +48,38 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
     Ok(uploads)
 }
 
-/// Drops the autograder's output for every attempt, which can take hundreds of megabytes.
+/// Reports attempts after the active one. An export has the files of the active attempt only.
+fn check_history(history: &Yaml, active: Timestamp) -> Option<Attention> {
+    let times = history
+        .as_vec()?
+        .iter()
+        .filter_map(|time| time::parse_instant(&text(time)));
+    let latest = times.max().filter(|latest| *latest > active)?;
+    let text = format!(
+        "Gradescope has a later attempt ({latest:.0}) than the active one, whose files alone are exported; to \
+         grade it, activate it and export again"
+    );
+    Some(Attention::new(Concern::Attempts, text))
+}
+
+/// Drops the autograder's output for every attempt, which can take hundreds of megabytes, and
+/// reduces `:history` to a list of times.
 fn without_results(reader: &mut dyn BufRead) -> io::Result<String> {
-    let (mut kept, mut skipping) = (String::new(), false);
+    let (mut kept, mut key) = (String::new(), String::new());
     for line in reader.lines() {
         let line = line?;
         if line.starts_with("  :") || line.starts_with(char::is_alphanumeric) {
-            skipping = line.starts_with("  :results:") || line.starts_with("  :history:");
+            key.clone_from(&line);
         }
-        if !skipping {
+        if key.starts_with("  :history:") {
+            let mut starts = ["  - :created_at:", "    :created_at:"].into_iter();
+            if line == key {
+                kept += "  :history:\n";
+            } else if let Some(time) = starts.find_map(|start| line.strip_prefix(start)) {
+                // Quoted, because it may be an alias whose anchor was dropped.
+                kept += &format!("  - '{}'\n", time.trim().replace('\'', ""));
+            }
+        } else if !key.starts_with("  :results:") {
             kept.extend([&line, "\n"]);
         }
     }

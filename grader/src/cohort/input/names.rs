@@ -1,11 +1,11 @@
 //! Parses the names that platforms give to the entries of a download.
 
-use super::{Author, Found};
+use super::{Author, Found, Part};
 use crate::cohort::Platform;
 use crate::submission::archive;
 
 /// Returns the upload that a top-level entry is part of, if any.
-pub(super) fn parse(platform: Platform, entry: &str, is_dir: bool) -> Option<Found> {
+pub(in crate::cohort) fn parse(platform: Platform, entry: &str, is_dir: bool) -> Option<Found> {
     match (platform, is_dir) {
         (Platform::Moodle, _) => moodle(entry, is_dir),
         (Platform::Canvas, false) => canvas(entry),
@@ -38,29 +38,53 @@ fn canvas(entry: &str) -> Option<Found> {
         };
         continues && (is_anonymous || is_number(words[*at]))
     };
-    let mut at = (1..words.len()).find(is_user)?;
+    let mut positions: Vec<usize> = (1..words.len()).filter(is_user).collect();
     // A small extra number ends a group's name, as in `team_2`. Others start the file's name.
-    if words[at].len() <= 2 && is_user(&(at + 1)) {
-        at += 1;
+    if let [first, second, ..] = positions[..]
+        && words[first].len() <= 2
+        && second == first + 1
+    {
+        positions.swap(0, 1);
     }
-    let name: Vec<&str> = words[..at].iter().copied().filter(|word| *word != "LATE").collect();
-    let (late, name, file) = (name.len() < at, name.join("_"), words[at + 2..].join("_"));
-    let part = (!file.is_empty()).then_some((entry, file.as_str()));
+    let author = |at: usize| Author {
+        name: Vec::from_iter(words[..at].iter().copied().filter(|word| *word != "LATE")).join("_"),
+        lms_id: words[at].to_owned(),
+        ..Author::default()
+    };
+    let (&at, others) = positions.split_first()?;
+    let author = Author {
+        alternatives: others.iter().copied().map(author).collect(),
+        ..author(at)
+    };
+    let part = Part {
+        entry: entry.to_owned(),
+        file: words[at + 2..].join("_"),
+        file_id: words[at + 1].parse().ok(),
+        late: words[..at].contains(&"LATE"),
+    };
     Some(Found {
-        late,
-        ..found(&format!("{name}_{}", words[at]), &name, words[at], part)
+        name: format!("{}_{}", author.name, author.lms_id),
+        authors: vec![author],
+        late: part.late,
+        parts: Vec::from_iter((!part.file.is_empty()).then_some(part)),
+        ..Found::default()
     })
 }
 
 fn found(name: &str, author: &str, lms_id: &str, part: Option<(&str, &str)>) -> Found {
+    let part = part.map(|(entry, file)| Part {
+        entry: entry.to_owned(),
+        file: file.to_owned(),
+        ..Part::default()
+    });
     Found {
         name: name.to_owned(),
         authors: vec![Author {
             name: author.to_owned(),
             lms_id: lms_id.to_owned(),
-            email: String::new(),
+            ..Author::default()
         }],
-        parts: Vec::from_iter(part.map(|(entry, file)| (entry.to_owned(), file.to_owned()))),
+        parts: Vec::from_iter(part),
         ..Found::default()
     }
 }
@@ -97,7 +121,7 @@ mod tests {
             (Canvas, "exampleada_7_link.html", "exampleada|7|-"),
         ] {
             let found = parse(platform, entry.trim_end_matches('/'), entry.ends_with('/')).unwrap();
-            let (author, file) = (&found.authors[0], found.parts.first().map_or("-", |part| &part.1));
+            let (author, file) = (&found.authors[0], found.parts.first().map_or("-", |part| &part.file));
             assert_eq!(format!("{}|{}|{file}", author.name, author.lms_id), expected);
             assert_eq!(found.late, entry.contains("LATE"));
         }

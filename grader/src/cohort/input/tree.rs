@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use fs_err::{self as fs, File};
 use zip::ZipArchive;
 
-use crate::cohort::class::LOCK;
+use super::Part;
 use crate::host::workdir::Workdir;
 use crate::submission::archive::{self, ArchiveError, Budget};
 
@@ -25,6 +25,9 @@ const CLASS_BUDGET: Budget = Budget {
     read_bytes: 64 << 30,
 };
 
+/// Hidden entries that tools create.
+const CLUTTER: [&str; 5] = [".git", ".github", ".gitignore", ".DS_Store", "__MACOSX"];
+
 /// The names in a folder, each with whether it is a folder itself.
 pub(super) type Entries = BTreeMap<String, bool>;
 
@@ -32,6 +35,8 @@ pub(super) struct Tree {
     /// The class's folder, on disk or within the zip.
     root: PathBuf,
     zip: Option<Zip>,
+    /// The canonical path of the class directory.
+    output: Option<PathBuf>,
     _scratch: Option<Workdir>,
 }
 
@@ -42,11 +47,12 @@ struct Zip {
 }
 
 impl Tree {
-    pub fn open(path: &Path) -> Result<Self, ArchiveError> {
+    pub fn open(path: &Path, output: &Path) -> Result<Self, ArchiveError> {
         if path.is_dir() {
             return Ok(Self {
                 root: path.to_owned(),
                 zip: None,
+                output: output.canonicalize().ok(),
                 _scratch: None,
             });
         }
@@ -57,6 +63,7 @@ impl Tree {
             return Ok(Self {
                 root,
                 zip: None,
+                output: None,
                 _scratch: Some(scratch),
             });
         }
@@ -73,6 +80,7 @@ impl Tree {
                 archive: archive.into(),
                 entries,
             }),
+            output: None,
             _scratch: None,
         })
     }
@@ -82,8 +90,21 @@ impl Tree {
         self.root.push(folder);
     }
 
-    /// Lists a folder, without hidden entries and class directories.
+    /// Lists a folder, without hidden entries and the class directory.
     pub fn list(&self, folder: &str) -> io::Result<Entries> {
+        let mut entries = self.list_all(folder)?;
+        entries.retain(|name, _| !name.starts_with('.'));
+        Ok(entries)
+    }
+
+    /// Lists the hidden entries of the root, apart from those that tools create.
+    pub fn list_hidden(&self) -> io::Result<Entries> {
+        let mut entries = self.list_all("")?;
+        entries.retain(|name, _| name.starts_with('.'));
+        Ok(entries)
+    }
+
+    fn list_all(&self, folder: &str) -> io::Result<Entries> {
         let (folder, mut entries) = (self.root.join(folder), Entries::new());
         if let Some(zip) = &self.zip {
             for (path, (_, is_dir)) in zip.below(&folder) {
@@ -95,12 +116,12 @@ impl Tree {
         } else {
             for entry in fs::read_dir(folder)? {
                 let entry = entry?;
-                if !entry.path().join(LOCK).exists() {
+                if self.output.is_none() || entry.path().canonicalize().ok() != self.output {
                     entries.insert(entry.file_name().to_string_lossy().into(), !entry.path().is_file());
                 }
             }
         }
-        entries.retain(|name, _| !name.starts_with('.') && name != "__MACOSX");
+        entries.retain(|name, _| !CLUTTER.contains(&name.as_str()) && !name.starts_with("._"));
         Ok(entries)
     }
 
@@ -114,16 +135,35 @@ impl Tree {
         parse(&mut BufReader::new(zip.archive.borrow_mut().by_index(*index)?))
     }
 
+    /// Returns, for each file at the top of an upload, a number that grows with its time in the zip.
+    ///
+    /// The times of files on disk are not used, because copying changes them.
+    pub fn upload_times(&self, parts: &[Part]) -> BTreeMap<String, u64> {
+        let mut times = BTreeMap::new();
+        let Some(zip) = &self.zip else { return times };
+        for part in parts {
+            for (path, (index, _)) in zip.below(&self.root.join(&part.entry)) {
+                let mut archive = zip.archive.borrow_mut();
+                let time = archive.by_index_raw(index).ok().and_then(|entry| entry.last_modified());
+                if let (Some(name), Some(time)) = (Path::new(&part.file).join(path).iter().next(), time) {
+                    let latest: &mut u64 = times.entry(name.to_string_lossy().into()).or_default();
+                    *latest = (*latest).max((u64::from(time.datepart()) << 16) | u64::from(time.timepart()));
+                }
+            }
+        }
+        times
+    }
+
     /// Returns a folder with the parts of one upload, and its owner if it is temporary.
-    pub fn stage(&self, parts: &[(String, String)]) -> Result<(PathBuf, Option<Workdir>), ArchiveError> {
-        if let (None, [(entry, file)]) = (&self.zip, parts)
+    pub fn stage(&self, parts: &[Part]) -> Result<(PathBuf, Option<Workdir>), ArchiveError> {
+        if let (None, [Part { entry, file, .. }]) = (&self.zip, parts)
             && file.is_empty()
         {
             return Ok((self.root.join(entry), None));
         }
         let (folder, scratch) = private_folder()?;
         let mut budget = Budget::default();
-        for (entry, file) in parts {
+        for Part { entry, file, .. } in parts {
             let entry = self.root.join(entry);
             if let Some(zip) = &self.zip {
                 let files = zip

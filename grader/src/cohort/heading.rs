@@ -1,0 +1,45 @@
+//! The lines at the top of a report that say whose work it is about.
+
+use super::{Class, Student};
+use crate::locale;
+use crate::model::rules::CourseRules;
+use crate::model::scorecard::{Audience, Scorecard};
+use crate::report::{self, Format, Heading, Options};
+
+impl Class {
+    /// Renders the report on the counted upload of `students`: one student, or a team with one mark.
+    pub(super) fn render_report(&self, card: &Scorecard, students: &[&Student], rules: &CourseRules) -> String {
+        let first = students.first();
+        let exercises: Vec<&str> = card.exercises.iter().map(|exercise| exercise.id.as_str()).collect();
+        let upload = first.and_then(|student| student.upload.as_ref());
+        let time = first.and_then(|student| student.submitted_at);
+        let heading = Heading {
+            students: students.iter().map(|student| student.label()).collect(),
+            assignment: card.assignment.clone().unwrap_or_else(|| exercises.join(", ")),
+            upload: upload.map_or_else(String::new, |upload| match upload.found.version.as_str() {
+                "" => upload.name.clone(),
+                version => format!("{} ({version})", upload.name),
+            }),
+            submitted_at: time.map(|time| time.to_zoned(rules.time_zone.clone()).strftime("%F %R %:z").to_string()),
+        };
+        let options = Options {
+            heading: Some(heading),
+            ..Options::default()
+        };
+        let redacted = card.clone().for_audience(Audience::Student);
+        locale::with(self.manifest.language, || {
+            report::render(&redacted, Format::Html, &options)
+        })
+    }
+}
+
+impl Student {
+    /// Returns the name followed by the ID, or the ID alone if the name adds nothing.
+    pub fn label(&self) -> String {
+        if self.name.is_empty() || self.name == self.id.as_str() {
+            self.id.to_string()
+        } else {
+            format!("{} ({})", self.name, self.id)
+        }
+    }
+}
