@@ -9,6 +9,9 @@
 //!   used, and sampling restarts if batches turn out short.
 //! - *Unequal cores* cause a bias that sampling cannot reveal, so both processes share one core.
 //! - *Drift* cancels out because batches run in A B B A order.
+//! - *State* builds up as a workload runs, such as the history of a key, and may make each call
+//!   slower. A loaded host needs more iterations, so the workload is set up again at a fixed age
+//!   ([`Settings::max_age`]).
 //! - *Noise* is handled by a distribution-free confidence interval of the median. Sampling
 //!   continues while it contains the limit; if effort runs out, the result is inconclusive.
 //! - *A coarse clock* cannot time a batch, so time and growth budgets are inconclusive on its host.
@@ -38,6 +41,9 @@ use stats::Interval;
 
 /// The unit of a time budget, for messages.
 const TIMES: &str = "times the reference's CPU time";
+
+/// Batches grow by this factor if they were timed with cold caches.
+const COLD_FACTOR: u64 = 3;
 
 const COARSE_CLOCK: &str = "not measured: this host's CPU clock is too coarse; grade on another host";
 
@@ -185,7 +191,7 @@ impl Bench {
     fn time(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, BenchError> {
         match self
             .prepare_and_compare(workload, size)
-            .and_then(|()| self.ratio(size, limit))
+            .and_then(|()| self.ratio(workload, size, limit))
         {
             // Whether very slow code times out depends on the host, so report it as over the limit.
             Err(BenchError::CpuLimit { cpu, iterations }) if iterations > 0 => {
@@ -201,14 +207,20 @@ impl Bench {
     }
 
     /// Samples the ratio of the submission's time to the reference's.
-    fn ratio(&mut self, size: u64, limit: f64) -> Result<Outcome, BenchError> {
+    fn ratio(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, BenchError> {
         let mut sampling = Sampling::new(self.settings, limit, limit * 0.25, TIMES);
         let (mut iterations, mut cold_retries) = (1, 0);
         loop {
             iterations = self.iterations(iterations)?;
             let (mut batches, mut caches) = (Vec::new(), ColdCacheDetector::default());
             let (mut is_cold, mut costs) = (false, Vec::new());
+            let max_age = self.settings.max_age * iterations / COLD_FACTOR.pow(cold_retries);
             while sampling.needs_samples() && !is_cold {
+                if self.candidate.age + self.settings.with_warm_up(2 * iterations) > max_age {
+                    let before = self.candidate.cpu() + self.baseline.cpu();
+                    self.prepare_and_compare(workload, size)?;
+                    sampling.spend((self.candidate.cpu() + self.baseline.cpu()).saturating_sub(before));
+                }
                 for baseline_first in [true, false] {
                     let (baseline, candidate) = self.pair(iterations, baseline_first)?;
                     batches.push(self.settings.length(baseline.cpu, candidate.cpu));
@@ -236,7 +248,7 @@ impl Bench {
                 return Ok(with_points(sampling.outcome(), costs.get(costs.len() / 2).copied()));
             }
             cold_retries += u32::from(is_cold);
-            iterations *= if is_cold { 3 } else { 2 };
+            iterations *= if is_cold { COLD_FACTOR } else { 2 };
             sampling.restart();
         }
     }
@@ -275,7 +287,7 @@ impl Bench {
             let mut process = self.candidate.another();
             process.prepare(workload, *size)?;
             let iterations = self.lone_iterations(&mut process)?;
-            processes.push((*size as f64, iterations, process));
+            processes.push((*size, iterations, process));
         }
         let mut sampling = Sampling::new(
             self.settings,
@@ -287,10 +299,16 @@ impl Bench {
         while sampling.needs_samples() {
             let (mut points, mut effort) = (Vec::new(), Duration::ZERO);
             for ((size, iterations, process), costs) in processes.iter_mut().zip(&mut costs) {
+                if process.age + self.settings.with_warm_up(*iterations) > self.settings.max_age * *iterations {
+                    let before = process.cpu();
+                    process.prepare(workload, *size)?;
+                    process.run(1)?;
+                    effort += process.cpu().saturating_sub(before);
+                }
                 let batch = process.run_warm(*iterations, self.settings.warm_up)?;
                 effort += batch.cpu;
                 costs.push(nanos_each(&batch, *iterations));
-                points.push((*size, batch.cpu.as_secs_f64() / *iterations as f64));
+                points.push((*size as f64, batch.cpu.as_secs_f64() / *iterations as f64));
             }
             sampling.add(stats::log_log_slope(&points), effort);
         }

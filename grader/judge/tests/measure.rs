@@ -4,6 +4,7 @@
 
 use std::io::Write;
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 use judge::timing::{Bench, Outcome, Settings};
 use judge::wire::{Bound, Budget, Event, Figures, Request, Status};
@@ -202,6 +203,22 @@ fn a_coarse_clock_decides_nothing_but_wrong_results() {
     for result in measure_both(["same", "baseline"], "wrong", settings) {
         assert!(
             matches!(result, Err(BenchError::Submission(Status::Failed, _))),
+            "{result:?}"
+        );
+    }
+}
+
+#[test]
+fn a_long_measurement_sets_the_workload_up_again() {
+    let settings = Settings {
+        min_samples: 60,
+        long: Duration::MAX / 1000,
+        effort: Duration::MAX,
+        ..Settings::default()
+    };
+    for result in measure_both(["same", "baseline"], "ages", settings) {
+        assert!(
+            matches!(&result, Ok((Status::Passed, _, Some(figures))) if figures.samples >= 60),
             "{result:?}"
         );
     }

@@ -1,5 +1,5 @@
 //! Checks that budgets give the same verdicts in every run: correct samples pass, and slow mutants
-//! fail. Run it on a busy host to test that verdicts do not depend on load.
+//! and samples fail. Run it on a busy host to test that verdicts do not depend on load.
 
 use std::fmt;
 
@@ -47,8 +47,8 @@ impl fmt::Display for BudgetReport {
     }
 }
 
-/// Measures the budgets of the correct samples `runs` times, and those that catch a mutant a tenth
-/// as often.
+/// Measures the budgets of the correct samples `runs` times, and those that catch a mutant or a
+/// sample a tenth as often.
 pub async fn run(grader: &Grader, package: &Package, runs: usize) -> Result<BudgetReport, RunError> {
     let (course, mut report) = (&grader.env.course, BudgetReport::default());
     let mutants = mutants::cases(course, package, &reference::sources(course, package)).unwrap_or_else(|found| {
@@ -60,6 +60,7 @@ pub async fn run(grader: &Grader, package: &Package, runs: usize) -> Result<Budg
     let correct = correct.into_iter().map(|case| (case, true, runs));
     let slow = mutants
         .into_iter()
+        .chain(samples::slow_cases(course, package))
         .map(|case| (case, false, runs.div_ceil(RUNS_PER_MUTANT_RUN)));
     let cases: Vec<_> = correct.chain(slow).collect();
     let measured = cases.iter().map(|(case, _, runs)| repeat(grader, package, case, *runs));

@@ -154,19 +154,38 @@ pub(super) fn cases<'p>(
 /// Returns the samples that must pass everything, as cases for the checks of one kind. Invalid
 /// samples are left to [`cases`].
 pub(super) fn correct_cases<'p>(course: &Course, package: &Package, kind: CheckKind) -> Vec<VerifyCase<'p>> {
+    selected_cases(course, package, Verdict::Passed, |expected, id| {
+        id.kind() == kind && expected.verdicts.values().all(|verdict| *verdict == Verdict::Passed)
+    })
+}
+
+/// Returns the samples that list a failed budget, as cases for those budgets.
+pub(super) fn slow_cases<'p>(course: &Course, package: &Package) -> Vec<VerifyCase<'p>> {
+    selected_cases(course, package, Verdict::Failed, |expected, id| {
+        id.kind() == CheckKind::Budget && expected.verdicts.get(&id.to_string()) == Some(&Verdict::Failed)
+    })
+}
+
+/// Returns a case for each sample of which `selects` picks some checks. They must give `verdict`.
+fn selected_cases<'p>(
+    course: &Course,
+    package: &Package,
+    verdict: Verdict,
+    selects: impl Fn(&Expected, &CheckId) -> bool,
+) -> Vec<VerifyCase<'p>> {
     let id = &package.exercise.id;
-    let ids = package.checks.iter().map(|check| check.id.clone());
-    let selected: Vec<_> = ids.filter(|id| id.kind() == kind).collect();
     let case = |name: String| {
         let location = format!("{}/{id}/{name}", samples::FOLDER);
         let expected: Expected = toml::from_str(&course.text(&format!("{location}/{}", samples::EXPECTED))?).ok()?;
-        let is_correct = expected.verdicts.values().all(|verdict| *verdict == Verdict::Passed);
-        (is_correct && !selected.is_empty()).then_some(VerifyCase {
+        let ids = package.checks.iter().map(|check| check.id.clone());
+        let selected: Vec<_> = ids.filter(|id| selects(&expected, id)).collect();
+        let wanted = selected.iter().map(|id| (id.clone(), verdict)).collect();
+        (!selected.is_empty()).then_some(VerifyCase {
             location,
             sources: to_sources(samples::files(course, &format!("{id}/{name}")).ok()?),
-            scope: Scope::Only(selected.clone()),
+            scope: Scope::Only(selected),
             compiles: true,
-            judge: Box::new(|results| differences(results, &BTreeMap::new(), "it must pass everything")),
+            judge: Box::new(move |results| differences(results, &wanted, "does not match expected.toml")),
         })
     };
     course

@@ -73,6 +73,8 @@ pub(crate) struct BenchProcess {
     pub reference: Cost,
     /// The highest cost of a request for the current workload.
     pub peak: Cost,
+    /// Iterations since the workload was set up.
+    pub age: u64,
     process: Option<Process>,
     /// CPU time of terminated processes.
     spent: Duration,
@@ -86,6 +88,7 @@ impl BenchProcess {
             hangs: Hangs::default(),
             reference: Cost::default(),
             peak: Cost::default(),
+            age: 0,
             process: None,
             spent: Duration::ZERO,
         }
@@ -106,9 +109,11 @@ impl BenchProcess {
         self.spent + self.process.as_ref().map(Process::cpu).unwrap_or_default()
     }
 
-    /// Sets up a workload, replacing the previous one.
+    /// Sets up a workload in a new process. The heap and the threads of the old one would depend on
+    /// how long it was sampled.
     pub(crate) fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
-        self.peak = Cost::default();
+        self.spent = self.cpu();
+        (self.process, self.peak, self.age) = (None, Cost::default(), 0);
         self.request(&WorkRequest::Prepare {
             workload: workload.to_owned(),
             size,
@@ -128,6 +133,7 @@ impl BenchProcess {
     /// Runs a timed batch.
     pub(crate) fn run(&mut self, iterations: u64) -> Result<Batch, BenchError> {
         let before = self.cpu();
+        self.age += iterations;
         let answer = self.request(&WorkRequest::Run { iterations });
         match answer.map_err(|error| error.at(iterations))? {
             WorkOutcome::Done {

@@ -46,6 +46,11 @@ impl Sampling {
         self.effort += effort;
     }
 
+    /// Counts CPU time that gave no sample.
+    pub(crate) fn spend(&mut self, effort: Duration) {
+        self.effort += effort;
+    }
+
     /// Discards the samples but keeps the effort spent.
     pub(crate) fn restart(&mut self) {
         self.samples.clear();

@@ -15,6 +15,9 @@ pub struct Settings {
     pub cold_retries: u32,
     /// Batches stop growing once the submission needs this long for one.
     pub longest: Duration,
+    /// Calibrated batches after which a workload is set up again. A measurement on an idle host
+    /// needs fewer.
+    pub max_age: u64,
     /// Runs used to calibrate the batch size.
     pub calibration_runs: usize,
     /// Samples before the first decision.
@@ -40,6 +43,7 @@ impl Default for Settings {
             warm_up: 0.5,
             cold_retries: 2,
             longest: Duration::from_millis(40),
+            max_age: 32,
             calibration_runs: 3,
             min_samples: 14,
             long: Duration::from_millis(25),
@@ -56,6 +60,11 @@ impl Settings {
     /// Returns whether a batch is clearly too short or long enough, and needs no further run.
     pub(super) fn is_settled(&self, length: Duration) -> bool {
         length < self.batch || length > self.batch * 8
+    }
+
+    /// Returns the iterations that timing `iterations` takes, with the warm-up.
+    pub(super) fn with_warm_up(&self, iterations: u64) -> u64 {
+        iterations + (iterations as f64 * self.warm_up) as u64
     }
 
     /// Returns the baseline's time or the submission's scaled time, whichever is greater.

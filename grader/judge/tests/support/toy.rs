@@ -2,8 +2,10 @@
 
 use std::hint::black_box;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use judge::{Case, Check, PropertyRunner, Verdict, Violation, matches_reference};
+use nix::time::{ClockId, clock_gettime};
 use proptest::{collection::vec, prelude::*};
 
 mod faults;
@@ -346,7 +348,20 @@ fn dies(_: usize) -> runner::Work {
     })
 }
 
-runner::workloads! { sum, pairs, wrong, endless, deadlocked, dies }
+/// Takes 2 ms per call, and panics if it is called 40 times without being set up again.
+fn ages(_: usize) -> runner::Work {
+    let mut calls = 0;
+    runner::work(move || {
+        calls += 1;
+        assert!(calls < 40, "too old");
+        let cpu = || Duration::from(clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID).expect("there is a CPU clock"));
+        let end = cpu() + Duration::from_millis(2);
+        while cpu() < end {}
+        0
+    })
+}
+
+runner::workloads! { sum, pairs, wrong, endless, deadlocked, dies, ages }
 
 /// The workloads of a submission whose `sum` is slower than the baseline's.
 const SLOWER: runner::Table = &[
