@@ -17,6 +17,11 @@ use crate::run::evidence::Attempt;
 use crate::run::judging::{self, JudgeError, Judged};
 use sandbox::{Job, Profile, Sandbox};
 
+/// Keeps freed memory in the process. By default glibc may return it after every operation, and the
+/// time then goes into page faults, whose cost depends on the host. These are the values to which
+/// glibc raises the thresholds by itself in a long-running program (`mallopt(3)`).
+const MALLOC_TUNABLES: &str = "glibc.malloc.mmap_threshold=33554432:glibc.malloc.trim_threshold=67108864";
+
 /// The programs and environment for measuring the budgets of one exercise.
 pub struct Measuring<'a> {
     /// The submission's bench.
@@ -84,6 +89,7 @@ impl Measuring<'_> {
             let mut job = Job::new(program, scratch, limits, Profile::Run);
             job.network = self.network;
             job.env = env.to_vec();
+            job.env.push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
             self.sandbox.launcher(&job)
         };
         let candidate = bench(&self.candidate.path, self.scratch[0], self.env)?;
