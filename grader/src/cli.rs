@@ -23,6 +23,7 @@ mod export;
 mod gate;
 mod grade;
 mod handout;
+mod history;
 mod init;
 mod keep;
 mod kit;
@@ -38,6 +39,7 @@ mod sample;
 mod selection;
 mod session;
 mod similarity;
+mod update;
 mod verify;
 mod watch;
 
@@ -182,6 +184,8 @@ enum Command {
     },
     /// Recompute the marks of a class after editing rubrics or adjustments, without compiling
     Rescore(rescore::RescoreArgs),
+    /// List the changes to the marks of a class, or return to an earlier state
+    History(history::HistoryArgs),
     /// Compare two scorecards or two classes
     Diff {
         /// A JSON scorecard or a class directory
@@ -238,6 +242,7 @@ impl Command {
                 | Self::CohortTask(_)
                 | Self::Merge(_)
                 | Self::Rescore(_)
+                | Self::History(_)
                 | Self::Diff { .. }
                 | Self::Verify(_)
                 | Self::Kit { .. }
@@ -303,7 +308,7 @@ impl From<CohortError> for CliError {
     fn from(error: CohortError) -> Self {
         match error {
             CohortError::Input(message) => Self::Usage(message),
-            CohortError::Host(_) => Self::Failed(error.to_string()),
+            CohortError::Stored(_) | CohortError::Host(_) => Self::Failed(error.to_string()),
         }
     }
 }
@@ -386,6 +391,7 @@ pub fn main() -> ExitCode {
         Command::Verify(args) => verify::run(&args, &common),
         Command::List => catalog::list(&common),
         Command::Show { exercise } => catalog::show(exercise, &common),
+        Command::History(args) => history::run(&args, &common),
         Command::Rescore(args) => rescore::run(&args, &common),
         Command::Diff { old, new } => rescore::compare(&old, &new, &common),
         Command::Rubric { action } => rubric::run(&action, &common),

@@ -10,7 +10,7 @@ use crate::model::scorecard::Scorecard;
 
 pub mod class;
 pub mod diff;
-mod escape;
+pub(crate) mod escape;
 mod explain;
 mod failures;
 mod gates;

@@ -31,7 +31,7 @@ pub use criteria::shares;
 #[cfg(test)]
 mod properties;
 #[cfg(test)]
-mod support;
+pub(crate) mod support;
 #[cfg(test)]
 mod tests;
 

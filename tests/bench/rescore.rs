@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use moulinette::cohort::{Class, Student, StudentId, Upload};
+use moulinette::cohort::{Author, Download, Update, Upload};
 
 use crate::ours::Ours;
 use crate::stage::Stage;
@@ -89,27 +89,42 @@ impl Rescore {
 /// Gives each of `count` students a file of results. One in four gets those of the starter code,
 /// whose failures make for long reports.
 fn replicate(dir: &Path, count: usize) -> Result<()> {
-    let mut class = Class::open(dir)?;
-    let originals = std::mem::take(&mut class.manifest.students);
-    let records: Vec<_> = originals
-        .iter()
-        .filter_map(|student| class.record(student.upload.as_ref()?))
-        .collect();
-    let [perfect, starter] = &records[..] else {
+    let mut update = Update::begin(dir, || {})?;
+    let class = &mut update.class;
+    let mut originals = Vec::new();
+    for upload in class.uploads() {
+        originals.push((
+            class.submission(&upload.key)?,
+            class.record(upload)?.ok_or("a student has no results")?,
+        ));
+    }
+    let [perfect, starter] = &originals[..] else {
         return Err("expected the results of two students".into());
     };
+    let mut download = Download::default();
     for index in 0..count {
-        let id = StudentId::new(&format!("example-{index:05}"));
-        let upload = Upload {
-            key: id.to_string(),
+        let (name, (submission, record)) = (
+            format!("example-{index:05}"),
+            if index % 4 == 0 { starter } else { perfect },
+        );
+        // The name gives each upload a digest of its own.
+        let mut submission = submission.clone();
+        submission.ignored.push(name.clone());
+        let mut upload = Upload {
+            key: class.store_submission(&submission)?,
+            name: name.clone(),
             ..Upload::default()
         };
-        class.store(&upload, if index % 4 == 0 { starter } else { perfect })?;
-        class.manifest.students.push(Student {
-            id,
-            upload: Some(upload),
-            ..Student::default()
+        upload.found.name.clone_from(&name);
+        upload.found.authors.push(Author {
+            name,
+            ..Author::default()
         });
+        class.store(&upload, record)?;
+        download.uploads.push(upload);
     }
-    Ok(class.save()?)
+    class.manifest.uploads.clear();
+    class.manifest.marks.clear();
+    class.manifest.take_in(Some(download), None);
+    Ok(update.save()?)
 }

@@ -1,17 +1,16 @@
 //! `moulinette cohort` and `moulinette merge`: a whole class to a class directory.
 
-use std::fs::File;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
 use jiff::Timestamp;
 
-use super::export::{ExportArgs, Exports};
-use super::rescore::{keep_rubrics, with_applied_rubrics};
+use super::export::ExportArgs;
+use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::cohort::{
-    self, Class, CohortError, Completion, Input, Manifest, Partition, Platform, Roster, RosterFiles, Settings,
+    self, Class, CohortError, Completion, Concern, Input, Partition, Platform, RosterFiles, Settings, Upload,
 };
 use crate::course::Course;
 use crate::course::catalog::Catalog;
@@ -27,12 +26,13 @@ pub(super) use engine::run_task;
 /// The arguments of `moulinette cohort`.
 #[derive(Debug, Args)]
 pub struct CohortArgs {
-    /// A folder of submissions or git clones, or a download from Moodle, Canvas or Gradescope
-    input: PathBuf,
-    /// The class directory to create or update; finished work in it is not repeated
+    /// A folder of submissions or git clones, or a download from Moodle, Canvas or Gradescope [default: only the
+    /// uploads that DIR has]
+    input: Option<PathBuf>,
+    /// The class directory to create or add to; finished work in it is not repeated
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
-    /// A CSV file with identities, teams, submission times and extensions
+    /// A CSV file with identities, teams, submission times and extensions [default: the last one given]
     #[arg(long, value_name = "FILE")]
     roster: Option<PathBuf>,
     /// The zone of the times in the roster and the Moodle worksheet [default: as before, or the course's]
@@ -48,8 +48,13 @@ pub struct CohortArgs {
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
     /// Grade only part I of N; `moulinette merge` then writes the grades
-    #[arg(long, value_name = "I/N", conflicts_with_all = ["engine", "ExportArgs"])]
+    #[arg(long, value_name = "I/N", conflicts_with_all = ["engine", "ExportArgs", "regrade", "remove", "reinstate"])]
     partition: Option<Partition>,
+    /// Grade this student's uploads again, ignoring stored and cached results; can be repeated
+    #[arg(long, value_name = "ID")]
+    regrade: Vec<String>,
+    #[command(flatten)]
+    update: UpdateArgs,
     #[command(flatten)]
     exports: ExportArgs,
     #[command(flatten)]
@@ -66,6 +71,8 @@ pub struct MergeArgs {
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
     #[command(flatten)]
+    update: UpdateArgs,
+    #[command(flatten)]
     exports: ExportArgs,
 }
 
@@ -73,160 +80,137 @@ pub struct MergeArgs {
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
     args.engine.validate()?;
     let exports = args.exports.open()?;
-    let lock = lock(&args.output, common)?;
-    let earlier = Class::open_if_present(&args.output)?;
-    let common = &with_applied_rubrics(common, &args.output);
-    let course = session::course(common)?;
-    let catalog = Arc::new(select(args, earlier.as_ref(), &course, common)?);
+    if args.input.is_none() && Class::open_if_present(&args.output)?.is_none() {
+        return Err(CliError::Usage(format!(
+            "`{}` holds no class yet; give a folder of submissions or an LMS download",
+            args.output.display()
+        )));
+    }
+    let mut update = args.update.begin(&args.output, common)?;
+    let course = update.apply_rubrics(session::course(common)?, &[])?;
+    let catalog = Arc::new(select(args, update.existing(), &course, common)?);
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
-    let seed = choose_seed(args, earlier.as_ref())?;
-    let input = Input::open(&args.input, args.from, &exercises, &args.output)?;
-    let files = RosterFiles {
-        roster: args.roster.as_deref(),
-        worksheet: args
-            .exports
-            .worksheet()
-            .filter(|_| input.platform() == Platform::Moodle),
-        time_zone: args.time_zone.as_deref(),
-    };
-    let roster = read_roster(args, files, earlier.as_ref(), &catalog, common)?;
-    let grader = args.engine.grader(course, seed, common)?;
+    let seed = choose_seed(args, update.existing())?;
+    let input = args
+        .input
+        .as_ref()
+        .map(|path| Input::open(path, args.from, &exercises, &args.output));
+    let input = input.transpose()?;
+    let files = roster_files(args, input.as_ref(), &update.class);
+    let roster = files.read(
+        update.class.manifest.latest_roster().as_ref(),
+        &catalog.rules,
+        &exercises,
+    )?;
+    let mut grader = args.engine.grader(course.clone(), seed, common)?;
 
     let settings = Settings::of(&grader, &catalog);
-    if let Some(earlier) = &earlier {
-        earlier.require_same(seed, &exercises)?;
-        if let Some(difference) = earlier.manifest.settings.difference(&settings) {
-            output::warn(&format!("{difference} changed, so the class is graded again"), common);
-        }
+    let difference = update
+        .existing()
+        .and_then(|class| class.manifest.settings.difference(&settings));
+    update.set_settings(settings)?;
+    if update.existing().is_none() {
+        update.class.manifest.language = common.language();
     }
-    let mut class = Class {
-        dir: args.output.clone(),
-        manifest: Manifest {
-            settings,
-            assignment: catalog.rules.selected_assignment.clone(),
-            language: match &earlier {
-                Some(earlier) if common.lang.is_none() => earlier.manifest.language,
-                _ => common.language(),
-            },
-            ..Manifest::default()
-        },
-    };
-    class
-        .take_in(&input, roster.as_ref(), &catalog)
-        .map_err(CohortError::Host)?;
-    drop(input);
-    keep_rubrics(&class, common)?;
-    if let Some(path) = cohort::write_suggestions(&class, files).map_err(CohortError::Host)? {
+    let download = input.map(|input| update.class.copy_in(&input, &catalog)).transpose();
+    update
+        .class
+        .manifest
+        .take_in(download.map_err(CohortError::Host)?, roster);
+    update.class.discard_results(&args.regrade)?;
+    args.update.prepare(&mut update, &course, &catalog, common)?;
+    update.save()?;
+    if let Some(path) = cohort::write_suggestions(&update.class, files).map_err(CohortError::Host)? {
         let path = path.display();
-        output::warn(
-            &format!("to confirm doubtful uploads, check `{path}` and give it as `--roster`"),
-            common,
+        update.note(
+            Concern::Doubtful,
+            format!("to confirm doubtful uploads, check `{path}` and give it as `--roster`"),
         );
     }
-    display::warn_about_input(&class, &catalog, common);
-
-    // Parts may share the directory: from here on they write only their own results.
-    let _lock = args.partition.is_none().then_some(lock);
-    let mut uploads = class.uploads();
-    uploads.retain(|upload| args.partition.is_none_or(|part| part.contains(upload)));
-    uploads.retain(|upload| class.completion(upload) < Completion::Final);
-    let graded = args.engine.grade(&class, &uploads, &grader, &catalog, common);
-    if signals::received().is_some() {
-        output::warn("finished work is kept; run the same command to continue", common);
-        return Err(CliError::Failed("interrupted".to_owned()));
+    if let Some(difference) = difference {
+        output::warn(&format!("{difference} changed, so the class is graded again"), common);
     }
+
     if let Some(part) = args.partition {
+        // Parts may share the directory: from here on they write only their own results.
+        let class = update.into_class();
+        let uploads = unfinished(&class, Some(part), common);
+        let graded = args.engine.grade(&class, &uploads, &mut grader, &catalog, common);
+        stop_if_interrupted(common)?;
         graded.and_then(|()| engine::require_marks(&class, &uploads))?;
         output::print(&format!("part {part} is graded; `moulinette merge` writes the grades"))?;
         return Ok(Exit::Done);
     }
+    let uploads = unfinished(&update.class, None, common);
+    let graded = args
+        .engine
+        .grade(&update.class, &uploads, &mut grader, &catalog, common);
+    stop_if_interrupted(common)?;
     // The marks that exist are written even if the engine failed.
-    graded.and(finish(
-        &class,
-        &catalog,
-        &exports,
-        common,
-        "fix the cause and run the same command again",
-    ))
+    let gaps = graded.and(update::finish(&mut update, &catalog, "cohort", &exports, common))?;
+    require_no_gaps(gaps, &update.class, "fix the cause and run the same command again")
 }
 
 /// Runs `moulinette merge`.
 pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError> {
-    let parts = args
-        .parts
-        .iter()
-        .map(|dir| Class::open(dir))
-        .collect::<Result<Vec<_>, _>>()?;
-    let (first, others) = parts.split_first().expect("clap requires one part");
+    let parts = args.parts.iter().map(|dir| Class::open(dir));
+    let parts = parts.collect::<Result<Vec<_>, _>>()?;
     let exports = args.exports.open()?;
-    let common = &with_applied_rubrics(&with_applied_rubrics(common, &args.output), &first.dir);
-    let catalog = selection::catalog(&session::course(common)?, &first.exercises(), common)?;
-    let graded = &first.manifest.settings.exercises;
-    if let Some((id, _)) = catalog
-        .packages
-        .iter()
-        .find(|(id, package)| graded.get(*id) != Some(&package.key))
-    {
-        return Err(CliError::Usage(format!(
-            "`{}` was graded with another course version (the checks of {id} differ); merge with the same program and `--course`",
-            first.dir.display()
-        )));
+    let mut update = args.update.begin(&args.output, common)?;
+    // Parts that name no assignment leave the class its own.
+    let assignment = parts.iter().find_map(|part| part.manifest.assignment.clone());
+    let assignment = assignment.or_else(|| update.class.manifest.assignment.clone());
+    update.merge(&parts)?;
+    let (course, catalog) = update::catalog(&update, &parts, assignment, common)?;
+    args.update.prepare(&mut update, &course, &catalog, common)?;
+    let gaps = update::finish(&mut update, &catalog, "merge", &exports, common)?;
+    require_no_gaps(gaps, &update.class, "grade the missing parts and merge again")
+}
+
+/// Returns the uploads that have no final results.
+fn unfinished<'a>(class: &'a Class, part: Option<Partition>, common: &Common) -> Vec<&'a Upload> {
+    let mut uploads = class.uploads();
+    uploads.retain(|upload| part.is_none_or(|part| part.contains(upload)));
+    uploads.retain(|upload| {
+        let completion = class.completion(upload);
+        if completion == Completion::Damaged {
+            let message = format!("the results of `{}` cannot be read, so it is graded again", upload.name);
+            output::warn(&message, common);
+        }
+        completion < Completion::Final
+    });
+    uploads
+}
+
+fn stop_if_interrupted(common: &Common) -> Result<(), CliError> {
+    if signals::received().is_some() {
+        output::warn("finished work is kept; run the same command to continue", common);
+        return Err(CliError::Failed("interrupted".to_owned()));
     }
-    let _lock = lock(&args.output, common)?;
-    let mut class = first.merge(others, &args.output)?;
-    class.set_language(common.lang)?;
-    keep_rubrics(&class, common)?;
-    finish(
-        &class,
-        &catalog,
-        &exports,
-        common,
-        "grade the missing parts and merge again",
-    )
+    Ok(())
 }
 
-/// Writes all outputs and prints a summary. Fails if an upload has no mark.
-fn finish(
-    class: &Class,
-    catalog: &Catalog,
-    exports: &Exports,
-    common: &Common,
-    remedy: &str,
-) -> Result<Exit, CliError> {
-    let rows = cohort::write_outputs(class, catalog)?;
-    output::print(&display::summary(class, &rows))?;
-    exports.write(class, &rows, &catalog.rules, common)?;
-    match rows
-        .iter()
-        .filter(|row| row.student.upload.is_some() && row.mark.is_none())
-        .count()
-    {
-        0 => Ok(Exit::Done),
-        gaps => Err(CliError::Failed(format!(
-            "no grade yet for {gaps} of {} students; {remedy}",
-            rows.len()
-        ))),
+fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Result<Exit, CliError> {
+    if gaps == 0 {
+        return Ok(Exit::Done);
     }
+    Err(CliError::Failed(format!(
+        "the work of {gaps} of {} students has no grade yet, as listed under \"Needs attention\"; {remedy}",
+        class.manifest.students.len()
+    )))
 }
 
-pub(super) fn lock(dir: &Path, common: &Common) -> Result<File, CohortError> {
-    Class::lock(dir, || {
-        output::warn(
-            &format!("waiting for another run that uses `{}`", dir.display()),
-            common,
-        )
-    })
-}
-
-/// Without a selection, a class keeps its exercises, even if more have been released since.
+/// A class keeps its assignment and its exercises, even if more have been released since.
 fn select(args: &CohortArgs, earlier: Option<&Class>, course: &Course, common: &Common) -> Result<Catalog, CliError> {
-    if let Some(earlier) = earlier.filter(|_| args.exercises.is_empty() && common.assignment.is_none()) {
-        let mut catalog = selection::catalog(course, &earlier.exercises(), common)?;
-        catalog
-            .rules
-            .selected_assignment
-            .clone_from(&earlier.manifest.assignment);
-        return Ok(catalog);
+    if let Some(earlier) =
+        earlier.filter(|class| common.assignment.is_none() || common.assignment == class.manifest.assignment)
+    {
+        let common = Common {
+            assignment: earlier.manifest.assignment.clone(),
+            ..common.clone()
+        };
+        let named = Some(args.exercises.clone()).filter(|named| !named.is_empty());
+        return selection::catalog(course, &named.unwrap_or_else(|| earlier.exercises()), &common);
     }
     let mut catalog = selection::catalog(course, &args.exercises, common)?;
     if args.exercises.is_empty() {
@@ -245,23 +229,14 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, Cohort
     }
 }
 
-fn read_roster(
-    args: &CohortArgs,
-    files: RosterFiles<'_>,
-    earlier: Option<&Class>,
-    catalog: &Catalog,
-    common: &Common,
-) -> Result<Option<Roster>, CliError> {
-    let Some(roster) = files.read(None, &catalog.rules, &Vec::from_iter(catalog.packages.keys().cloned()))? else {
-        // Forgetting the option would silently drop extensions and late deductions.
-        if earlier.is_some_and(|class| class.manifest.has_roster) {
-            return Err(CliError::Usage(format!(
-                "`{}` was graded with a roster; give `--roster` again, or another `--output`",
-                args.output.display()
-            )));
-        }
-        return Ok(None);
-    };
-    roster.warnings.iter().for_each(|warning| output::warn(warning, common));
-    Ok(Some(roster))
+/// A Moodle worksheet completes the roster if it describes the uploads, and is not only filled in.
+fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) -> RosterFiles<'a> {
+    let described = input
+        .map(Input::platform)
+        .or(args.roster.as_ref().map(|_| class.manifest.platform));
+    RosterFiles {
+        roster: args.roster.as_deref(),
+        worksheet: args.exports.worksheet().filter(|_| described == Some(Platform::Moodle)),
+        time_zone: args.time_zone.as_deref(),
+    }
 }

@@ -15,7 +15,7 @@ const WORKSHEET: &str = "moodle-worksheet.csv";
 const FEEDBACK: &str = "moodle-feedback.zip";
 const GRADEBOOK: &str = "canvas-gradebook.csv";
 
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(super) struct ExportArgs {
     /// Fill in a copy of this Moodle grading worksheet (English or French)
     #[arg(long, value_name = "CSV")]

@@ -8,6 +8,7 @@ use fs_err as fs;
 
 use super::report::{for_stdout, read_scorecard};
 use super::{CliError, Common, Exit, SandboxArg, output, selection, session};
+use crate::cohort::Class;
 use crate::course::catalog::Catalog;
 use crate::grade::GradeError;
 use crate::locale::tr;
@@ -26,7 +27,8 @@ use crate::submission::load::{self, LoadLimits, LoadOutcome};
 pub struct ReplayArgs {
     /// A scorecard written by `grade --output` or `cohort` [default: the last grading]
     card: Option<PathBuf>,
-    /// The submission, as for `grade` [default: the current directory]
+    /// The submission, as for `grade` [default: the graded sources for a scorecard in a class
+    /// directory, else the current directory]
     dir: Option<PathBuf>,
     /// The check to run, as in `hidden/merge_is_monotonic`; the part before `/` is optional
     #[arg(long, value_name = "ID")]
@@ -49,6 +51,10 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         (card, dir) => (card, dir.unwrap_or(Path::new("."))),
     };
     super::sample::reject_patch(dir)?;
+    let class = card
+        .filter(|_| args.dir.is_none() && !args.write_test)
+        .and_then(class_of);
+    let card_path = card;
     let card = read_scorecard(card, common)?;
     let (exercise, stored) = find_check(&card, args)?;
     let course = session::course(common)?;
@@ -70,7 +76,15 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     if package.key != exercise.digests.checks {
         output::warn("the scorecard comes from another version of the exercise", common);
     }
-    let (loaded, folder) = read_exercise(dir, &catalog, &exercise.id)?;
+    let (loaded, folder) = match class.zip(card_path) {
+        Some((class, path)) => (read_graded(&class, path, &exercise.id)?, PathBuf::new()),
+        None => read_exercise(dir, &catalog, &exercise.id)?,
+    };
+    let graded = &exercise.digests.submission;
+    if matches!(&loaded, LoadOutcome::Received(sources) if graded.is_empty() || !sources.digest().to_hex().starts_with(graded))
+    {
+        output::print(&tr!("replay-other-sources"))?;
+    }
     if args.write_test {
         if !folder.join("Cargo.toml").is_file() {
             return Err(CliError::Usage(format!(
@@ -163,6 +177,33 @@ fn find_check<'c>(card: &'c Scorecard, args: &ReplayArgs) -> Result<(&'c Exercis
         "several checks have that name; give {}",
         choices.join(" or ")
     )))
+}
+
+/// Returns the class directory whose `scorecards/` holds `card`, if there is one.
+fn class_of(card: &Path) -> Option<PathBuf> {
+    let card = card.canonicalize().ok()?;
+    let class = card
+        .parent()
+        .filter(|folder| folder.ends_with("scorecards"))?
+        .parent()?;
+    class.join("class.json").exists().then(|| class.to_owned())
+}
+
+/// Returns the sources of an exercise that the class in `dir` graded for its scorecard `card`.
+fn read_graded(dir: &Path, card: &Path, id: &ExerciseId) -> Result<LoadOutcome, CliError> {
+    let class = Class::open(dir)?;
+    let mut students = class.manifest.students.iter();
+    let student = students.find(|student| card.file_stem().is_some_and(|stem| stem == student.id.as_str()));
+    let upload = student.and_then(|student| student.upload.as_ref());
+    let submission = upload.map(|upload| class.submission(&upload.key)).transpose()?;
+    submission
+        .and_then(|mut submission| submission.exercises.remove(id))
+        .ok_or_else(|| {
+            CliError::Usage(format!(
+                "the class has no sources of {id} for `{}`; give the submission as the last argument",
+                card.display()
+            ))
+        })
 }
 
 /// Returns the sources of an exercise and the path of its crate.

@@ -35,6 +35,8 @@ pub enum Concern {
     Roster,
     /// A part of the input had no effect.
     Ignored,
+    /// A file of the instructor's was in the way, and has a new place.
+    Kept,
     /// A student has no upload.
     Absent,
 }

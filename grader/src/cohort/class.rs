@@ -1,7 +1,7 @@
-//! The class directory: a manifest, and one file of raw results per upload.
+//! The class directory: a manifest, and the sources and raw results of each upload.
 //!
-//! Every file is replaced atomically, and results are named by a digest of their inputs. Processes
-//! can therefore share the directory, and can be killed at any time.
+//! Every file is replaced atomically, and sources and results are named by a digest of their
+//! inputs. Processes can therefore share the directory, and can be killed at any time.
 
 use std::collections::BTreeMap;
 use std::fs::{DirBuilder, File, TryLockError};
@@ -10,20 +10,18 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
-use super::{CohortError, Platform, Student, Upload};
+use super::storage::{self, Format};
+use super::{CohortError, Manifest, Upload};
 use crate::grade::Grading;
-use crate::host::{cache, signals};
+use crate::host::signals;
 use crate::model::ids::ExerciseId;
-use crate::model::language::Language;
 use crate::submission::load::{LoadOutcome, Submission};
 
 pub(super) const MANIFEST: &str = "class.json";
+pub(super) const HISTORY: &str = "history";
 pub(super) const LOCK: &str = ".moulinette-class.lock";
-pub(super) const RESULTS: &str = "results";
-pub(super) const SUBMISSIONS: &str = "submissions";
 
 /// A class directory. Only the manifest is held in memory.
 #[derive(Debug, Clone)]
@@ -32,40 +30,6 @@ pub struct Class {
     pub dir: PathBuf,
     /// The contents of `class.json`.
     pub manifest: Manifest,
-}
-
-/// The students of a class, and how they are graded.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Manifest {
-    /// The settings that verdicts depend on.
-    pub settings: Settings,
-    /// The selected assignment, if any.
-    pub assignment: Option<String>,
-    /// The language of the students' reports.
-    #[serde(default)]
-    pub language: Language,
-    /// The origin of the uploads.
-    pub platform: Platform,
-    /// Whether the students come from a roster.
-    #[serde(default)]
-    pub has_roster: bool,
-    /// The students, sorted by ID.
-    pub students: Vec<Student>,
-    /// Entries of the input that are not uploads.
-    pub ignored: Vec<String>,
-}
-
-/// Everything besides the upload that verdicts depend on. Points are not part of it.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Settings {
-    /// The seed of generated scripts.
-    pub seed: u64,
-    /// The graded exercises, each with the digest of its checks and reference.
-    pub exercises: BTreeMap<ExerciseId, String>,
-    /// A digest of the grader and the runtimes.
-    pub grader: String,
-    /// The version of the compiler.
-    pub toolchain: String,
 }
 
 /// The stored outcome of grading one upload.
@@ -78,30 +42,47 @@ pub enum Record {
     Failed(String),
 }
 
+/// A file of `results/` or `submissions/`.
+#[derive(Serialize, Deserialize)]
+struct Stored<T> {
+    format: Format,
+    /// The file's own name, so that a misplaced file gives nobody another's mark.
+    key: String,
+    contents: T,
+}
+
 impl Class {
     /// Reads the manifest in `dir`.
     pub fn open(dir: &Path) -> Result<Self, CohortError> {
-        let read = || -> io::Result<Manifest> { Ok(serde_json::from_slice(&fs::read(dir.join(MANIFEST))?)?) };
-        let manifest = read().map_err(|error| {
+        Self::open_if_present(dir)?.ok_or_else(|| {
             CohortError::Input(format!(
-                "`{}` has no valid {MANIFEST}: {error}; give the `--output` of `moulinette cohort`",
+                "`{}` has no {MANIFEST}; give the `--output` of `moulinette cohort`",
                 dir.display()
             ))
-        })?;
-        Ok(Self {
-            dir: dir.to_owned(),
-            manifest,
         })
     }
 
-    /// Like [`Class::open`], but a missing manifest is not an error.
+    /// Like [`Class::open`], but a directory that never held a class is not an error.
     pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
-        dir.join(MANIFEST).exists().then(|| Self::open(dir)).transpose()
+        let path = dir.join(MANIFEST);
+        let remedy = format!("`moulinette history {}` lists the states to restore", dir.display());
+        if !path.exists() {
+            return match super::history::numbers(dir)?.is_empty() {
+                true => Ok(None),
+                false => Err(CohortError::Stored(format!(
+                    "`{}` is missing; {remedy}",
+                    path.display()
+                ))),
+            };
+        }
+        let manifest = read_manifest(&path, &remedy)?;
+        let dir = dir.to_owned();
+        Ok(manifest.map(|manifest| Self { dir, manifest }))
     }
 
     /// Creates `dir` for this user alone, and locks it until the returned file is closed.
     /// Calls `on_wait` first if another process holds the lock.
-    pub fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
+    pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
         let unusable = |reason: String| {
             CohortError::Input(format!(
                 "cannot use `{}`: {reason}; give another `--output`",
@@ -113,6 +94,7 @@ impl Class {
             .into_iter()
             .find(exists)
             && !exists(&MANIFEST)
+            && super::history::numbers(dir)?.is_empty()
         {
             return Err(unusable(format!(
                 "it is not a class directory, and its `{name}` would be overwritten"
@@ -133,51 +115,62 @@ impl Class {
         Ok(file)
     }
 
-    /// Refuses to replace this class with one that has another seed or other exercises.
-    pub fn require_same(&self, seed: u64, exercises: &[ExerciseId]) -> Result<(), CohortError> {
-        let other = match (self.manifest.settings.seed == seed, self.exercises() == exercises) {
-            (true, true) => return Ok(()),
-            (false, _) => "another seed",
-            (_, false) => "other exercises",
-        };
-        Err(CohortError::Input(format!(
-            "`{}` holds a class that was graded with {other}; give another `--output`",
-            self.dir.display()
-        )))
-    }
-
-    /// Writes the manifest.
-    pub fn save(&self) -> io::Result<()> {
-        self.write(MANIFEST, &serde_json::to_vec_pretty(&self.manifest)?)?;
-        // Unlike results, the seed cannot be computed again after a power failure.
-        fs::File::open(self.dir.join(MANIFEST))?.sync_all()
-    }
-
-    /// Records the language of the students' reports. `None` keeps the current one.
-    pub fn set_language(&mut self, language: Option<Language>) -> Result<(), CohortError> {
-        if let Some(language) = language {
-            self.manifest.language = language;
-            self.save()?;
-        }
-        Ok(())
-    }
-
     /// Returns the IDs of the graded exercises.
     pub fn exercises(&self) -> Vec<ExerciseId> {
         self.manifest.settings.exercises.keys().cloned().collect()
     }
 
-    /// Reads the results of `upload`. A damaged file counts as missing.
-    pub fn record(&self, upload: &Upload) -> Option<Record> {
-        match &upload.error {
-            Some(reason) => Some(Record::Failed(reason.clone())),
-            None => self.read(RESULTS, upload),
-        }
+    /// Reads the results of `upload`. Returns `None` if it is not graded yet.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the results exist and cannot be read.
+    pub fn record(&self, upload: &Upload) -> Result<Option<Record>, CohortError> {
+        let dir = self.dir.display();
+        let remedy = format!("no grade was changed, and `moulinette cohort --output {dir}` grades it again");
+        self.read("results", &self.results_key(upload), &remedy)
     }
 
     /// Replaces the results of `upload`.
     pub fn store(&self, upload: &Upload, record: &Record) -> io::Result<()> {
-        self.write(file_of(RESULTS, upload), &serde_json::to_vec(record)?)
+        let key = self.results_key(upload);
+        self.write(file_of("results", &key), &encode(&key, record)?)
+    }
+
+    /// Returns the path of the results of `upload`, relative to the class directory.
+    pub(super) fn results_path(&self, upload: &Upload) -> String {
+        file_of("results", &self.results_key(upload))
+    }
+
+    /// Returns a digest of everything that the results of `upload` depend on. Grading an upload
+    /// again changes it, so that earlier states keep their results.
+    pub(super) fn results_key(&self, upload: &Upload) -> String {
+        let grading = self.manifest.regrades.get(&upload.key).unwrap_or(&0);
+        let inputs = serde_json::to_vec(&(&self.manifest.settings, &upload.key, grading));
+        storage::digest(&inputs.expect("all keys are strings"))
+    }
+
+    /// Stores a copy of an upload, unless an intact one exists, and returns its key.
+    pub fn store_submission(&self, submission: &Submission) -> io::Result<String> {
+        let key = storage::digest(&serde_json::to_vec(submission)?);
+        self.store_submission_as(&key, submission).map(|()| key)
+    }
+
+    pub(super) fn store_submission_as(&self, key: &str, submission: &Submission) -> io::Result<()> {
+        let (file, bytes) = (file_of("submissions", key), encode(key, submission)?);
+        match storage::read(&self.dir.join(&file))? {
+            Some(stored) if stored == bytes => Ok(()),
+            _ => self.write(file, &bytes),
+        }
+    }
+
+    /// Reads the stored copy of the upload that has this key.
+    pub fn submission(&self, key: &str) -> Result<Submission, CohortError> {
+        let remedy = "run `moulinette cohort` on a download that has this upload";
+        self.read("submissions", key, remedy)?.ok_or_else(|| {
+            let path = self.dir.join(file_of("submissions", key));
+            CohortError::Stored(format!("`{}` is missing; {remedy}", path.display()))
+        })
     }
 
     /// Reads the submitted Rust files: text by path, for each exercise.
@@ -186,35 +179,54 @@ impl Class {
             LoadOutcome::Received(sources) => Some((id, sources.files)),
             LoadOutcome::Malformed(_) => None,
         };
-        Some(
-            self.submission(upload)?
-                .exercises
-                .into_iter()
-                .filter_map(files)
-                .collect(),
-        )
+        let exercises = self.submission(&upload.key).ok()?.exercises;
+        Some(exercises.into_iter().filter_map(files).collect())
     }
 
-    /// Reads the stored copy of `upload`.
-    pub fn submission(&self, upload: &Upload) -> Option<Submission> {
-        self.read(SUBMISSIONS, upload)
-    }
-
-    /// Atomically replaces a file below the class directory, creating its folders.
+    /// Atomically and durably replaces a file below the class directory, creating its folders.
     pub fn write(&self, relative: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
-        let path = self.dir.join(relative);
-        fs::create_dir_all(path.parent().unwrap_or(&self.dir))?;
-        cache::write_atomically(&path, bytes)
-            .map_err(|error| io::Error::new(error.kind(), format!("cannot write `{}`: {error}", path.display())))
+        storage::write(&self.dir.join(relative), bytes)
     }
 
-    fn read<T: serde::de::DeserializeOwned>(&self, folder: &str, upload: &Upload) -> Option<T> {
-        serde_json::from_str(&fs::read_to_string(self.dir.join(file_of(folder, upload))).ok()?).ok()
+    fn read<T: serde::de::DeserializeOwned>(
+        &self,
+        folder: &str,
+        key: &str,
+        remedy: &str,
+    ) -> Result<Option<T>, CohortError> {
+        let path = self.dir.join(file_of(folder, key));
+        match storage::read_json::<Stored<T>>(&path, remedy)? {
+            Some(stored) if stored.key != key => Err(CohortError::Stored(format!(
+                "`{}` belongs to another upload; {remedy}",
+                path.display()
+            ))),
+            stored => Ok(stored.map(|stored| stored.contents)),
+        }
     }
 }
 
-/// Returns the relative path of the file for `upload` in `folder`.
-pub(super) fn file_of(folder: &str, upload: &Upload) -> String {
+/// Reads `class.json` or a copy of it in the history.
+pub(super) fn read_manifest(path: &Path, remedy: &str) -> Result<Option<Manifest>, CohortError> {
+    let is_consistent = |manifest: &Manifest| {
+        let students = manifest.students.iter().chain(&manifest.removed);
+        let mut attempts = students.flat_map(|student| &student.attempts);
+        attempts.all(|attempt| attempt.upload < manifest.uploads.len())
+    };
+    match storage::read_json(path, remedy)? {
+        Some(manifest) if !is_consistent(&manifest) => Err(CohortError::Stored(format!(
+            "`{}` is damaged (an attempt has no upload); {remedy}",
+            path.display()
+        ))),
+        manifest => Ok(manifest),
+    }
+}
+
+fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
+    let (format, key) = (Format::V1, key.to_owned());
+    Ok(serde_json::to_vec(&Stored { format, key, contents })?)
+}
+
+fn file_of(folder: &str, key: &str) -> String {
     // The key may come from a manifest that another machine wrote.
-    format!("{folder}/{}.json", upload.key.replace('/', "_"))
+    format!("{folder}/{}.json", key.replace('/', "_"))
 }

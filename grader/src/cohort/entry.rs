@@ -1,50 +1,60 @@
-//! Scores students from their stored results, a few at a time.
+//! Scores students from their stored results, and selects the attempt that counts.
 
 use std::collections::BTreeMap;
 use std::sync::mpsc;
 use std::thread;
 
 use jiff::{Span, Timestamp};
+use serde::{Deserialize, Serialize};
 
-use super::{Adjustments, Class, Record, Student};
+use super::{Attention, Class, CohortError, Concern, Outcome, Record, Student, adjustments, attempts};
 use crate::course::catalog::Catalog;
 use crate::grade::Grading;
+use crate::model::adjustment::{Choice, Decisions};
 use crate::model::ids::ExerciseId;
 use crate::model::points::Points;
-use crate::model::rules::CourseRules;
+use crate::model::rules::{AttemptRule, CourseRules};
 use crate::model::run_results::RunResults;
 use crate::model::scorecard::{Scorecard, State};
+use crate::report::diff::Marks;
 use crate::score;
 
 /// Bounds memory: each thread holds a few scorecards of some megabytes.
 const MAX_THREADS: usize = 8;
+/// Fewer students do not pay for another thread.
+const STUDENTS_PER_THREAD: usize = 16;
 
-/// The grading status of a student. Only the first three states have a mark.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+/// The grading status of a student.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+#[serde(rename_all = "lowercase")]
+#[display(rename_all = "lowercase")]
 pub enum Status {
     /// The mark is final.
-    #[display("graded")]
     Graded,
-    /// A check was inconclusive, so the mark is an upper bound.
-    #[display("provisional")]
+    /// A check was inconclusive, so the mark is a range.
     Provisional,
     /// The upload contains no exercise, or is a corrupt archive.
-    #[display("empty")]
     Empty,
     /// There is no upload.
-    #[display("absent")]
     Absent,
     /// The upload has not been graded yet.
-    #[display("pending")]
     Pending,
     /// The upload could not be graded, through no fault of the student.
-    #[display("failed")]
     Failed,
+    /// Attempts with different marks have no known order, and the instructor must choose.
+    Conflict,
+}
+
+impl Status {
+    /// Returns whether a student with this status has a mark.
+    pub fn has_mark(self) -> bool {
+        matches!(self, Self::Graded | Self::Provisional | Self::Empty)
+    }
 }
 
 /// A student with the full scorecard. Too large to keep for a whole class; see [`Row`].
 #[derive(Debug)]
-pub struct Entry<'a> {
+pub(super) struct Entry<'a> {
     /// The summary.
     pub row: Row<'a>,
     /// The instructor's scorecard. Present exactly if there is a mark.
@@ -60,68 +70,161 @@ pub struct Row<'a> {
     pub status: Status,
     /// An explanation of any status other than `graded`.
     pub reason: String,
-    /// The mark out of 100.
+    /// The mark out of 100; the lower bound of a provisional one.
     pub mark: Option<Points>,
+    /// The upper bound of a provisional mark.
+    pub mark_at_most: Option<Points>,
     /// Its letter.
     pub letter: Option<String>,
-    /// Whether it reaches the pass mark.
+    /// Whether it reaches the pass mark, if that is decided.
     pub passed: Option<bool>,
     /// The days by which the latest exercise was late.
     pub days_late: u32,
     /// The percentages of the exercises that were submitted or marked by hand.
     pub exercises: BTreeMap<ExerciseId, Points>,
+    /// The number of the attempt that counts, from 1.
+    pub attempt: Option<usize>,
+    /// The things about this student that need attention, most urgent first.
+    pub attention: Vec<Attention>,
 }
 
-impl Class {
-    /// Scores one student with the rubrics of `catalog`. Nothing is compiled or written.
-    pub fn entry<'a>(&self, student: &'a Student, catalog: &Catalog) -> Entry<'a> {
-        let unmarked = |status, reason: &str| Entry::new(student, status, reason.to_owned(), None);
-        let grading = match student.upload.as_ref().map(|upload| self.record(upload)) {
-            None => return unmarked(Status::Absent, "no upload"),
-            Some(None) => return unmarked(Status::Pending, "not graded yet"),
-            Some(Some(Record::Failed(reason))) => return unmarked(Status::Failed, &reason),
-            Some(Some(Record::Graded(grading))) => *grading,
-        };
-        for (id, exercise) in &grading.exercises {
-            if let RunResults::Unfinished { reason } = &exercise.results {
-                return unmarked(Status::Failed, &format!("{id}: {reason}"));
-            }
-        }
-        let card = self.score(student, grading, catalog);
-        let (status, reason) = if card.exercises.iter().all(|exercise| exercise.state == State::Missing) {
-            (Status::Empty, card.notes.join("; "))
-        } else if card.provisional {
-            (Status::Provisional, "a check was inconclusive".to_owned())
-        } else {
-            (Status::Graded, String::new())
-        };
-        Entry::new(student, status, reason, Some(card))
+/// Scores the students of a class. Nothing is compiled or written.
+pub(super) struct Marker<'a> {
+    pub class: &'a Class,
+    pub catalog: &'a Catalog,
+    decisions: Decisions,
+}
+
+impl<'a> Marker<'a> {
+    pub fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
+        let decisions = adjustments::parse(class)?;
+        Ok(Self {
+            class,
+            catalog,
+            decisions,
+        })
     }
 
-    fn score(&self, student: &Student, mut grading: Grading, catalog: &Catalog) -> Scorecard {
-        let mut rules = catalog.rules.clone();
-        rules.selected_assignment.clone_from(&self.manifest.assignment);
+    /// Returns the instructor's choice for `student`, or else the course's rule.
+    pub fn choice(&self, student: &Student) -> Choice {
+        let own = self.decisions.choices.get(student.id.as_str()).copied();
+        own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
+    }
+
+    /// Scores the attempt that counts. Fails if stored results cannot be read.
+    pub fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
+        let (choice, count) = (self.choice(student), student.attempts.len());
+        let candidates = match choice {
+            Choice::Attempt(number) => vec![number - 1],
+            Choice::Rule(AttemptRule::Latest) => attempts::latest(&student.attempts, &self.class.manifest.uploads),
+            Choice::Rule(AttemptRule::Best) => (0..count).collect(),
+        };
+        let entries = candidates.iter().map(|&at| self.mark_attempt(student, at));
+        let mut entries = entries.collect::<Result<Vec<_>, _>>()?;
+        // Until all candidates have a mark, nobody knows which of them counts.
+        if let Some(at) = entries.iter().rposition(|entry| entry.card.is_none()) {
+            return Ok(entries.swap_remove(at));
+        }
+        let marks = |entry: &Entry<'_>| (entry.row.mark, entry.row.mark_at_most);
+        if choice == Choice::Rule(AttemptRule::Latest) && entries.iter().any(|entry| marks(entry) != marks(&entries[0]))
+        {
+            return Ok(Entry::unmarked(
+                student,
+                Status::Conflict,
+                self.describe_conflict(student, &entries),
+            ));
+        }
+        let ceiling = entries.iter().filter_map(|entry| entry.row.mark_at_most).max();
+        let Some(mut entry) = entries.into_iter().max_by_key(|entry| entry.row.mark) else {
+            return Ok(match student.upload.as_ref().and_then(|upload| upload.error.clone()) {
+                Some(reason) => Entry::unmarked(student, Status::Failed, reason),
+                None => Entry::unmarked(student, Status::Absent, "no upload".to_owned()),
+            });
+        };
+        if ceiling > entry.row.mark_at_most.or(entry.row.mark) {
+            entry.row.status = Status::Provisional;
+            entry.row.mark_at_most = ceiling;
+            entry.row.reason =
+                "a check of another attempt was inconclusive, and that attempt may be the best".to_owned();
+        }
+        Ok(entry)
+    }
+
+    fn mark_attempt<'s>(&self, student: &'s Student, at: usize) -> Result<Entry<'s>, CohortError> {
+        let attempt = &student.attempts[at];
+        let upload = &self.class.manifest.uploads[attempt.upload];
+        let record = self.class.record(upload)?;
+        let failure = record.as_ref().and_then(Record::failure);
+        let mut entry = match (record, failure) {
+            (Some(Record::Graded(grading)), None) => {
+                let mut card = self.score(student, attempt.submitted_at, *grading);
+                let (applied, attention) = adjustments::select(self.class, &self.decisions, student, &upload.key)?;
+                if !applied.is_empty() {
+                    score::adjust(&mut card, &applied, &self.catalog.rules.letters);
+                }
+                let mut entry = Entry::marked(student, card);
+                entry.row.attention = attention;
+                entry
+            }
+            (_, Some(reason)) => Entry::unmarked(student, Status::Failed, reason),
+            (_, None) => Entry::unmarked(student, Status::Pending, "not graded yet".to_owned()),
+        };
+        entry.row.attempt = Some(at + 1);
+        Ok(entry)
+    }
+
+    fn score(&self, student: &Student, submitted_at: Option<Timestamp>, mut grading: Grading) -> Scorecard {
+        let mut rules = self.catalog.rules.clone();
         for id in grading.exercises.keys() {
             if let Some(due) = extended_due(student, &rules, id) {
                 rules.late.exercises.insert(id.clone(), due);
             }
         }
-        grading.session.submitted_at = student.submitted_at;
-        grading.score(catalog, &rules)
+        grading.session.submitted_at = submitted_at;
+        grading.score(self.catalog, &rules)
     }
 
+    fn describe_conflict(&self, student: &Student, entries: &[Entry<'_>]) -> String {
+        let describe = |entry: &Entry<'_>| {
+            let number = entry.row.attempt?;
+            let upload = &self.class.manifest.uploads[student.attempts[number - 1].upload];
+            Some(format!(
+                "attempt {number} (`{}`, mark {})",
+                upload.label(),
+                entry.row.mark?.number()
+            ))
+        };
+        let attempts: Vec<_> = entries.iter().filter_map(describe).collect();
+        let owner = if student.team.is_empty() {
+            String::new()
+        } else {
+            format!(" of team {}", student.team)
+        };
+        format!(
+            "the latest upload{owner} may be {}; add a `[[choice]]` to adjustments.toml",
+            attempts.join(" or ")
+        )
+    }
+}
+
+impl Class {
     /// Calls `map` for every student in parallel, and `consume` with its results in class order.
     /// Stops at the first error. Only a few results exist at a time.
-    pub fn stream<'a, T: Send, E>(
+    pub(super) fn stream<'a, T: Send, E>(
         &'a self,
         map: impl Fn(&'a Student) -> T + Sync,
         consume: impl FnMut(T) -> Result<(), E>,
     ) -> Result<(), E> {
-        let threads = thread::available_parallelism().map_or(1, usize::from).min(MAX_THREADS);
+        let students = &self.manifest.students;
+        let wanted = students.len().div_ceil(STUDENTS_PER_THREAD).min(MAX_THREADS);
+        if wanted <= 1 {
+            return students.iter().map(map).try_for_each(consume);
+        }
+        let threads = thread::available_parallelism().map_or(1, usize::from).min(wanted);
         thread::scope(|scope| {
             let spawn = |first| {
                 let (sender, receiver) = mpsc::sync_channel(1);
-                let mut results = self.manifest.students.iter().skip(first).step_by(threads).map(&map);
+                let mut results = students.iter().skip(first).step_by(threads).map(&map);
                 scope.spawn(move || results.all(|result| sender.send(result).is_ok()));
                 receiver
             };
@@ -141,32 +244,93 @@ fn extended_due(student: &Student, rules: &CourseRules, exercise: &ExerciseId) -
     Some(extended.timestamp()).max(student.due)
 }
 
-impl<'a> Entry<'a> {
-    /// Applies the manual adjustments of this student.
-    pub fn adjust(mut self, all: &Adjustments, rules: &CourseRules) -> Self {
-        if let (Some(card), Some(own)) = (&mut self.card, all.get(self.row.student.id.as_str())) {
-            score::adjust(card, own, &rules.letters);
+impl Record {
+    /// Returns the reason why there is no mark, if there is none.
+    pub fn failure(&self) -> Option<String> {
+        match self {
+            Self::Failed(reason) => Some(reason.clone()),
+            Self::Graded(grading) => grading.exercises.iter().find_map(|(id, run)| match &run.results {
+                RunResults::Unfinished { reason } => Some(format!("{id}: {reason}")),
+                _ => None,
+            }),
         }
-        Self::new(self.row.student, self.row.status, self.row.reason, self.card)
+    }
+}
+
+impl<'a> Row<'a> {
+    /// Returns the line of a student who has no mark.
+    pub fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
+        Self {
+            student,
+            status,
+            reason,
+            mark: None,
+            mark_at_most: None,
+            letter: None,
+            passed: None,
+            days_late: 0,
+            exercises: BTreeMap::new(),
+            attempt: None,
+            attention: Vec::new(),
+        }
     }
 
-    fn new(student: &'a Student, status: Status, reason: String, card: Option<Scorecard>) -> Self {
-        let exercises = card.iter().flat_map(|card| &card.exercises);
+    /// Returns whether a run ends with an error because of this student.
+    pub fn has_gap(&self) -> bool {
+        let mut attention = self.student.attention.iter();
+        !(self.status.has_mark() || self.status == Status::Absent)
+            || attention.any(|item| item.concern == Concern::Failed)
+    }
+}
+
+impl<'a> Entry<'a> {
+    /// Returns the mark in the form that the class records.
+    pub fn outcome(&self, class: &Class) -> Outcome {
+        let attempt = self.row.attempt.map(|number| &self.row.student.attempts[number - 1]);
+        let upload = attempt.map(|attempt| &class.manifest.uploads[attempt.upload]);
+        Outcome {
+            status: self.row.status,
+            marks: self.card.as_ref().map(Marks::from).unwrap_or_default(),
+            attempt: self.row.attempt,
+            attempts: self.row.student.attempts.len(),
+            upload: upload.map(|upload| upload.key.clone()).unwrap_or_default(),
+            results: upload.map(|upload| class.results_key(upload)).unwrap_or_default(),
+            days_late: self.row.days_late,
+            adjustments: self.card.as_ref().map_or(0, |card| card.adjustments.len()),
+        }
+    }
+
+    fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
+        let row = Row::unmarked(student, status, reason);
+        Self { row, card: None }
+    }
+
+    fn marked(student: &'a Student, card: Scorecard) -> Self {
+        let (status, reason) = if card.exercises.iter().all(|exercise| exercise.state == State::Missing) {
+            let notes = Some(card.notes.join("; ")).filter(|notes| !notes.is_empty());
+            let reason = notes.unwrap_or_else(|| "the upload has none of the exercises".to_owned());
+            (Status::Empty, reason)
+        } else if card.provisional {
+            let reason = "a check was inconclusive, so the mark is a range; `moulinette cohort` tries it again";
+            (Status::Provisional, reason.to_owned())
+        } else {
+            (Status::Graded, String::new())
+        };
+        let exercises = card.exercises.iter();
         let submitted =
             exercises.filter(|exercise| exercise.state != State::Missing || exercise.percentage > Points::ZERO);
         let late = submitted.clone().filter_map(|exercise| exercise.late.as_ref());
         let row = Row {
-            student,
-            status,
-            reason,
-            mark: card.as_ref().and_then(|card| card.mark),
-            letter: card.as_ref().and_then(|card| card.letter.clone()),
-            passed: card.as_ref().map(|card| card.passed),
+            mark: card.mark,
+            mark_at_most: card.mark_at_most,
+            letter: card.letter.clone(),
+            passed: (!card.is_pass_undecided()).then_some(card.passed),
             days_late: late.map(|late| late.days).max().unwrap_or(0),
             exercises: submitted
                 .map(|exercise| (exercise.id.clone(), exercise.percentage))
                 .collect(),
+            ..Row::unmarked(student, status, reason)
         };
-        Self { row, card }
+        Self { row, card: Some(card) }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use super::Row;
+use super::{Row, Status, Upload};
 use crate::model::ids::ExerciseId;
 use crate::model::points::Points;
 
@@ -24,16 +24,16 @@ pub fn safe_cell(text: &str) -> String {
 pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<Vec<u8>> {
     // Excel needs the byte order mark to read UTF-8.
     let mut csv = csv::Writer::from_writer(Vec::from("\u{feff}"));
-    let first = "id name email team status mark letter passed".split(' ');
-    let last = ["submitted_at", "days_late", "upload", "notes"];
+    let first = "id name email team status mark mark_at_most letter passed".split(' ');
+    let last = "submitted_at days_late attempt attempts upload attention notes".split(' ');
     csv.write_record(first.chain(exercises.iter().map(ExerciseId::as_str)).chain(last))?;
     let number = |points: &Points| format!("{:.2}", points.number());
     for row in rows {
         let student = row.student;
-        let notes = [&row.reason]
-            .into_iter()
-            .chain(student.attention.iter().map(|item| &item.text));
-        let notes: Vec<&str> = notes.map(String::as_str).filter(|note| !note.is_empty()).collect();
+        let mut concerns = Vec::from_iter(row.attention.iter().map(|item| item.concern.to_string()));
+        concerns.dedup();
+        let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.as_str()));
+        let counted = Some(student).filter(|_| row.status != Status::Conflict);
         let mut cells = vec![
             Some(student.id.to_string()),
             Some(student.name.clone()),
@@ -41,14 +41,20 @@ pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<V
             Some(student.team.clone()),
             Some(row.status.to_string()),
             row.mark.as_ref().map(number),
+            row.mark_at_most.as_ref().map(number),
             row.letter.clone(),
             row.passed.map(|passed| passed.to_string()),
         ];
         cells.extend(exercises.iter().map(|id| row.exercises.get(id).map(number)));
         cells.extend([
-            student.submitted_at.map(|time| time.to_string()),
+            counted
+                .and_then(|student| student.submitted_at)
+                .map(|time| time.to_string()),
             row.mark.and(student.submitted_at).map(|_| row.days_late.to_string()),
-            student.upload.as_ref().map(|upload| upload.name.clone()),
+            row.attempt.map(|number| number.to_string()),
+            Some(student.attempts.len().to_string()),
+            counted.and_then(|student| student.upload.as_ref()).map(Upload::label),
+            Some(concerns.join(" ")),
             Some(notes.join("; ")),
         ]);
         csv.write_record(cells.into_iter().map(|cell| safe_cell(&cell.unwrap_or_default())))?;

@@ -1,6 +1,6 @@
 //! The lines at the top of a report that say whose work it is about.
 
-use super::{Class, Student};
+use super::{Class, Student, Upload};
 use crate::locale;
 use crate::model::rules::CourseRules;
 use crate::model::scorecard::{Audience, Scorecard};
@@ -16,10 +16,7 @@ impl Class {
         let heading = Heading {
             students: students.iter().map(|student| student.label()).collect(),
             assignment: card.assignment.clone().unwrap_or_else(|| exercises.join(", ")),
-            upload: upload.map_or_else(String::new, |upload| match upload.found.version.as_str() {
-                "" => upload.name.clone(),
-                version => format!("{} ({version})", upload.name),
-            }),
+            upload: upload.map(Upload::label).unwrap_or_default(),
             submitted_at: time.map(|time| time.to_zoned(rules.time_zone.clone()).strftime("%F %R %:z").to_string()),
         };
         let options = Options {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use futures_util::{FutureExt, StreamExt, stream};
 
-use super::{Class, Record, Upload};
+use super::{Class, CohortError, Record, Upload, storage};
 use crate::course::catalog::Catalog;
 use crate::grade::{Grader, Request};
 use crate::host::signals;
@@ -17,6 +17,8 @@ use crate::model::run_results::RunResults;
 /// The usefulness of stored results. Results are never replaced by less useful ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Completion {
+    /// The stored results cannot be read.
+    Damaged,
     /// Nothing is stored.
     Missing,
     /// There is a reason instead of a mark.
@@ -61,17 +63,6 @@ impl Partition {
 }
 
 impl Record {
-    /// Returns the reason why there is no mark, if there is none.
-    pub fn failure(&self) -> Option<&str> {
-        match self {
-            Self::Failed(reason) => Some(reason),
-            Self::Graded(grading) => grading.exercises.values().find_map(|run| match &run.results {
-                RunResults::Unfinished { reason } => Some(reason.as_str()),
-                _ => None,
-            }),
-        }
-    }
-
     fn completion(&self) -> Completion {
         let Self::Graded(grading) = self else {
             return Completion::Failed;
@@ -86,28 +77,55 @@ impl Record {
 }
 
 impl Class {
-    /// Returns the readable uploads. Identical ones appear once.
+    /// Returns the uploads of all attempts, whether or not they count. Identical ones appear once.
     pub fn uploads(&self) -> Vec<&Upload> {
-        let mut keys = BTreeSet::new();
-        let uploads = self
-            .manifest
-            .students
-            .iter()
-            .filter_map(|student| student.upload.as_ref());
-        uploads
-            .filter(|upload| upload.error.is_none() && keys.insert(&upload.key))
-            .collect()
+        let (manifest, mut keys) = (&self.manifest, BTreeSet::new());
+        let attempts = manifest.students.iter().flat_map(|student| &student.attempts);
+        let uploads = attempts.map(|attempt| &manifest.uploads[attempt.upload]);
+        uploads.filter(|upload| keys.insert(&upload.key)).collect()
     }
 
     /// Reads the results of `upload` and classifies them.
     pub fn completion(&self, upload: &Upload) -> Completion {
-        self.record(upload)
-            .map_or(Completion::Missing, |record| record.completion())
+        match self.record(upload) {
+            Ok(record) => record.map_or(Completion::Missing, |record| record.completion()),
+            Err(_) => Completion::Damaged,
+        }
     }
 
-    /// Stores `record` unless more complete results exist.
+    /// Makes all attempts of the students with these `ids` need grading again. Their present
+    /// results stay, for the history.
+    pub fn discard_results(&mut self, ids: &[String]) -> Result<(), CohortError> {
+        let (manifest, mut uploads) = (&self.manifest, Vec::new());
+        for id in ids {
+            let attempts = &manifest.students[manifest.position(id, "--regrade")?].attempts;
+            if attempts.is_empty() {
+                return Err(CohortError::Input(format!(
+                    "`{id}` has no upload to grade again; leave out `--regrade {id}`"
+                )));
+            }
+            uploads.extend(attempts.iter().map(|attempt| manifest.uploads[attempt.upload].clone()));
+        }
+        for upload in uploads {
+            while self.completion(&upload) != Completion::Missing || !self.is_regraded(&upload) {
+                *self.manifest.regrades.entry(upload.key.clone()).or_default() += 1;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether the results of `upload` were discarded, so that it must bypass the cache.
+    pub fn is_regraded(&self, upload: &Upload) -> bool {
+        self.manifest.regrades.contains_key(&upload.key)
+    }
+
+    /// Stores `record`, unless final or more complete results exist.
     pub(super) fn improve(&self, upload: &Upload, record: &Record) -> io::Result<()> {
-        if record.completion() >= self.completion(upload) {
+        let stored = self.completion(upload);
+        if stored == Completion::Damaged {
+            storage::keep_copy(&self.dir, &self.results_path(upload))?;
+        }
+        if stored < Completion::Final && record.completion() >= stored {
             self.store(upload, record)?;
         }
         Ok(())
@@ -148,8 +166,9 @@ impl Class {
     }
 
     async fn grade_one(&self, upload: &Upload, grader: &Grader, catalog: &Arc<Catalog>) -> Record {
-        let Some(submission) = self.submission(upload) else {
-            return Record::Failed("the copy of the upload in the class directory is unreadable".to_owned());
+        let submission = match self.submission(&upload.key) {
+            Ok(submission) => submission,
+            Err(error) => return Record::Failed(error.to_string()),
         };
         let request = Request {
             loaded: Some(Arc::new(submission)),

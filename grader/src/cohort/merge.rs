@@ -1,54 +1,140 @@
 //! Combines the class directories that `--partition` produced.
+//!
+//! The parts are added to the output as a download would be, so it keeps what it had.
 
-use std::path::Path;
+use super::adjustments::ADJUSTMENTS;
+use super::{Class, CohortError, Concern, Download, Manifest, Update, Upload, announce, changes};
+use crate::course::Course;
 
-use super::class::{SUBMISSIONS, file_of};
-use super::{Class, CohortError};
-
-impl Class {
-    /// Copies the results of this class and `others` into `output`, which may be one of them.
+impl Update {
+    /// Adds the uploads, the roster and the results of `parts`. The class may be one of them.
     ///
     /// # Errors
     ///
-    /// Fails before writing anything if the settings or the students differ.
-    pub fn merge(&self, others: &[Self], output: &Path) -> Result<Self, CohortError> {
+    /// Fails before writing anything if their settings, downloads or rosters differ.
+    pub fn merge(&mut self, parts: &[Class]) -> Result<(), CohortError> {
+        let Some((first, others)) = parts.split_first() else {
+            return Ok(());
+        };
         for other in others {
-            if let Some(difference) = self.difference(other) {
+            if let Some(difference) = difference(&first.manifest, &other.manifest) {
                 return Err(CohortError::Input(format!(
                     "`{}` and `{}` differ in {difference}; grade all parts with the same program, input and options",
-                    self.dir.display(),
+                    first.dir.display(),
                     other.dir.display()
                 )));
             }
         }
-        if let Some(existing) = Self::open_if_present(output)? {
-            existing.require_same(self.manifest.settings.seed, &self.exercises())?;
+        self.set_settings(first.manifest.settings.clone())?;
+        let manifest = &mut self.class.manifest;
+        if self.saved.is_none() {
+            manifest.language = first.manifest.language;
+            manifest.removed.clone_from(&first.manifest.removed);
         }
-        let merged = Self {
-            dir: output.to_owned(),
-            manifest: self.manifest.clone(),
+        for part in parts {
+            add_earlier_uploads(manifest, &part.manifest);
+            for (key, &grading) in &part.manifest.regrades {
+                let own = manifest.regrades.entry(key.clone()).or_default();
+                *own = grading.max(*own);
+            }
+        }
+        let download = Download {
+            uploads: current(&first.manifest).cloned().collect(),
+            ignored: first.manifest.ignored.clone(),
         };
-        let parts = || others.iter().chain([self]);
-        for upload in merged.uploads() {
-            for record in parts().filter_map(|part| part.record(upload)) {
-                merged.improve(upload, &record)?;
-            }
-            let file = file_of(SUBMISSIONS, upload);
-            if let Some(bytes) = parts().find_map(|part| std::fs::read(part.dir.join(&file)).ok()) {
-                merged.write(file, &bytes)?;
-            }
-        }
-        merged.save()?;
-        Ok(merged)
+        manifest.take_in(Some(download), first.manifest.latest_roster());
+        parts.iter().try_for_each(|part| self.copy_results(part))
     }
 
-    fn difference(&self, other: &Self) -> Option<String> {
-        let (ours, theirs) = (&self.manifest, &other.manifest);
-        let mut students = ours.students.iter().chain(&theirs.students);
-        let changed = students.find(|student| !ours.students.contains(student) || !theirs.students.contains(student));
-        ours.settings
-            .difference(&theirs.settings)
-            .or_else(|| (ours.assignment != theirs.assignment).then(|| "the assignment".to_owned()))
-            .or_else(|| changed.map(|student| format!("the upload or roster line of {}", student.id)))
+    /// Puts the rubrics of `parts` into `course`, where it has no replacement yet.
+    pub(super) fn apply_rubrics_of_parts(&self, course: &mut Course, parts: &[Class]) -> Result<(), CohortError> {
+        let Some((first, others)) = parts.split_first() else {
+            return Ok(());
+        };
+        for other in others.iter().filter(|_| !self.confirmed) {
+            let files = first.manifest.rubrics.files();
+            let undecided = files.filter(|(name, _)| !course.has_replaced_rubric(name));
+            let differences = undecided.flat_map(|(name, text)| {
+                changes::in_rubric(name, text, other.manifest.rubrics.text(name), &first.manifest)
+            });
+            let differences: Vec<_> = differences.collect();
+            if !differences.is_empty() {
+                let (first, other) = (first.dir.display(), other.dir.display());
+                return Err(CohortError::Input(format!(
+                    "`{first}` and `{other}` have different rubrics:\n{}\nNothing was changed. Give the right ones \
+                     with `--rubrics`, or add `--confirm` to use those of `{first}`.",
+                    announce::list(&differences)
+                )));
+            }
+        }
+        first.manifest.rubrics.apply_own(course, &first.dir);
+        // Where the parts only followed a course, the class's own files come first.
+        self.class.manifest.rubrics.apply_own(course, &self.class.dir);
+        first.manifest.rubrics.apply_all(course, &first.dir);
+        Ok(())
     }
+
+    fn copy_results(&mut self, part: &Class) -> Result<(), CohortError> {
+        let class = &self.class;
+        for upload in part.manifest.uploads.iter().filter(|upload| upload.error.is_none()) {
+            class.store_submission_as(&upload.key, &part.submission(&upload.key)?)?;
+            if part.results_key(upload) == class.results_key(upload)
+                && let Some(record) = part.record(upload)?
+            {
+                class.improve(upload, &record)?;
+            }
+        }
+        let own = super::storage::read(&class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        if super::storage::read(&part.dir.join(ADJUSTMENTS))?.is_some_and(|theirs| theirs != own) {
+            self.note(
+                Concern::Ignored,
+                format!(
+                    "`{}` is not used; move its entries to the {ADJUSTMENTS} of the merged class",
+                    part.dir.join(ADJUSTMENTS).display()
+                ),
+            );
+        }
+        Ok(())
+    }
+}
+
+/// Adds the uploads that `part` has from earlier downloads, unless `manifest` has them.
+fn add_earlier_uploads(manifest: &mut Manifest, part: &Manifest) {
+    let (mut number, mut last) = (manifest.next_download() - 1, None);
+    for upload in part
+        .uploads
+        .iter()
+        .filter(|upload| !upload.is_current && upload.error.is_none())
+    {
+        if !manifest.uploads.iter().any(|known| known.is_same(upload)) {
+            number += u32::from(last.replace(upload.download) != Some(upload.download));
+            manifest.uploads.push(Upload {
+                download: number,
+                ..upload.clone()
+            });
+        }
+    }
+}
+
+fn current(manifest: &Manifest) -> impl Iterator<Item = &Upload> {
+    manifest.uploads.iter().filter(|upload| upload.is_current)
+}
+
+fn difference(ours: &Manifest, theirs: &Manifest) -> Option<String> {
+    let upload = || {
+        let lacks = |manifest, upload: &Upload| !current(manifest).any(|other| other.is_same(upload));
+        let mut uploads = current(ours).chain(current(theirs));
+        uploads.find(|upload| lacks(ours, upload) || lacks(theirs, upload))
+    };
+    let line = || {
+        let [ours, theirs] = [ours, theirs].map(|part| part.latest_roster().unwrap_or_default().lines);
+        let mut lines = ours.iter().chain(&theirs);
+        let changed = lines.find(|line| !ours.contains(line) || !theirs.contains(line));
+        changed.map(|line| format!("the roster line of {}", line.student.id))
+    };
+    ours.settings
+        .difference(&theirs.settings)
+        .or_else(|| (ours.assignment != theirs.assignment).then(|| "the assignment".to_owned()))
+        .or_else(|| upload().map(|upload| format!("the upload `{}`", upload.name)))
+        .or_else(line)
 }

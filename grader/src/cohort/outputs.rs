@@ -1,39 +1,57 @@
-//! Writes everything that is derived from stored results.
+//! Writes everything that is derived from a recorded state.
 
 use std::collections::BTreeSet;
-use std::io;
-use std::path::PathBuf;
 
-use fs_err as fs;
-
-use super::{Class, CohortError, Entry, Row, Student, grades, page};
+use super::entry::{Entry, Marker};
+use super::ledger::Writer;
+use super::rubrics::APPLIED_RUBRICS;
+use super::{Attention, AttentionList, Class, CohortError, Concern, Row, Student, grades, page, review};
 use crate::course::catalog::Catalog;
 use crate::report::class::ClassPage;
 
-/// Scores the class with the rubrics of `catalog`, writes all outputs, and returns the grades.
-pub fn write_outputs<'a>(class: &'a Class, catalog: &Catalog) -> Result<Vec<Row<'a>>, CohortError> {
-    let adjustments = class.adjustments()?;
-    let mut rows = Vec::new();
-    let mut overview = ClassPage::default();
+const GRADES: &str = "grades.csv";
+const PAGE: &str = "index.html";
+
+/// A class whose outputs are up to date.
+pub struct Published<'a> {
+    /// The class.
+    pub class: &'a Class,
+    /// The lines of `grades.csv`.
+    pub rows: Vec<Row<'a>>,
+    /// The things that need attention.
+    pub attention: AttentionList<'a>,
+}
+
+/// Scores the class with the rubrics of `catalog`, and replaces its outputs. `notes` are remarks on
+/// this run.
+pub(super) fn publish<'a>(
+    class: &'a Class,
+    catalog: &Catalog,
+    notes: &[Attention],
+) -> Result<Published<'a>, CohortError> {
+    let marker = Marker::new(class, catalog)?;
+    let writer = begin(class)?;
+    let (mut rows, mut overview) = (Vec::new(), ClassPage::default());
     class.stream(
-        |student| {
-            write_student(
-                class,
-                catalog,
-                class.entry(student, catalog).adjust(&adjustments, &catalog.rules),
-            )
-        },
+        |student| write_student(&marker, &writer, student),
         |entry| {
             let entry = entry?;
-            page::add(&mut overview, &entry);
+            page::add(&mut overview, &marker, &entry);
             rows.push(entry.row);
-            io::Result::Ok(())
+            Ok::<_, CohortError>(())
         },
     )?;
-    remove_stale(class, &rows)?;
-    class.write("grades.csv", &grades::render(&rows, &class.exercises())?)?;
-    page::write(class, &overview)?;
-    Ok(rows)
+    let kept = writer.kept.iter();
+    let kept = kept.map(|(file, copy)| format!("`{file}` had contents of yours, which are now in `{copy}`"));
+    let kept = kept.map(|text| Attention::new(Concern::Kept, text));
+    let attention = review::list(&marker, &rows, &Vec::from_iter(notes.iter().cloned().chain(kept)));
+    writer.write(GRADES, &grades::render(&rows, &class.exercises())?)?;
+    writer.write(PAGE, page::render(class, overview, &attention)?.as_bytes())?;
+    for (name, text) in class.manifest.rubrics.files() {
+        writer.write(&format!("{APPLIED_RUBRICS}/{name}"), text.as_bytes())?;
+    }
+    writer.finish()?;
+    Ok(Published { class, rows, attention })
 }
 
 impl Student {
@@ -48,28 +66,41 @@ impl Student {
     }
 }
 
-fn write_student<'a>(class: &Class, catalog: &Catalog, entry: Entry<'a>) -> io::Result<Entry<'a>> {
-    if let Some(card) = &entry.card {
-        let student = entry.row.student;
-        class.write(student.scorecard_path(), &serde_json::to_vec(card)?)?;
-        let html = class.render_report(card, &[student], &catalog.rules);
-        class.write(student.report_path(), html.as_bytes())?;
-    }
-    Ok(entry)
+fn begin(class: &Class) -> Result<Writer, CohortError> {
+    let manifest = &class.manifest;
+    let has_mark = |student: &&Student| {
+        manifest
+            .marks
+            .get(&student.id)
+            .is_some_and(|mark| mark.status.has_mark())
+    };
+    let marked = manifest.students.iter().filter(has_mark);
+    let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
+    planned.extend(marked.flat_map(|student| [student.scorecard_path(), student.report_path()]));
+    planned.extend(
+        manifest
+            .rubrics
+            .files()
+            .map(|(name, _)| format!("{APPLIED_RUBRICS}/{name}")),
+    );
+    // An edit in `applied-rubrics/` has been applied by now.
+    let is_current = |file: &str, bytes: &[u8]| match file.split_once('/') {
+        Some((APPLIED_RUBRICS, name)) => manifest.rubrics.text(name).as_bytes() == bytes,
+        _ => false,
+    };
+    Ok(Writer::begin(&class.dir, planned, is_current)?)
 }
 
-/// Removes the files of students who no longer have a mark, and those left by a killed run.
-fn remove_stale(class: &Class, rows: &[Row<'_>]) -> io::Result<()> {
-    let marked = rows.iter().filter(|row| row.mark.is_some());
-    let current = marked.flat_map(|row| [row.student.scorecard_path(), row.student.report_path()]);
-    let current: BTreeSet<PathBuf> = current.map(|path| class.dir.join(path)).collect();
-    for (folder, extension) in [("scorecards", ".json"), ("reports", ".html")] {
-        for file in fs::read_dir(class.dir.join(folder)).into_iter().flatten().flatten() {
-            let name = file.file_name().to_string_lossy().into_owned();
-            if (name.ends_with(extension) || name.starts_with(".tmp")) && !current.contains(&file.path()) {
-                fs::remove_file(file.path())?;
-            }
-        }
+fn write_student<'a>(marker: &Marker<'_>, writer: &Writer, student: &'a Student) -> Result<Entry<'a>, CohortError> {
+    let class = marker.class;
+    let mut entry = marker.mark(student)?;
+    review::review(marker, &mut entry);
+    page::write_sources(class, student)?;
+    if let Some(card) = &entry.card {
+        let json = serde_json::to_vec(card).map_err(std::io::Error::from)?;
+        writer.write(&student.scorecard_path(), &json)?;
+        let html = class.render_report(card, &[student], &marker.catalog.rules);
+        writer.write(&student.report_path(), html.as_bytes())?;
     }
-    Ok(())
+    Ok(entry)
 }

@@ -11,7 +11,6 @@ use std::time::{Duration, Instant};
 
 use fs_err as fs;
 
-use super::class::{RESULTS, file_of};
 use super::{Class, Completion, Upload};
 use crate::host::signals;
 
@@ -128,7 +127,7 @@ impl Slurm<'_> {
             let queued = is_queued(name);
             let stored = uploads
                 .iter()
-                .filter(|upload| class.dir.join(file_of(RESULTS, upload)).exists());
+                .filter(|upload| class.dir.join(class.results_path(upload)).exists());
             (self.progress)(stored.count());
             match queued {
                 Ok(false) => return Ok(()),

@@ -1,6 +1,6 @@
 //! Students and their uploads.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -102,11 +102,36 @@ pub struct Upload {
     pub name: String,
     /// Its authors and its time, as the download gives them.
     pub found: Found,
-    /// A digest of its contents and of the class's settings. It names the stored results.
+    /// A digest of its contents, which names the stored copy. Empty if there is an `error`.
     pub key: String,
     /// The reason why it cannot be graded, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// Counts the downloads that brought something new, up to the one that brought this upload.
+    pub download: u32,
+    /// Whether the latest download has it.
+    pub is_current: bool,
+    /// The submission times that rosters gave it, by student.
+    pub roster_times: BTreeMap<StudentId, Timestamp>,
+}
+
+impl Upload {
+    /// Returns its name, with the file that tells it from other attempts in the same upload.
+    pub fn label(&self) -> String {
+        match self.found.version.as_str() {
+            "" => self.name.clone(),
+            version => format!("{} ({version})", self.name),
+        }
+    }
+
+    /// Returns whether `other` is the same upload, seen in another download.
+    pub(super) fn is_same(&self, other: &Self) -> bool {
+        let (ours, theirs) = (&self.found, &other.found);
+        (&self.name, &self.key, &ours.authors, ours.submitted_at)
+            == (&other.name, &other.key, &theirs.authors, theirs.submitted_at)
+            // Only Canvas's numbers are the same in every download.
+            && (ours.platform != Platform::Canvas || ours.sequence == theirs.sequence)
+    }
 }
 
 /// The origin of the uploads.

@@ -12,7 +12,7 @@ mod source;
 #[cfg(test)]
 mod tests;
 
-pub use adjustments::{AdjustmentsFile, adjustments};
+pub use adjustments::{AdjustmentsFile, Member, adjustments};
 pub use concepts::concepts;
 pub use course::{CourseFile, course};
 pub use exercise::exercise;

@@ -26,8 +26,8 @@ pub(super) type Tree = BTreeMap<String, Cow<'static, [u8]>>;
 pub struct Course {
     files: Tree,
     origin: Origin,
-    /// The real paths of the files that `--rubrics` replaced.
-    replaced: BTreeMap<String, PathBuf>,
+    /// For each replaced rubric, the real path of its replacement and the course's own text.
+    replaced: BTreeMap<String, (PathBuf, String)>,
 }
 
 /// The source of a course's files.
@@ -155,8 +155,7 @@ impl Course {
             if !is_known && !self.files.contains_key(&path) {
                 return Err(CourseError::NoRubric(source));
             }
-            self.files.insert(path.clone(), bytes);
-            self.replaced.insert(path, source);
+            self.offer_rubric(&name, &String::from_utf8_lossy(&bytes), source);
         }
         if self.replaced.is_empty() {
             return Err(CourseError::NoRubrics(directory.to_owned()));
@@ -164,10 +163,33 @@ impl Course {
         Ok(self)
     }
 
+    /// Replaces the file `name` of `rubrics/` with the `text` of `source`, unless it is replaced already.
+    pub fn offer_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
+        if !self.has_replaced_rubric(name) {
+            let (path, original) = (format!("rubrics/{name}"), self.original_rubric(name).into_owned());
+            self.files.insert(path.clone(), text.as_bytes().to_vec().into());
+            self.replaced.insert(path, (source, original));
+        }
+    }
+
+    /// Returns whether the file `name` of `rubrics/` was replaced.
+    pub fn has_replaced_rubric(&self, name: &str) -> bool {
+        self.replaced.contains_key(&format!("rubrics/{name}"))
+    }
+
+    /// Returns the course's own text of the file `name` of `rubrics/`, or else an empty one.
+    pub fn original_rubric(&self, name: &str) -> Cow<'_, str> {
+        let path = format!("rubrics/{name}");
+        match self.replaced.get(&path) {
+            Some((_, original)) => original.into(),
+            None => self.text(&path).unwrap_or_default(),
+        }
+    }
+
     /// Returns the path to show in messages about a file.
     pub fn label(&self, path: &str) -> String {
         match (self.replaced.get(path), &self.origin) {
-            (Some(source), _) => source.display().to_string(),
+            (Some((source, _)), _) => source.display().to_string(),
             (None, Origin::Directory(root)) => root.join(path).display().to_string(),
             (None, Origin::Embedded | Origin::Handout(_)) => path.to_owned(),
         }

@@ -241,6 +241,7 @@ replay-inconclusive = ? The result is inconclusive.
 replay-now-fails = ✗ The check now fails.
 replay-still-fails = ✗ The check still fails.
 replay-rejected = ✗ The current sources cannot be run.
+replay-other-sources = These sources differ from the graded ones.
 replay-written =
     Wrote { $path }
     Run it in your crate: cargo test --test { $name }

@@ -249,6 +249,7 @@ replay-inconclusive = ? Le résultat est indécis.
 replay-now-fails = ✗ La vérification échoue maintenant.
 replay-still-fails = ✗ La vérification échoue toujours.
 replay-rejected = ✗ Les sources actuelles ne peuvent pas être exécutées.
+replay-other-sources = Ces sources diffèrent de celles qui ont été notées.
 replay-written =
     Test écrit dans { $path }
     À lancer dans votre crate : cargo test --test { $name }

@@ -1,16 +1,39 @@
 //! Manual changes to a student's marks.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ids::ExerciseId;
 use super::points::Points;
+use super::rules::AttemptRule;
+
+/// The contents of a class's `adjustments.toml`, by student ID.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Decisions {
+    /// The changes to marks, in the file's order.
+    pub adjustments: BTreeMap<String, Vec<Adjustment>>,
+    /// The exceptions to the course's rule for attempts.
+    pub choices: BTreeMap<String, Choice>,
+}
+
+/// Selects the attempt of a student that counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Choice {
+    /// The one with this number, from 1.
+    Attempt(usize),
+    /// The one that a rule selects.
+    Rule(AttemptRule),
+}
 
 /// A change that the instructor makes to one mark.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Adjustment {
     /// The exercise, or `None` for the overall mark.
     pub exercise: Option<ExerciseId>,
+    /// The number of the only attempt that it is for, from 1, if the instructor gave one.
+    pub attempt: Option<usize>,
     /// The effect on the mark.
     pub change: Change,
     /// The explanation, which the student sees.

@@ -22,6 +22,8 @@ pub struct CourseRules {
     pub letters: Letters,
     /// The late policy.
     pub late: LatePolicy,
+    /// The attempt that counts when a student of a class has several.
+    pub attempts: AttemptRule,
     /// Weights of exercises in the mean. Other exercises weigh 1.
     pub weights: BTreeMap<ExerciseId, Weight>,
     /// All exercises of the course, selected or not.
@@ -42,6 +44,18 @@ pub struct CourseRules {
     pub assignments: Vec<Assignment>,
     /// The name of the assignment being graded, if one was selected.
     pub selected_assignment: Option<String>,
+}
+
+/// Selects one of a student's attempts.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema, derive_more::Display)]
+#[serde(rename_all = "lowercase")]
+#[display(rename_all = "lowercase")]
+pub enum AttemptRule {
+    /// The one that was handed in last.
+    #[default]
+    Latest,
+    /// The one with the highest mark, after the late policy and adjustments.
+    Best,
 }
 
 /// A named group of exercises.
@@ -161,6 +175,7 @@ impl Default for CourseRules {
             pass_mark: Points::rounded(50.0),
             letters: Letters(vec![letter("P", 50.0), letter("F", 0.0)]),
             late: LatePolicy::none(),
+            attempts: AttemptRule::default(),
             weights: BTreeMap::new(),
             exercises: Vec::new(),
             concepts: Concepts::new(),

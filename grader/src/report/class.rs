@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::model::adjustment::AppliedAdjustment;
 use crate::model::ids::ExerciseId;
 use crate::model::points::Points;
 use crate::model::scorecard::{Scorecard, State};
@@ -13,6 +14,8 @@ mod distribution;
 mod heat_map;
 pub mod layout;
 mod sections;
+pub mod sources;
+mod uploads;
 
 use checks::ExerciseStats;
 
@@ -27,11 +30,45 @@ pub struct Student {
     pub report: String,
     /// A remark for the staff, such as the reason for a missing mark.
     pub note: String,
+    /// The team's name, or empty.
+    pub team: String,
+    /// The days by which the work that counts was late.
+    pub days_late: u32,
+    /// The upper bound of a provisional mark.
+    pub mark_at_most: Option<Points>,
+    /// The attempts, in order of arrival.
+    pub attempts: Vec<Attempt>,
+    /// The number of the attempt that counts, from 1.
+    pub counted: Option<usize>,
+}
+
+/// One upload of a student.
+#[derive(Debug, Clone)]
+pub struct Attempt {
+    /// The upload's name.
+    pub upload: String,
+    /// The submission time as it is shown, or empty.
+    pub time: String,
+    /// The URL of its sources, relative to the page.
+    pub sources: String,
+}
+
+/// An entry of the list of what needs attention.
+#[derive(Debug, Clone)]
+pub struct Attention {
+    /// One word, such as `unmatched`.
+    pub kind: String,
+    /// The problem and its remedy.
+    pub text: String,
+    /// The IDs of the students that it concerns; none if it concerns the class.
+    pub students: Vec<String>,
 }
 
 /// The data of the class page.
 #[derive(Debug, Default)]
 pub struct ClassPage {
+    /// The things that need attention, most urgent first.
+    pub attention: Vec<Attention>,
     assignment: Option<String>,
     pass_mark: Points,
     rows: Vec<Row>,
@@ -47,6 +84,7 @@ struct Row {
     mark: Option<Points>,
     passed: bool,
     provisional: bool,
+    adjustments: Vec<AppliedAdjustment>,
     cells: BTreeMap<ExerciseId, Cell>,
     /// Passed checks, out of the decided checks of all submitted exercises.
     checks: Ratio,
@@ -95,7 +133,8 @@ impl ClassPage {
             self.assignment.clone_from(&card.assignment);
             self.pass_mark = card.pass_mark;
             row.has_report = true;
-            (row.mark, row.passed, row.provisional) = (card.mark, card.passed, card.provisional);
+            row.adjustments.clone_from(&card.adjustments);
+            (row.mark, row.passed, row.provisional) = (card.mark, card.passed, row.student.mark_at_most.is_some());
             for exercise in &card.exercises {
                 let stats = self.exercises.entry(exercise.id.clone()).or_default();
                 stats.add(self.rows.len(), card, exercise);

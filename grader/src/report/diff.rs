@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::{escape, sanitize, view};
 use crate::model::ids::{CheckId, ExerciseId};
@@ -13,42 +13,21 @@ use crate::model::scorecard::{ExerciseScore, Scorecard, State};
 const MAX_EXERCISES: usize = 5;
 
 /// The marks of a scorecard: small enough to keep in memory for a whole class.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marks {
     overall: Option<Points>,
+    /// The upper bound, if the mark is provisional.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    at_most: Option<Points>,
     letter: Option<String>,
     passed: bool,
     exercises: BTreeMap<ExerciseId, Points>,
 }
 
 impl Marks {
-    /// Reads the marks of a JSON scorecard, skipping the checks that make up most of it.
-    pub fn from_json(text: &str) -> serde_json::Result<Self> {
-        #[derive(Deserialize)]
-        struct Card {
-            mark: Option<Points>,
-            letter: Option<String>,
-            passed: bool,
-            exercises: Vec<Exercise>,
-        }
-        #[derive(Deserialize)]
-        struct Exercise {
-            id: ExerciseId,
-            state: State,
-            percentage: Points,
-        }
-
-        let card: Card = serde_json::from_str(text)?;
-        let graded = card
-            .exercises
-            .into_iter()
-            .filter(|exercise| exercise.state != State::Unfinished);
-        Ok(Self {
-            overall: card.mark,
-            letter: card.letter,
-            passed: card.passed,
-            exercises: graded.map(|exercise| (exercise.id, exercise.percentage)).collect(),
-        })
+    /// Returns the exercises whose percentages differ from those of `other`.
+    pub fn changed_exercises<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a ExerciseId> {
+        differences(&self.exercises, &other.exercises).map(|(id, ..)| id)
     }
 }
 
@@ -60,6 +39,7 @@ impl From<&Scorecard> for Marks {
             .filter(|exercise| exercise.state != State::Unfinished);
         Self {
             overall: card.mark,
+            at_most: card.mark_at_most,
             letter: card.letter.clone(),
             passed: card.passed,
             exercises: graded
@@ -71,6 +51,15 @@ impl From<&Scorecard> for Marks {
 
 /// Lists the students whose marks differ, largest loss first, followed by totals.
 pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> String {
+    explained_classes(old, new, &BTreeMap::new())
+}
+
+/// Like [`classes`], but ends each student's line with their entry of `reasons`.
+pub fn explained_classes(
+    old: &BTreeMap<String, Marks>,
+    new: &BTreeMap<String, Marks>,
+    reasons: &BTreeMap<String, String>,
+) -> String {
     let (mut lines, mut changed) = (Vec::new(), Vec::new());
     for (id, before, after) in differences(old, new) {
         let id = escape::line(id);
@@ -85,10 +74,12 @@ pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> 
     changed.sort_by(|a, b| a.0.total_cmp(&b.0));
     let width = changed.iter().map(|(_, id, ..)| id.chars().count()).max().unwrap_or(0);
     for (_, id, before, after) in &changed {
+        let reason = reasons.get(id).map(|reason| format!("  because: {reason}"));
         lines.push(format!(
-            "{id:width$}  {}{}",
+            "{id:width$}  {}{}{}",
             overall(before, after),
-            exercises(before, after)
+            exercises(before, after),
+            reason.unwrap_or_default()
         ));
     }
     let crossings = |passes| {
@@ -190,6 +181,11 @@ fn differences<'a, K: Ord, V: PartialEq>(
 
 fn overall(old: &Marks, new: &Marks) -> String {
     let mut text = transition(old.overall, new.overall);
+    match (old.at_most, new.at_most) {
+        (_, Some(bound)) => text += &format!(", provisional up to {:.2}", bound.number()),
+        (Some(_), None) if new.overall.is_some() => text += ", now final",
+        _ => {}
+    }
     if let (Some(from), Some(to)) = (&old.letter, &new.letter)
         && from != to
     {
@@ -199,9 +195,7 @@ fn overall(old: &Marks, new: &Marks) -> String {
 }
 
 fn exercises(old: &Marks, new: &Marks) -> String {
-    let ids: Vec<_> = differences(&old.exercises, &new.exercises)
-        .map(|(id, ..)| id.as_str())
-        .collect();
+    let ids: Vec<_> = old.changed_exercises(new).map(ExerciseId::as_str).collect();
     match ids.len() {
         0 => String::new(),
         1..=MAX_EXERCISES => format!("  [{}]", ids.join(" ")),

@@ -52,6 +52,11 @@ impl ResultCache {
         }
     }
 
+    /// Makes this cache replace its entries from now on, without reading them.
+    pub fn refresh(&mut self) {
+        self.refresh = true;
+    }
+
     /// Returns the results for `key`. A damaged entry counts as missing.
     pub fn get(&self, key: Key) -> Option<RunResults> {
         if self.refresh {

@@ -78,6 +78,7 @@ mod tests {
         ]
         .map(|(exercise, change)| Adjustment {
             exercise: exercise.map(exercise_id),
+            attempt: None,
             change,
             reason: "Oral exam".to_owned(),
         })

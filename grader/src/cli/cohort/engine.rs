@@ -16,6 +16,7 @@ use crate::course::catalog::Catalog;
 use crate::grade::Grader;
 use crate::host::{cache, isolation};
 use crate::run::RunOptions;
+use crate::run::result_cache::ResultCache;
 
 #[derive(Debug, Args)]
 pub(super) struct EngineArgs {
@@ -86,7 +87,7 @@ impl EngineArgs {
         &self,
         class: &Class,
         uploads: &[&Upload],
-        grader: &Grader,
+        grader: &mut Grader,
         catalog: &Arc<Catalog>,
         common: &Common,
     ) -> Result<(), CliError> {
@@ -94,7 +95,7 @@ impl EngineArgs {
             return Ok(());
         }
         // Compute nodes may have no network, and a failed build should not be repeated per student.
-        let submissions = uploads.iter().filter_map(|upload| class.submission(upload));
+        let submissions = uploads.iter().filter_map(|upload| class.submission(&upload.key).ok());
         let submitted: BTreeSet<_> = submissions
             .flat_map(|submission| submission.exercises.into_keys())
             .collect();
@@ -124,11 +125,7 @@ impl EngineArgs {
             path::absolute(&class.dir)?.into(),
         ];
         let cache = Some(cache::root(common.cache_dir.as_deref()).map_err(io::Error::other)?);
-        for (option, path) in [
-            ("--course", &common.course),
-            ("--rubrics", &common.rubrics),
-            ("--cache-dir", &cache),
-        ] {
+        for (option, path) in [("--course", &common.course), ("--cache-dir", &cache)] {
             if let Some(path) = path {
                 command.extend([option.into(), path::absolute(path)?.into()]);
             }
@@ -165,9 +162,10 @@ impl HostArgs {
 /// Grades the uploads of one Slurm task.
 pub fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir)?;
-    let course = session::course(common)?;
+    let mut course = session::course(common)?;
+    class.manifest.rubrics.apply_own(&mut course, &class.dir);
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
-    let grader = args.host.grader(course, class.manifest.settings.seed, common)?;
+    let mut grader = args.host.grader(course, class.manifest.settings.seed, common)?;
     if let Some(difference) = class.manifest.settings.difference(&Settings::of(&grader, &catalog)) {
         return Err(CliError::Failed(format!(
             "this node and the submitting one differ in {difference}; use one shared installation"
@@ -175,20 +173,26 @@ pub fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     }
     let mut uploads = class.task_uploads(args.task).map_err(CohortError::Host)?;
     uploads.retain(|upload| class.completion(upload) < Completion::Final);
-    grade_here(&class, &uploads, &grader, &catalog, common)?;
+    grade_here(&class, &uploads, &mut grader, &catalog, common)?;
     require_marks(&class, &uploads).map(|()| Exit::Done)
 }
 
 fn grade_here(
     class: &Class,
     uploads: &[&Upload],
-    grader: &Grader,
+    grader: &mut Grader,
     catalog: &Arc<Catalog>,
     common: &Common,
 ) -> Result<(), CliError> {
     let progress = Progress::start(uploads.len(), common);
-    let work = class.grade(uploads, grader, catalog, |done| progress.set(done));
-    Ok(session::run_interruptible(grader, work)?.map_err(CohortError::Host)?)
+    let (again, new): (Vec<_>, Vec<_>) = uploads.iter().partition(|upload| class.is_regraded(upload));
+    for (uploads, before) in [(&new, 0), (&again, new.len())] {
+        let work = class.grade(uploads, grader, catalog, |done| progress.set(before + done));
+        session::run_interruptible(grader, work)?.map_err(CohortError::Host)?;
+        // Uploads that are graded again must not get their earlier results back.
+        grader.cache.iter_mut().for_each(ResultCache::refresh);
+    }
+    Ok(())
 }
 
 /// Fails with the reasons if some of `uploads` could not be graded.
@@ -197,7 +201,7 @@ pub(super) fn require_marks(class: &Class, uploads: &[&Upload]) -> Result<(), Cl
         Some(format!(
             "cannot grade `{}`: {}",
             upload.name,
-            class.record(upload)?.failure()?
+            class.record(upload).ok()??.failure()?
         ))
     };
     let failures: Vec<_> = uploads.iter().filter_map(describe).collect();

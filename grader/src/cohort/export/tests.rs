@@ -33,14 +33,8 @@ pub(in crate::cohort) fn rows<'a>(students: &'a [Student], marks: &[f64]) -> Vec
             Some(Some(_)) => (Status::Graded, ""),
         };
         Row {
-            student,
-            status,
-            reason: reason.to_owned(),
             mark: mark.flatten().copied().map(Points::rounded),
-            letter: None,
-            passed: None,
-            days_late: 0,
-            exercises: BTreeMap::new(),
+            ..Row::unmarked(student, status, reason.to_owned())
         }
     };
     students.iter().map(row).collect()

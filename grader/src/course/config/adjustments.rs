@@ -1,15 +1,14 @@
 //! Parses the `adjustments.toml` of a class.
 
-use std::collections::BTreeMap;
-
 use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::source::{Source, parse, suggest};
 use crate::course::diagnostic::Diagnostic;
-use crate::model::adjustment::{Adjustment, Change};
+use crate::model::adjustment::{Adjustment, Change, Choice, Decisions};
 use crate::model::ids::ExerciseId;
 use crate::model::points::Points;
+use crate::model::rules::AttemptRule;
 
 /// Manual changes to the marks of a class: `adjustments.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -18,6 +17,9 @@ pub struct AdjustmentsFile {
     /// The adjustments. Those of the same mark apply in this order.
     #[serde(default)]
     adjustment: Vec<AdjustmentTable>,
+    /// Exceptions to the course's rule for attempts.
+    #[serde(default)]
+    choice: Vec<ChoiceTable>,
 }
 
 /// A change to one mark, given by either `points` or `mark`.
@@ -28,6 +30,8 @@ struct AdjustmentTable {
     student: String,
     /// The exercise to adjust. Without it, the overall mark is adjusted.
     exercise: Option<ExerciseId>,
+    /// The number of the only attempt that this is for, as in grades.csv.
+    attempt: Option<u32>,
     /// Points to add, from -100 to 100.
     points: Option<f64>,
     /// The mark that replaces the computed one, from 0 to 100.
@@ -36,23 +40,45 @@ struct AdjustmentTable {
     reason: String,
 }
 
-/// Returns the adjustments by student. They may name only the given students and exercises.
+/// The attempt that counts for a `student` or a `team`, given by either `attempt` or `rule`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+struct ChoiceTable {
+    /// The student's ID, as in grades.csv.
+    student: Option<String>,
+    /// The team's name. A choice for one of its members comes first.
+    team: Option<String>,
+    /// The number of the attempt, from 1.
+    attempt: Option<u32>,
+    /// The rule that replaces the course's.
+    rule: Option<AttemptRule>,
+}
+
+/// A student whom the file may name.
+#[derive(Debug, Clone, Copy)]
+pub struct Member<'a> {
+    /// The student's ID.
+    pub id: &'a str,
+    /// The team's name, or empty.
+    pub team: &'a str,
+    /// The number of attempts.
+    pub attempts: usize,
+}
+
+/// Returns the adjustments and choices. They may name only the given students and exercises.
 pub fn adjustments(
     path: &str,
     text: &str,
-    students: &[&str],
+    members: &[Member<'_>],
     exercises: &[ExerciseId],
-) -> Result<BTreeMap<String, Vec<Adjustment>>, Vec<Diagnostic>> {
+) -> Result<Decisions, Vec<Diagnostic>> {
     parse(path, text, |file: AdjustmentsFile, source| {
-        let mut by_student: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut decisions = Decisions::default();
         for (index, table) in file.adjustment.into_iter().enumerate() {
             let path = format!("adjustment.{index}");
             source.require_line(&format!("{path}.reason"), &table.reason);
-            if !students.contains(&table.student.as_str()) {
-                let remedy = suggest(&table.student, students, "write an ID from grades.csv");
-                let message = format!("the class has no submission by `{}`", table.student);
-                source.report(&format!("{path}.student"), message, &remedy);
-            }
+            let attempt = table.attempt.map(|number| number as usize);
+            find(members, "student", &table.student, attempt, &path, source);
             if let Some(id) = table.exercise.as_ref().filter(|id| !exercises.contains(id)) {
                 let message = format!("{id} is not graded in this class");
                 source.report(
@@ -63,15 +89,95 @@ pub fn adjustments(
             }
             if let Some(change) = change(&table, &path, source) {
                 let (exercise, reason) = (table.exercise, table.reason);
-                by_student.entry(table.student).or_default().push(Adjustment {
-                    exercise,
-                    change,
-                    reason,
-                });
+                decisions
+                    .adjustments
+                    .entry(table.student)
+                    .or_default()
+                    .push(Adjustment {
+                        exercise,
+                        attempt,
+                        change,
+                        reason,
+                    });
             }
         }
-        Some(by_student)
+        for (index, table) in file.choice.iter().enumerate() {
+            let path = format!("choice.{index}");
+            let is_repeat = |other: &ChoiceTable| (&other.student, &other.team) == (&table.student, &table.team);
+            if file.choice[..index].iter().any(is_repeat) {
+                source.report(&path, "there is a choice for them already", "keep one of the two");
+            }
+            add_choice(&mut decisions, table, members, &path, source);
+        }
+        Some(decisions)
     })
+}
+
+fn add_choice(
+    decisions: &mut Decisions,
+    table: &ChoiceTable,
+    members: &[Member<'_>],
+    path: &str,
+    source: &mut Source<'_>,
+) {
+    let attempt = table.attempt.map(|number| number as usize);
+    let choice = match (attempt, table.rule) {
+        (Some(number), None) => Choice::Attempt(number),
+        (None, Some(rule)) => Choice::Rule(rule),
+        _ => {
+            let remedy = "write `attempt = N`, or `rule = \"best\"` or `\"latest\"`";
+            return source.report(path, "expected exactly one of `attempt` and `rule`", remedy);
+        }
+    };
+    let (key, name) = match (&table.student, &table.team) {
+        (Some(id), None) => ("student", id),
+        (None, Some(team)) => ("team", team),
+        _ => {
+            return source.report(
+                path,
+                "expected exactly one of `student` and `team`",
+                "say whom it is for",
+            );
+        }
+    };
+    for id in find(members, key, name, attempt, path, source) {
+        if key == "student" || !decisions.choices.contains_key(id) {
+            decisions.choices.insert(id.to_owned(), choice);
+        }
+    }
+}
+
+/// Returns the IDs of the students whose `key`, which is `student` or `team`, has this `name`.
+/// Reports if there are none, or if one of them lacks the `attempt`.
+fn find<'a>(
+    members: &[Member<'a>],
+    key: &str,
+    name: &str,
+    attempt: Option<usize>,
+    path: &str,
+    source: &mut Source<'_>,
+) -> Vec<&'a str> {
+    let name_of = |member: &Member<'a>| if key == "team" { member.team } else { member.id };
+    let found = members
+        .iter()
+        .filter(|member| !name.is_empty() && name_of(member) == name);
+    match (found.clone().map(|member| member.attempts).min(), attempt) {
+        (None, _) => {
+            let remedy = suggest(name, members.iter().map(name_of), "write it as in grades.csv");
+            let message = format!("the class has no submission by `{name}`");
+            source.report(&format!("{path}.{key}"), message, &remedy);
+        }
+        (Some(count), Some(number)) if !(1..=count).contains(&number) => {
+            let remedy = format!("write a number from 1 to {count}; the class page lists the attempts");
+            source.report(
+                &format!("{path}.attempt"),
+                format!("`{name}` has no attempt {number}"),
+                &remedy,
+            );
+        }
+        _ => {}
+    }
+    found.map(|member| member.id).collect()
 }
 
 fn change(table: &AdjustmentTable, path: &str, source: &mut Source<'_>) -> Option<Change> {
@@ -97,12 +203,38 @@ fn change(table: &AdjustmentTable, path: &str, source: &mut Source<'_>) -> Optio
 mod tests {
     use super::*;
 
+    fn parse(text: &str) -> Result<Decisions, Vec<Diagnostic>> {
+        let members = ["alice", "bob"].map(|id| Member {
+            id,
+            team: "red",
+            attempts: 2,
+        });
+        adjustments("", text, &members, &["ex00".parse().unwrap()])
+    }
+
+    #[test]
+    fn a_choice_for_a_student_overrides_that_for_the_team() {
+        let valid = "[[choice]]\nstudent = 'alice'\nrule = 'best'\n[[choice]]\nteam = 'red'\nattempt = 2";
+        assert_eq!(
+            Vec::from_iter(parse(valid).unwrap().choices.into_values()),
+            [Choice::Rule(AttemptRule::Best), Choice::Attempt(2)]
+        );
+        for (old, new, line) in [
+            ("= 2", "= 3", 6),
+            ("= 2", "= 0", 6),
+            ("red", "blue", 5),
+            ("team = 'red'", "student = 'alice'", 4),
+            ("rule = 'best'", "", 1),
+        ] {
+            assert_eq!(parse(&valid.replace(old, new)).unwrap_err()[0].line(), line, "{new}");
+        }
+    }
+
     #[test]
     fn mistakes_are_located() {
         let valid = "[[adjustment]]\nstudent = 'alice'\nexercise = 'ex00'\npoints = -2.5\nreason = 'Why'";
-        let parse = |text: &str| adjustments("", text, &["alice"], &["ex00".parse().unwrap()]);
         assert_eq!(
-            parse(valid).unwrap()["alice"][0].change,
+            parse(valid).unwrap().adjustments["alice"][0].change,
             Change::Subtract(Points::rounded(2.5))
         );
         for (old, new, line) in [

@@ -14,7 +14,7 @@ use crate::model::ids::ExerciseId;
 use crate::model::language::Language;
 use crate::model::points::{Points, Weight};
 use crate::model::rubric::{Critical, Penalties};
-use crate::model::rules::{Assignment, CourseRules, LatePolicy, Letter, Letters, LettersError};
+use crate::model::rules::{Assignment, AttemptRule, CourseRules, LatePolicy, Letter, Letters, LettersError};
 
 /// The settings of the whole course: `rubrics/course.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -30,6 +30,9 @@ pub struct CourseFile {
     time_zone: Option<String>,
     /// Whether extension requirements are graded. Defaults to true.
     extensions: Option<bool>,
+    /// The attempt that counts when a student has several. Defaults to `latest`.
+    #[serde(default)]
+    attempts: AttemptRule,
     /// The letter scale, from the best letter down to one that starts at 0.
     letter: Vec<Letter>,
     /// The default penalties of all exercises.
@@ -120,6 +123,7 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
                 .collect(),
             time_zone: resolver.zone.unwrap_or(TimeZone::UTC),
             extensions: file.extensions.unwrap_or(true),
+            attempts: file.attempts,
             penalties: file.penalties,
             critical_cap,
             weights: file.weights,

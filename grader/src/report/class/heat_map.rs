@@ -44,7 +44,10 @@ fn student(page: &ClassPage, row: &Row) -> Markup {
                 @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
             }
             @if let Some(mark) = row.mark {
-                td.bad[!row.passed] data-value=(mark) { (format!("{:.2}", mark.number())) @if row.provisional { "*" } }
+                td.bad[!row.passed && row.student.mark_at_most.is_none_or(|bound| bound < page.pass_mark)] data-value=(mark) {
+                    (format!("{:.2}", mark.number()))
+                    @if let Some(bound) = row.student.mark_at_most { (format!("–{:.2}*", bound.number())) }
+                }
             } @else {
                 td.faint data-value="" title=(escape::line(&row.student.note)) { "none" }
             }

@@ -6,7 +6,7 @@ use maud::{Markup, html};
 
 use super::checks::{ExerciseStats, Group};
 use super::layout::{column, share, text};
-use super::{ClassPage, Ratio, distribution, heat_map};
+use super::{ClassPage, Ratio, distribution, heat_map, uploads};
 use crate::model::ids::ExerciseId;
 use crate::model::scorecard::State;
 use crate::report::html::prose;
@@ -19,8 +19,10 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
         p { a href=(similarity) { "Ranked pairs with matching passages" } ". Similarity never changes a mark." }
     };
     let sections = [
-        ("marks", "Marks", html! { (distribution::render(page)) (notes(page)) }),
+        ("attention", "Needs attention", uploads::attention(page)),
+        ("marks", "Marks", distribution::render(page)),
         ("students", "Students", heat_map::render(page)),
+        ("uploads", "Uploads", uploads::table(page)),
         ("suspects", "Checks to review", suspects(page)),
         ("concepts", "Concept mastery", concepts(page)),
         ("failures", "Common failures", failures(page)),
@@ -30,19 +32,6 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
         p.faint { "For the course staff only: this page shows every student's results." }
         nav { @for (id, title, _) in &sections { a href={ "#" (id) } { (title) } } }
         @for (id, title, content) in &sections { section id=(id) { h2 { (title) } (content) } }
-    }
-}
-
-fn notes(page: &ClassPage) -> Markup {
-    let students = page.rows.iter().map(|row| &row.student);
-    let noted: Vec<_> = students.filter(|student| !student.note.is_empty()).collect();
-    html! {
-        @if !noted.is_empty() {
-            details open[noted.len() <= 10] {
-                summary.warning { "Needs attention (" (noted.len()) ")" }
-                ul { @for student in noted { li { (text(&student.name)) ": " (prose(&student.note)) } } }
-            }
-        }
     }
 }
 

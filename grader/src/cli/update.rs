@@ -1,0 +1,132 @@
+//! The options and the output that the commands which change a class have in common.
+
+use std::io;
+use std::path::Path;
+
+use clap::Args;
+
+use super::export::Exports;
+use super::{CliError, Common, output, selection, session};
+use crate::cohort::{Class, Published, Row, Student, Update};
+use crate::course::Course;
+use crate::course::catalog::Catalog;
+use crate::report::{escape, sanitize};
+
+#[derive(Debug, Args)]
+pub(super) struct UpdateArgs {
+    /// Take this student out of the grades; can be repeated
+    #[arg(long, value_name = "ID")]
+    remove: Vec<String>,
+    /// Put a removed student back; can be repeated
+    #[arg(long, value_name = "ID")]
+    reinstate: Vec<String>,
+    /// Go ahead even if that undoes an applied change or withdraws marks
+    #[arg(long)]
+    confirm: bool,
+}
+
+impl UpdateArgs {
+    /// Locks the class in `dir`, and begins to change it.
+    pub fn begin(&self, dir: &Path, common: &Common) -> Result<Update, CliError> {
+        let mut update = Update::begin(dir, || warn_of_wait(dir, common))?;
+        update.confirmed = self.confirm;
+        Ok(update)
+    }
+
+    /// Begins a preview of changes to `class`.
+    pub fn begin_preview(&self, class: Class) -> Update {
+        let mut update = Update::begin_preview(class);
+        update.confirmed = self.confirm;
+        update
+    }
+
+    /// Applies these options and `--lang`, then calls [`Update::prepare`].
+    pub fn prepare(
+        &self,
+        update: &mut Update,
+        course: &Course,
+        catalog: &Catalog,
+        common: &Common,
+    ) -> Result<(), CliError> {
+        let manifest = &mut update.class.manifest;
+        manifest.language = common.lang.unwrap_or(manifest.language);
+        manifest.enrol(&self.remove, &self.reinstate)?;
+        Ok(update.prepare(course, catalog)?)
+    }
+}
+
+pub(super) fn warn_of_wait(dir: &Path, common: &Common) {
+    let message = format!("waiting for another run that uses `{}`", dir.display());
+    output::warn(&message, common);
+}
+
+/// Reads the course with the rubrics that apply, and the exercises of the class.
+pub(super) fn catalog(
+    update: &Update,
+    parts: &[Class],
+    assignment: Option<String>,
+    common: &Common,
+) -> Result<(Course, Catalog), CliError> {
+    if common.assignment.is_some() && common.assignment != assignment {
+        return Err(CliError::Usage(
+            "the class was not graded for this assignment; leave out `--assignment`".to_owned(),
+        ));
+    }
+    let course = update.apply_rubrics(session::course(common)?, parts)?;
+    let exercises = parts.first().unwrap_or(&update.class).exercises();
+    let common = Common {
+        assignment,
+        ..common.clone()
+    };
+    let catalog = selection::catalog(&course, &exercises, &common)?;
+    Ok((course, catalog))
+}
+
+/// Announces and records the changes, writes the outputs and exports, and prints what needs
+/// attention. Returns the number of students whose work could not be given a mark.
+pub(super) fn finish(
+    update: &mut Update,
+    catalog: &Catalog,
+    command: &str,
+    exports: &Exports,
+    common: &Common,
+) -> Result<usize, CliError> {
+    let announce = |text: &str| output::print(text).map_err(|error| io::Error::other(error.message().to_owned()));
+    let published = update.finish(catalog, command, announce)?;
+    output::print(&sanitize(&summary(published.class, &published.rows)))?;
+    let exported = exports.write(published.class, &published.rows, &catalog.rules, common);
+    output::print(&attention(&published))?;
+    exported.map(|()| published.rows.iter().filter(|row| row.has_gap()).count())
+}
+
+fn summary(class: &Class, rows: &[Row<'_>]) -> String {
+    let marks: Vec<f64> = rows.iter().filter_map(|row| Some(row.mark?.number())).collect();
+    let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());
+    if !marks.is_empty() {
+        let passed = rows.iter().filter(|row| row.passed == Some(true)).count();
+        let mean = marks.iter().sum::<f64>() / marks.len() as f64;
+        text += &format!(": mean {mean:.1}, {passed} passed");
+    }
+    format!(
+        "{text}\nWrote grades.csv, index.html, reports/ and scorecards/ in `{}` (state {}).",
+        class.dir.display(),
+        class.manifest.revision.number
+    )
+}
+
+fn attention(published: &Published<'_>) -> String {
+    if published.attention.is_empty() {
+        return "\nNothing needs attention.".to_owned();
+    }
+    let label = |student: &&Student| match student.name.is_empty() || student.name == student.id.as_str() {
+        true => student.id.to_string(),
+        false => format!("{} ({})", student.id, student.name),
+    };
+    let mut text = "\nNeeds attention:".to_owned();
+    for (item, students) in &published.attention {
+        let names = escape::line(&Vec::from_iter(students.iter().map(label)).join(", "));
+        let separator = if students.is_empty() { "" } else { "\n    " };
+        text += &format!("\n  {}: {names}{separator}{}", item.concern, escape::line(&item.text));
+    }
+    text
+}

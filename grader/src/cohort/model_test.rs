@@ -1,0 +1,298 @@
+//! Compares a class with a simple model, over random sequences of commands and kills.
+//!
+//! `MOULINETTE_TESTS_SEQUENCES=0..10000` selects the seeds. Grading is stubbed out; matching,
+//! scoring and the files are real.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::{env, io};
+
+use super::CohortError;
+
+mod desk;
+mod model;
+mod scenarios;
+
+use desk::{Command, Desk, Handed};
+use model::{Adjustment, Marks, Model, Policy, STUDENTS, Work};
+
+/// The number of commands in a sequence, after the first download.
+const STEPS: usize = 6;
+/// A file of the instructor's, in a folder of outputs.
+const OWN_FILE: &str = "class/reports/notes.html";
+
+thread_local! {
+    /// The number of file operations that succeed before a simulated kill.
+    static FUSE: Cell<Option<usize>> = const { Cell::new(None) };
+}
+
+/// Fails once the process counts as killed. Every later operation then fails too.
+pub(super) fn count_operation() -> io::Result<()> {
+    match FUSE.get() {
+        Some(0) => return Err(io::Error::other("killed")),
+        left => FUSE.set(left.map(|left| left - 1)),
+    }
+    Ok(())
+}
+
+/// One sequence: the class, its model, and the uploads that the LMS holds.
+struct Sequence {
+    desk: Desk,
+    model: Model,
+    random: blake3::OutputReader,
+    /// Whether there is a roster, with a team and submission times.
+    has_roster: bool,
+    lms: BTreeMap<&'static str, Vec<Work>>,
+    clock: u32,
+    /// The marks that `grades.csv` may show. After a kill it can be one state behind.
+    shown: Vec<Marks>,
+    log: Vec<String>,
+}
+
+/// Counts what the sequences did, to show that none of it is dead code.
+type Tally = BTreeMap<&'static str, usize>;
+
+impl Sequence {
+    fn new(seed: u64) -> Self {
+        let has_roster = seed % 4 != 0;
+        Self {
+            desk: Desk::new(),
+            model: Model::new(has_roster),
+            random: blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof(),
+            has_roster,
+            lms: BTreeMap::new(),
+            clock: 0,
+            shown: vec![Marks::new()],
+            log: vec![format!("seed {seed}")],
+        }
+    }
+
+    fn below(&mut self, limit: usize) -> usize {
+        let mut bytes = [0; 2];
+        self.random.fill(&mut bytes);
+        usize::from(u16::from_le_bytes(bytes)) % limit
+    }
+
+    fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+        items[self.below(items.len())]
+    }
+
+    /// Returns an edit of the rubrics in force, or of a stale copy.
+    fn policy(&mut self) -> Policy {
+        let current = self.model.state.policy;
+        let mut policy = self.pick(&[current, current, current, Policy::COURSE]);
+        match self.below(5) {
+            0 => policy.points = self.pick(&[20, 40, 60]),
+            1 | 2 => policy.voids[self.below(2)] ^= true,
+            3 => policy.due = self.pick(&[None, Some(1), Some(3)]),
+            _ => policy.best ^= true,
+        }
+        policy
+    }
+
+    /// Lets some students hand in, and downloads some uploads: mostly the newest.
+    fn download(&mut self) -> Command {
+        let owners: &[_] = if self.has_roster {
+            &["ada", "bob", "red"]
+        } else {
+            &STUDENTS
+        };
+        let (certain, mut handed) = (self.pick(owners), Vec::new());
+        for &owner in owners {
+            if !self.lms.contains_key(owner) || self.below(2) == 0 {
+                self.clock += 1;
+                let work = Work {
+                    id: self.clock,
+                    passes: self.below(16) as u8,
+                };
+                self.lms.entry(owner).or_default().push(work);
+            }
+            let all = self.lms[owner].clone();
+            let (newest, any) = (all[all.len() - 1], self.pick(&all));
+            let work = self.pick(&[newest, newest, any]);
+            if owner == certain || self.below(2) == 0 {
+                handed.push(Handed::Upload(owner, work));
+            } else if self.below(3) > 0 {
+                handed.push(Handed::Listed(owner, newest));
+            }
+        }
+        Command {
+            handed,
+            has_roster: self.has_roster,
+            ..Command::named("cohort")
+        }
+    }
+
+    fn command(&mut self) -> Command {
+        let marked = self.model.marks.iter().filter(|(_, mark)| mark.is_some());
+        let marked = Vec::from_iter(marked.map(|(id, _)| *id));
+        // A user whose run was killed while grading runs `cohort` next.
+        let is_grading = self.model.is_unfinished || marked.is_empty();
+        let kind = if is_grading { 0 } else { self.below(14) };
+        let student = if is_grading { "" } else { self.pick(&marked) };
+        let mut command = match kind {
+            0..=3 => self.download(),
+            4 | 5 => Command {
+                name: "merge",
+                ..self.download()
+            },
+            10 => Command {
+                regrade: Some((student, 1 + self.below(15) as u8)),
+                ..Command::named("cohort")
+            },
+            11 | 12 => {
+                let states = Vec::from_iter(self.model.history.keys().copied());
+                return Command {
+                    restore: Some(self.pick(&states)),
+                    ..Command::named("history")
+                };
+            }
+            _ => Command::named("rescore"),
+        };
+        if [6, 7].contains(&kind) || self.below(5) == 0 {
+            command.policy = Some(self.policy());
+        }
+        if kind == 4 && self.below(3) == 0 {
+            command.second_policy = Some(self.policy());
+        }
+        if !is_grading && ([8, 9].contains(&kind) || self.below(6) == 0) {
+            self.edit_adjustments(student);
+        }
+        if kind == 13 {
+            match self.model.state.removed.first() {
+                Some(removed) => command.reinstate = Some(removed),
+                None => command.remove = Some(student),
+            }
+        }
+        command.confirm = self.below(3) == 0;
+        command
+    }
+
+    fn edit_adjustments(&mut self, student: &'static str) {
+        let (kind, value) = (self.below(6), self.pick(&[15, 55]));
+        let count = self.model.attempts(student).len();
+        let attempt = 1 + self.below(count);
+        let file = &mut self.model.file;
+        match kind {
+            0 | 1 => drop(file.adjustments.insert(student, Adjustment::Mark(value))),
+            2 => drop(file.adjustments.insert(student, Adjustment::Points(value))),
+            3 => drop(file.choices.insert(student, attempt)),
+            4 => drop(file.adjustments.pop_first()),
+            _ => drop(file.choices.pop_first()),
+        }
+        self.log.push(format!("write {file:?}"));
+        self.desk.write("class/adjustments.toml", &file.text());
+    }
+
+    /// Runs `command` on the class and on the model, and compares them. Returns whether it was killed.
+    fn run(&mut self, command: &Command, fuse: Option<usize>, tally: &mut Tally) -> bool {
+        self.log.push(format!("{command:?}, killed after {fuse:?}"));
+        let expected = self.model.apply(command);
+        let (before, revision) = (self.desk.read("class/class.json"), self.desk.revision());
+        let verdicts = expected.as_ref().map(Model::verdicts).unwrap_or_default();
+        let (result, announced) = self.desk.run(command, &verdicts, fuse);
+        let is_killed = matches!(&result, Err(CohortError::Host(error)) if error.to_string().ends_with("killed"));
+        let is_saved = self.desk.read("class/class.json") != before;
+        let Some(next) = expected else {
+            assert!(
+                is_killed || matches!(&result, Err(CohortError::Input(text)) if text.contains("--confirm")),
+                "{result:?}"
+            );
+            assert!(!is_saved, "a refused command changed the class");
+            *tally.entry("refused").or_default() += 1;
+            self.check_files();
+            return false;
+        };
+        assert!(is_killed || result.is_ok(), "{result:?}");
+        *tally
+            .entry(if is_killed { "killed" } else { command.name })
+            .or_default() += 1;
+        if is_saved || !is_killed {
+            self.model = next;
+            self.model.is_unfinished = true;
+        }
+        if !is_killed || self.desk.revision() != revision {
+            let moved = self.model.record(self.desk.revision());
+            let lines = announced.lines().filter(|line| line.contains("because: "));
+            let named: BTreeSet<_> = lines.filter_map(|line| line.split(' ').next()).collect();
+            // An adjustment can hide a change of the exercise's percentage, which is announced too.
+            assert!(
+                revision == 0 || named.is_superset(&moved),
+                "moved: {moved:?}\n{announced}"
+            );
+            *tally.entry("moved marks").or_default() += moved.len();
+            self.shown.retain(|_| is_killed);
+            self.shown.push(self.model.marks.clone());
+        }
+        self.check_files();
+        if !is_killed {
+            self.desk.check_reports(&self.model.marks);
+        }
+        is_killed
+    }
+
+    fn check_files(&self) {
+        let shown = self.desk.grades();
+        let agrees = |marks: &Marks| shown == model::describe(marks);
+        assert!(self.shown.iter().any(agrees), "{shown:?} is none of {:?}", self.shown);
+        assert_eq!(self.desk.read(OWN_FILE).is_empty(), self.model.history.is_empty());
+    }
+
+    /// Empties or deletes the results of a student, which must change no grade.
+    fn damage(&mut self, tally: &mut Tally) {
+        let mut marked = self.model.marks.iter().filter(|(_, mark)| mark.is_some());
+        let Some((&student, _)) = marked.next() else { return };
+        let deletes = self.below(2) == 0;
+        self.log
+            .push(format!("damage the results of {student}, deleting: {deletes}"));
+        self.desk.damage(student, deletes);
+        let (result, _) = self.desk.run(&Command::named("rescore"), &BTreeMap::new(), None);
+        assert!(matches!(result, Err(CohortError::Stored(_))), "{result:?}");
+        self.check_files();
+        self.desk.check_reports(&self.model.marks);
+        self.run(&Command::named("cohort"), None, tally);
+        *tally.entry("damaged").or_default() += 1;
+    }
+
+    fn play(&mut self, tally: &mut Tally) {
+        for _ in 0..=STEPS {
+            let command = self.command();
+            let fuse = (self.below(4) == 0).then(|| self.below(14));
+            // After a kill, a user repeats the command or goes on with another download.
+            if self.run(&command, fuse, tally)
+                && (command.name != "cohort" || command.regrade.is_some() || self.below(2) == 0)
+            {
+                self.run(&command, None, tally);
+            }
+            let is_settled =
+                !self.model.is_unfinished && self.shown.len() == 1 && self.model.file == self.model.state.decisions;
+            if is_settled && self.below(25) == 0 {
+                self.damage(tally);
+            }
+        }
+        for (number, (_, marks)) in &self.model.history {
+            assert_eq!(self.desk.recorded(*number), model::describe(marks), "state {number}");
+        }
+    }
+}
+
+impl Drop for Sequence {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            eprintln!("{}", self.log.join("\n"));
+        }
+    }
+}
+
+#[test]
+fn random_sequences_lose_and_misplace_no_grade() {
+    let range = env::var("MOULINETTE_TESTS_SEQUENCES").unwrap_or_else(|_| "0..60".to_owned());
+    let (from, to) = range.split_once("..").expect("a range such as 0..10000");
+    let mut tally = Tally::new();
+    for seed in from.parse().unwrap()..to.parse().unwrap() {
+        Sequence::new(seed).play(&mut tally);
+        *tally.entry("sequences").or_default() += 1;
+    }
+    eprintln!("{tally:?}");
+    assert!(tally["sequences"] < 60 || tally.len() == 9, "a kind of step never ran");
+}

@@ -1,0 +1,289 @@
+//! The model: who should have which mark. It shares no code with the class.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::desk::{Command, Handed};
+
+/// Example students. With a roster, the last two form the team `red`.
+pub const STUDENTS: [&str; 4] = ["ada", "bob", "cy", "di"];
+
+/// The mark of each student in the class, with the ID of the work that earned it.
+pub type Marks = BTreeMap<&'static str, Option<(u32, u32)>>;
+
+/// A piece of work. Its ID also says when it was handed in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Work {
+    pub id: u32,
+    /// One bit for each of the four checks.
+    pub passes: u8,
+}
+
+/// The rubrics: two criteria of two checks each, and the course's rules.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Policy {
+    /// The points of the first criterion. The second has the rest.
+    pub points: u32,
+    /// Whether the first check of each criterion is void.
+    pub voids: [bool; 2],
+    /// The day of the month. Each later day costs a tenth of the mark, down to half.
+    pub due: Option<u32>,
+    pub best: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Adjustment {
+    Mark(u32),
+    Points(u32),
+}
+
+/// The contents of `adjustments.toml`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Decisions {
+    pub adjustments: BTreeMap<&'static str, Adjustment>,
+    pub choices: BTreeMap<&'static str, usize>,
+}
+
+/// Everything that marks depend on.
+#[derive(Debug, Clone)]
+pub struct State {
+    pub policy: Policy,
+    pub decisions: Decisions,
+    pub removed: BTreeSet<&'static str>,
+    enrolled: BTreeSet<&'static str>,
+    /// The attempts of each student or team, in order of arrival.
+    attempts: BTreeMap<&'static str, Vec<Work>>,
+    /// The work that each student's adjustment was made for.
+    adjusted: BTreeMap<&'static str, u32>,
+}
+
+#[derive(Debug, Clone)]
+pub struct Model {
+    pub state: State,
+    /// The instructor's file, which the next command applies.
+    pub file: Decisions,
+    /// The recorded marks.
+    pub marks: Marks,
+    pub history: BTreeMap<u32, (State, Marks)>,
+    /// Whether the state has changed since the marks were recorded.
+    pub is_unfinished: bool,
+    has_roster: bool,
+    /// The values that settings once had.
+    earlier: BTreeSet<(String, String)>,
+}
+
+impl Work {
+    /// Returns the day of the month on which it was handed in.
+    pub fn day(self) -> u32 {
+        1 + self.id / 3
+    }
+}
+
+impl Policy {
+    pub const COURSE: Self = Self {
+        points: 40,
+        voids: [false; 2],
+        due: None,
+        best: false,
+    };
+}
+
+impl Decisions {
+    pub fn text(&self) -> String {
+        let adjustments = self.adjustments.iter().map(|(id, adjustment)| {
+            let change = match adjustment {
+                Adjustment::Mark(mark) => format!("mark = {mark}"),
+                Adjustment::Points(points) => format!("points = -{points}"),
+            };
+            format!("[[adjustment]]\nstudent = '{id}'\n{change}\nreason = 'Example'\n")
+        });
+        let choices = self.choices.iter();
+        let choices = choices.map(|(id, number)| format!("[[choice]]\nstudent = '{id}'\nattempt = {number}\n"));
+        adjustments.chain(choices).collect()
+    }
+}
+
+impl State {
+    fn settings(&self) -> BTreeMap<String, String> {
+        let (policy, decisions) = (self.policy, &self.decisions);
+        let mut settings = BTreeMap::from([
+            ("points".to_owned(), policy.points.to_string()),
+            ("first void".to_owned(), policy.voids[0].to_string()),
+            ("second void".to_owned(), policy.voids[1].to_string()),
+            ("due".to_owned(), format!("{:?}", policy.due)),
+            ("best".to_owned(), policy.best.to_string()),
+        ]);
+        for id in STUDENTS {
+            settings.insert(
+                format!("adjustment {id}"),
+                format!("{:?}", decisions.adjustments.get(id)),
+            );
+            settings.insert(format!("choice {id}"), format!("{:?}", decisions.choices.get(id)));
+        }
+        settings
+    }
+}
+
+impl Model {
+    pub fn new(has_roster: bool) -> Self {
+        Self {
+            state: State {
+                policy: Policy::COURSE,
+                decisions: Decisions::default(),
+                removed: BTreeSet::new(),
+                enrolled: BTreeSet::new(),
+                attempts: BTreeMap::new(),
+                adjusted: BTreeMap::new(),
+            },
+            file: Decisions::default(),
+            marks: Marks::new(),
+            history: BTreeMap::new(),
+            is_unfinished: false,
+            has_roster,
+            earlier: BTreeSet::new(),
+        }
+    }
+
+    pub fn attempts(&self, student: &str) -> &[Work] {
+        self.state.attempts.get(self.owner(student)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the checks that each work passes when it is graded now.
+    pub fn verdicts(&self) -> BTreeMap<u32, u8> {
+        let all = self.state.attempts.values().flatten();
+        all.map(|work| (work.id, work.passes)).collect()
+    }
+
+    /// Returns the model after `command`, or `None` if it must be refused.
+    pub fn apply(&self, command: &Command) -> Option<Self> {
+        let mut next = self.clone();
+        if let Some(number) = command.restore {
+            next.state = self.history[&number].0.clone();
+            next.file = next.state.decisions.clone();
+        } else {
+            next.change(command)?;
+        }
+        let (old, new) = (self.state.settings(), next.state.settings());
+        for (name, value) in new.into_iter().filter(|(name, value)| old[name] != *value) {
+            if self.earlier.contains(&(name.clone(), value)) && !command.confirm && command.restore.is_none() {
+                return None;
+            }
+            next.earlier.insert((name.clone(), old[&name].clone()));
+        }
+        Some(next)
+    }
+
+    /// Computes the marks, records them as state `number`, and returns the students whose mark moved.
+    pub fn record(&mut self, number: u32) -> BTreeSet<&'static str> {
+        let students = self.state.enrolled.difference(&self.state.removed);
+        let marks: Marks = students.map(|&id| (id, self.mark(id))).collect();
+        let shown = |marks: &Marks, id: &str| marks.get(id).copied().flatten().map(|(mark, _)| mark);
+        let moved = STUDENTS
+            .into_iter()
+            .filter(|id| shown(&marks, id) != shown(&self.marks, id));
+        let moved = moved.collect();
+        self.history.insert(number, (self.state.clone(), marks.clone()));
+        (self.marks, self.is_unfinished) = (marks, false);
+        moved
+    }
+
+    fn change(&mut self, command: &Command) -> Option<()> {
+        let mut policy = command.policy.unwrap_or(self.state.policy);
+        if command.name == "merge" {
+            // A file of the parts that equals the course's does not replace the class's own.
+            let (parts, own, course) = (
+                command.policy.unwrap_or(Policy::COURSE),
+                self.state.policy,
+                Policy::COURSE,
+            );
+            if command.second_policy.is_some_and(|second| second != parts) && !command.confirm {
+                return None;
+            }
+            if (parts.points, parts.voids) == (course.points, course.voids) {
+                (policy.points, policy.voids) = (own.points, own.voids);
+            }
+            if (parts.due, parts.best) == (course.due, course.best) {
+                (policy.due, policy.best) = (own.due, own.best);
+            }
+        }
+        self.state.policy = policy;
+        for handed in &command.handed {
+            let (Handed::Upload(owner, work) | Handed::Listed(owner, work)) = *handed;
+            let is_upload = matches!(handed, Handed::Upload(..));
+            let members = STUDENTS.map(|id| (self.owner(id) == owner && (is_upload || self.has_roster)).then_some(id));
+            self.state.enrolled.extend(members.into_iter().flatten());
+            let attempts = self.state.attempts.entry(owner).or_default();
+            if is_upload && attempts.iter().all(|known| known.id != work.id) {
+                attempts.push(work);
+            }
+        }
+        if let Some((student, flipped)) = command.regrade {
+            let owner = self.owner(student);
+            self.state
+                .attempts
+                .get_mut(owner)?
+                .iter_mut()
+                .for_each(|work| work.passes ^= flipped);
+        }
+        self.state.removed.extend(command.remove);
+        self.state.removed.retain(|id| Some(*id) != command.reinstate);
+        for (id, adjustment) in &self.file.adjustments {
+            if self.state.decisions.adjustments.get(id) != Some(adjustment) {
+                self.state
+                    .adjusted
+                    .insert(id, self.marks[id].expect("it is written for a mark").1);
+            }
+        }
+        self.state.decisions = self.file.clone();
+        Some(())
+    }
+
+    fn owner<'a>(&self, student: &'a str) -> &'a str {
+        if self.has_roster && ["cy", "di"].contains(&student) {
+            "red"
+        } else {
+            student
+        }
+    }
+
+    fn mark(&self, student: &str) -> Option<(u32, u32)> {
+        let attempts = self.attempts(student);
+        let counted = match self.state.decisions.choices.get(student) {
+            Some(number) => attempts.get(number - 1),
+            None if self.state.policy.best => attempts.iter().max_by_key(|work| self.score(student, **work)),
+            None if self.has_roster => attempts.iter().max_by_key(|work| work.id),
+            None => attempts.last(),
+        };
+        counted.map(|work| (self.score(student, *work), work.id))
+    }
+
+    fn score(&self, student: &str, work: Work) -> u32 {
+        let policy = self.state.policy;
+        let criterion = |at: usize, points: u32| {
+            let [first, second] = [0, 1].map(|check| u32::from(work.passes >> (2 * at + check) & 1));
+            if policy.voids[at] {
+                points * second
+            } else {
+                points * (first + second) / 2
+            }
+        };
+        let days = policy
+            .due
+            .filter(|_| self.has_roster)
+            .map_or(0, |due| work.day().saturating_sub(due));
+        let mark = (criterion(0, policy.points) + criterion(1, 100 - policy.points)) * (10 - days.min(5)) / 10;
+        match self.state.decisions.adjustments.get(student) {
+            Some(Adjustment::Mark(manual)) if self.state.adjusted[student] == work.id => *manual,
+            Some(Adjustment::Points(points)) => mark.saturating_sub(*points),
+            _ => mark,
+        }
+    }
+}
+
+/// Returns the marks as the lines `ID MARK`, with two decimals.
+pub fn describe(marks: &Marks) -> Vec<String> {
+    let line = |(id, mark): (&&str, &Option<(u32, u32)>)| match mark {
+        Some((mark, _)) => format!("{id} {mark}.00"),
+        None => format!("{id} "),
+    };
+    marks.iter().map(line).collect()
+}

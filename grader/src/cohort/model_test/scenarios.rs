@@ -1,0 +1,217 @@
+//! Cases that the model leaves out: changing rosters, conflicts, and damaged or edited files.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use super::desk::{Command, Desk, Handed};
+use super::model::{Policy, Work};
+
+/// These earn 100 and 40.
+const GOOD: Work = Work { id: 1, passes: 15 };
+const POOR: Work = Work { id: 2, passes: 3 };
+const DUE: Policy = Policy {
+    due: Some(1),
+    ..Policy::COURSE
+};
+
+fn cohort(uploads: &[(&'static str, Work)], roster: &str) -> Command {
+    Command {
+        handed: uploads
+            .iter()
+            .map(|(owner, work)| Handed::Upload(owner, *work))
+            .collect(),
+        roster: (!roster.is_empty()).then(|| roster.to_owned()),
+        policy: Some(DUE),
+        ..Command::named("cohort")
+    }
+}
+
+fn on_day(day: u32) -> String {
+    format!("id,submitted_at\nada,2027-01-{day:02} 12:00")
+}
+
+impl Desk {
+    /// Returns the announcement.
+    #[track_caller]
+    fn succeed(&self, command: &Command) -> String {
+        let (result, announced) = self.run(command, &BTreeMap::new(), None);
+        result.map(|()| announced).unwrap()
+    }
+
+    #[track_caller]
+    fn fail(&self, command: &Command) -> String {
+        let before = self.read("class/grades.csv");
+        let error = self.run(command, &BTreeMap::new(), None).0.unwrap_err();
+        assert_eq!(self.read("class/grades.csv"), before);
+        error.to_string()
+    }
+
+    fn summary(&self) -> Vec<String> {
+        let lines = self.columns(&["id", "mark", "attempt", "attention"]).into_iter();
+        lines.map(|line| line.trim_end().to_owned()).collect()
+    }
+}
+
+#[test]
+fn earlier_work_counts_again_only_with_a_later_time() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
+    desk.succeed(&cohort(&[("ada", POOR)], &on_day(2)));
+    for day in [1, 2] {
+        desk.succeed(&cohort(&[("ada", GOOD)], &on_day(day)));
+        assert_eq!(desk.summary(), ["ada 36.00 2 attempts"]);
+    }
+    let announced = desk.succeed(&cohort(&[("ada", GOOD)], &on_day(3)));
+    assert!(announced.contains("attempt 3 counts, days late 1 -> 2"), "{announced}");
+    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
+    assert_eq!(desk.summary(), ["ada 80.00 3"]);
+}
+
+#[test]
+fn a_roster_dates_only_the_uploads_that_it_describes() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
+    desk.succeed(&cohort(&[("bob", GOOD)], &(on_day(4) + "\nbob,2027-01-01")));
+    assert_eq!(desk.summary()[0], "ada 90.00 1 time");
+    desk.succeed(&cohort(&[], &on_day(4)));
+    assert_eq!(desk.summary()[0], "ada 70.00 1");
+    assert!(
+        desk.fail(&cohort(&[("ada", GOOD)], &on_day(2)))
+            .contains("submitted_at of attempt 1")
+    );
+    // Without a new roster, a resubmission is at least as late as the attempt before it.
+    desk.succeed(&cohort(&[("ada", POOR)], ""));
+    assert_eq!(desk.summary()[0], "ada 28.00 2 time");
+}
+
+#[test]
+fn dropping_an_extension_needs_confirmation() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(
+        &[("ada", GOOD)],
+        "id,submitted_at,extension_days\nada,2027-01-03 12:00,2",
+    ));
+    let mut stale = cohort(&[("ada", GOOD)], &on_day(3));
+    assert!(desk.fail(&stale).contains("roster: ada extension_days: 2 -> none"));
+    stale.confirm = true;
+    assert!(desk.succeed(&stale).contains("days late 0 -> 2, roster changed"));
+}
+
+#[test]
+fn a_corrected_roster_matches_stored_uploads() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(
+        &[("misc", GOOD), ("other", POOR)],
+        "id,upload\nada,\nbbo,other",
+    ));
+    assert_eq!(desk.grades(), ["ada ", "bbo 40.00", "misc 100.00"]);
+    let announced = desk.succeed(&cohort(&[], "id,upload\nada,misc\nbob,other"));
+    assert_eq!(desk.grades(), ["ada 100.00", "bob 40.00"]);
+    assert!(
+        announced.contains("no longer in the class under this ID"),
+        "{announced}"
+    );
+    assert!(!desk.path("class/reports/misc.html").exists());
+}
+
+#[test]
+fn a_team_with_unordered_uploads_has_no_mark_until_one_is_chosen() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
+    assert_eq!(desk.summary(), ["ada   conflict", "bob   conflict"]);
+    desk.write("class/adjustments.toml", "[[choice]]\nteam = 'red'\nattempt = 1");
+    desk.succeed(&Command::named("rescore"));
+    assert_eq!(desk.grades(), ["ada 100.00", "bob 100.00"]);
+}
+
+#[test]
+fn the_later_upload_of_a_team_counts_for_all_members() {
+    let (desk, roster) = (
+        Desk::new(),
+        "id,team,submitted_at\nada,red,2027-01-02 12:00\nbob,red,2027-01-01 12:00",
+    );
+    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], roster));
+    assert_eq!(desk.summary(), ["ada 90.00 1 attempts", "bob 90.00 1 attempts"]);
+}
+
+#[test]
+fn a_manual_mark_that_meets_a_newer_upload_is_reported() {
+    let (desk, manual) = (
+        Desk::new(),
+        "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'\n",
+    );
+    desk.succeed(&cohort(&[("ada", POOR)], &on_day(1)));
+    desk.write("class/adjustments.toml", manual);
+    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
+    assert_eq!(desk.summary(), ["ada 90.00 2 adjustment"]);
+    for (attempt, expected) in [(1, "ada 90.00 2"), (2, "ada 55.00 2")] {
+        desk.write("class/adjustments.toml", &format!("{manual}attempt = {attempt}"));
+        desk.succeed(&Command::named("rescore"));
+        assert_eq!(desk.summary(), [expected]);
+    }
+}
+
+#[test]
+fn edits_to_outputs_are_applied_or_kept() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada", POOR)], ""));
+    let edited = ["grades.csv", "reports/ada.html", "reports/bob.html"];
+    edited
+        .iter()
+        .for_each(|file| desk.write(&format!("class/{file}"), "Mine"));
+    let rubric = desk.read("class/applied-rubrics/ex.toml");
+    desk.write(
+        "class/applied-rubrics/ex.toml",
+        &rubric.replace("= 40", "= 30").replace("= 60", "= 70"),
+    );
+    desk.succeed(&Command {
+        policy: None,
+        ..cohort(&[("bob", GOOD)], "")
+    });
+    assert_eq!(desk.grades(), ["ada 30.00", "bob 100.00"]);
+    assert_eq!(
+        edited.map(|file| desk.read(&format!("class/kept/1/{file}"))),
+        ["Mine"; 3]
+    );
+    assert!(!desk.path("class/kept/1/applied-rubrics").exists());
+}
+
+#[test]
+fn a_lost_manifest_is_an_error_until_it_is_restored() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada", GOOD)], ""));
+    let manifest = desk.read("class/class.json");
+    for (text, message) in [
+        (Some(String::new()), "is damaged"),
+        (
+            Some(manifest.replace("class/1", "class/2")),
+            "cannot read (moulinette.class/2)",
+        ),
+        (None, "is missing"),
+    ] {
+        match text {
+            Some(text) => desk.write("class/class.json", &text),
+            None => fs::remove_file(desk.path("class/class.json")).unwrap(),
+        }
+        assert!(desk.fail(&cohort(&[("bob", POOR)], "")).contains(message));
+        desk.succeed(&Command {
+            restore: Some(1),
+            ..Command::named("history")
+        });
+        desk.succeed(&Command::named("rescore"));
+        assert_eq!(desk.grades(), ["ada 100.00"]);
+    }
+}
+
+#[test]
+fn swapped_results_are_an_error() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], ""));
+    let files = fs::read_dir(desk.path("class/results")).unwrap();
+    let files = Vec::from_iter(files.map(|file| file.unwrap().path()));
+    fs::copy(&files[0], &files[1]).unwrap();
+    assert!(
+        desk.fail(&Command::named("rescore"))
+            .contains("belongs to another upload")
+    );
+}
