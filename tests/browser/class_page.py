@@ -48,7 +48,13 @@ def write_class(root):
     shutil.copytree(uploads / "s001", uploads / "twin")
     with open(root / "roster.csv", "w", encoding="utf-8") as file:
         students = [(path.name, f"Example {path.name}") for path in uploads.iterdir()]
-        csv.writer(file).writerows([("id", "name"), ("absent", MARKUP_NAME), *students])
+        teams = {"s030": "red", "s031": "red"}
+        times = {"s020": "2027-02-02 10:00"}
+        students = [(id, name, teams.get(id), times.get(id, "2027-01-30 10:00")) for id, name in students]
+        csv.writer(file).writerows([("id", "name", "team", "submitted_at"), ("absent", MARKUP_NAME), *students])
+    (root / "rubrics").mkdir()
+    rules = Path("rubrics/course.toml").read_text()
+    (root / "rubrics/course.toml").write_text(rules.replace("[late]\n", "[late]\ndue = 2027-01-31\n"))
 
 
 class Pages(unittest.TestCase):
@@ -58,7 +64,9 @@ class Pages(unittest.TestCase):
         cls.out = cls.root / "class"
         write_class(cls.root)
         options = ["--roster", cls.root / "roster.csv", "--seed", "1", "-e", "ex00", "-e", "ex26"]
-        moulinette("cohort", cls.root / "uploads", "--output", cls.out, *options)
+        moulinette("cohort", cls.root / "uploads", "--output", cls.out, "--rubrics", cls.root / "rubrics", *options)
+        (cls.out / "adjustments.toml").write_text("[[adjustment]]\nstudent = 's020'\npoints = 5\nreason = '<i>Oral</i>'")
+        moulinette("rescore", cls.out, "--apply")
         with open(cls.out / "grades.csv", encoding="utf-8-sig") as file:
             cls.grades = {row["id"]: row for row in csv.DictReader(file)}
         playwright = cls.enterClassContext(sync_playwright())
@@ -115,6 +123,18 @@ class Pages(unittest.TestCase):
         self.assertEqual([link for link in links if not Path(link).is_file()], [])
         self.follow("[data-id=s001] td:last-child a")
         self.assertIn("skew_has_a_sign", self.page.inner_text(":target"))
+
+    def test_attention_comes_first_and_links_to_the_student(self):
+        self.assertEqual(self.texts("h2")[0], "Needs attention")
+        self.page.click("#attention tr:has-text('absent') a")
+        self.assertIn(MARKUP_NAME, self.page.inner_text(":target"))
+
+    def test_uploads_show_teams_lateness_adjustments_and_sources(self):
+        self.assertEqual(self.texts("#student-s030 td")[1], "red")
+        self.assertEqual(self.texts("#student-s020 td")[3:], ["2", "40 → 45 <i>Oral</i>"])
+        self.follow("#student-copier .counted a")
+        self.screenshot("sources")
+        self.assertIn("/// <i>Mine</i>.", "".join(self.texts("pre")))
 
     def test_the_same_mistake_forms_a_group(self):
         group = self.page.locator("details.check", has_text="40 students")

@@ -11,6 +11,7 @@ use tempfile::TempDir;
 use crate::support::{self, Outcome, Sample, finish, names};
 
 mod inputs;
+mod record;
 mod recovery;
 
 /// A working directory for inputs and class directories.

@@ -88,8 +88,17 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
     assert!(report.contains("Missed the defence") && report.contains("Unfair"));
 
     desk.write("class/adjustments.toml", "");
-    fs::remove_file(root.join("edited/ex26.toml")).unwrap();
-    desk.expect("rescore class --rubrics edited --apply", 0, "left from an earlier run");
+    desk.run("rubric export fresh ex26").expect(0);
+    desk.expect(
+        "rescore class --rubrics fresh --apply",
+        2,
+        "ada adjustment: points -10 -> none",
+    );
+    desk.expect(
+        "rescore class --rubrics fresh --apply --confirm",
+        0,
+        "left from an earlier run",
+    );
     desk.expect("rescore class", 0, "Changed: 0 of 1");
     assert_eq!(desk.read("class/grades.csv"), desk.read("old/grades.csv"));
 

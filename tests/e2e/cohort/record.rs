@@ -10,7 +10,10 @@ const GRADE: &str = "cohort in -o out -e ex26 --seed 0";
 /// Writes the course's `course.toml` into `folder`, with a due date.
 fn write_due_date(site: &Site, folder: &str, due: &str) {
     let rules = include_str!("../../../rubrics/course.toml");
-    site.write(&format!("{folder}/course.toml"), rules.replace("[late]\n", &format!("[late]\ndue = {due}\n")));
+    site.write(
+        &format!("{folder}/course.toml"),
+        rules.replace("[late]\n", &format!("[late]\ndue = {due}\n")),
+    );
 }
 
 #[test]
@@ -24,21 +27,45 @@ fn a_run_adds_to_the_class_and_the_history_goes_back() {
     fs::remove_dir_all(site.path("in")).unwrap();
     site.submit("ada", &source("perfect"));
     let stdout = site.run(GRADE).expect(0).stdout;
-    assert!(stdout.contains("ada  0.00 -> 100.00") && stdout.contains("because: attempt 2 counts"), "{stdout}");
-    assert_eq!(site.grades("out", "id mark attempt attempts"), ["ada|100.00|2|2", "bob|0.00|1|1"]);
+    assert!(
+        stdout.contains("ada  0.00 -> 100.00") && stdout.contains("because: attempt 2 counts"),
+        "{stdout}"
+    );
+    assert_eq!(
+        site.grades("out", "id mark attempt attempts"),
+        ["ada|100.00|2|2", "bob|0.00|1|1"]
+    );
 
-    assert!(site.run("rescore out --apply --remove bob").expect(0).stdout.contains("because: removed"));
+    assert!(
+        site.run("rescore out --apply --remove bob")
+            .expect(0)
+            .stdout
+            .contains("because: removed")
+    );
     assert_eq!(names(&site.path("out/reports")), ["ada.html", "notes.html"]);
     site.run(GRADE).expect(0);
     let list = site.run("history out").expect(0).stdout;
-    assert!(list.contains("rescore: 0 settings and 1 mark changed  (current)"), "{list}");
-    assert!(site.run("history out 2").expect(0).stdout.contains("ada  0.00 -> 100.00"));
+    assert!(
+        list.contains("rescore: 0 settings and 1 mark changed  (current)"),
+        "{list}"
+    );
+    assert!(
+        site.run("history out 2")
+            .expect(0)
+            .stdout
+            .contains("ada  0.00 -> 100.00")
+    );
 
     site.run("history out --restore 1").expect(0);
     assert_eq!(site.grades("out", "id mark"), ["ada|0.00", "bob|0.00"]);
     site.run("history out --restore 3").expect(0);
     assert_eq!(site.grades("out", "id mark"), ["ada|100.00"]);
-    assert!(site.run("history out --restore 9").expect(2).stderr.contains("no state 9"));
+    assert!(
+        site.run("history out --restore 9")
+            .expect(2)
+            .stderr
+            .contains("no state 9")
+    );
 }
 
 #[test]
@@ -50,7 +77,8 @@ fn stale_rubrics_need_confirmation() {
     write_due_date(&site, "moved", "2026-10-20");
     let part = |index: u32, rubrics: &str| {
         let options = format!("--partition {index}/2 --rubrics {rubrics} --roster roster.csv");
-        site.run(&format!("cohort in -o part{index} -e ex26 --seed 0 {options}")).expect(0);
+        site.run(&format!("cohort in -o part{index} -e ex26 --seed 0 {options}"))
+            .expect(0);
     };
     part(1, "early");
     part(2, "early");
@@ -59,15 +87,33 @@ fn stale_rubrics_need_confirmation() {
 
     // A folder with one rubric leaves the due date alone. A fresh export would drop it.
     site.write("one/ex26.toml", include_str!("../../../rubrics/ex26.toml"));
-    assert!(site.run("cohort in -o out --rubrics one").expect(0).stdout.contains("Changed: 0 of 1"));
+    assert!(
+        site.run("cohort in -o out --rubrics one")
+            .expect(0)
+            .stdout
+            .contains("Changed: 0 of 1")
+    );
     site.run("rubric export fresh ex26").expect(0);
     let stderr = site.run("rescore out --rubrics fresh --apply").expect(2).stderr;
-    assert!(stderr.contains("course.toml: late.due: 2026-10-11 -> none") && stderr.contains("--confirm"), "{stderr}");
+    assert!(
+        stderr.contains("course.toml: late.due: 2026-10-11 -> none") && stderr.contains("--confirm"),
+        "{stderr}"
+    );
 
     part(1, "moved");
-    assert!(site.run("merge part1 part2 -o out").expect(2).stderr.contains("have different rubrics"));
+    assert!(
+        site.run("merge part1 part2 -o out")
+            .expect(2)
+            .stderr
+            .contains("have different rubrics")
+    );
     part(2, "moved");
-    assert!(site.run("merge part1 part2 -o out").expect(0).stdout.contains("because: days late 3 -> 0"));
+    assert!(
+        site.run("merge part1 part2 -o out")
+            .expect(0)
+            .stdout
+            .contains("because: days late 3 -> 0")
+    );
     site.run("cohort in -o out --rubrics early").expect(2);
     assert_eq!(site.grades("out", "mark"), ["100.00"]);
     site.run("cohort in -o out --rubrics early --confirm").expect(0);
@@ -89,12 +135,25 @@ fn regrading_ignores_stored_results_and_needs_no_download() {
     site.write(&file, results.to_string());
     site.run("rescore out --apply").expect(0);
 
-    assert!(site.run("cohort -o out --regrade ada").expect(0).stderr.contains("to grade: 1\n"));
+    assert!(
+        site.run("cohort -o out --regrade ada")
+            .expect(0)
+            .stderr
+            .contains("to grade: 1\n")
+    );
     assert_eq!(site.grades("out", "id status"), ["ada|graded", "bob|graded"]);
-    assert_eq!(site.json("out/scorecards/ada.json")["timing"]["exercises"]["ex26"]["cached"], false);
+    assert_eq!(
+        site.json("out/scorecards/ada.json")["timing"]["exercises"]["ex26"]["cached"],
+        false
+    );
     site.run("history out --restore 2").expect(0);
     assert_eq!(site.grades("out", "id status"), ["ada|empty", "bob|graded"]);
-    assert!(site.run("cohort -o out --regrade eve").expect(2).stderr.contains("no student `eve`"));
+    assert!(
+        site.run("cohort -o out --regrade eve")
+            .expect(2)
+            .stderr
+            .contains("no student `eve`")
+    );
 }
 
 #[test]
@@ -106,13 +165,19 @@ fn attention_is_printed_last_and_written_to_the_grades_and_the_page() {
     site.write("in/bob/ex26/Cargo.toml", "[package");
     site.write("roster.csv", "id\nada\nbob\ncy\n");
     let stdout = site.run(&format!("{GRADE} --roster roster.csv")).expect(0).stdout;
-    let (list, page) = (stdout.split_once("Needs attention:").unwrap().1, site.read("out/index.html"));
+    let (list, page) = (
+        stdout.split_once("Needs attention:").unwrap().1,
+        site.read("out/index.html"),
+    );
     let top = page.split_once("<section id=\"marks\"").unwrap().0;
     for line in ["unmatched: stranger", "refused: bob", "empty: ada", "absent: cy"] {
         let (kind, id) = line.split_once(": ").unwrap();
         assert!(list.contains(line), "{stdout}");
         assert!(top.contains(kind) && top.contains(&format!("#student-{id}")), "{line}");
-        assert!(site.grades("out", "attention id").contains(&format!("{kind}|{id}")), "{line}");
+        assert!(
+            site.grades("out", "attention id").contains(&format!("{kind}|{id}")),
+            "{line}"
+        );
     }
 }
 

@@ -95,8 +95,10 @@ fn only_missing_work_is_done() {
     assert!(site.grades("out", "notes")[3].contains("TMPDIR"));
     assert_eq!(names(&site.path("out/reports")), ["ada.html", "bob.html"]);
 
-    let key = site.json("out/class.json")["students"][0]["upload"]["key"].take();
+    let key = site.json("out/class.json")["marks"]["ada"]["results"].take();
     site.write(&format!("out/results/{}.json", key.as_str().unwrap()), "{\"gra");
+    assert!(site.run("rescore out --apply").expect(70).stderr.contains("is damaged"));
+    assert_eq!(names(&site.path("out/reports")), ["ada.html", "bob.html"]);
     assert!(site.run("cohort in -o out").expect(0).stderr.contains("to grade: 3\n"));
     assert_eq!(card("di")["seed"], seed);
     assert!(!site.run("cohort in -o out").expect(0).stderr.contains("to grade"));
@@ -130,7 +132,7 @@ fn parts_merge_into_the_whole_class() {
     for (field, value, message) in [
         ("/settings/seed", 1.into(), "the seed"),
         ("/settings/exercises/ex26", "other".into(), "the course version"),
-        ("/students/0/upload/key", "other".into(), "roster line of ada"),
+        ("/uploads/0/key", "other".into(), "the upload `ada`"),
     ] {
         let mut manifest = site.json("b/class.json");
         *manifest.pointer_mut(field).unwrap() = value;
