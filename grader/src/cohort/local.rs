@@ -80,7 +80,9 @@ impl Class {
     /// Returns the uploads of all attempts, whether or not they count. Identical ones appear once.
     pub fn uploads(&self) -> Vec<&Upload> {
         let (manifest, mut keys) = (&self.manifest, BTreeSet::new());
-        let attempts = manifest.students.iter().flat_map(|student| &student.attempts);
+        // Removed students are graded too, so that `rescore` can reinstate them.
+        let students = manifest.students.iter().chain(&manifest.removed);
+        let attempts = students.flat_map(|student| &student.attempts);
         let uploads = attempts.map(|attempt| &manifest.uploads[attempt.upload]);
         uploads.filter(|upload| keys.insert(&upload.key)).collect()
     }

@@ -61,7 +61,7 @@ fn damage_in_a_moodle_download_affects_one_student() {
     );
     for text in [
         "absent: 16 (Noé",
-        "unmatched: =1+1_99",
+        "unmatched: 99 (=1+1)",
         "download it again",
         "cannot extract `tp.zip`",
     ] {
@@ -69,7 +69,9 @@ fn damage_in_a_moodle_download_affects_one_student() {
     }
     let report = site.read("out/reports/99.html");
     assert!(!report.contains("Exemple") && !report.contains("Équipe"));
-    assert!(site.run(GRADE).expect(2).stderr.contains("give `--roster` again"));
+    let grades = site.read("out/grades.csv");
+    site.run(GRADE).expect(70);
+    assert_eq!(site.read("out/grades.csv"), grades, "the roster is remembered");
 }
 
 #[test]

@@ -161,8 +161,11 @@ fn attention_is_printed_last_and_written_to_the_grades_and_the_page() {
     let site = Site::new();
     site.submit("stranger", &broken(0));
     site.write("in/ada/notes.txt", "");
-    site.write("in/bob/ex26/src/lib.rs", "");
-    site.write("in/bob/ex26/Cargo.toml", "[package");
+    site.submit("bob", "");
+    site.write(
+        "in/bob/ex26/Cargo.toml",
+        "[package]\nname = 'ex26'\n[lib]\nproc-macro = true\n",
+    );
     site.write("roster.csv", "id\nada\nbob\ncy\n");
     let stdout = site.run(&format!("{GRADE} --roster roster.csv")).expect(0).stdout;
     let (list, page) = (
