@@ -1,10 +1,18 @@
 //! A reference that does not pass its own public tests gives no marks.
 
 use std::fs;
+use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU32;
+use std::sync::atomic::Ordering::SeqCst;
 
+use moulinette::course::catalog::Catalog;
+use moulinette::host::scheduler::block_on;
+use sandbox::{Job, Launcher, Layer, ProcessSandbox, Profile, Sandbox, SandboxError};
 use tempfile::TempDir;
 
+use crate::in_process;
 use crate::support::{Outcome, command, copy, finish, scratch};
 
 const FAILING: &str = "spec/test_order_is_kept";
@@ -91,4 +99,53 @@ fn a_passing_reference_is_checked_once() {
     };
     assert_eq!(runs("kit build"), 0);
     assert_eq!(runs("grade class/example --no-cache --seed 9"), 1);
+}
+
+#[test]
+fn a_reference_that_the_host_cannot_run_is_only_compiled() {
+    let network = "crates = []\nnetwork = 'loopback'";
+    let place = course_with("exercises/unique/exercise.toml", "crates = []", network);
+    let build = run(place.path(), "kit build --course course --sandbox-without namespaces").expect(0);
+    assert!(build.stderr.contains("compiled but not tested"), "{}", build.stderr);
+}
+
+/// Replaces the next runners, and control programs, by a program that fails.
+struct FailingRunners(ProcessSandbox, AtomicU32);
+
+impl Sandbox for FailingRunners {
+    fn run(&self, job: &Job) -> Result<sandbox::Outcome, SandboxError> {
+        let mut job = job.clone();
+        let is_runner = job.profile == Profile::Run;
+        if is_runner && self.1.fetch_update(SeqCst, SeqCst, |left| left.checked_sub(1)).is_ok() {
+            job.program = "/usr/bin/false".into();
+        }
+        self.0.run(&job)
+    }
+
+    fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {
+        self.0.launcher(job)
+    }
+
+    fn layers(&self) -> &[Layer] {
+        self.0.layers()
+    }
+
+    fn has_loopback(&self) -> bool {
+        self.0.has_loopback()
+    }
+}
+
+#[test]
+fn a_host_fault_is_neither_blamed_on_the_reference_nor_remembered() {
+    let sandbox = Arc::new(FailingRunners(in_process::sandbox(), AtomicU32::new(u32::MAX)));
+    let grader = in_process::grader(sandbox.clone());
+    let catalog = Catalog::read(&grader.env.course, &["ex00".parse().unwrap()]).unwrap();
+    let mut package = catalog.packages.into_values().next().unwrap();
+    // No earlier check has this key.
+    package.key = format!("{:016x}", RandomState::new().hash_one(0));
+    let error = block_on(grader.check_reference(&package)).unwrap_err().to_string();
+    assert!(error.contains("also fails on this host"), "{error}");
+    sandbox.1.store(1, SeqCst);
+    block_on(grader.check_reference(&package)).unwrap();
+    assert_eq!(sandbox.1.load(SeqCst), 0, "the check ran again");
 }
