@@ -106,7 +106,8 @@ impl Subject {
         };
         if !Command::new(program)
             .args(["kit", "build", "-q", &subject.exercise])
-            .status()?
+            .output()?
+            .status
             .success()
         {
             return Err("cannot build the kit".into());
