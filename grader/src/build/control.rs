@@ -3,29 +3,28 @@
 //! The control is a whole build of the reference solution, which needs about as much memory and
 //! disk as a submission. A handout has no reference, so it builds the starter.
 
-use nix::sys::statvfs::statvfs;
-use sandbox::{Clock, Limits, Outcome, Resource, Termination};
+use sandbox::{Clock, Limits, Outcome, Resource, Sandbox, Termination};
 
 use super::context::Context;
 use super::diagnostics::{self, Message};
 use super::rustc::{BuildError, BuildProfile, Builder};
 use super::{reference, scaffold};
+use crate::host::{advice, isolation};
 
 /// Errors that rustc reports at a line of source when it cannot load a crate.
 const LOAD_ERRORS: [&str; 7] = ["E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0786"];
-/// With less free space than this, an error says that the disk is full.
-const MIN_FREE_BYTES: u64 = 64 << 20;
 
 /// Returns whether a failed compiler call shows that the code is at fault: by errors that point
 /// into it, or by reaching one of the job's own `limits`.
-pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits) -> bool {
+pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> bool {
     match outcome.ending {
         Termination::Exited(1) => {
             let messages = diagnostics::read(&outcome.stderr);
             let errors = || messages.iter().filter(|message| message.is_error());
             errors().next().is_some() && errors().all(is_in_code)
         }
-        Termination::TimedOut(Clock::Cpu) | Termination::Exhausted(Resource::Output) => true,
+        Termination::TimedOut(Clock::Cpu) => isolation::has_exact_cpu_clock(sandbox),
+        Termination::Exhausted(Resource::Output) => true,
         // The host may have run out of memory before the job reached its limit.
         Termination::Exhausted(Resource::Memory) => outcome.max_rss >= limits.memory / 4 * 3,
         _ => false,
@@ -68,7 +67,7 @@ pub(super) fn compile(context: &Context, profile: BuildProfile) -> Result<(), Bu
 pub fn failure(context: &Context, how: &str) -> BuildError {
     let mut reason = format!("the control program {}", how.trim_end());
     let scratch = &context.env.scratch;
-    if statvfs(scratch).is_ok_and(|disk| disk.blocks_available() * disk.fragment_size() < MIN_FREE_BYTES) {
+    if advice::is_full(scratch) {
         reason += &format!(
             "\n`{}` is on a full disk; free some space or set TMPDIR",
             scratch.display()
@@ -96,7 +95,8 @@ mod tests {
             stderr: stderr.into(),
             ..Outcome::silent(ending)
         };
-        has_evidence(&outcome, &Limits::compile())
+        let sandbox = sandbox::ScriptedSandbox::new(|_| Err(sandbox::SandboxError::Interrupted));
+        has_evidence(&outcome, &Limits::compile(), &sandbox)
     }
 
     #[test]

@@ -97,7 +97,8 @@ impl Builder<'_> {
                 None => Ok(outcome),
             }
         };
-        let is_final = |outcome: &Outcome| is_built(outcome) || control::has_evidence(outcome, &job.limits);
+        let is_final =
+            |outcome: &Outcome| is_built(outcome) || control::has_evidence(outcome, &job.limits, self.sandbox);
         match self.control {
             Some(context) => retry::with_control(attempt, is_final, || control::compile(context, profile)),
             None => attempt(),

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use nix::unistd::{AccessFlags, access, geteuid};
-use sandbox::{CPU_CLOCK, LayerState, Network, Sandbox, SandboxMode};
+use sandbox::{LayerState, Network, Sandbox, SandboxMode};
 
 use super::{CliError, Common, Exit, output, session};
 use crate::build::kit;
@@ -116,7 +116,7 @@ fn describe_sandbox(sandbox: &dyn Sandbox, is_confirmed: bool) -> String {
     if let Some(reason) = isolation::unsupported(sandbox, Network::Loopback) {
         text += &format!("network exercises cannot be graded: {reason}\n");
     }
-    if sandbox.layers().iter().any(|layer| layer.name == CPU_CLOCK) {
+    if !isolation::has_exact_cpu_clock(sandbox) {
         text += "time budgets cannot be measured with this CPU clock, so marks that depend on them are provisional\n";
     }
     text

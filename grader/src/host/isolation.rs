@@ -1,6 +1,6 @@
 //! Describes the sandbox for scorecards, and decides which exercises it can run.
 
-use sandbox::{LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
+use sandbox::{CPU_CLOCK, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
 
 use crate::model::scorecard::{LackingLayer, SandboxReport};
 
@@ -10,6 +10,11 @@ pub fn unsupported(sandbox: &dyn Sandbox, network: Network) -> Option<&'static s
         "this host cannot create a private loopback network; enable user namespaces, or pass \
          `--allow-host-loopback` inside a disposable container",
     )
+}
+
+/// Returns false if the host's CPU clocks also count time spent waiting, as under gVisor.
+pub fn has_exact_cpu_clock(sandbox: &dyn Sandbox) -> bool {
+    sandbox.layers().iter().all(|layer| layer.name != CPU_CLOCK)
 }
 
 /// Returns the names of the active layers.

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 
 use nix::sys::resource::{self, RLIM_INFINITY, getrlimit};
 use runner::os_error;
-use sandbox::{Clock, Limits, Outcome, Termination};
+use sandbox::{Clock, Limits, Outcome, Sandbox, Termination};
 
 use super::{RunError, control};
 use crate::build::context::Context;
-use crate::host::retry;
+use crate::host::{isolation, retry};
 use crate::model::ids::CheckId;
 use crate::model::run_results::CheckRecord;
 use crate::model::verdict::{Resource, Verdict};
@@ -33,21 +33,23 @@ impl Attempt {
 
     /// Classifies the `record` that came from a job with this `outcome`. The job is the check's own
     /// process or its judge, and `limits` are those of the submission.
-    pub(super) fn new(record: CheckRecord, outcome: &Outcome, limits: &Limits) -> Self {
+    pub(super) fn new(record: CheckRecord, outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> Self {
         // A program that reads the clock can change its answers after a pause.
-        let is_final = !outcome.paused && has_evidence(&record, outcome, limits);
+        let is_final = !outcome.paused && has_evidence(&record, outcome, limits, sandbox);
         Self { record, is_final }
     }
 }
 
-fn has_evidence(record: &CheckRecord, outcome: &Outcome, limits: &Limits) -> bool {
+fn has_evidence(record: &CheckRecord, outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> bool {
     match (record.verdict, record.resource) {
         (Verdict::Passed | Verdict::Inconclusive | Verdict::NotCompiled | Verdict::NotRun, _) => true,
         _ if os_error::is_reported(&outcome.stderr) => false,
         // A refused thread or socket can also be returned as an ordinary `Err`.
         (Verdict::Failed, _) => !os_error::is_mentioned(&format!("{record:?}")),
         // The sandbox's wall clock only ends a check whose monitor was held up.
-        (Verdict::TimedOut, _) => outcome.ending != Termination::TimedOut(Clock::Wall),
+        (Verdict::TimedOut, _) => {
+            outcome.ending != Termination::TimedOut(Clock::Wall) && isolation::has_exact_cpu_clock(sandbox)
+        }
         (Verdict::Crashed, _) => {
             record.detail.contains(&judge::Termination::StackOverflow.to_string()) && has_room(limits)
         }
@@ -108,7 +110,8 @@ mod tests {
             resource: (verdict == Verdict::Exhausted).then_some(Resource::Memory),
             ..record(CheckId::new(CheckKind::Spec, "example"), verdict, detail)
         };
-        Attempt::new(record, &outcome, &Limits::compile()).is_final
+        let sandbox = sandbox::ScriptedSandbox::new(|_| Err(sandbox::SandboxError::Interrupted));
+        Attempt::new(record, &outcome, &Limits::compile(), &sandbox).is_final
     }
 
     #[test]

@@ -75,7 +75,7 @@ impl Checking<'_> {
         if !records.iter().map(|record| record.id.clone()).eq(ids(names)) {
             return Err(JudgeError::Incomplete(self.kit.judge.clone()));
         }
-        let attempt = |record| Attempt::new(record, &judged.outcome, &self.limits);
+        let attempt = |record| Attempt::new(record, &judged.outcome, &self.limits, self.sandbox);
         Ok(records.into_iter().map(attempt).collect())
     }
 }

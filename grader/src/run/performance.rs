@@ -109,7 +109,7 @@ impl Measuring<'_> {
             Ok(Judged { events, outcome }) => {
                 let records = events.into_iter().filter_map(to_record);
                 Ok(records
-                    .map(|record| Attempt::new(record, &outcome, &self.limits))
+                    .map(|record| Attempt::new(record, &outcome, &self.limits, self.sandbox))
                     .collect())
             }
             Err(error) => judging::blame_submission(error, self.sandbox, ids.into_iter()),

@@ -11,7 +11,7 @@ use judge::monitor::{Monitor, POLL_INTERVAL};
 use judge::{Cost, Hang, Hangs, Timeouts};
 use nix::libc::SIGABRT;
 use runner::wire::{self, Hello, SpecOutcome, SpecReply};
-use sandbox::{Clock, Limits, Outcome, SandboxError, Termination, Watchdog};
+use sandbox::{Clock, Outcome, SandboxError, Termination, Watchdog};
 
 use super::checks::{Checking, record, timeouts};
 use super::evidence::Attempt;
@@ -58,7 +58,7 @@ impl Checking<'_> {
         };
         let cost = if hangs.any() { reference_cost()? } else { None };
         let run = self.execute(name, cost.map_or(full, |cost| hangs.timeouts(full, cost)))?;
-        let attempt = run.attempt(id, &self.limits);
+        let attempt = run.attempt(id, self);
         if let Some(hang @ (Hang::Busy | Hang::Idle)) = run.hang
             && attempt.is_final
             && let Some(cost) = if cost.is_some() { cost } else { reference_cost()? }
@@ -79,7 +79,7 @@ impl Checking<'_> {
         }
         let run = self.execute(name, timeouts(&self.limits))?;
         let output = String::from_utf8_lossy(&run.outcome.stderr).into_owned();
-        Ok((run.attempt(id, &self.limits), output))
+        Ok((run.attempt(id, self), output))
     }
 
     fn execute(&self, name: &str, limits: Timeouts) -> Result<Execution, SandboxError> {
@@ -138,7 +138,7 @@ impl Execution {
         })
     }
 
-    fn attempt(&self, id: CheckId, limits: &Limits) -> Attempt {
+    fn attempt(&self, id: CheckId, checking: &Checking<'_>) -> Attempt {
         let (verdict, detail) = self.verdict();
         let record = CheckRecord {
             resource: match self.outcome.ending {
@@ -149,7 +149,7 @@ impl Execution {
             cpu_ms: self.outcome.cpu.as_secs_f64() * 1e3,
             ..record(id, verdict, &detail)
         };
-        Attempt::new(record, &self.outcome, limits)
+        Attempt::new(record, &self.outcome, &checking.limits, checking.sandbox)
     }
 
     fn verdict(&self) -> (Verdict, String) {

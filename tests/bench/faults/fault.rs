@@ -1,9 +1,11 @@
 //! The faults of the campaign, and how each is injected at a random moment.
 
 use std::collections::BTreeSet;
-use std::fmt;
+use std::os::unix::fs::MetadataExt;
+use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
+use std::{fmt, fs};
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, geteuid};
@@ -117,7 +119,12 @@ impl Fault {
             }
             Self::Fail(_) => {
                 let limit = REFUSALS[random.gen_range(0..REFUSALS.len())];
+                let Ok(owner) = fs::metadata(format!("/proc/{pid}")) else {
+                    return Ok(None);
+                };
+                // Root in a container may not change the limits of another user's process.
                 let mut prlimit = Command::new("prlimit");
+                prlimit.uid(owner.uid()).gid(owner.gid());
                 prlimit.args([&format!("--pid={pid}"), limit]).stderr(Stdio::null());
                 prlimit.status()?.success().then(|| limit.to_owned())
             }
