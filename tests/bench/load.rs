@@ -33,6 +33,9 @@ pub struct UnderLoad {
     /// Make the busy threads evict the CPU caches
     #[arg(long)]
     wipe: bool,
+    /// Only measure budgets, with `verify --budgets RUNS`. This is much faster
+    #[arg(long)]
+    budgets: bool,
     /// The moulinette program [default: the one beside this program]
     #[arg(long)]
     program: Option<PathBuf>,
@@ -63,6 +66,9 @@ impl UnderLoad {
             Some(program) => program.canonicalize()?,
             None => std::env::current_exe()?.with_file_name("moulinette-under-test"),
         };
+        if self.budgets {
+            return self.verify_budgets(&program);
+        }
         let exported = tempfile::tempdir()?;
         let samples = exported.path();
         let export = Command::new(std::env::current_exe()?.with_file_name("moulinette-under-test"))
@@ -101,6 +107,20 @@ impl UnderLoad {
             Ok(())
         } else {
             Err(format!("verdicts changed under load:\n{}", changed.join("\n")).into())
+        }
+    }
+
+    fn verify_budgets(&self, program: &Path) -> Result<()> {
+        let _busy = Busy::start(self.spinners, self.wipe);
+        let status = Command::new(program)
+            .args(["verify", "--quiet", "--budgets", &self.runs.to_string()])
+            .args(&self.exercises)
+            .current_dir(env!("CARGO_MANIFEST_DIR"))
+            .status()?;
+        if status.success() {
+            Ok(())
+        } else {
+            Err(format!("`verify --budgets` failed under load: {status}").into())
         }
     }
 

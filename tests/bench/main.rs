@@ -6,7 +6,7 @@
 //! cargo run --release -p moulinette-tests --bin bench -- rescore [--students 1000]
 //! cargo run --release -p moulinette-tests --bin bench -- watch [--runs 7]
 //! cargo run --release -p moulinette-tests --bin bench -- sandbox [--runs 60]
-//! cargo run --release -p moulinette-tests --bin bench -- load [--runs 20] [--exercise exNN]...
+//! cargo run --release -p moulinette-tests --bin bench -- load [--budgets] [--exercise exNN]...
 //! cargo run --release -p moulinette-tests --bin bench -- faults [--gradings 500]
 //! cargo run --release -p moulinette-tests --bin bench -- hangs OTHER_PROGRAM OTHER_CACHE
 //! cargo run --release -p moulinette-tests --bin bench -- cohort OTHER_PROGRAM OTHER_CACHE

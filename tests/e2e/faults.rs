@@ -44,7 +44,10 @@ pub fn mark_and_verdicts(card: &Value) -> Value {
             _ => (check["id"].clone(), check["verdict"].clone()),
         }
     });
-    serde_json::json!([card["mark"], verdicts.collect::<Vec<_>>()])
+    serde_json::json!([
+        card.get("mark_at_most").unwrap_or(&card["mark"]),
+        verdicts.collect::<Vec<_>>()
+    ])
 }
 
 /// Returns the results on a healthy host, building the kit if necessary.

@@ -101,7 +101,6 @@ fn differences(sample: &Sample) -> String {
         .map(|check| (check["id"].as_str().expect("a check has a name"), check))
         .collect();
     let mut found = String::new();
-    let mut undecided = 0.0;
     for (id, check) in &checks {
         let wanted = expected
             .verdicts
@@ -110,9 +109,7 @@ fn differences(sample: &Sample) -> String {
             .map_or("passed", |verdict| verdict.as_str());
         let verdict = check["verdict"].as_str().expect("a check has a verdict");
         // A busy host can leave a budget inconclusive even after retries.
-        if verdict == "inconclusive" && id.starts_with("budget/") {
-            undecided += check["worth"]["possible"].as_f64().unwrap_or_default();
-        } else if verdict != wanted {
+        if verdict != wanted && !(verdict == "inconclusive" && id.starts_with("budget/")) {
             let _ = writeln!(found, "  {id} is {verdict} instead of {wanted}: {}", check["detail"]);
         }
     }
@@ -124,9 +121,41 @@ fn differences(sample: &Sample) -> String {
         let _ = writeln!(found, "  {id} is not a check of the exercise");
     }
     let points = exercise["percentage"].as_f64().expect("an exercise has a mark");
-    if points < expected.points.min || points > expected.points.max + undecided {
+    let at_most = exercise["percentage_at_most"].as_f64().unwrap_or(points);
+    if at_most < expected.points.min || points > expected.points.max {
         let (min, max) = (expected.points.min, expected.points.max);
         let _ = writeln!(found, "  it gets {points} points instead of {min} to {max}");
     }
     found
+}
+
+/// This seed cuts the network for so long that many writes have an unknown outcome.
+#[test]
+fn many_unknown_outcomes_do_not_fail_the_raft_store() {
+    let arguments = [
+        "grade",
+        "--quiet",
+        "--no-cache",
+        "-e",
+        "ex13",
+        "--seed",
+        "10881",
+        "--format",
+        "json",
+    ]
+    .map(AsRef::as_ref);
+    let folder = scratch();
+    let reference = folder.path().join("ex13");
+    fs::create_dir_all(reference.join("src")).expect("created");
+    let copy = |from: &str, to: &str| fs::copy(repository().join(from), reference.join(to)).expect("copied");
+    copy("templates/ex13/Cargo.toml", "Cargo.toml");
+    for name in names(&repository().join("reference/ex13/src")) {
+        copy(&format!("reference/ex13/src/{name}"), &format!("src/{name}"));
+    }
+    let card = moulinette(arguments.into_iter().chain([reference.as_os_str()])).json();
+    let mut checks = card["exercises"][0]["checks"].as_array().expect("a list").iter();
+    let check = checks
+        .find(|check| check["id"] == "hidden/concurrent_operations_are_linearizable")
+        .expect("the check ran");
+    assert_eq!(check["verdict"], "passed", "{check:#}");
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::process;
 
 use crate::hostile::course;
-use crate::support::moulinette;
+use crate::support::{moulinette, repository};
 
 /// Returns a mutant whose merge adds the counters. `note` makes its source unique.
 fn mutant(note: &str) -> String {
@@ -51,4 +51,15 @@ fn slowing_the_reference_down_never_raises_its_mark() {
     // The command fails unless the verdicts go from passing to failing and never improve.
     assert_eq!(answer.code, 0, "{}{}", answer.stdout, answer.stderr);
     assert!(answer.stdout.contains("; marks 100, "), "{}", answer.stdout);
+}
+
+#[test]
+fn budgets_pass_correct_samples_in_every_run() {
+    let arguments = ["verify", "--quiet", "ex26", "--budgets", "3", "--course"].map(AsRef::as_ref);
+    let answer = moulinette(arguments.into_iter().chain([repository().as_os_str()])).expect(0);
+    assert!(
+        answer.stdout.contains("ex26/perfect: budget/vector-growth: "),
+        "{}",
+        answer.stdout
+    );
 }
