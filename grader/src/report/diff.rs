@@ -203,9 +203,11 @@ fn exercises(old: &Marks, new: &Marks) -> String {
     }
 }
 
-/// Returns whether the student now passes, if that changed. A missing mark is not a failure.
+/// Returns whether the student now passes, if that changed. A missing mark or a lower bound is not
+/// a failure.
 fn crossing(old: &Marks, new: &Marks) -> Option<bool> {
-    (old.overall.is_some() && new.overall.is_some() && old.passed != new.passed).then_some(new.passed)
+    let is_settled = new.overall.is_some() && (new.passed || new.at_most.is_none());
+    (old.overall.is_some() && is_settled && old.passed != new.passed).then_some(new.passed)
 }
 
 fn gain(old: Option<Points>, new: Option<Points>) -> Option<f64> {
