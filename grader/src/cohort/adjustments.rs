@@ -37,12 +37,18 @@ pub(super) fn parse(class: &Class) -> Result<Decisions, CohortError> {
     .map_err(|problems| CohortError::Input(Invalid(problems).to_string()))
 }
 
-/// Ties each new adjustment to the upload of the student's recorded mark, if there is one.
+/// Ties each new adjustment to the upload of the student's recorded mark, or else to their last one.
 pub(super) fn bind(class: &mut Class) -> Result<(), CohortError> {
     let (decisions, manifest) = (parse(class)?, &mut class.manifest);
     let mut bound = BTreeMap::new();
-    for (id, adjustments) in &decisions.adjustments {
-        let recorded = manifest.marks.get(&id.clone().into()).map(|outcome| &outcome.upload);
+    for student in manifest.students.iter().chain(&manifest.removed) {
+        let id = student.id.as_str();
+        let Some(adjustments) = decisions.adjustments.get(id) else {
+            continue;
+        };
+        let recorded = manifest.marks.get(&student.id).map(|outcome| &outcome.upload);
+        let last = student.upload.as_ref().map(|upload| &upload.key);
+        let recorded = recorded.filter(|key| !key.is_empty()).or(last);
         for adjustment in adjustments.iter().filter(|adjustment| adjustment.attempt.is_none()) {
             let name = name(id, adjustment);
             let upload = manifest.adjusted_uploads.get(&name).or(recorded);

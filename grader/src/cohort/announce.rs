@@ -87,7 +87,10 @@ fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[C
     for change in changes {
         let is_cause = match change.source.as_str() {
             ROSTER | ADJUSTMENTS => change.concerns(student),
-            "course.toml" => true,
+            "course.toml" if change.key.starts_with("late.") || change.key.ends_with(".due") => {
+                old.days_late.max(new.days_late) > 0 || old.attempt != new.attempt
+            }
+            "course.toml" => change.key != "attempts" || old.attempt != new.attempt,
             _ => change.key == "assignment" || exercises.contains(&change.source),
         };
         let reason = match change.source.as_str() {

@@ -86,6 +86,18 @@ pub(super) fn between(old: &Manifest, new: &Manifest) -> Vec<Change> {
                 &roster_values(student, after),
             ));
         }
+        let kept = upload_names(new, student);
+        for name in upload_names(old, earlier)
+            .difference(&kept)
+            .filter(|_| earlier.on_roster)
+        {
+            changes.push(Change {
+                source: ROSTER.to_owned(),
+                key: format!("{} is matched to", student.id),
+                old: Some((*name).to_owned()),
+                new: None,
+            });
+        }
         for (number, (before, after)) in (1..).zip(earlier.attempts.iter().zip(&student.attempts)) {
             let is_same = old.uploads[before.upload].key == new.uploads[after.upload].key;
             if is_same && before.submitted_at != after.submitted_at {
@@ -198,6 +210,11 @@ fn adjustment_values(text: &str) -> Values {
         }
     }
     values
+}
+
+fn upload_names<'a>(manifest: &'a Manifest, student: &Student) -> BTreeSet<&'a str> {
+    let uploads = student.attempts.iter().map(|attempt| &manifest.uploads[attempt.upload]);
+    uploads.map(|upload| upload.name.as_str()).collect()
 }
 
 /// `upload` is the student's cell in the roster's column of that name.

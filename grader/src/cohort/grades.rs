@@ -33,7 +33,7 @@ pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<V
         let mut concerns = Vec::from_iter(row.attention.iter().map(|item| item.concern.to_string()));
         concerns.dedup();
         let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.as_str()));
-        let counted = Some(student).filter(|_| row.status != Status::Conflict);
+        let counted = Some(student).filter(|_| ![Status::Absent, Status::Conflict].contains(&row.status));
         let mut cells = vec![
             Some(student.id.to_string()),
             Some(student.name.clone()),

@@ -250,7 +250,6 @@ impl Update {
         self.class.manifest.marks = marks;
         self.class.manifest.unannounced = None;
         self.class.manifest.select_attempts();
-        adjustments::bind(&mut self.class)?;
         if self.saved.as_ref() != Some(&self.class.manifest) {
             let Class { dir, manifest } = &mut self.class;
             let last = history::numbers(dir)?.last().copied().unwrap_or(0);

@@ -115,6 +115,26 @@ fn a_corrected_roster_matches_stored_uploads() {
 }
 
 #[test]
+fn a_roster_that_takes_an_upload_away_needs_confirmation() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada@example.org", GOOD)], "id,email\ns1,ada@example.org"));
+    let error = desk.fail(&cohort(&[], "id\ns1"));
+    assert!(error.contains("s1 is matched to: ada@example.org -> none"), "{error}");
+}
+
+#[test]
+fn a_manual_mark_does_not_settle_a_conflict() {
+    let desk = Desk::new();
+    desk.write(
+        "class/adjustments.toml",
+        "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'",
+    );
+    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
+    assert_eq!(desk.grades(), ["ada ", "bob "]);
+    assert_eq!(desk.recorded(1), desk.grades());
+}
+
+#[test]
 fn a_team_with_unordered_uploads_has_no_mark_until_one_is_chosen() {
     let desk = Desk::new();
     desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
