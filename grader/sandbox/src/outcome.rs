@@ -24,6 +24,7 @@ pub struct Outcome {
     pub max_rss: u64,
     /// Whether one of its processes was seen stopped, or the host stood still for over a second.
     /// This time did not count towards the limits, but the program's own clocks have seen it.
+    /// Also set for a timeout on a host whose CPU clock may include waiting.
     pub paused: bool,
     /// The output on descriptor 4.
     pub channel: Vec<u8>,

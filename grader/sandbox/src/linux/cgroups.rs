@@ -292,7 +292,13 @@ fn separate(mounts: &str, own: &str) -> Result<Kind, String> {
         }
     };
     let memory = find("memory")?;
-    match find("pids") {
+    // gVisor has a memory controller that stores a limit without applying it.
+    let pids = if memory.join("memory.oom_control").exists() {
+        find("pids")
+    } else {
+        Err("the memory controller enforces no limit".to_owned())
+    };
+    match pids {
         Ok(pids) => Ok(Kind::Separate { memory, pids }),
         Err(error) => {
             let _ = fs::remove_dir(memory);

@@ -13,8 +13,8 @@ use super::slots::{Lease, Slots, chown_directory};
 use super::{execute, host, layers};
 use crate::error::system;
 use crate::{
-    Job, Launcher, Layer, LayerName, LayerState, Limits, Network, Outcome, PRIVATE_LOOPBACK, Profile, Sandbox,
-    SandboxError, SandboxMode, Without,
+    CPU_CLOCK, Job, Launcher, Layer, LayerName, LayerState, Limits, Network, Outcome, PRIVATE_LOOPBACK, Profile,
+    Sandbox, SandboxError, SandboxMode, Termination, Without,
 };
 
 /// Runs jobs as supervised processes.
@@ -328,7 +328,12 @@ impl Sandbox for ProcessSandbox {
                 program: job.program.clone(),
                 message,
             }),
-            _ => Ok(execute::outcome(job, &report, capture, started.elapsed())),
+            _ => {
+                let mut outcome = execute::outcome(job, &report, capture, started.elapsed());
+                let is_timeout = matches!(outcome.ending, Termination::TimedOut(_) | Termination::Stalled);
+                outcome.paused |= is_timeout && self.layers().iter().any(|layer| layer.name == CPU_CLOCK);
+                Ok(outcome)
+            }
         }
     }
 
