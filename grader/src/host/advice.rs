@@ -32,7 +32,8 @@ pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
              install the development files of the C library (on Debian: apt-get install gcc libc6-dev)"
         ));
     }
-    let is_denied = ["Permission denied", "failed to map segment"]
+    // The compiler reports a procedural macro that it cannot load as a missing crate.
+    let is_denied = ["Permission denied", "failed to map segment", "can't find crate"]
         .iter()
         .any(|symptom| message.contains(symptom));
     if let Some(cache) = cache.filter(|cache| is_denied && is_noexec(cache)) {
