@@ -7,7 +7,7 @@ use clap::Args;
 
 use super::{CliError, Common, output};
 use crate::cohort::export::{self, Gradebook, Withheld, Worksheet};
-use crate::cohort::{Class, Row};
+use crate::cohort::{Class, Roster, Row};
 use crate::model::rules::CourseRules;
 use crate::report;
 
@@ -106,6 +106,11 @@ impl Exports {
             let grades = report::count(filled.grades, "grade");
             output::print(&format!("Wrote {} with {grades}.", class.dir.join(file).display()))?;
             filled.advice.into_iter().try_for_each(output::print)?;
+        }
+        if let Some(worksheet) = &self.worksheet {
+            let zone = class.manifest.roster.as_ref().and_then(Roster::time_zone);
+            let warnings = worksheet.check_times(rows, &self.allowed, zone.as_ref().unwrap_or(&rules.time_zone));
+            warnings.iter().for_each(|warning| warn(WORKSHEET, warning));
         }
         let Some(worksheet) = self.worksheet.as_ref().filter(|_| self.feedback) else {
             skip(FEEDBACK);

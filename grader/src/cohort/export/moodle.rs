@@ -2,6 +2,8 @@
 
 use std::io;
 
+use jiff::tz::TimeZone;
+
 use super::recipients::{self, Recipients, Table};
 use super::{Filled, Withheld};
 use crate::cohort::matching::names;
@@ -102,6 +104,26 @@ impl Worksheet {
             advice: self.advice(replaces, has_late),
             ..recipients.finish(table, filled, warnings)?
         })
+    }
+
+    /// Names the students whose mark is not for the submission that the worksheet shows, because
+    /// it was downloaded later than their upload. Its times are in `zone`.
+    pub fn check_times(&self, rows: &[Row<'_>], allowed: &[Withheld], zone: &TimeZone) -> Vec<String> {
+        let check = |(at, row): (usize, Result<&Row<'_>, String>)| {
+            let (student, status) = (row.ok()?.student, self.table.lines[at].moodle.as_ref()?);
+            let shown = TimeZone::UTC.to_datetime(status.submitted_at?);
+            let problem = match student.submitted_at.map(|time| zone.to_datetime(time)) {
+                Some(graded) if shown > graded => "a later submission than the graded one",
+                None if status.late.is_some() => "the work as late, but it was graded as on time",
+                _ => return None,
+            };
+            Some(format!(
+                "{}: Moodle shows {problem}; run `cohort` on a new download with this worksheet",
+                self.table.name(at)
+            ))
+        };
+        let recipients = self.recipients(rows, allowed).rows;
+        recipients.into_iter().enumerate().filter_map(check).collect()
     }
 
     fn advice(&self, replaces: bool, has_late: bool) -> Vec<&'static str> {

@@ -30,7 +30,7 @@ pub(super) struct Recipients<'a> {
 
 impl Table {
     pub fn new(sheet: Sheet) -> Result<Self, String> {
-        // Exports compare no times, so the zone does not matter.
+        // In UTC, the times keep the values that the sheet shows.
         let (positions, lines) = roster::parse_lines(&sheet, &TimeZone::UTC)?.into_iter().unzip();
         Ok(Self {
             sheet,

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use jiff::tz::{TimeZone, offset};
+
 use super::*;
 use crate::cohort::matching::tests::{roster, upload};
 use crate::cohort::{Platform, Row, Status, Student, Upload, matching};
@@ -119,6 +121,23 @@ Participant 4,Di,Submitted for grading - 1 day late -  - ,,100,-
     let gradebook = Gradebook::parse(b"Student,ID,Section,Lab (5)\nPoints Possible,,,10\nAda,9,S,", None).unwrap();
     assert_eq!(gradebook.fill(&rows, &[]).unwrap().grades, 0);
     assert_eq!(gradebook.fill(&rows, &[Withheld::Provisional]).unwrap().grades, 1);
+}
+
+#[test]
+fn a_worksheet_that_is_newer_than_the_marks_is_reported() {
+    let text = "Identifier,Full name,Status,Grade,Maximum grade,Last modified (submission),Last modified (grade)
+Participant 1,Ada,Submitted for grading,,100,\"Friday, 5 March 2027, 9:00 AM\",-
+Participant 2,Bob,Submitted for grading,,100,\"Friday, 5 March 2027, 9:05 AM\",-
+Participant 3,Cy,Submitted for grading - 1 day late,,100,\"Sunday, 7 March 2027, 9:00 AM\",-
+";
+    let roster = "name,submitted_at\nAda,2027-03-05 08:00\nBob,2027-03-05 08:00\nCy,";
+    let students = students(&moodle(&["Ada_1", "Bob_2", "Cy_3"]), Some(roster));
+    let (worksheet, zone) = (Worksheet::parse(text.as_bytes()).unwrap(), TimeZone::fixed(offset(1)));
+    let warnings = worksheet.check_times(&rows(&students, &[50.0; 3]), &[], &zone);
+    assert!(
+        matches!(&warnings[..], [bob, cy] if bob.starts_with("Bob") && cy.starts_with("Cy")),
+        "{warnings:?}"
+    );
 }
 
 #[test]

@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use yaml_rust2::{Yaml, YamlLoader};
 
 use super::{Author, Found};
+use crate::cohort::matching::names::is_placeholder;
 use crate::cohort::{Attention, Concern, time};
 
 pub(super) const METADATA: &str = "submission_metadata.yml";
@@ -20,7 +21,10 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
         let name = text(folder);
         let author = |person: &Yaml| Author {
             name: text(&person[":name"]),
-            lms_id: text(&person[":sid"]),
+            // Students type their own SID, or `N/A`.
+            lms_id: Some(text(&person[":sid"]))
+                .filter(|sid| !is_placeholder(sid))
+                .unwrap_or_default(),
             email: text(&person[":email"]),
             ..Author::default()
         };
@@ -32,6 +36,10 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
             .collect();
         let created = time::parse_instant(&text(&fields[":created_at"]));
         let created = created.ok_or_else(|| io::Error::other(format!("{name} has no valid `:created_at`")))?;
+        let history = fields[":history"].as_vec().into_iter().flatten();
+        let mut history: Vec<Timestamp> = history.filter_map(|time| time::parse_instant(&text(time))).collect();
+        history.retain(|time| *time != created);
+        history.sort();
         if !authors.is_empty() {
             uploads.insert(
                 name.clone(),
@@ -39,7 +47,8 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
                     name,
                     authors,
                     submitted_at: Some(created),
-                    notes: Vec::from_iter(check_history(&fields[":history"], created)),
+                    notes: Vec::from_iter(check_history(&history, created)),
+                    unexported: history,
                     ..Found::default()
                 },
             );
@@ -49,12 +58,8 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
 }
 
 /// Reports attempts after the active one. An export has the files of the active attempt only.
-fn check_history(history: &Yaml, active: Timestamp) -> Option<Attention> {
-    let times = history
-        .as_vec()?
-        .iter()
-        .filter_map(|time| time::parse_instant(&text(time)));
-    let latest = times.max().filter(|latest| *latest > active)?;
+fn check_history(history: &[Timestamp], active: Timestamp) -> Option<Attention> {
+    let latest = history.last().filter(|latest| **latest > active)?;
     let text = format!(
         "Gradescope has a later attempt ({latest:.0}) than the active one, whose files alone are exported; to \
          grade it, activate it and export again"

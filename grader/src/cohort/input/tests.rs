@@ -177,6 +177,7 @@ submission_5:
             ("submission_5/ex00/src/lib.rs", b""),
         ]);
         assert_eq!(concerns(&found[0]), expected);
+        assert_eq!(found[0].unexported, [format!("2027-01-0{day}T20:00Z").parse().unwrap()]);
     }
 }
 

@@ -117,10 +117,11 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
         Claim::Author(Platform::Canvas, author) => {
             let readings = [author].into_iter().chain(&author.alternatives);
             let readings: Vec<_> = readings.map(|reading| (reading, fold(&reading.name))).collect();
-            let names_team = lines
-                .clone()
-                .any(|line| line.has_team && line.canvas_team == author.name);
-            lines.map(|line| canvas(&readings, line, names_team)).collect()
+            let is_named = |line: &Candidate<'_>| {
+                (line.has_team && line.canvas_team == author.name) || line.has_name_like(&readings[0].1)
+            };
+            let is_known = lines.clone().any(is_named);
+            lines.map(|line| canvas(&readings, line, is_known)).collect()
         }
         Claim::Author(Platform::Gradescope, author) => {
             let student = author.to_student(Platform::Gradescope);
@@ -128,8 +129,9 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
         }
         Claim::Student(student) => {
             let folded = fold(&student.name);
+            let is_known = lines.clone().any(|line| line.has_name_like(&folded));
             let fit = |line| Fit {
-                person: person(student, &folded, line),
+                person: person(student, &folded, line, is_known),
                 team: Evidence::None,
             };
             lines.map(fit).collect()
@@ -221,8 +223,9 @@ fn moodle(author: &Author, endings: &[String], line: &Candidate<'_>, has_groups:
 }
 
 /// A Canvas number is always a user's, even under a group's name. If the entry's name can be split
-/// in several ways, the roster must confirm one of these `readings`.
-fn canvas(readings: &[(&Author, String)], line: &Candidate<'_>, names_team: bool) -> Fit {
+/// in several ways, the roster must confirm one of these `readings`. It must also confirm
+/// a name that `is_known` as that of a student or a team.
+fn canvas(readings: &[(&Author, String)], line: &Candidate<'_>, is_known: bool) -> Fit {
     let number = line.number(Platform::Canvas);
     let mut fit = Fit::default();
     for (author, folded) in readings {
@@ -235,7 +238,7 @@ fn canvas(readings: &[(&Author, String)], line: &Candidate<'_>, names_team: bool
         let is_plain = readings.len() == 1;
         fit.person = fit.person.max(first([
             (
-                has_number && (is_alike || is_team || (is_plain && !names_team)),
+                has_number && (is_alike || is_team || (is_plain && !is_known)),
                 Evidence::Id,
             ),
             (has_number && is_plain, Evidence::Rival),
@@ -255,7 +258,9 @@ fn canvas(readings: &[(&Author, String)], line: &Candidate<'_>, names_team: bool
 }
 
 /// Compares two records of a person. One that contradicts a shared identifier needs the same name.
-fn person(other: &Student, folded: &str, line: &Candidate<'_>) -> Evidence {
+///
+/// A name that `is_known` as somebody else's is a contradiction too, since numbers get mistyped.
+fn person(other: &Student, folded: &str, line: &Candidate<'_>, is_known: bool) -> Evidence {
     let student = line.student;
     let same_email = |a: &str, b: &str| a.contains('@') && a.eq_ignore_ascii_case(b);
     let mut addresses = [&student.email].into_iter().chain(&student.identifiers);
@@ -280,7 +285,10 @@ fn person(other: &Student, folded: &str, line: &Candidate<'_>) -> Evidence {
     let is_identified = has_id || (has_number && is_trusted);
     first([
         (has_email && !(other_number && other_name), Evidence::Id),
-        (is_identified && (is_alike || !other_email), Evidence::Id),
+        (
+            is_identified && (is_alike || !(other_email || (other_name && is_known))),
+            Evidence::Id,
+        ),
         (has_email || is_identified, Evidence::Rival),
         (
             same(&student.name, &other.name) && !other_number && !other_email,

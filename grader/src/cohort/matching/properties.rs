@@ -255,16 +255,25 @@ impl World {
     fn is_undecidable(&self, person: &Person, upload: &Upload) -> bool {
         let ([has_names, has_emails, has_numbers], author) = (self.columns, &upload.found.authors[0]);
         let has_number = |other: &Person| has_numbers && other.number.to_string() == author.lms_id;
+        let letters = |name: &str| {
+            let mut letters: Vec<char> = deunicode::deunicode(name).to_lowercase().chars().collect();
+            letters.retain(char::is_ascii_alphabetic);
+            letters.sort_unstable();
+            letters
+        };
+        let has_other_name = |other: &Person| has_names && letters(other.name) != letters(&author.name);
         let mut others = self.listed().filter(|other| other.id != person.id);
         match self.platform {
-            // A student number that was mistyped, and whose owner's address is unknown or who is a namesake.
-            Platform::Gradescope => {
-                !(has_emails && (person.is_listed || !has_names))
-                    && others.any(|other| other.id == author.lms_id || has_number(other))
-            }
+            // A mistyped student number.
+            Platform::Gradescope => others.any(|other| {
+                let by_email = has_emails && (person.is_listed || !has_names);
+                let by_name = has_other_name(other) && (person.is_listed || has_emails);
+                (other.id == author.lms_id || has_number(other)) && !by_email && !by_name
+            }),
             // A group that the roster lacks.
             Platform::Moodle => {
-                self.listed().all(|other| other.team != person.team) && self.by_groups && others.any(has_number)
+                let is_unlisted = self.by_groups && self.listed().all(|other| other.team != person.team);
+                is_unlisted && others.any(|other| has_number(other) && !has_other_name(other))
             }
             _ => false,
         }

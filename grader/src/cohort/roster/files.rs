@@ -71,6 +71,11 @@ fn find_zone(name: &str) -> Result<TimeZone, CohortError> {
 }
 
 impl Roster {
+    /// Returns the zone in which the times were read, if that is not the course's.
+    pub fn time_zone(&self) -> Option<TimeZone> {
+        find_zone(self.time_zone.as_deref()?).ok()
+    }
+
     fn is_worksheet(&self) -> bool {
         let mut lines = self.lines.iter();
         lines.all(|line| line.moodle.is_some() && line.student.id.as_str() == line.student.lms_id)
