@@ -40,7 +40,7 @@ pub struct Input {
 pub struct Found {
     /// The layout of its download.
     pub platform: Platform,
-    /// Orders the attempts in one upload, or is 0 if there is only one. For Canvas it follows from
+    /// Orders the attempts in one upload, or is 0 if they have no order. For Canvas it follows from
     /// file IDs, and also orders attempts of different uploads and downloads.
     pub sequence: u64,
     /// The files or folders that set this attempt apart from those others.

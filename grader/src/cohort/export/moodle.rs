@@ -112,7 +112,8 @@ impl Worksheet {
         let check = |(at, row): (usize, Result<&Row<'_>, String>)| {
             let (student, status) = (row.ok()?.student, self.table.lines[at].moodle.as_ref()?);
             let shown = TimeZone::UTC.to_datetime(status.submitted_at?);
-            let problem = match student.submitted_at.map(|time| zone.to_datetime(time)) {
+            let latest = student.attempts.iter().filter_map(|attempt| attempt.submitted_at).max();
+            let problem = match latest.or(student.submitted_at).map(|time| zone.to_datetime(time)) {
                 Some(graded) if shown > graded => "a later submission than the graded one",
                 None if status.late.is_some() => "the work as late, but it was graded as on time",
                 _ => return None,

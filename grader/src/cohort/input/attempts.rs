@@ -70,8 +70,7 @@ pub(super) fn describe(found: &Found, all: Versions) -> Vec<Loaded> {
             .flat_map(|version| version.folders.clone())
             .collect();
         let text = format!(
-            "the upload has several versions of the work, and nothing says which is the latest; they are \
-             taken as attempts in the order {}",
+            "the upload has several versions of the work, and nothing says which is the latest: {}",
             list(&names)
         );
         notes.push(Attention::new(Concern::Conflict, text));
@@ -121,13 +120,13 @@ pub(super) fn number(attempts: &mut Vec<Loaded>) {
     let mut previous = 0_u64;
     for (found, _) in attempts {
         found.parts.clear();
-        if versions.len() > 1 {
+        // Versions without an order tie, so the instructor chooses unless their marks agree.
+        let is_ordered = found.notes.iter().all(|note| note.concern != Concern::Conflict);
+        if versions.len() > 1 && is_ordered {
             found.sequence = found.sequence.max(previous.saturating_add(1));
             previous = found.sequence;
-            if found.notes.iter().all(|note| note.concern != Concern::Conflict) {
-                let text = format!("the upload has several attempts, oldest first: {}", versions.join(", "));
-                found.notes.push(Attention::new(Concern::Attempts, text));
-            }
+            let text = format!("the upload has several attempts, oldest first: {}", versions.join(", "));
+            found.notes.push(Attention::new(Concern::Attempts, text));
         }
     }
 }

@@ -62,7 +62,8 @@ fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
         (found, codes.join("+"))
     };
     let (found, codes): (Vec<Found>, _) = loaded.unwrap().into_iter().map(show).unzip();
-    assert!(found.is_sorted_by(|a, b| a.sequence < b.sequence));
+    let is_ordered = found.is_sorted_by(|a, b| a.sequence < b.sequence);
+    assert_eq!(is_ordered, !concerns(&found[0]).contains(&Concern::Conflict));
     (found, codes)
 }
 
