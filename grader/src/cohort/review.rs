@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
+
 use super::entry::{Entry, Marker};
 use super::{Attempt, Attention, Concern, Row, Status, Student, Upload, attempts};
 use crate::model::adjustment::Choice;
@@ -93,10 +95,22 @@ fn review_choice(marker: &Marker<'_>, student: &Student, number: usize) -> Optio
         .zip(&student.attempts)
         .map(|(at, other)| (at, other, &uploads[other.upload]));
     let mut others = all.filter(|(.., upload)| upload.key != counted.key);
+    let is_unknown = |time: &Timestamp| {
+        let mut known = student
+            .attempts
+            .iter()
+            .map(|other| uploads[other.upload].found.submitted_at);
+        known.all(|known| known != Some(*time))
+    };
     let text = match marker.choice(student) {
         Choice::Attempt(_) => {
             let (later, ..) = others.find(|(.., upload)| upload.download > counted.download)?;
             format!("attempt {number} counts by your choice, although attempt {later} arrived later")
+        }
+        Choice::Rule(AttemptRule::Best) if counted.found.unexported.iter().any(is_unknown) => {
+            "the best attempt counts, but Gradescope has attempts whose files it did not export; to grade one, \
+             activate it and export again"
+                .to_owned()
         }
         Choice::Rule(rule) => {
             let is_back = |(_, other, upload): &(usize, &Attempt, &Upload)| {
