@@ -65,7 +65,10 @@ pub(super) fn compile(context: &Context, profile: BuildProfile) -> Result<(), Bu
 
 /// Returns the error for a control that failed in the way described by `how`.
 pub fn failure(context: &Context, how: &str) -> BuildError {
-    let mut reason = format!("the control program {}", how.trim_end());
+    // The linker's command line is longer than a screen, and hides its error.
+    let is_command = |line: &&str| line.contains("\"cc\" \"") || line.contains("some arguments are omitted");
+    let lines: Vec<_> = how.trim_end().lines().filter(|line| !is_command(line)).collect();
+    let mut reason = format!("the control program {}", lines.join("\n"));
     let scratch = &context.env.scratch;
     if advice::is_full(scratch) {
         reason += &format!(

@@ -141,14 +141,14 @@ fn errors(messages: &[Message], outcome: &Outcome, root: &Path, entry: &str) -> 
     errors
 }
 
-/// Describes how the compiler ended, with the first line that it printed besides diagnostics.
+/// Describes how the compiler ended, with the cause if it printed one outside its diagnostics.
 fn describe(outcome: &Outcome) -> String {
     let stderr = String::from_utf8_lossy(&outcome.stderr);
-    match stderr.lines().find(|line| !line.is_empty() && !line.starts_with('{')) {
-        // Other ends are described by the limit or the signal.
-        Some(line) if matches!(outcome.ending, Termination::Exited(status) if status != 101) => {
-            format!("it {}: {}", outcome.ending, diagnostics::plain(line, 400))
-        }
-        _ => format!("it {}", outcome.ending),
+    // The text of a crash has paths and thread IDs, which would vary between scorecards.
+    let is_crash = !matches!(outcome.ending, Termination::Exited(status) if status != 101);
+    let mut lines = stderr.lines().filter(|line| !line.is_empty() && !line.starts_with('{'));
+    match lines.find(|line| !is_crash || runner::os_error::is_mentioned(line)) {
+        Some(line) => format!("it {}: {}", outcome.ending, diagnostics::plain(line, 400)),
+        None => format!("it {}", outcome.ending),
     }
 }

@@ -20,7 +20,7 @@ use crate::Result;
 /// A grading that takes longer than this is reported as hung.
 const TIMEOUT: Duration = Duration::from_secs(600);
 /// The interval at which the processes of a grading are listed.
-const POLL_INTERVAL: Duration = Duration::from_millis(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// A solution, and its grading on an undisturbed host.
 pub struct Subject {
