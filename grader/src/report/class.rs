@@ -83,7 +83,8 @@ struct Row {
     has_report: bool,
     mark: Option<Points>,
     passed: bool,
-    provisional: bool,
+    /// Whether the range of a provisional mark has both passing and failing marks.
+    is_undecided: bool,
     adjustments: Vec<AppliedAdjustment>,
     cells: BTreeMap<ExerciseId, Cell>,
     /// Passed checks, out of the decided checks of all submitted exercises.
@@ -134,7 +135,8 @@ impl ClassPage {
             self.pass_mark = card.pass_mark;
             row.has_report = true;
             row.adjustments.clone_from(&card.adjustments);
-            (row.mark, row.passed, row.provisional) = (card.mark, card.passed, row.student.mark_at_most.is_some());
+            (row.mark, row.passed) = (card.mark, card.passed);
+            row.is_undecided = !card.passed && row.student.mark_at_most.is_some_and(|bound| bound >= card.pass_mark);
             for exercise in &card.exercises {
                 let stats = self.exercises.entry(exercise.id.clone()).or_default();
                 stats.add(self.rows.len(), card, exercise);

@@ -358,6 +358,8 @@ fn grade(class: &Class, part: Option<Partition>, verdicts: &BTreeMap<u32, u8>) -
         let checks = CHECKS.iter().enumerate().map(|(bit, name)| {
             let verdict = if passes >> bit & 1 == 1 {
                 Verdict::Passed
+            } else if passes >> CHECKS.len() == 1 {
+                Verdict::Inconclusive
             } else {
                 Verdict::Failed
             };

@@ -14,7 +14,7 @@ pub type Marks = BTreeMap<&'static str, Option<(u32, u32)>>;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Work {
     pub id: u32,
-    /// One bit for each of the four checks.
+    /// One bit for each of the four checks. The bit after them makes failures inconclusive.
     pub passes: u8,
 }
 

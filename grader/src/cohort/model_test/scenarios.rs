@@ -224,6 +224,26 @@ fn a_lost_manifest_is_an_error_until_it_is_restored() {
 }
 
 #[test]
+fn a_provisional_mark_is_a_range_until_a_run_decides_it() {
+    let (desk, open) = (
+        Desk::new(),
+        Work {
+            id: 3,
+            passes: 0b1_0011,
+        },
+    );
+    desk.succeed(&cohort(&[("ada", open)], &on_day(1)));
+    let columns = ["mark", "mark_at_most", "passed", "attention"];
+    assert_eq!(desk.columns(&columns), ["40.00 100.00  provisional"]);
+    let page = desk.read("class/index.html");
+    assert!(page.contains("40.00–100.00*") && page.contains("Undecided"));
+
+    let (result, announced) = desk.run(&Command::named("cohort"), &[(open.id, GOOD.passes)].into(), None);
+    assert!(result.is_ok() && announced.contains("now final"), "{announced}");
+    assert_eq!(desk.columns(&columns), ["100.00  true "]);
+}
+
+#[test]
 fn swapped_results_are_an_error() {
     let desk = Desk::new();
     desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], ""));

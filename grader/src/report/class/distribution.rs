@@ -19,11 +19,13 @@ pub(super) fn render(page: &ClassPage) -> Markup {
     marks.sort_by(f64::total_cmp);
     let count = marks.len();
     let passed = page.rows.iter().filter(|row| row.mark.is_some() && row.passed).count();
+    let undecided = page.rows.iter().filter(|row| row.is_undecided).count();
     html! {
         dl.figures {
             div { dt { "Students" } dd { (page.rows.len()) } }
             div { dt { "Passed" } dd { (passed) } }
-            div { dt { "Not passed" } dd { (count - passed) } }
+            div { dt { "Not passed" } dd { (count - passed - undecided) } }
+            @if undecided > 0 { div { dt { "Undecided" } dd { (undecided) } } }
             div { dt { "No mark" } dd { (page.rows.len() - count) } }
             @if count > 0 {
                 div { dt { "Mean" } dd { (format!("{:.1}", marks.iter().sum::<f64>() / count as f64)) } }

@@ -44,7 +44,7 @@ fn student(page: &ClassPage, row: &Row) -> Markup {
                 @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
             }
             @if let Some(mark) = row.mark {
-                td.bad[!row.passed && row.student.mark_at_most.is_none_or(|bound| bound < page.pass_mark)] data-value=(mark) {
+                td.bad[!row.passed && !row.is_undecided] data-value=(mark) {
                     (format!("{:.2}", mark.number()))
                     @if let Some(bound) = row.student.mark_at_most { (format!("–{:.2}*", bound.number())) }
                 }

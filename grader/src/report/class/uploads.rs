@@ -25,7 +25,7 @@ pub(super) fn attention(page: &ClassPage) -> Markup {
         }
     };
     html! {
-        div.scroll.short { table id="attention-list" {
+        div.scroll.whole { table id="attention-list" {
             thead { tr { (column("Kind")) (column("Students")) th { "Details" } } }
             tbody { @for item in &page.attention { tr {
                 td.warning { (item.kind) }
