@@ -120,7 +120,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     update.class.discard_results(&args.regrade)?;
     args.update.prepare(&mut update, &course, &catalog, common)?;
     update.save()?;
-    if let Some(path) = cohort::write_suggestions(&update.class, files).map_err(CohortError::Host)? {
+    if let Some(path) = cohort::write_suggestions(&mut update, files).map_err(CohortError::Host)? {
         let path = path.display();
         update.note(
             Concern::Doubtful,

@@ -1,6 +1,6 @@
 //! The options that write a class's marks and feedback for Moodle and Canvas.
 
-use std::io::{self, BufWriter};
+use std::io::{self, Cursor};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -82,6 +82,11 @@ impl Exports {
     pub fn write(&self, class: &Class, rows: &[Row<'_>], rules: &CourseRules, common: &Common) -> Result<(), CliError> {
         let warn = |file: &str, message: &str| output::warn(&format!("{file}: {message}"), common);
         let failed = |file: &str, error: io::Error| CliError::Failed(format!("cannot export {file}: {error}"));
+        let write = |file: &str, bytes: &[u8]| {
+            let kept = class.write_export(file, bytes).map_err(|error| failed(file, error))?;
+            kept.iter().for_each(|message| output::warn(message, common));
+            Ok::<_, CliError>(())
+        };
         let skip = |file: &str| {
             if class.dir.join(file).exists() {
                 warn(file, "left from an earlier run; repeat its option to update it");
@@ -101,7 +106,7 @@ impl Exports {
                 skip(file);
                 continue;
             };
-            class.write(file, &filled.csv).map_err(|error| failed(file, error))?;
+            write(file, &filled.csv)?;
             filled.warnings.iter().for_each(|warning| warn(file, warning));
             let grades = report::count(filled.grades, "grade");
             output::print(&format!("Wrote {} with {grades}.", class.dir.join(file).display()))?;
@@ -117,15 +122,10 @@ impl Exports {
             return Ok(());
         };
         let path = class.dir.join(FEEDBACK);
-        let write = || -> io::Result<Vec<String>> {
-            let mut file = output::temporary_beside(&path)?;
-            let out = BufWriter::new(&mut file);
-            let warnings = export::write_feedback(class, rows, rules, worksheet, &self.allowed, out)?;
-            file.as_file().sync_all()?;
-            file.persist(&path)?;
-            Ok(warnings)
-        };
-        let warnings = write().map_err(|error| failed(FEEDBACK, error))?;
+        let mut zip = Cursor::new(Vec::new());
+        let warnings = export::write_feedback(class, rows, rules, worksheet, &self.allowed, &mut zip)
+            .map_err(|error| failed(FEEDBACK, error))?;
+        write(FEEDBACK, zip.get_ref())?;
         warnings.iter().for_each(|warning| warn(FEEDBACK, warning));
         output::print(&format!(
             "Wrote {}.\nUpload the worksheet first, then the zip; in the other order, Moodle skips the grades.",

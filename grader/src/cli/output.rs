@@ -182,7 +182,7 @@ fn resolve(path: &Path) -> io::Result<PathBuf> {
 }
 
 /// Creates a temporary file next to `path`, with the default permissions of a new file.
-pub(super) fn temporary_beside(path: &Path) -> io::Result<NamedTempFile> {
+fn temporary_beside(path: &Path) -> io::Result<NamedTempFile> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     let readable = fs::Permissions::from_mode(0o666);
     tempfile::Builder::new()

@@ -8,9 +8,12 @@ use std::sync::{Mutex, PoisonError};
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
+use super::Class;
 use super::storage::{self, Format};
 
 const LEDGER: &str = ".outputs.json";
+/// The ledger of the files that only some runs write, and that the others leave alone.
+const EXPORTS: &str = ".exports.json";
 
 /// The digests of the outputs, by relative path. A file without a digest was being replaced.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -32,8 +35,11 @@ pub(super) struct Writer {
 impl Ledger {
     /// Reads the ledger of the class in `dir`. Without a readable one, no file counts as ours.
     pub fn read(dir: &Path) -> Self {
-        let ledger = storage::read_json(&dir.join(LEDGER), "");
-        ledger.ok().flatten().unwrap_or_default()
+        Self::read_file(&dir.join(LEDGER))
+    }
+
+    fn read_file(path: &Path) -> Self {
+        storage::read_json(path, "").ok().flatten().unwrap_or_default()
     }
 
     /// Returns whether moulinette wrote the file, which now has this digest.
@@ -45,6 +51,26 @@ impl Ledger {
     fn save(&self, dir: &Path) -> io::Result<()> {
         storage::write(&dir.join(LEDGER), &serde_json::to_vec(self)?)
     }
+}
+
+impl Class {
+    /// Replaces an export. If the instructor had written or edited that file, keeps a copy and
+    /// returns a message that names it.
+    pub fn write_export(&self, file: &str, bytes: &[u8]) -> io::Result<Option<String>> {
+        let mut ledger = Ledger::read_file(&self.dir.join(EXPORTS));
+        let old = storage::read(&self.dir.join(file))?;
+        let is_theirs = old.is_some_and(|old| old != bytes && !ledger.is_ours(file, &storage::digest(&old)));
+        let copy = is_theirs.then(|| storage::keep_copy(&self.dir, file)).transpose()?;
+        self.write(file, bytes)?;
+        ledger.files.insert(file.to_owned(), Some(storage::digest(bytes)));
+        self.write(EXPORTS, &serde_json::to_vec(&ledger)?)?;
+        Ok(copy.map(|copy| describe_copy(file, &copy)))
+    }
+}
+
+/// Tells the instructor where their version of `file` is now.
+pub(super) fn describe_copy(file: &str, copy: &str) -> String {
+    format!("`{file}` had contents of yours, which are now in `{copy}`")
 }
 
 impl Writer {
@@ -103,5 +129,24 @@ impl Writer {
             }
         }
         written.save(&self.dir)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_export_is_copied_before_it_is_replaced_only_if_it_was_edited() {
+        let dir = tempfile::tempdir().unwrap();
+        let class = Class {
+            dir: dir.path().to_owned(),
+            manifest: Default::default(),
+        };
+        assert_eq!(class.write_export("sheet.csv", b"first").unwrap(), None);
+        assert_eq!(class.write_export("sheet.csv", b"second").unwrap(), None);
+        fs::write(dir.path().join("sheet.csv"), "edited").unwrap();
+        assert!(class.write_export("sheet.csv", b"third").unwrap().is_some());
+        assert_eq!(fs::read(dir.path().join("kept/1/sheet.csv")).unwrap(), b"edited");
     }
 }

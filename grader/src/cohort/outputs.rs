@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::entry::{Entry, Marker};
-use super::ledger::Writer;
+use super::ledger::{Writer, describe_copy};
 use super::rubrics::APPLIED_RUBRICS;
 use super::{Attention, AttentionList, Class, CohortError, Concern, Row, Student, grades, page, review};
 use crate::course::catalog::Catalog;
@@ -42,7 +42,7 @@ pub(super) fn publish<'a>(
         },
     )?;
     let kept = writer.kept.iter();
-    let kept = kept.map(|(file, copy)| format!("`{file}` had contents of yours, which are now in `{copy}`"));
+    let kept = kept.map(|(file, copy)| describe_copy(file, copy));
     let kept = kept.map(|text| Attention::new(Concern::Kept, text));
     let attention = review::list(&marker, &rows, &Vec::from_iter(notes.iter().cloned().chain(kept)));
     writer.write(GRADES, &grades::render(&rows, &class.exercises())?)?;

@@ -10,13 +10,14 @@ use jiff::tz::TimeZone;
 use super::columns::{Column, Columns};
 use super::{RosterFiles, parse_lines};
 use crate::cohort::sheet::Sheet;
-use crate::cohort::{Class, Student, StudentId, safe_cell};
+use crate::cohort::{Concern, Student, StudentId, Update, safe_cell};
 
 const FILE: &str = "suggested-roster.csv";
 
 /// Copies the roster's file into the class directory, with the `upload` cells that would confirm
 /// the suggestions. Returns the copy's path, or `None` if there is nothing to suggest.
-pub fn write_suggestions(class: &Class, files: RosterFiles<'_>) -> io::Result<Option<PathBuf>> {
+pub fn write_suggestions(update: &mut Update, files: RosterFiles<'_>) -> io::Result<Option<PathBuf>> {
+    let class = &update.class;
     let Some(roster) = files.roster.or(files.worksheet) else {
         return Ok(None);
     };
@@ -28,7 +29,9 @@ pub fn write_suggestions(class: &Class, files: RosterFiles<'_>) -> io::Result<Op
     }
     let sheet = fill(&fs::read(roster)?, students).map_err(io::Error::other)?;
     let Some(sheet) = sheet else { return Ok(None) };
-    class.write(FILE, &sheet.render()?)?;
+    if let Some(note) = class.write_export(FILE, &sheet.render()?)? {
+        update.note(Concern::Kept, note);
+    }
     Ok(Some(path))
 }
 
