@@ -120,25 +120,41 @@ impl Drop for Killed {
 fn suspended_holder(path: &Path) -> Killed {
     let mut flock = Command::new("flock");
     flock.arg("--no-fork").arg(path).args(["sh", "-c", "echo; read line"]);
-    let mut holder = Killed(flock.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap());
-    BufReader::new(holder.0.stdout.as_mut().unwrap()).lines().next();
-    kill(Pid::from_raw(holder.0.id().cast_signed()), Signal::SIGSTOP).unwrap();
+    let mut holder = Killed(
+        flock
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("flock starts"),
+    );
+    BufReader::new(holder.0.stdout.as_mut().expect("it is piped"))
+        .lines()
+        .next();
+    kill(Pid::from_raw(holder.0.id().cast_signed()), Signal::SIGSTOP).expect("it is our child");
     holder
 }
 
 /// Starts `command`, and returns the first line in which it says that it is waiting.
 fn first_wait(mut command: Command) -> Option<String> {
-    let mut grader = Killed(command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap());
-    let lines = BufReader::new(grader.0.stderr.as_mut().unwrap()).lines();
+    let mut grader = Killed(
+        command
+            .stdout(Stdio::null())
+            .stderr(Stdio::piped())
+            .spawn()
+            .expect("the program starts"),
+    );
+    let lines = BufReader::new(grader.0.stderr.as_mut().expect("it is piped")).lines();
     lines.map_while(Result::ok).find(|line| line.starts_with("waiting"))
 }
 
 /// Creates the directories of the slots that a grader started by this process would use.
 fn create_slots(directory: &Path) -> Vec<std::path::PathBuf> {
-    let allowed = nix::sched::sched_getaffinity(Pid::from_raw(0)).unwrap();
+    let allowed = nix::sched::sched_getaffinity(Pid::from_raw(0)).expect("Linux has it");
     let cpus = (0..nix::sched::CpuSet::count()).filter(|cpu| allowed.is_set(*cpu) == Ok(true));
     let slots: Vec<_> = cpus.map(|cpu| directory.join(format!("cpu{cpu}"))).collect();
-    slots.iter().for_each(|slot| fs::create_dir(slot).unwrap());
+    slots
+        .iter()
+        .for_each(|slot| fs::create_dir(slot).expect("a folder can be made"));
     slots
 }
 

@@ -115,7 +115,8 @@ fn grade_with(
     });
     let mut grader = in_process::grader(sandbox.clone());
     grader.cache = Some(ResultCache::new(results.path(), false));
-    let catalog = Arc::new(Catalog::read(&grader.env.course, &["ex26".parse().unwrap()]).unwrap());
+    let id = "ex26".parse().expect("a valid ID");
+    let catalog = Arc::new(Catalog::read(&grader.env.course, &[id]).expect("the course is valid"));
     let request = Request {
         path: submission.path().into(),
         ..Request::default()

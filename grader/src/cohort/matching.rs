@@ -86,11 +86,13 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     students
 }
 
+/// The lines of a student, or else the reason for doubt and the lines that might be theirs.
+type LinesFound = Result<Vec<usize>, (Doubt, Vec<usize>)>;
+
 /// Finds each student's lines in another list of the class, such as an LMS's sheet.
 ///
-/// A student has several lines only if they stand for a team's upload. The error has the reason
-/// and the lines that might be the student's.
-pub(super) fn find_lines(students: &[&Student], lines: &[Line]) -> Vec<Result<Vec<usize>, (Doubt, Vec<usize>)>> {
+/// A student has several lines only if they stand for a team's upload.
+pub(super) fn find_lines(students: &[&Student], lines: &[Line]) -> Vec<LinesFound> {
     let candidates: Vec<_> = lines.iter().map(|line| Candidate::new(&line.student)).collect();
     let claims = students.iter().map(|student| {
         let found = student.upload.as_ref().map(|upload| &upload.found);

@@ -54,7 +54,7 @@ type Tally = BTreeMap<&'static str, usize>;
 
 impl Sequence {
     fn new(seed: u64) -> Self {
-        let has_roster = seed % 4 != 0;
+        let has_roster = !seed.is_multiple_of(4);
         Self {
             desk: Desk::new(),
             model: Model::new(has_roster),

@@ -217,7 +217,7 @@ impl World {
                 (format!("{name}_{number}_{}_{file}", 9000 + number), name, has_numbers)
             }
             Platform::Gradescope => {
-                let sid = if habit % 2 == 0 { number + 500 } else { number }.to_string();
+                let sid = if habit.is_multiple_of(2) { number + 500 } else { number }.to_string();
                 let sid = if habit < 4 { &sid } else { "" };
                 let sid = if person.id.parse::<u32>().is_ok() && habit == 1 {
                     person.id
