@@ -27,6 +27,7 @@ mod merge;
 mod moodle;
 mod outputs;
 mod page;
+mod renumbering;
 mod review;
 mod roster;
 mod rubrics;

@@ -22,6 +22,8 @@ enum Fault {
     CompilerFails,
     CompilerIsKilled,
     LinkerIsMissing,
+    LibraryIsTruncated,
+    ProgramIsTruncated,
     SupervisorIsLost,
     RunnerIsKilled,
     LaunchedRunnerDoesNotStart,
@@ -78,7 +80,18 @@ impl Sandbox for FaultySandbox {
             }
             _ => {}
         }
-        self.real.run(&job)
+        let outcome = self.real.run(&job)?;
+        let output = match self.fault {
+            Fault::LibraryIsTruncated if !links => "libex26.rlib",
+            Fault::ProgramIsTruncated => "runner",
+            _ => return Ok(outcome),
+        };
+        if let Ok(file) = fs::File::options().write(true).open(job.dir.join(output))
+            && self.strikes()
+        {
+            file.set_len(9000).expect("the file can be shortened");
+        }
+        Ok(outcome)
     }
 
     fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {
@@ -129,10 +142,12 @@ fn grade_with(
     )
 }
 
-const FAULTS: [Fault; 7] = [
+const FAULTS: [Fault; 9] = [
     Fault::CompilerFails,
     Fault::CompilerIsKilled,
     Fault::LinkerIsMissing,
+    Fault::LibraryIsTruncated,
+    Fault::ProgramIsTruncated,
     Fault::SupervisorIsLost,
     Fault::RunnerIsKilled,
     Fault::LaunchedRunnerDoesNotStart,

@@ -18,6 +18,7 @@ use crate::model::ids::ExerciseId;
 use crate::model::limits::Limits;
 use crate::model::run_results::CompileError;
 
+mod artifact;
 mod causes;
 mod error;
 mod integration_test;
@@ -84,7 +85,7 @@ impl Builder<'_> {
     /// Runs a compiler job that writes the file `output`. Unless this fails, the host is not the
     /// cause of the outcome.
     fn run(&self, job: &Job, output: &Path, profile: BuildProfile) -> Result<Outcome, BuildError> {
-        let is_built = |outcome: &Outcome| outcome.ending.success() && output.is_file();
+        let is_built = |outcome: &Outcome| outcome.ending.success() && artifact::is_complete(output);
         let attempt = || {
             let outcome = self.sandbox.run(job)?;
             // A damaged library or generated file can cause errors anywhere.

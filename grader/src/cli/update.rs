@@ -100,6 +100,8 @@ pub(super) fn finish(
 }
 
 fn summary(class: &Class, rows: &[Row<'_>]) -> String {
+    // An upload that is nobody's has a line, but is not a student.
+    let rows: Vec<_> = rows.iter().filter(|row| !row.student.unmatched).collect();
     let marks: Vec<f64> = rows.iter().filter_map(|row| Some(row.mark?.number())).collect();
     let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());
     if !marks.is_empty() {

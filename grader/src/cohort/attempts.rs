@@ -4,17 +4,24 @@
 //! stored with the upload, so that the next roster does not change it.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
-use super::{Attempt, Attention, Concern, Platform, Student, Upload};
+use super::{Attempt, Attention, Concern, Platform, Student, StudentId, Upload};
 
 /// Replaces the roster's times, which matching leaves in `students`, with those of each attempt.
 ///
 /// `download` is the number of the download being added. If `corrects_times`, the roster's time
-/// also applies to a student's newest upload when the latest download lacks it.
-pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, download: u32, corrects_times: bool) {
+/// also applies to a student's newest upload when the latest download lacks it. For the students
+/// in `from_lms`, a later time means another upload, and never a correction.
+pub(super) fn date(
+    students: &mut [Student],
+    uploads: &mut Vec<Upload>,
+    download: u32,
+    corrects_times: bool,
+    from_lms: &BTreeSet<StudentId>,
+) {
     for student in students.iter_mut() {
         set_aside_unreadable(student, uploads);
     }
@@ -26,6 +33,10 @@ pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, download
             .map(|attempt| roster_time(student, attempt))
             .collect();
         for (at, time) in given.iter().enumerate() {
+            let known = time_of(student, &student.attempts[at], uploads);
+            if from_lms.contains(&student.id) && known.is_some() && known < *time {
+                continue;
+            }
             if let Some(time) = time.filter(|time| describes(*time, student, at, uploads, corrects_times)) {
                 let upload = &mut uploads[student.attempts[at].upload];
                 upload.roster_times.insert(student.id.clone(), time);

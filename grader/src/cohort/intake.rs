@@ -68,16 +68,24 @@ impl Manifest {
     /// A roster without a download corrects the times of the uploads that arrived last.
     pub fn take_in(&mut self, download: Option<Download>, roster: Option<Roster>) {
         let corrects_times = download.is_none() && roster.is_some();
+        let zone = |manifest: &Self| manifest.roster.as_ref().and_then(Roster::time_zone);
+        let earlier_zone = zone(self);
         if let Some(roster) = roster {
             self.add_roster(roster);
         }
+        // A worksheet may be newer than its download. Reading it in another zone is a correction.
+        let is_correction = corrects_times || zone(self) != earlier_zone;
+        let lines = self.roster.iter().flat_map(|roster| &roster.lines);
+        let from_lms =
+            lines.filter(|line| !is_correction && line.moodle.is_some() && line.student.submitted_at.is_none());
+        let from_lms = from_lms.map(|line| line.student.id.clone()).collect();
         let number = self.next_download();
         if let Some(download) = download {
             self.add_uploads(download.uploads, number);
             self.ignored = download.ignored;
         }
         let mut students = matching::students(&self.uploads, self.roster.as_ref());
-        attempts::date(&mut students, &mut self.uploads, number, corrects_times);
+        attempts::date(&mut students, &mut self.uploads, number, corrects_times, &from_lms);
         let removed: BTreeSet<_> = self.removed.iter().map(|student| student.id.clone()).collect();
         (self.removed, self.students) = students.into_iter().partition(|student| removed.contains(&student.id));
         self.select_attempts();

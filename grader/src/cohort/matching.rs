@@ -344,11 +344,24 @@ impl Others {
             .entry((platform as u8, key))
             .or_insert(self.students.len());
         if at == self.students.len() {
-            let student = Student {
+            let mut student = Student {
                 id: self.new_id(author, &upload.name),
                 unmatched: attention.is_some(),
                 ..author.to_student(platform)
             };
+            let is_similar = |other: &&Student| other.id.as_str().eq_ignore_ascii_case(&author.name);
+            if let Some(other) = self
+                .students
+                .iter()
+                .find(is_similar)
+                .filter(|_| platform == Platform::Folders)
+            {
+                let text = format!(
+                    "`{}` may be more work of {}; if so, name both uploads in a roster's `upload` column",
+                    upload.name, other.id
+                );
+                student.attention.push(Attention::new(Concern::Doubtful, text));
+            }
             self.students.push(student);
         }
         let student = &mut self.students[at];

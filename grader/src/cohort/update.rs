@@ -19,7 +19,7 @@ use super::rubrics::APPLIED_RUBRICS;
 use super::{
     Attention, Class, CohortError, Concern, Manifest, Outcome, Published, Revision, Settings, Status, StudentId,
 };
-use super::{announce, history, outputs, storage};
+use super::{announce, history, outputs, renumbering, storage};
 use crate::course::Course;
 use crate::course::catalog::Catalog;
 use crate::host::signals;
@@ -133,9 +133,12 @@ impl Update {
     ///
     /// # Errors
     ///
-    /// Fails if the adjustments are invalid, if the class was graded with other checks, or if an
-    /// applied change would be undone without confirmation.
+    /// Fails if the adjustments are invalid, if the class was graded with other checks, if an ID
+    /// passes to another person, or if an applied change would be undone without confirmation.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
+        if let Some(saved) = self.saved.as_ref().filter(|_| self.restored.is_none()) {
+            renumbering::check(saved, &self.class.manifest, self.confirmed)?;
+        }
         let exercises = self.class.exercises();
         let Class { dir, manifest } = &mut self.class;
         let mut packages = catalog.packages.iter();
@@ -164,7 +167,8 @@ impl Update {
         }
         Err(CohortError::Input(format!(
             "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
-             `--confirm`. Otherwise correct the file; the rubrics in force are in `{}`.",
+             `--confirm`. Otherwise correct the file; the rubrics in force are in `{}`. \
+             Another assignment needs another `--output`.",
             announce::list(&self.undone),
             self.class.dir.join(APPLIED_RUBRICS).display()
         )))

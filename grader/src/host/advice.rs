@@ -33,6 +33,9 @@ pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
         ));
     }
     // The compiler reports a procedural macro that it cannot load as a missing crate.
+    if message.contains("Too many open files") {
+        return Some("raise the limit on open files, for example with `ulimit -n 1024`".to_owned());
+    }
     let is_denied = ["Permission denied", "failed to map segment", "can't find crate"]
         .iter()
         .any(|symptom| message.contains(symptom));

@@ -53,6 +53,52 @@ impl Desk {
 }
 
 #[test]
+fn a_newer_worksheet_does_not_make_a_stored_upload_late() {
+    let worksheet = |day: &str| {
+        format!(
+            "Identifier,Full name,Status,Grade,Last modified (submission),Last modified (grade)\n\
+             Participant 7,Ada Example,Submitted for grading,,\"{day} January 2027, 12:00 PM\",-"
+        )
+    };
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("7", GOOD)], &worksheet("Friday, 1")));
+    assert_eq!(desk.summary(), ["7 100.00 1"]);
+    desk.succeed(&cohort(&[("7", GOOD)], &worksheet("Sunday, 3")));
+    assert_eq!(desk.summary(), ["7 100.00 1 time"]);
+}
+
+#[test]
+fn an_id_does_not_pass_to_another_person() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("1", GOOD)], "id,name\n1,Ada Example"));
+    let roster = |text: &str, confirm| Command {
+        confirm,
+        ..cohort(&[], text)
+    };
+    for confirm in [false, true] {
+        let error = desk.fail(&roster("id,name\n1,Zoe Example\n2,Ada Example", confirm));
+        assert!(error.contains("1: Ada Example -> Zoe Example"), "{error}");
+    }
+    assert!(
+        desk.fail(&roster("id,name\n1,Ada Renamed", false))
+            .contains("--confirm")
+    );
+    desk.succeed(&roster("id,name\n1,Ada Renamed", true));
+}
+
+#[test]
+fn folders_that_differ_only_in_case_are_reported() {
+    let desk = Desk::new();
+    desk.succeed(&cohort(&[("ada", GOOD)], ""));
+    desk.succeed(&cohort(&[("Ada", POOR)], ""));
+    assert!(
+        desk.summary()[0].starts_with("Ada-2 40.00 1 doubtful"),
+        "{:?}",
+        desk.summary()
+    );
+}
+
+#[test]
 fn earlier_work_counts_again_only_with_a_later_time() {
     let desk = Desk::new();
     desk.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
