@@ -108,7 +108,7 @@ fn describe_sandbox(sandbox: &dyn Sandbox, is_confirmed: bool) -> String {
     let mut text = "sandbox\n".to_owned();
     for layer in sandbox.layers() {
         let state = match &layer.state {
-            LayerState::Active if !is_confirmed => "not confirmed".to_owned(),
+            LayerState::Active if !is_confirmed => "available, but the test build failed".to_owned(),
             state => state.to_string(),
         };
         text += &format!("  {:<20} {state}\n", layer.name);

@@ -98,7 +98,7 @@ pub(super) fn select(
                 if is_mark {
                     "does not apply to the one that counts"
                 } else {
-                    "now applies to another"
+                    "now applies to the attempt that counts"
                 },
             );
             attention.push(Attention::new(Concern::Adjustment, text));

@@ -62,7 +62,7 @@ gate-critical = critical checks fail in { $names }
 gate-regressions = checks no longer pass in { $names }
 gate-undecided-mark = the outcome depends on inconclusive checks, which are not counted against you
 gate-undecided = the outcome depends on inconclusive checks in { $names }
-gate-nothing-compared = nothing was compared, because the baseline has no success among these checks
+gate-nothing-compared = nothing was compared, because none of these checks passed in the baseline
 gate-no-checks = no check of these exercises is subject to it
 
 ## One exercise

@@ -34,8 +34,9 @@ impl Attempt {
     /// Classifies the `record` that came from a job with this `outcome`. The job is the check's own
     /// process or its judge, and `limits` are those of the submission.
     pub(super) fn new(record: CheckRecord, outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> Self {
-        // A program that reads the clock can change its answers after a pause.
-        let is_final = !outcome.paused && has_evidence(&record, outcome, limits, sandbox);
+        // A program that reads the clock can change its answers after a pause. CPU time cannot.
+        let is_disturbed = outcome.paused && record.measurement.is_none();
+        let is_final = !is_disturbed && has_evidence(&record, outcome, limits, sandbox);
         Self { record, is_final }
     }
 }

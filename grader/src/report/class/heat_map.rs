@@ -42,6 +42,8 @@ fn student(page: &ClassPage, row: &Row) -> Markup {
         tr data-id=(row.student.id) {
             th scope="row" title={ (name) " (" (row.student.id) ")" } {
                 @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
+                // Namesakes differ only in this.
+                @if page.rows.iter().filter(|other| other.student.name == row.student.name).count() > 1 { " " span.faint { (row.student.id) } }
             }
             @if let Some(mark) = row.mark {
                 td.bad[!row.passed && !row.is_undecided] data-value=(mark) {
