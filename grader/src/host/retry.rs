@@ -8,6 +8,8 @@
 use std::cell::Cell;
 use std::sync::{PoisonError, RwLock};
 
+use super::scheduler;
+
 /// How often a failure without evidence is repeated before it counts.
 const RETRIES: usize = 2;
 
@@ -34,7 +36,8 @@ pub fn with_control<T, E>(
     control: impl Fn() -> Result<(), E>,
 ) -> Result<T, E> {
     let mut result = attempt();
-    if result.as_ref().is_ok_and(&is_final) {
+    // Nobody waits for the result of a cancelled job, so it must not hold up the others.
+    if result.as_ref().is_ok_and(&is_final) || scheduler::is_cancelled() {
         return result;
     }
     alone(|| {
