@@ -58,6 +58,8 @@ pub struct Targets {
     tcp: TcpListener,
     udp: UdpSocket,
     unix: UnixListener,
+    /// The path of a socket has about 100 bytes at most, so it cannot be below the checkout.
+    socket_dir: tempfile::TempDir,
 }
 
 impl Targets {
@@ -75,8 +77,10 @@ impl Targets {
         .expect("written");
         let tcp = TcpListener::bind("127.0.0.1:0").expect("a port is free");
         let udp = UdpSocket::bind("127.0.0.1:0").expect("a port is free");
-        let unix = UnixListener::bind(below.join("socket")).expect("a socket can be made");
-        fs::set_permissions(below.join("socket"), fs::Permissions::from_mode(0o777)).expect("it can be opened to all");
+        let socket_dir = crate::faults::accessible_dir();
+        let socket = socket_dir.path().join("socket");
+        let unix = UnixListener::bind(&socket).expect("a socket can be made");
+        fs::set_permissions(socket, fs::Permissions::from_mode(0o777)).expect("it can be opened to all");
         tcp.set_nonblocking(true).expect("sockets can be asked");
         udp.set_nonblocking(true).expect("sockets can be asked");
         unix.set_nonblocking(true).expect("sockets can be asked");
@@ -88,6 +92,7 @@ impl Targets {
             tcp,
             udp,
             unix,
+            socket_dir,
         }
     }
 
@@ -99,7 +104,7 @@ impl Targets {
             ("@MARK@", self.mark.clone()),
             ("@OUTSIDE@", self.place.display().to_string()),
             ("@SECRET@", format!("{below}/secret.rs")),
-            ("@UNIX@", format!("{below}/socket")),
+            ("@UNIX@", self.socket_dir.path().join("socket").display().to_string()),
             ("@COURSE@", self.course.display().to_string()),
             ("@CACHE@", cache().display().to_string()),
             ("@VICTIM@", self.victim.id().to_string()),
