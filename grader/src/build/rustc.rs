@@ -85,18 +85,19 @@ impl Builder<'_> {
     /// Runs a compiler job that writes the file `output`. Unless this fails, the host is not the
     /// cause of the outcome.
     fn run(&self, job: &Job, output: &Path, profile: BuildProfile) -> Result<Outcome, BuildError> {
-        let is_built = |outcome: &Outcome| outcome.ending.success() && artifact::is_complete(output);
+        let is_built = |outcome: &Outcome| outcome.ending.success() && output.is_file();
         let attempt = || {
             let outcome = self.sandbox.run(job)?;
-            // A damaged library or generated file can cause errors anywhere.
-            match if is_built(&outcome) {
-                None
-            } else {
-                self.kit.damaged().pop()
-            } {
-                Some(file) => Err(BuildError::DamagedKit(file)),
-                None => Ok(outcome),
+            if is_built(&outcome) {
+                let truncated = || BuildError::Truncated(output.to_owned());
+                return artifact::is_complete(output).then_some(outcome).ok_or_else(truncated);
             }
+            // A damaged library or generated file can cause errors anywhere.
+            self.kit
+                .damaged()
+                .pop()
+                .map(BuildError::DamagedKit)
+                .map_or(Ok(outcome), Err)
         };
         let is_final =
             |outcome: &Outcome| is_built(outcome) || control::has_evidence(outcome, &job.limits, self.sandbox);

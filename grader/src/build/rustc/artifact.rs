@@ -10,7 +10,7 @@ use std::path::Path;
 /// The size of the header of each member of an archive, in bytes.
 const MEMBER_HEADER: u64 = 60;
 
-/// Returns whether `path` is a file that is as long as its headers say.
+/// Returns whether the regular file at `path` is as long as its headers say.
 pub(super) fn is_complete(path: &Path) -> bool {
     let check = || {
         let file = File::open(path).ok()?;
@@ -22,8 +22,7 @@ pub(super) fn is_complete(path: &Path) -> bool {
             _ => true,
         })
     };
-    // The compiler's directory is writable for its job, so the path could be a named pipe.
-    path.is_file() && check() == Some(true)
+    check() == Some(true)
 }
 
 /// Returns the end of the last member of an `ar` archive, such as an rlib.

@@ -29,6 +29,9 @@ pub enum BuildError {
     /// This file of the kit changed after the kit was validated.
     #[error("`{0}` of the kit is damaged, so no mark is given; try again, it will be rebuilt")]
     DamagedKit(PathBuf),
+    /// The compiler succeeded, but this output is shorter than its headers say.
+    #[error("the compiler's output `{0}` is incomplete, so no mark is given; check that disk, or set TMPDIR")]
+    Truncated(PathBuf),
     /// The control program failed.
     #[error(
         "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `moulinette doctor`, or repeat the command with `-v`"
