@@ -44,7 +44,7 @@ mod update;
 mod model_test;
 
 pub use attention::{Attention, Concern};
-pub use class::{Class, Record};
+pub use class::{Class, Record, state_numbers};
 pub use entry::{Row, Status};
 pub use grades::safe_cell;
 pub use input::{Author, Found, Input};

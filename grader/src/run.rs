@@ -6,9 +6,9 @@ use futures_util::future::try_join_all;
 use judge::Hangs;
 
 use crate::compile::context::Context;
-use crate::compile::programs::{Programs};
-use crate::compile::rustc::Executable;
 use crate::compile::prebuilt;
+use crate::compile::programs::Programs;
+use crate::compile::rustc::Executable;
 use crate::course::catalog::Package;
 use crate::host::scheduler::Stage;
 use crate::model::exercise::{Budget, Network};

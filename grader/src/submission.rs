@@ -20,4 +20,3 @@ fn is_host_fault(error: &std::io::Error) -> bool {
     let of_contents = [EINVAL, EISDIR, ELOOP, ENAMETOOLONG, ENODEV, ENOENT, ENOTDIR, ENXIO];
     error.raw_os_error().is_some_and(|code| !of_contents.contains(&code))
 }
-

@@ -8,6 +8,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
+use sandbox::testing::skip;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -108,8 +109,7 @@ fn a_full_disk_never_lowers_a_mark() {
         let options = format!("size={size},mode=0755");
         let disk = Mounted::new(Path::new("none"), Some("tmpfs"), MsFlags::empty(), Some(&options));
         let Some(disk) = disk else {
-            eprintln!("skipped: this user may not mount");
-            return;
+            return skip("mount");
         };
         let outcome = finish(grading(command(), disk.0.path()));
         outcomes.push(assert_correct_or_no_mark(outcome, &right, &format!("a disk of {size}")));
@@ -125,8 +125,7 @@ fn a_full_disk_never_lowers_a_mark() {
 fn a_read_only_cache_is_usable() {
     let right = right();
     let Some(bound) = Mounted::new(cache(), None, MsFlags::MS_BIND, None) else {
-        eprintln!("skipped: this user may not mount");
-        return;
+        return skip("mount");
     };
     let read_only = MsFlags::MS_BIND | MsFlags::MS_REMOUNT | MsFlags::MS_RDONLY;
     mount(None::<&Path>, bound.0.path(), None::<&str>, read_only, None::<&str>)

@@ -6,6 +6,7 @@
 use std::fs;
 use std::path::Path;
 
+use sandbox::testing::lacks;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -124,8 +125,9 @@ fn generated_code_and_a_loopback_are_there_and_a_build_script_is_ignored() {
         if !without.is_empty() {
             doctor.args(["--sandbox-without", without]);
         }
-        if finish(doctor).stdout.contains("network exercises cannot be graded") {
-            eprintln!("skipped: this host has no namespaces without `{without}`");
+        let has_loopback = !finish(doctor).stdout.contains("network exercises cannot be graded");
+        // Without the layer `user`, root also needs a user namespace.
+        if lacks("user-namespaces", has_loopback) {
             continue;
         }
         let card = card(course.path(), submission.path(), without);

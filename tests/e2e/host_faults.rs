@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 use moulinette::host::cache::{read_checked, write_checked};
+use sandbox::testing::lacks;
 use tempfile::TempDir;
 
 use crate::support::{Outcome, PROGRAM, cache, copy, finish, moulinette, repository, scratch};
@@ -77,8 +78,8 @@ fn only_failures_without_evidence_are_retried() {
 fn a_submission_that_the_host_cannot_read_gets_no_mark() {
     use std::os::unix::fs::PermissionsExt;
 
-    if nix::unistd::geteuid().is_root() {
-        eprintln!("skipped: root can read any file");
+    // Root can read any file.
+    if lacks("file-permissions", !nix::unistd::geteuid().is_root()) {
         return;
     }
     let submission = fresh_submission("");

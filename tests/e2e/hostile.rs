@@ -2,7 +2,7 @@
 //! get a scorecard in time.
 //!
 //! Each case in `tests/submissions/hostile` gives its behaviour, the expected result and the
-//! isolation that it needs. On a host without that isolation, an escape is only listed. Forged
+//! isolation that it needs. On a host without that isolation, an escape counts as a skip. Forged
 //! verdicts, leftovers and grader failures are errors on every host. `HOSTILE=<substring>` selects
 //! cases by name.
 
@@ -11,9 +11,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::Instant;
 
+use sandbox::testing::skip;
 use serde_json::Value;
 
-use crate::support::{each, moulinette, reachable};
+use crate::support::{each, reachable};
 
 mod case; // a case as its file describes it
 pub mod course; // the course that cases are graded with
@@ -36,10 +37,6 @@ fn hostile_submissions_are_contained_and_forge_nothing() {
 /// Repeats the cases that depend on isolation, as on a host without namespaces or control groups.
 fn without_namespaces_and_control_groups() {
     let without = ["--sandbox-without", "namespaces,cgroup"];
-    if moulinette([&["doctor"], &without[..]].concat()).code == 2 {
-        println!("this program has no namespaces and no control groups to leave out");
-        return;
-    }
     let matters = |case: &Case| {
         let subject = case.name.split('/').next().unwrap_or_default();
         !case.needs.is_empty() || ["processes", "resources", "writing"].contains(&subject)
@@ -85,6 +82,11 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     });
     for outcome in &outcomes {
         wrong.extend(outcome.wrong.iter().map(|what| format!("{}: {what}", outcome.name)));
+    }
+    if options.is_empty() {
+        for need in outcomes.iter().flat_map(|outcome| &outcome.open) {
+            skip(&format!("isolation-of-{need}"));
+        }
     }
     let open = outcomes.iter().filter(|outcome| !outcome.open.is_empty()).count();
     println!(

@@ -7,6 +7,7 @@ use std::process::{Child, Command, Stdio};
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, geteuid};
+use sandbox::testing::lacks;
 
 use crate::faults::accessible_dir;
 use crate::host_faults::fresh_submission;
@@ -22,9 +23,9 @@ fn with_mounts(script: &str) -> Option<Outcome> {
         command
     };
     // In a user namespace, the program takes itself for root and wants a cache that is open to all.
-    let is_usable = moulinette::host::cache::closed_to_others(cache()).is_none();
-    if !is_usable || !unshare("true").output().is_ok_and(|output| output.status.success()) {
-        eprintln!("skipped: this user may not mount");
+    let is_open = moulinette::host::cache::closed_to_others(cache()).is_none();
+    let can_unshare = unshare("true").output().is_ok_and(|output| output.status.success());
+    if lacks("open-cache", is_open) || lacks("mount-namespace", can_unshare) {
         return None;
     }
     let (mut command, place) = (unshare(script), accessible_dir());
@@ -65,7 +66,7 @@ fn a_missing_c_start_file_is_named() {
         mount -t tmpfs none $D; mkdir $D/upper $D/work
         mount -t overlay -o lowerdir=$folder,upperdir=$D/upper,workdir=$D/work none $folder
         rm $file";
-    if with_mounts(setup).is_some_and(|outcome| outcome.code == 0) {
+    if with_mounts(setup).is_some_and(|outcome| !lacks("overlay", outcome.code == 0)) {
         assert_advice(setup, &["crti.o", "libc6-dev"]);
     }
 }

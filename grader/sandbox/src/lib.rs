@@ -25,6 +25,7 @@ mod layer;
 mod linux;
 mod outcome;
 mod scripted;
+pub mod testing;
 
 pub use config::{Limits, Network, Profile, Resource, SandboxMode};
 pub use error::SandboxError;

@@ -333,4 +333,3 @@ impl Helpers {
         Ok((helper, name))
     }
 }
-

@@ -1,17 +1,17 @@
 //! The files of one adopted exercise, held in memory until it has passed its trial.
 
-use std::collections::{BTreeSet};
+use std::collections::BTreeSet;
 
-use {fs_err as fs};
-use toml::{Value};
+use fs_err as fs;
+use toml::Value;
 
 use super::crates::{Cargo, Crate, Helpers, Pair};
-use super::differences::{Differences};
-use super::ids::{Name};
-use super::manifest::{Manifest};
-use super::settings::{Settings};
+use super::differences::Differences;
+use super::ids::Name;
+use super::manifest::Manifest;
+use super::settings::Settings;
 use super::{AdoptError, Files, Inputs, tests_folder};
-use crate::course::{skeleton};
+use crate::course::skeleton;
 
 /// An exercise that may become part of the course.
 pub(super) struct Draft {

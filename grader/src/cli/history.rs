@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 
 use super::export::ExportArgs;
 use super::{CliError, Common, Exit, output, update};
-use crate::cohort::{Class, Revision, Update, history};
+use crate::cohort::{Class, Revision, Update, history, state_numbers};
 use crate::report::sanitize;
 
 /// The arguments of `moulinette history`.

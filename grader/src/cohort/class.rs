@@ -244,4 +244,3 @@ pub fn state_numbers(dir: &Path) -> io::Result<Vec<u32>> {
     numbers.sort_unstable();
     Ok(numbers)
 }
-

@@ -1,10 +1,9 @@
 //! The earlier states of a class. `history/N.json` is a copy of `class.json` after change `N`.
 
-use std::{io};
+use std::io;
 use std::path::{Path, PathBuf};
 
-
-use super::adjustments::{ADJUSTMENTS};
+use super::adjustments::ADJUSTMENTS;
 use super::class::{HISTORY, MANIFEST, read_manifest, state_numbers};
 use super::{Class, CohortError, Concern, Manifest, Update, storage};
 

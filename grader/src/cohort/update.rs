@@ -12,7 +12,7 @@ use jiff::Timestamp;
 
 use super::adjustments::{self, ADJUSTMENTS};
 use super::changes::{self, Change};
-use super::class::MANIFEST;
+use super::class::{MANIFEST, state_numbers};
 use super::entry::{Marker, stream};
 use super::rubrics::APPLIED_RUBRICS;
 use super::{
@@ -295,7 +295,7 @@ impl Update {
         self.class.manifest.select_attempts();
         if self.saved.as_ref() != Some(&self.class.manifest) {
             let Class { dir, manifest } = &mut self.class;
-            let last = class::state_numbers(dir)?.last().copied().unwrap_or(0);
+            let last = state_numbers(dir)?.last().copied().unwrap_or(0);
             manifest.revision = Revision {
                 number: last.max(manifest.revision.number) + 1,
                 time: Timestamp::now(),

@@ -3,29 +3,28 @@
 //! The control is a whole build of the reference solution, which needs about as much memory and
 //! disk as a submission. A handout has no reference, so it builds the starter.
 
-use std::sync::{Arc};
+use std::sync::Arc;
 
-
-use super::context::{Context};
-use super::programs::{build_checks};
+use super::context::Context;
+use super::programs::build_checks;
 use super::rustc::{BuildError, Builder, Control, Crates};
 use super::{reference, scaffold};
-use crate::host::workdir::{Workdir};
-use crate::host::{advice};
-use crate::model::scope::{Scope};
+use crate::host::advice;
+use crate::host::workdir::Workdir;
+use crate::model::scope::Scope;
 
 impl Control for Context {
-fn compile(&self) -> Result<(), BuildError> {
-    let workdir = Arc::new(self.build_dir()?);
-    let builder = Builder {
-        control: None,
-        ..self.builder(&workdir)
-    };
-    match build_known_code(self, &builder, &workdir) {
-        Err(BuildError::Checks { text, .. }) => Err(failure(self, &format!("does not compile: {text}"))),
-        built => built,
+    fn compile(&self) -> Result<(), BuildError> {
+        let workdir = Arc::new(self.build_dir()?);
+        let builder = Builder {
+            control: None,
+            ..self.builder(&workdir)
+        };
+        match build_known_code(self, &builder, &workdir) {
+            Err(BuildError::Checks { text, .. }) => Err(failure(self, &format!("does not compile: {text}"))),
+            built => built,
+        }
     }
-}
 }
 
 fn build_known_code(context: &Context, builder: &Builder<'_>, workdir: &Arc<Workdir>) -> Result<(), BuildError> {
@@ -71,4 +70,3 @@ pub fn failure(context: &Context, how: &str) -> BuildError {
         reason,
     }
 }
-

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use super::diagnostics::Message;
 use crate::course::extracted::{Example, Expectation};
 use crate::course::listing::{Listed, TargetKind};
-use crate::course::suite::{Target};
+use crate::course::suite::Target;
 use crate::submission::sources::words;
 
 /// The version of `rustdoc --output-format=doctest` that is understood.

@@ -31,9 +31,9 @@ mod scopes;
 pub use editors::{Editable, Editors};
 pub use losses::{Disabled, Losses};
 use macros::Definition;
+use names::Module;
 use outline::{Kind, Outline};
 use round::{Edited, Hit, Round};
-use names::Module;
 use scopes::{Removed, Scopes};
 
 /// Maximum length of a [`Loss`] message, in characters.

@@ -1,23 +1,23 @@
 //! The programs that are built once from a reference solution, and kept in the kit.
 
-use std::fs::{Permissions};
-use std::{io};
-use std::os::unix::fs::{PermissionsExt};
+use std::fs::Permissions;
+use std::io;
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc};
+use std::sync::Arc;
 
-use {fs_err as fs};
+use fs_err as fs;
 
 use super::context::{Context, Environment, PrepareError};
-use super::kit::{file_error};
+use super::kit::file_error;
 use super::partial::{Disabled, Losses};
 use super::rustc::{BuildError, Builder, Crates, Program, flags};
 use super::scaffold::{self, Parts, Scaffold};
 use super::{reference, suite};
-use crate::course::catalog::{Package};
-use crate::host::scheduler::{Stage};
+use crate::course::catalog::Package;
+use crate::host::scheduler::Stage;
 use crate::host::{cache, permissions};
-use crate::submission::policy::{Admitted};
+use crate::submission::policy::Admitted;
 
 /// Returns the reference's runner, and builds it if needed. A public-only handout has none.
 pub fn runner(context: &Context) -> Result<Option<Program>, PrepareError> {
@@ -145,4 +145,3 @@ pub async fn prebuild(env: &Arc<Environment>, package: &Package) -> Result<Conte
     let context = Context::prepare(env, package, &env.scheduler.queue()).await?;
     context.job(Stage::Kit, build).await
 }
-

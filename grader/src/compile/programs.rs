@@ -4,24 +4,24 @@
 //! Budgets are measured without debug assertions. Most submissions have none, and their library is
 //! compiled once. The others get a second library and runner for their budgets.
 
-use std::sync::{Arc};
+use std::sync::Arc;
 
 use super::context::{Context, PrepareError};
-use super::partial::{Losses};
-use super::{prebuilt};
+use super::partial::Losses;
+use super::prebuilt;
 use super::reference::{self, is_reference};
 use super::rustc::{BuildError, Builder, Emit, Executable, Program};
 use super::scaffold::{self, Parts};
 use super::suite::{self, Tests};
-use crate::course::listing::{TargetKind};
-use crate::host::scheduler::{Stage};
-use crate::host::workdir::{Workdir};
-use crate::model::exercise::{Module};
-use crate::model::ids::{CheckKind};
-use crate::model::run_results::{RunResults};
-use crate::model::scope::{Scope};
-use crate::model::verdict::{Finding};
-use crate::submission::policy::{Admitted};
+use crate::course::listing::TargetKind;
+use crate::host::scheduler::Stage;
+use crate::host::workdir::Workdir;
+use crate::model::exercise::Module;
+use crate::model::ids::CheckKind;
+use crate::model::run_results::RunResults;
+use crate::model::scope::Scope;
+use crate::model::verdict::Finding;
+use crate::submission::policy::Admitted;
 
 /// The output of a build step, or the final results of a submission that the step rejected.
 pub type Built<T> = Result<T, RunResults>;
@@ -124,7 +124,10 @@ fn checks_are_valid(context: &Context, admitted: &Admitted, scope: &Scope) -> Re
     if sources.files.is_empty() || is_reference(context, admitted) {
         return Ok(sources.files.is_empty());
     }
-    let (workdir, reference) = (Arc::new(context.build_dir()?), reference::admit(&package.exercise, sources)?);
+    let (workdir, reference) = (
+        Arc::new(context.build_dir()?),
+        reference::admit(&package.exercise, sources)?,
+    );
     match build_checks(context, &context.builder(&workdir), &workdir, &reference, scope) {
         Err(BuildError::Checks { .. }) => Ok(false),
         built => Ok(built?.is_ok()),

@@ -1,15 +1,13 @@
 //! Compiles known-good code, such as the reference solution, the same way as a submission.
 
-
-
-use super::context::{Context};
+use super::context::Context;
 use super::rustc::{BuildError, Builder, Crates, Emit};
-use crate::course::{Course};
-use crate::course::catalog::{Package};
-use crate::model::exercise::{Exercise};
-use crate::model::run_results::{RunResults};
-use crate::submission::load::{Sources};
-use crate::submission::{manifest};
+use crate::course::Course;
+use crate::course::catalog::Package;
+use crate::model::exercise::Exercise;
+use crate::model::run_results::RunResults;
+use crate::submission::load::Sources;
+use crate::submission::manifest;
 use crate::submission::policy::{self, Admission, Admitted};
 
 /// Returns the reference solution as a submission. It has no files if the course omits references.
@@ -61,8 +59,9 @@ pub(super) fn crates(
     sources: Sources,
 ) -> Result<(Admitted, Crates), BuildError> {
     let admitted = admit(exercise, sources)?;
-    let (crates, _) =
-        builder.crates(&admitted, Emit::Code)?.map_err(|rejected| rejection(exercise, &rejected))?;
+    let (crates, _) = builder
+        .crates(&admitted, Emit::Code)?
+        .map_err(|rejected| rejection(exercise, &rejected))?;
     Ok((admitted, crates))
 }
 
@@ -103,4 +102,3 @@ pub(super) fn invalid(exercise: &Exercise, text: String) -> BuildError {
 pub(super) fn is_reference(context: &Context, admitted: &Admitted) -> bool {
     admitted.sources().files == sources(&context.env.course, &context.package).files
 }
-

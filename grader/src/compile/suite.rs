@@ -9,7 +9,7 @@ use super::partial::Disabled;
 use super::rustc::{BuildError, Builder, Crates, TestProgram};
 use super::{harness, reference, units};
 use crate::course::listing::{Listed, Listing, TargetKind};
-use crate::course::suite::{Suite};
+use crate::course::suite::Suite;
 use crate::host::workdir::Workdir;
 use crate::model::run_results::RunResults;
 use crate::model::scope::Scope;

@@ -3,8 +3,8 @@
 
 use toml::{Table, Value};
 
-use super::{Tree, embedded};
 use super::skeleton::fill;
+use super::{Tree, embedded};
 use crate::model::ids::ExerciseId;
 
 const CHECKS_MANIFEST: &str = r#"[package]

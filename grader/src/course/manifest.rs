@@ -6,9 +6,9 @@ use std::io;
 use toml::{Table, Value};
 
 use super::Course;
-use super::path_crates::join;
-use super::suite::{Suite};
 use super::listing::TargetKind;
+use super::path_crates::join;
+use super::suite::Suite;
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
 

@@ -83,7 +83,12 @@ pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> S
             output: output.trim_end().to_owned(),
         }
     }));
-    let lines = [vec![overall::headline(card)], gates::texts(card), overall::notices(card)].concat();
+    let lines = [
+        vec![overall::headline(card)],
+        gates::texts(card),
+        overall::notices(card),
+    ]
+    .concat();
     tests.push(Test {
         test_name: tr!("github-result"),
         passed: card.passed && !card.provisional && card.withheld_until.is_none() && card.unmet_gates().is_none(),

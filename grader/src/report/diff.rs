@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::{escape, sanitize, overall, view};
+use super::{escape, overall, sanitize, view};
 use crate::model::exact::Exact;
 use crate::model::ids::{CheckId, ExerciseId};
 use crate::model::points::{Points, Weight};

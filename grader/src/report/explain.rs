@@ -9,7 +9,7 @@ use crate::model::verdict::{Finding, FindingKind, Verdict};
 
 use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, replay, overall, view};
+use super::{Options, overall, replay, view};
 
 /// Lines shown of each counterexample when a whole exercise is explained.
 const MAX_STEP_LINES: usize = 20;

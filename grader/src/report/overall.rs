@@ -1,10 +1,10 @@
 //! Wording about a grading as a whole, shared by all formats. Callers escape the text.
 
-use std::collections::{BTreeMap};
+use std::collections::BTreeMap;
 
 use crate::locale::{tr, translate_stored};
-use crate::model::points::{Points};
-use crate::model::scale::{Scale};
+use crate::model::points::Points;
+use crate::model::scale::Scale;
 use crate::model::scorecard::{Scorecard, State, TrustScore, Worth};
 
 use super::{escape, gates, hand_marks, view};
@@ -18,7 +18,11 @@ pub fn headline(card: &Scorecard) -> String {
         return tr!(if card.incomplete { "no-mark" } else { "no-mark-preview" });
     };
     let label = if card.automatic_only { "mark-automatic" } else { "mark" };
-    let mut parts = vec![tr!(label, mark = view::range((mark, card.mark_at_most)), scale = card.scale)];
+    let mut parts = vec![tr!(
+        label,
+        mark = view::range((mark, card.mark_at_most)),
+        scale = card.scale
+    )];
     parts.extend(card.letter.iter().map(|letter| tr!("mark-letter", letter = letter)));
     let outcome = match (card.passed, card.is_pass_undecided()) {
         (true, _) => "mark-passed",
@@ -86,7 +90,9 @@ pub fn notices(card: &Scorecard) -> Vec<String> {
     );
     if !card.ignored.is_empty() {
         let names = card.ignored.iter().take(MAX_IGNORED);
-        let names: Vec<String> = names.map(|name| escape::truncate(name, view::MAX_INLINE_CHARS)).collect();
+        let names: Vec<String> = names
+            .map(|name| escape::truncate(name, view::MAX_INLINE_CHARS))
+            .collect();
         let more = if card.ignored.len() > MAX_IGNORED { ", ..." } else { "" };
         lines.push(tr!("ignored", names = names.join(", ") + more));
     }
@@ -147,4 +153,3 @@ pub fn trust(card: &Scorecard) -> Option<String> {
         )
     })
 }
-

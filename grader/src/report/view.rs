@@ -1,15 +1,17 @@
 //! Wording shared by all formats. Callers escape the text unless it is documented as escaped.
 
-use std::collections::{BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::locale::{decimal, tr, translate_stored};
 use crate::model::ids::{CheckId, CheckKind};
-use crate::model::points::{Points};
+use crate::model::points::Points;
 use crate::model::run_results::{CompileError, Counterexample, CounterexampleStep, Measurement};
-use crate::model::scorecard::{CheckScore, ConceptScore, ExerciseScore, Lateness, PenaltyScore, RequirementScore, Scorecard, State, Worth};
+use crate::model::scorecard::{
+    CheckScore, ConceptScore, ExerciseScore, Lateness, PenaltyScore, RequirementScore, Scorecard, State, Worth,
+};
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
-use super::failures::{Failure};
+use super::failures::Failure;
 use super::{Options, escape};
 
 /// Maximum number of checks that are named in a sentence.

@@ -11,7 +11,7 @@ use sandbox::{Job, Limits, Outcome, Profile};
 use super::error::RunError;
 use crate::compile::context::Context;
 use crate::compile::control::failure;
-use crate::compile::rustc::{Executable, BuildError, Crates};
+use crate::compile::rustc::{BuildError, Crates, Executable};
 use crate::compile::scaffold;
 use crate::model::exercise::Network;
 

@@ -5,13 +5,13 @@
 //! one with the most exact name. A remaining tie is reported, never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::{io};
+use std::io;
 use std::path::{Path, PathBuf};
 
-use super::{archive};
-use crate::host::workdir::{Workdir};
-use crate::model::exercise::{Exercise};
-use crate::model::ids::{ExerciseId};
+use super::archive;
+use crate::host::workdir::Workdir;
+use crate::model::exercise::Exercise;
+use crate::model::ids::ExerciseId;
 
 mod identify;
 mod search;

@@ -1,5 +1,7 @@
 //! Child processes, many threads and unsafe code are off until an exercise allows them.
 
+use sandbox::testing::lacks;
+
 use super::Example;
 use crate::in_process;
 
@@ -48,7 +50,7 @@ fn tests_start_the_program_and_its_hangs_are_found() {
 
 #[test]
 fn a_course_that_starts_programs_without_the_setting_is_refused() {
-    if has("seccomp") {
+    if !lacks("seccomp", has("seccomp")) {
         let course = Example::new("", WITH_PROGRAM);
         course.write("student/lists", &[("src/main.rs", PROGRAM)]);
         let error = course.run("grade student").expect(3).stderr;
@@ -58,7 +60,7 @@ fn a_course_that_starts_programs_without_the_setting_is_refused() {
 
 #[test]
 fn strict_mode_leaves_out_an_exercise_that_the_host_cannot_confine() {
-    if !has("seccomp") || !has("namespaces") {
+    if lacks("seccomp", has("seccomp")) || lacks("namespaces", has("namespaces")) {
         return;
     }
     for (settings, without, reason) in [

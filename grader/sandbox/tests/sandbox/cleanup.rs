@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use sandbox::{Job, LayerName, Profile, Resource, Sandbox, SandboxError, Termination};
 
 use crate::support::{
-    full, has, has_users, processes_with, run, sandbox, scratch, shell, sleepers, text, unique_duration, within,
-    without,
+    full, has, has_users, lacks_layer, processes_with, run, sandbox, scratch, shell, sleepers, text, unique_duration,
+    within, without,
 };
 
 #[test]
@@ -151,8 +151,8 @@ fn the_moment_at_which_a_grader_is_killed_does_not_matter() {
 #[test]
 fn a_killed_supervisor_leaves_nothing_running() {
     for sandbox in [full(), without(&[LayerName::Namespaces])] {
-        if !has(&sandbox, "user") && !has(&sandbox, "namespaces") && !has(&sandbox, "cgroup") {
-            eprintln!("skipped: here children of a compiler outlive a supervisor until their own limits end them");
+        // Without any of these, children outlive a supervisor until their own limits end them.
+        if !has(&sandbox, "namespaces") && !has(&sandbox, "cgroup") && lacks_layer(&sandbox, "user") {
             continue;
         }
         let duration = unique_duration(37);
@@ -195,7 +195,7 @@ fn only_a_job_of_the_same_user_can_kill_its_supervisor() {
 
 #[test]
 fn a_job_cannot_signal_another_job() {
-    if !has_users() {
+    if lacks_layer(&sandbox(), "user") {
         return;
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use sandbox::{Clock, Job, LayerName, Limits, Outcome, Profile, Resource, Sandbox, Termination};
 
-use crate::support::{full, has, run_at, scratch, set_mode, shell, text, without};
+use crate::support::{full, has, lacks_layer, run_at, scratch, set_mode, shell, text, without};
 
 fn compile(out: &Path, source: &str) -> Outcome {
     let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
@@ -63,8 +63,7 @@ fn a_compiler_that_dies_hangs_or_prints_too_much_is_reported() {
 #[test]
 fn a_compiler_cannot_include_an_unlisted_file() {
     let sandbox = without(&[LayerName::User]);
-    if !has(&sandbox, "landlock") && !has(&sandbox, "namespaces") {
-        eprintln!("skipped: this host cannot isolate files");
+    if !has(&sandbox, "landlock") && lacks_layer(&sandbox, "namespaces") {
         return;
     }
     let (out, other) = (scratch(), scratch());

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use sandbox::{Job, Profile, Sandbox, SandboxError, Termination};
 
-use crate::support::{has_users, limits, run, sandbox, scratch, set_mode, shell, text};
+use crate::support::{has_users, lacks_layer, limits, run, sandbox, scratch, set_mode, shell, text};
 
 #[test]
 fn no_descriptor_leaks_in() {
@@ -80,7 +80,7 @@ fn a_directory_passes_from_one_job_to_the_next() {
 
 #[test]
 fn jobs_of_root_run_as_an_unprivileged_user() {
-    if !has_users() {
+    if lacks_layer(&sandbox(), "user") {
         return;
     }
     let outcome = run("id -u; id -g; id -G; grep -E 'NoNewPrivs|CapEff' /proc/self/status; cat /etc/shadow");
@@ -159,7 +159,7 @@ fn a_directory_with_locked_contents_can_be_reused() {
 
 #[test]
 fn a_program_in_a_closed_directory_is_named_as_unreachable() {
-    if !has_users() {
+    if lacks_layer(&sandbox(), "user") {
         return;
     }
     let (dir, home) = (scratch(), scratch());
@@ -178,7 +178,7 @@ fn a_program_in_a_closed_directory_is_named_as_unreachable() {
 
 #[test]
 fn an_unreadable_input_is_an_error_of_the_host() {
-    if !has_users() {
+    if lacks_layer(&sandbox(), "user") {
         return;
     }
     let (dir, input) = (scratch(), scratch());

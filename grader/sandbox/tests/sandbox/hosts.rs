@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::{fs, thread};
 
 use nix::libc;
-use sandbox::{CPU_CLOCK, Job, LayerState, ProcessSandbox, Profile, Resource, Sandbox, Termination};
+use sandbox::{CPU_CLOCK, Job, LayerState, ProcessSandbox, Profile, Resource, Sandbox, Termination, testing};
 use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,
 };
 
-use crate::support::{full, has, limits, program, scratch, set_mode, shell, text};
+use crate::support::{full, has, lacks_layer, limits, program, scratch, set_mode, shell, text};
 
 /// Runs `test` on a thread whose descendants get `EPERM` from `call` if all `conditions` hold.
 fn refusing(call: i64, conditions: &[(u8, SeccompCmpOp, u64)], test: impl FnOnce() + Send) {
@@ -29,14 +29,17 @@ fn refusing(call: i64, conditions: &[(u8, SeccompCmpOp, u64)], test: impl FnOnce
     });
 }
 
-fn lacks(sandbox: &ProcessSandbox, name: &str) -> bool {
+fn is_unavailable(sandbox: &ProcessSandbox, name: &str) -> bool {
     let mut layers = sandbox.layers().iter();
     layers.any(|layer| layer.name == name && matches!(layer.state, LayerState::Unavailable(_)))
 }
 
 /// Asserts that a compile job can find its own program, and cannot see the host's files.
 fn assert_compilers_have_namespaces(sandbox: &ProcessSandbox) {
-    assert!(sandbox.has_loopback() && lacks(sandbox, "private-proc"), "{sandbox:?}");
+    assert!(
+        sandbox.has_loopback() && is_unavailable(sandbox, "private-proc"),
+        "{sandbox:?}"
+    );
     let dir = scratch();
     let mut job = shell(dir.path(), "readlink /proc/self/exe; test ! -e /etc/passwd");
     job.profile = Profile::Compile;
@@ -69,7 +72,7 @@ fn a_limit_that_cannot_be_lowered_is_listed_and_the_others_apply() {
         let lowering = [(1, SeccompCmpOp::Eq, resource.into()), (2, SeccompCmpOp::Ne, 0)];
         refusing(libc::SYS_prlimit64, &lowering, || {
             let (sandbox, dir) = (full(), scratch());
-            assert!(lacks(&sandbox, layer) && !lacks(&sandbox, "rlimit-nofile"));
+            assert!(is_unavailable(&sandbox, layer) && !is_unavailable(&sandbox, "rlimit-nofile"));
             let mut job = shell(dir.path(), "ulimit -n");
             assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "1024\n");
             job.profile = Profile::Trusted;
@@ -80,7 +83,7 @@ fn a_limit_that_cannot_be_lowered_is_listed_and_the_others_apply() {
 
 #[test]
 fn namespaces_are_used_where_proc_cannot_be_mounted() {
-    if !has(&full(), "namespaces") {
+    if lacks_layer(&full(), "namespaces") {
         return;
     }
     let flags = libc::MS_NOSUID | libc::MS_NODEV | libc::MS_NOEXEC;
@@ -93,7 +96,8 @@ fn namespaces_are_used_where_proc_cannot_be_mounted() {
 fn root_falls_back_to_a_user_namespace() {
     let mut unshare = std::process::Command::new("setpriv");
     unshare.args(["--reuid=65534", "unshare", "--map-root-user", "--mount", "true"]);
-    if !has(&full(), "user") || !unshare.output().is_ok_and(|output| output.status.success()) {
+    let can_unshare = unshare.output().is_ok_and(|output| output.status.success());
+    if lacks_layer(&full(), "user") || testing::lacks("user-namespaces", can_unshare) {
         return;
     }
     let privileged = [(0, SeccompCmpOp::MaskedEq(libc::CLONE_NEWUSER as u64), 0)];
@@ -108,7 +112,8 @@ fn root_falls_back_to_a_user_namespace() {
 fn the_task_limit_is_exact_with_a_user_or_a_user_namespace() {
     let sandbox = full();
     let kernel = procfs::KernelVersion::current().unwrap();
-    if !has(&sandbox, "namespaces") || kernel < procfs::KernelVersion::new(5, 14, 0) {
+    let is_recent = kernel >= procfs::KernelVersion::new(5, 14, 0);
+    if lacks_layer(&sandbox, "namespaces") || testing::lacks("linux-5.14", is_recent) {
         return;
     }
     let source = r#"fn main() {
@@ -127,5 +132,5 @@ fn the_task_limit_is_exact_with_a_user_or_a_user_namespace() {
 #[test]
 fn linux_has_a_fine_cpu_clock_and_enforces_the_data_limit() {
     let sandbox = full();
-    assert!(!lacks(&sandbox, CPU_CLOCK) && !lacks(&sandbox, "rlimit-data"));
+    assert!(!is_unavailable(&sandbox, CPU_CLOCK) && !is_unavailable(&sandbox, "rlimit-data"));
 }

@@ -13,7 +13,7 @@ use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use sandbox::{Profile, Sandbox, Termination};
 
-use crate::support::{has_users, sandbox, scratch, shell, sleepers, text, unique_duration, within};
+use crate::support::{lacks_layer, sandbox, scratch, shell, sleepers, text, unique_duration, within};
 
 /// The command of a launcher, started by hand as a judge would.
 fn launch(argv: &[OsString]) -> Child {
@@ -61,7 +61,7 @@ fn a_launched_program_leads_its_group_and_obeys_limits() {
 #[test]
 fn dropping_a_launcher_ends_what_escaped_from_its_program() {
     let duration = unique_duration(22);
-    if !has_users() {
+    if lacks_layer(&sandbox(), "user") {
         return;
     }
     let dir = scratch();

@@ -10,9 +10,11 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use sandbox::LayerName::{self, Cgroup, Landlock, Namespaces, Seccomp, User};
-use sandbox::{Clock, Job, Network, Outcome, ProcessSandbox, Profile, Resource, Sandbox, Termination};
+use sandbox::{Clock, Job, Network, Outcome, ProcessSandbox, Profile, Resource, Sandbox, Termination, testing};
 
-use crate::support::{full, has, limits, program, scratch, set_mode, sleepers, text, unique_duration, without};
+use crate::support::{
+    full, has, lacks_layer, limits, program, scratch, set_mode, sleepers, text, unique_duration, without,
+};
 
 /// The program, compiled once.
 fn stand_in() -> PathBuf {
@@ -141,8 +143,7 @@ fn each_layer_denies_exactly_its_own_operations() {
     ];
     for (layer, name) in [(Landlock, "landlock"), (Seccomp, "seccomp"), (Namespaces, "namespaces")] {
         let sandbox = only(&[layer]);
-        if !has(&sandbox, name) {
-            eprintln!("skipped: this host has no {name}");
+        if lacks_layer(&sandbox, name) {
             continue;
         }
         for ((what, with, denied_by), possible) in table.iter().zip(&possible) {
@@ -150,8 +151,7 @@ fn each_layer_denies_exactly_its_own_operations() {
                 *possible || !sure.contains(what),
                 "`{what} {with}` fails without any layer"
             );
-            if !possible {
-                eprintln!("skipped: `{what} {with}` fails here without any layer");
+            if testing::lacks(&format!("operation-{what}"), *possible) {
                 continue;
             }
             let part = denied_by.iter().find(|part| part.starts_with(name));
@@ -231,8 +231,7 @@ fn shared_memory_is_bounded_by_the_address_space() {
 #[test]
 fn a_control_group_limits_the_total_memory() {
     let sandbox = full();
-    if !has(&sandbox, "cgroup") {
-        eprintln!("skipped: this host has no control groups that can be written");
+    if lacks_layer(&sandbox, "cgroup") {
         return;
     }
     let dir = scratch();
@@ -271,8 +270,7 @@ fn a_daemon_of_a_compiler_is_gone_with_it() {
 #[test]
 fn a_private_loopback_cannot_reach_the_host() {
     let sandbox = full();
-    if !has(&sandbox, "namespaces") {
-        eprintln!("skipped: this host has no namespaces");
+    if lacks_layer(&sandbox, "namespaces") {
         return;
     }
     let targets = Targets::new();
@@ -334,7 +332,7 @@ fn the_number_of_cpus_does_not_depend_on_the_host() {
     use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
 
     let sandbox = full();
-    if !has(&sandbox, "seccomp") || !has(&sandbox, "landlock") && !has(&sandbox, "namespaces") {
+    if lacks_layer(&sandbox, "seccomp") || !has(&sandbox, "landlock") && lacks_layer(&sandbox, "namespaces") {
         return;
     }
     let count = || text(&try_in(&sandbox, "cpus", "").stdout);

@@ -7,7 +7,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use sandbox::{Clock, Job, Profile, Resource, Sandbox, Termination, Watchdog};
 
-use crate::support::{full, has, has_users, limits, program, run, run_at, sandbox, scratch, shell, text};
+use crate::support::{full, has_users, lacks_layer, limits, program, run, run_at, sandbox, scratch, shell, text};
 
 #[test]
 fn an_exit_status_and_both_streams_come_back() {
@@ -93,7 +93,7 @@ fn a_job_that_stays_stopped_ends_as_suspended() {
 #[test]
 fn a_job_cannot_stop_itself_under_seccomp() {
     let (dir, sandbox) = (scratch(), full());
-    if has(&sandbox, "seccomp") {
+    if !lacks_layer(&sandbox, "seccomp") {
         let outcome = sandbox.run(&shell(dir.path(), "kill -STOP $$ || exit 3")).unwrap();
         assert_eq!(outcome.ending, Termination::Exited(3));
     }
@@ -157,7 +157,7 @@ fn exceeding_the_memory_limit_is_reported() {
 
 #[test]
 fn a_program_that_may_have_one_task_cannot_fork() {
-    if !has_users() {
+    if lacks_layer(&sandbox(), "user") {
         return;
     }
     let dir = scratch();

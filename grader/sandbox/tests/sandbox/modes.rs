@@ -2,7 +2,7 @@
 
 use sandbox::{LayerName, LayerState, ProcessSandbox, Sandbox, SandboxError, SandboxMode, Termination};
 
-use crate::support::{CHILD, full, has, scratch, shell, text, without};
+use crate::support::{CHILD, full, has, lacks_layer, scratch, shell, text, without};
 
 #[test]
 fn strict_demands_that_memory_processes_network_and_files_are_isolated() {
@@ -70,8 +70,7 @@ fn jobs_run_where_close_range_is_rejected() {
     use nix::libc;
     use seccompiler::{BpfProgram, SeccompAction, SeccompFilter};
 
-    if !has(&full(), "seccomp") {
-        eprintln!("skipped: this host has no seccomp");
+    if lacks_layer(&full(), "seccomp") {
         return;
     }
     // The filter imitates gVisor. It applies only to this thread and its child processes.

@@ -31,6 +31,12 @@ pub fn has(sandbox: &ProcessSandbox, layer: &str) -> bool {
     layers.any(|other| other.name == layer && other.state == LayerState::Active)
 }
 
+/// Returns whether a test that needs `layer` must be skipped.
+#[track_caller]
+pub fn lacks_layer(sandbox: &ProcessSandbox, layer: &str) -> bool {
+    sandbox::testing::lacks(layer, has(sandbox, layer))
+}
+
 pub fn has_users() -> bool {
     has(&sandbox(), "user")
 }

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use super::macros::Definition;
-use super::outline::Outline;
 use super::names::Module;
-use super::scopes::{Scopes};
+use super::outline::Outline;
+use super::scopes::Scopes;
 use super::{Editor, Losses, Progress, Role};
 use crate::compile::diagnostics::Message;
 

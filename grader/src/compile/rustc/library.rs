@@ -119,7 +119,11 @@ impl Builder<'_> {
 
     /// Like [`Self::submission`], but adds the findings of the policy stage. The inner error is the
     /// final result of a submission that is refused or does not compile.
-    pub fn crates(&self, admitted: &Admitted, emit: Emit) -> Result<Result<(Crates, Vec<Finding>), RunResults>, BuildError> {
+    pub fn crates(
+        &self,
+        admitted: &Admitted,
+        emit: Emit,
+    ) -> Result<Result<(Crates, Vec<Finding>), RunResults>, BuildError> {
         let findings = admitted.findings().to_vec();
         Ok(match self.submission(admitted, emit)? {
             Compiled::Refused(findings) => Err(RunResults::Refused { findings }),

@@ -13,7 +13,7 @@ use crate::compile::partial::Editable;
 use crate::compile::units::{self, Merge, Merged};
 use crate::course::extracted::UnitTests;
 use crate::course::listing::{Listed, TargetKind};
-use crate::course::suite::{Target};
+use crate::course::suite::Target;
 use crate::model::exercise::Module;
 use crate::submission::cfg::Cfg;
 use crate::submission::modules;

@@ -15,8 +15,8 @@ use nix::fcntl::OFlag;
 
 use crate::model::exercise::Exercise;
 use crate::model::verdict::Finding;
-use crate::submission::locate::LoadError;
 use crate::submission::is_host_fault;
+use crate::submission::locate::LoadError;
 use crate::submission::manifest::{self, Manifest};
 use crate::submission::sources::{Sources, note, words};
 

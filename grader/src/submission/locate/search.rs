@@ -5,12 +5,12 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::PathBuf;
 use std::{env, fs, io};
 
-use super::identify::{self, Contents, Match};
 use super::LoadError;
-use crate::submission::is_host_fault;
+use super::identify::{self, Contents, Match};
 use crate::host::workdir::Workdir;
 use crate::model::ids::ExerciseId;
 use crate::submission::archive::{self, ArchiveError, Budget};
+use crate::submission::is_host_fault;
 
 /// Maximum number of nested folders and archives above an exercise.
 const MAX_DEPTH: usize = 10;
