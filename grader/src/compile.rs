@@ -1,20 +1,20 @@
 //! Compiles submissions, and the prebuilt crates and programs that grading needs.
 
 pub mod context;
-pub mod control;
+pub(crate) mod control;
 pub mod diagnostics;
 mod doctests;
 pub mod harness;
-pub mod incremental;
+pub(crate) mod incremental;
 pub mod instrumentation;
 pub mod kit;
 mod macros;
 pub mod partial;
-pub mod prebuilt;
-pub mod programs;
-pub mod reference;
+pub(crate) mod prebuilt;
+pub(crate) mod programs;
+pub(crate) mod reference;
 pub mod rustc;
-pub mod scaffold;
-pub mod shims;
-pub mod suite;
-pub mod units;
+pub(crate) mod scaffold;
+pub(crate) mod shims;
+pub(crate) mod suite;
+pub(crate) mod units;

@@ -24,7 +24,7 @@ use crate::submission::policy::{self, Admission, Admitted};
 
 mod error;
 mod grading;
-pub mod listing;
+pub(crate) mod listing;
 mod load;
 mod reference;
 mod request;

@@ -1,13 +1,13 @@
 //! Access to the host: the scheduler, signals, the toolchain, the cache and working directories.
 
-pub mod advice;
+pub(crate) mod advice;
 pub mod cache;
 pub mod glibc;
 pub mod isolation;
 pub mod permissions;
-pub mod retry;
+pub(crate) mod retry;
 pub mod scheduler;
-pub mod signals;
+pub(crate) mod signals;
 pub mod toolchain;
-pub mod waiting;
+pub(crate) mod waiting;
 pub mod workdir;

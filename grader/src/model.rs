@@ -1,27 +1,27 @@
 //! Plain data types shared by the grading stages. This module does no I/O and reads no clock.
 
-pub mod adjustment;
+pub(crate) mod adjustment;
 pub mod check;
-pub mod concepts;
-pub mod dates;
-pub mod exact;
+pub(crate) mod concepts;
+pub(crate) mod dates;
+pub(crate) mod exact;
 pub mod exercise;
-pub mod gate;
+pub(crate) mod gate;
 pub mod ids;
-pub mod language;
+pub(crate) mod language;
 pub mod limits;
 pub mod points;
-pub mod result;
-pub mod rubric;
+pub(crate) mod result;
+pub(crate) mod rubric;
 pub mod rules;
 pub mod run_results;
-pub mod scale;
+pub(crate) mod scale;
 pub mod scope;
-pub mod scorecard;
-pub mod shim;
-pub mod term;
+pub(crate) mod scorecard;
+pub(crate) mod shim;
+pub(crate) mod term;
 pub(crate) mod text;
 pub mod verdict;
-pub mod watch;
+pub(crate) mod watch;
 
 pub use judge::diagram;

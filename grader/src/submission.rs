@@ -1,13 +1,13 @@
 //! Loads a submission and checks it against the source policy.
 
-pub mod archive;
+pub(crate) mod archive;
 pub mod cfg;
 #[cfg(test)]
 mod fixtures;
 pub mod load;
 mod locate;
-pub mod manifest;
-pub mod modules;
+pub(crate) mod manifest;
+pub(crate) mod modules;
 pub mod policy;
 pub mod rewrite;
 pub mod sources;

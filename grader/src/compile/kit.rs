@@ -42,7 +42,7 @@ mod cargo;
 mod cargo_test;
 mod dependencies;
 mod prune;
-pub mod published;
+pub(crate) mod published;
 mod repair;
 mod versions;
 mod workspace;

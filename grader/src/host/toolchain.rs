@@ -11,7 +11,7 @@ use super::cache::closed_to_others;
 use super::isolation;
 
 mod mirror;
-pub mod pinned;
+pub(crate) mod pinned;
 mod probe_cache;
 
 use probe_cache::{Key, ProbeCache};

@@ -14,7 +14,7 @@ use crate::model::exercise::{Exercise, Module};
 use crate::model::verdict::Finding;
 
 mod paths;
-pub mod rules;
+pub(crate) mod rules;
 mod scanner;
 
 pub use rules::guide;
