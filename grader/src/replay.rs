@@ -114,8 +114,16 @@ impl Replay {
     ///
     /// The code comes from this replay and never from the scorecard, which anyone may have edited.
     pub async fn test(&self) -> Result<Result<WrittenTest, NoTest>, RunError> {
-        let (context, CheckRecord { id, verdict, story, .. }) = (&self.context, &self.outcome.record);
-        let has_test = story.as_ref().is_some_and(|story| story.test.is_some());
+        let (
+            context,
+            CheckRecord {
+                id,
+                verdict,
+                counterexample,
+                ..
+            },
+        ) = (&self.context, &self.outcome.record);
+        let has_test = counterexample.as_ref().is_some_and(|example| example.test.is_some());
         let Some(runner) = self.runner.as_ref().filter(|_| has_test) else {
             return Ok(Err(match verdict {
                 _ if id.kind() == CheckKind::Spec => match context.package.suite.test(id) {

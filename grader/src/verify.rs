@@ -326,17 +326,17 @@ pub(crate) fn differences(results: &RunResults, wanted: &BTreeMap<CheckId, Verdi
     for check in checks {
         let expected = wanted.get(&check.id).copied().unwrap_or(Verdict::Passed);
         if check.verdict != expected {
-            let story = check
-                .story
+            let counterexample = check
+                .counterexample
                 .iter()
-                .flat_map(|story| &story.lines)
+                .flat_map(|example| &example.lines)
                 .map(|line| format!("\n        {}  // {}", line.call, line.actual));
             found.push(format!(
                 "{rule}: `{}` is {} instead of {expected}: {}{}",
                 check.id,
                 check.verdict,
                 check.detail,
-                story.collect::<String>()
+                counterexample.collect::<String>()
             ));
         }
     }

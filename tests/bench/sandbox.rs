@@ -155,9 +155,9 @@ fn bare(command: &mut Command) -> Result<()> {
 
 fn job(sandbox: &ProcessSandbox, job: Job) -> Result<()> {
     let outcome = sandbox.run(&job)?;
-    if outcome.ending.success() {
+    if outcome.termination.success() {
         Ok(())
     } else {
-        Err(format!("{}: {}", outcome.ending, String::from_utf8_lossy(&outcome.stderr)).into())
+        Err(format!("{}: {}", outcome.termination, String::from_utf8_lossy(&outcome.stderr)).into())
     }
 }

@@ -9,7 +9,7 @@ use crate::config::Resource;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome {
     /// The reason why the job ended.
-    pub ending: Termination,
+    pub termination: Termination,
     /// Standard output, truncated to the output limit.
     pub stdout: Vec<u8>,
     /// Standard error, truncated to the output limit. A submission's last KiB is always kept.

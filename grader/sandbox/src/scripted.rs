@@ -52,9 +52,9 @@ impl Sandbox for ScriptedSandbox {
 
 impl Outcome {
     /// Creates an outcome without output or resource usage, for tests.
-    pub fn silent(ending: Termination) -> Self {
+    pub fn silent(termination: Termination) -> Self {
         Self {
-            ending,
+            termination,
             stdout: Vec::new(),
             stderr: Vec::new(),
             truncated: false,

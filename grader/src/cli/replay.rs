@@ -67,7 +67,10 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
             stored.id, exercise.id
         )));
     };
-    let script = stored.story.as_ref().and_then(|story| story.script.clone());
+    let script = stored
+        .counterexample
+        .as_ref()
+        .and_then(|example| example.script.clone());
     let script = script.filter(|_| check.id.kind() == CheckKind::Hidden);
     let before = Before {
         passed: stored.verdict == Verdict::Passed,

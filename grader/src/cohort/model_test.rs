@@ -9,12 +9,12 @@ use std::{env, io};
 
 use super::CohortError;
 
-mod desk;
+mod fixture;
 mod model;
 mod scenarios;
 mod term;
 
-use desk::{Command, Desk, Handed};
+use fixture::{Command, Fixture, Handed};
 use model::{Adjustment, Marks, Model, Policy, STUDENTS, Work};
 
 /// The number of commands in a sequence, after the first download.
@@ -24,21 +24,21 @@ const OWN_FILE: &str = "class/reports/notes.html";
 
 thread_local! {
     /// The number of file operations that succeed before a simulated kill.
-    static FUSE: Cell<Option<usize>> = const { Cell::new(None) };
+    static OPERATIONS_LEFT: Cell<Option<usize>> = const { Cell::new(None) };
 }
 
 /// Fails once the process counts as killed. Every later operation then fails too.
 pub(super) fn count_operation() -> io::Result<()> {
-    match FUSE.get() {
+    match OPERATIONS_LEFT.get() {
         Some(0) => return Err(io::Error::other("killed")),
-        left => FUSE.set(left.map(|left| left - 1)),
+        left => OPERATIONS_LEFT.set(left.map(|left| left - 1)),
     }
     Ok(())
 }
 
 /// One sequence: the class, its model, and the uploads that the LMS holds.
 struct Sequence {
-    desk: Desk,
+    fixture: Fixture,
     model: Model,
     random: blake3::OutputReader,
     /// Whether there is a roster, with a team and submission times.
@@ -57,7 +57,7 @@ impl Sequence {
     fn new(seed: u64) -> Self {
         let has_roster = !seed.is_multiple_of(4);
         Self {
-            desk: Desk::new(),
+            fixture: Fixture::new(),
             model: Model::new(has_roster),
             random: blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof(),
             has_roster,
@@ -182,18 +182,18 @@ impl Sequence {
             _ => drop(file.choices.pop_first()),
         }
         self.log.push(format!("write {file:?}"));
-        self.desk.write("class/adjustments.toml", &file.text());
+        self.fixture.write("class/adjustments.toml", &file.text());
     }
 
     /// Runs `command` on the class and on the model, and compares them. Returns whether it was killed.
     fn run(&mut self, command: &Command, fuse: Option<usize>, tally: &mut Tally) -> bool {
         self.log.push(format!("{command:?}, killed after {fuse:?}"));
         let expected = self.model.apply(command);
-        let (before, revision) = (self.desk.read("class/class.json"), self.desk.revision());
+        let (before, revision) = (self.fixture.read("class/class.json"), self.fixture.revision());
         let verdicts = expected.as_ref().map(Model::verdicts).unwrap_or_default();
-        let (result, announced) = self.desk.run(command, &verdicts, fuse);
+        let (result, announced) = self.fixture.run(command, &verdicts, fuse);
         let is_killed = matches!(&result, Err(CohortError::Host(error)) if error.to_string().ends_with("killed"));
-        let is_saved = self.desk.read("class/class.json") != before;
+        let is_saved = self.fixture.read("class/class.json") != before;
         let Some(next) = expected else {
             assert!(
                 is_killed || matches!(&result, Err(CohortError::Input(text)) if text.contains("--confirm")),
@@ -212,8 +212,8 @@ impl Sequence {
             self.model = next;
             self.model.is_unfinished = true;
         }
-        if !is_killed || self.desk.revision() != revision {
-            let moved = self.model.record(self.desk.revision());
+        if !is_killed || self.fixture.revision() != revision {
+            let moved = self.model.record(self.fixture.revision());
             let lines = announced.lines().filter(|line| line.contains("because: "));
             let named: BTreeSet<_> = lines.filter_map(|line| line.split(' ').next()).collect();
             // An adjustment can hide a change of the exercise's percentage, which is announced too.
@@ -227,16 +227,16 @@ impl Sequence {
         }
         self.check_files();
         if !is_killed {
-            self.desk.check_reports(&self.model.marks);
+            self.fixture.check_reports(&self.model.marks);
         }
         is_killed
     }
 
     fn check_files(&self) {
-        let shown = self.desk.grades();
+        let shown = self.fixture.grades();
         let agrees = |marks: &Marks| shown == model::describe(marks);
         assert!(self.shown.iter().any(agrees), "{shown:?} is none of {:?}", self.shown);
-        assert_eq!(self.desk.read(OWN_FILE).is_empty(), self.model.history.is_empty());
+        assert_eq!(self.fixture.read(OWN_FILE).is_empty(), self.model.history.is_empty());
     }
 
     /// Empties or deletes the results of a student, which must change no grade.
@@ -246,11 +246,11 @@ impl Sequence {
         let deletes = self.below(2) == 0;
         self.log
             .push(format!("damage the results of {student}, deleting: {deletes}"));
-        self.desk.damage(student, deletes);
-        let (result, _) = self.desk.run(&Command::named("rescore"), &BTreeMap::new(), None);
+        self.fixture.damage(student, deletes);
+        let (result, _) = self.fixture.run(&Command::named("rescore"), &BTreeMap::new(), None);
         assert!(matches!(result, Err(CohortError::Stored(_))), "{result:?}");
         self.check_files();
-        self.desk.check_reports(&self.model.marks);
+        self.fixture.check_reports(&self.model.marks);
         self.run(&Command::named("cohort"), None, tally);
         *tally.entry("damaged").or_default() += 1;
     }
@@ -272,7 +272,7 @@ impl Sequence {
             }
         }
         for (number, (_, marks)) in &self.model.history {
-            assert_eq!(self.desk.recorded(*number), model::describe(marks), "state {number}");
+            assert_eq!(self.fixture.recorded(*number), model::describe(marks), "state {number}");
         }
     }
 }

@@ -64,7 +64,7 @@ pub fn alias(sources: &Sources) -> String {
 
 /// How a test ended, according to the harness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Ending {
+pub enum TestResult {
     /// libtest counted it as passed.
     Passed,
     /// libtest counted it as failed.
@@ -77,12 +77,12 @@ pub enum Ending {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reply {
     /// The result.
-    pub ending: Ending,
+    pub result: TestResult,
     /// The CPU time of the test in microseconds. Trusted only from the reference.
     pub cpu_us: u64,
     /// The place of the most relevant panic, such as `src/lib.rs:12`. May be empty.
     pub place: String,
-    /// The message of that panic, or the compiler's for [`Ending::Unavailable`]. May be empty.
+    /// The message of that panic, or the compiler's for [`TestResult::Unavailable`]. May be empty.
     pub message: String,
 }
 
@@ -104,15 +104,15 @@ impl Reply {
     pub fn authenticate(sent: &[u8], exit_status: i32, token: u64) -> Option<Self> {
         let text = str::from_utf8(sent).ok()?.strip_prefix(&format!("{token:016x} "))?;
         let (head, rest) = text.split_once('\n')?;
-        let ((ending, cpu_us), (place, message)) = (head.split_once(' ')?, rest.split_once('\n')?);
-        let ending = match ending {
-            "passed" => Ending::Passed,
-            "failed" => Ending::Failed,
-            "unavailable" => Ending::Unavailable,
+        let ((result, cpu_us), (place, message)) = (head.split_once(' ')?, rest.split_once('\n')?);
+        let result = match result {
+            "passed" => TestResult::Passed,
+            "failed" => TestResult::Failed,
+            "unavailable" => TestResult::Unavailable,
             _ => return None,
         };
-        (exit_status == status(token, ending == Ending::Passed)).then_some(Self {
-            ending,
+        (exit_status == status(token, result == TestResult::Passed)).then_some(Self {
+            result,
             cpu_us: cpu_us.parse().ok()?,
             place: place.to_owned(),
             message: message.to_owned(),
@@ -129,10 +129,10 @@ mod tests {
         for token in (0..1000_u64).map(|n| n.wrapping_mul(0x9e37_79b9_7f4a_7c15)) {
             let (passed, failed) = (status(token, true), status(token, false));
             assert!((10..100).contains(&passed) && (10..100).contains(&failed));
-            let ending = |sent: &str, status| Some(Reply::authenticate(sent.as_bytes(), status, token)?.ending);
+            let result = |sent: &str, status| Some(Reply::authenticate(sent.as_bytes(), status, token)?.result);
             let [pass, failure] = ["passed", "failed"].map(|word| format!("{token:016x} {word} 7\n\n"));
-            assert_eq!(ending(&pass, passed), Some(Ending::Passed));
-            assert_eq!(ending(&failure, failed), Some(Ending::Failed));
+            assert_eq!(result(&pass, passed), Some(TestResult::Passed));
+            assert_eq!(result(&failure, failed), Some(TestResult::Failed));
             for (sent, status) in [
                 (pass.as_str(), 0),
                 (&pass, failed),
@@ -143,7 +143,7 @@ mod tests {
                 (&pass[..20], passed),
                 ("", passed),
             ] {
-                assert_eq!(ending(sent, status), None, "{sent:?} {status}");
+                assert_eq!(result(sent, status), None, "{sent:?} {status}");
             }
         }
     }

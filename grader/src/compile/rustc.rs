@@ -145,7 +145,7 @@ impl Builder<'_> {
     /// Runs a compiler job that writes the file `output`. Unless this fails, the host is not the
     /// cause of the outcome.
     fn run(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
-        let is_built = |outcome: &Outcome| outcome.ending.success() && output.is_file();
+        let is_built = |outcome: &Outcome| outcome.termination.success() && output.is_file();
         let attempt = || {
             let outcome = self.sandbox.run(job)?;
             if is_built(&outcome) {
@@ -212,10 +212,10 @@ fn errors(messages: &[Message], outcome: &Outcome, root: &Path, entry: &str) -> 
 fn describe(outcome: &Outcome) -> String {
     let stderr = String::from_utf8_lossy(&outcome.stderr);
     // The text of a crash has paths and thread IDs, which would vary between scorecards.
-    let is_crash = !matches!(outcome.ending, Termination::Exited(status) if status != 101);
+    let is_crash = !matches!(outcome.termination, Termination::Exited(status) if status != 101);
     let mut lines = stderr.lines().filter(|line| !line.is_empty() && !line.starts_with('{'));
     match lines.find(|line| !is_crash || runner::os_error::is_mentioned(line)) {
-        Some(line) => format!("it {}: {}", outcome.ending, diagnostics::plain(line, 400)),
-        None => format!("it {}", outcome.ending),
+        Some(line) => format!("it {}: {}", outcome.termination, diagnostics::plain(line, 400)),
+        None => format!("it {}", outcome.termination),
     }
 }

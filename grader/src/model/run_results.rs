@@ -76,8 +76,8 @@ pub struct CheckRecord {
     /// One line for the student: the panic message, the violation, the compiler's message.
     pub detail: String,
     /// The counterexample of a failed hidden check.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub story: Option<Counterexample>,
+    #[serde(default, skip_serializing_if = "Option::is_none", rename = "story")]
+    pub counterexample: Option<Counterexample>,
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,

@@ -300,8 +300,8 @@ pub struct CheckScore {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
     /// The counterexample, if one was found.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub story: Option<Counterexample>,
+    #[serde(default, skip_serializing_if = "Option::is_none", rename = "story")]
+    pub counterexample: Option<Counterexample>,
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,

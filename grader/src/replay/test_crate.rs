@@ -44,7 +44,7 @@ impl TestCrate {
              use {SUPPORT}::{{assert_returns, shows}};\n"
         );
         for (name, record) in tests {
-            let Some(body) = record.story.as_ref().and_then(|story| story.test.as_ref()) else {
+            let Some(body) = record.counterexample.as_ref().and_then(|example| example.test.as_ref()) else {
                 continue;
             };
             let check = context.package.checks.iter().find(|check| check.id == record.id);
@@ -183,7 +183,8 @@ impl TestProgram {
             job.children = exercise.starts_programs();
             let outcome = context.sandbox().run(&job)?;
             let output = String::from_utf8_lossy(&[outcome.stdout, outcome.stderr].concat()).into_owned();
-            let agrees = output.contains("running 1 test") && outcome.ending.success() == (verdict == Verdict::Passed);
+            let agrees =
+                output.contains("running 1 test") && outcome.termination.success() == (verdict == Verdict::Passed);
             Ok(if agrees { Ok(()) } else { Err(plain(output.trim(), 600)) })
         };
         context.job(Stage::Checks, job).await

@@ -170,10 +170,13 @@ fn write_other_hints(page: &mut Page, exercise: &ExerciseScore, section: &Sectio
 
 /// Writes a counterexample. A long one keeps its set-up and its end.
 fn write_steps(page: &mut Page, check: &CheckScore) {
-    let mut steps: Vec<String> = check.story.iter().flat_map(view::steps).collect();
+    let mut steps: Vec<String> = check.counterexample.iter().flat_map(view::steps).collect();
     if steps.len() > MAX_STEP_LINES + 1 {
         // The message has the values of the failing call, so the calls matter more than the diffs.
-        let lines = check.story.iter().flat_map(|example| example.lines.iter().cloned());
+        let lines = check
+            .counterexample
+            .iter()
+            .flat_map(|example| example.lines.iter().cloned());
         let plain = lines.map(|line| CounterexampleStep { expected: None, ..line });
         steps = plain.flat_map(|line| view::step(&line)).collect();
     }
@@ -189,7 +192,7 @@ fn write_check(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, chec
     page.text(0, BOLD, &view::name(exercise));
     write_failure(page, card, exercise, &Failure { checks: vec![check] });
     check
-        .story
+        .counterexample
         .iter()
         .flat_map(view::steps)
         .for_each(|line| page.code(6, PLAIN, &line));

@@ -52,7 +52,10 @@ pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let mut failures = group(exercise);
     failures.sort_by_key(|failure| {
         let check = failure.first();
-        let steps = check.story.as_ref().map_or(usize::MAX, |example| example.lines.len());
+        let steps = check
+            .counterexample
+            .as_ref()
+            .map_or(usize::MAX, |example| example.lines.len());
         (
             failure.is_inconclusive(),
             check.verdict == Verdict::NotRun,
@@ -95,7 +98,7 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     }
     let same_reason = !reason(left).is_empty() && reason(left) == reason(right);
     same_reason
-        && match (&left.story, &right.story) {
+        && match (&left.counterexample, &right.counterexample) {
             _ if left.verdict != Verdict::Failed => true,
             (Some(left), Some(right)) => left.lines == right.lines,
             (None, None) => left.requirements.first() == right.requirements.first(),
@@ -104,7 +107,10 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
 }
 
 fn reason(check: &CheckScore) -> &str {
-    check.story.as_ref().map_or(&check.detail, |example| &example.violation)
+    check
+        .counterexample
+        .as_ref()
+        .map_or(&check.detail, |example| &example.violation)
 }
 
 /// Returns the escaped lines of a failure message, with translated labels.
@@ -183,7 +189,7 @@ impl<'c> Failure<'c> {
         let message = if reason.contains("\nexpected: ") {
             reason.to_owned()
         } else {
-            let example = check.story.as_ref().filter(|_| !self.is_todo())?;
+            let example = check.counterexample.as_ref().filter(|_| !self.is_todo())?;
             let step = example.lines.iter().rfind(|step| !step.actual.is_empty())?;
             let expected = step.expected.as_deref().filter(|value| !value.is_empty());
             format!(

@@ -88,10 +88,12 @@ fn subject(heading: &Heading) -> Markup {
 fn max_rows(sections: &[Section<'_>]) -> usize {
     let failures = sections.iter().flat_map(|(_, failures)| failures);
     let lengths: Vec<usize> = failures
-        .filter_map(|failure| match failure.first().story.as_ref()?.diagram.as_ref()? {
-            Diagram::SpaceTime(diagram) => Some(rows::Run::new(diagram, PAGE_ROWS).rows.len()),
-            Diagram::History(_) => None,
-        })
+        .filter_map(
+            |failure| match failure.first().counterexample.as_ref()?.diagram.as_ref()? {
+                Diagram::SpaceTime(diagram) => Some(rows::Run::new(diagram, PAGE_ROWS).rows.len()),
+                Diagram::History(_) => None,
+            },
+        )
         .collect();
     let fits = |limit: &usize| lengths.iter().map(|length| length.min(limit)).sum::<usize>() <= PAGE_ROWS;
     (MIN_ROWS..=PAGE_ROWS).rev().find(fits).unwrap_or(MIN_ROWS)

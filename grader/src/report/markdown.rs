@@ -92,7 +92,7 @@ pub fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
             blocks.extend(
                 failure
                     .first()
-                    .story
+                    .counterexample
                     .iter()
                     .map(|example| fenced("rust", &view::steps(example).collect::<Vec<_>>())),
             );

@@ -30,7 +30,11 @@ pub(super) fn suggestion(
     {
         return None;
     }
-    let label = if check.story.as_ref().is_some_and(|story| story.test.is_some()) {
+    let label = if check
+        .counterexample
+        .as_ref()
+        .is_some_and(|example| example.test.is_some())
+    {
         tr!("replay-offer-test")
     } else {
         tr!("replay-offer")
@@ -66,7 +70,7 @@ pub fn render(
     if calls.is_empty() && !before.has_script {
         page.text(0, DIM, &tr!("replay-whole-check"));
         record
-            .story
+            .counterexample
             .iter()
             .flat_map(view::steps)
             .for_each(|line| page.code(5, PLAIN, &line));
@@ -103,7 +107,7 @@ pub fn render(
         verdict: record.verdict,
         detail: record.detail.clone(),
         command: None,
-        story: record.story.clone(),
+        counterexample: record.counterexample.clone(),
         resource: record.resource,
         criterion: None,
         worth: None,

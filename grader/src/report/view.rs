@@ -244,7 +244,7 @@ pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>
     lines.extend(failure.reason_lines());
     lines.extend(measurement(card, exercise, check));
     lines.extend(requirements_of(exercise, check).map(requirement));
-    lines.extend(check.story.iter().flat_map(steps));
+    lines.extend(check.counterexample.iter().flat_map(steps));
     lines
 }
 

@@ -63,7 +63,7 @@ pub(crate) fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord
         id,
         verdict,
         detail: detail.to_owned(),
-        story: None,
+        counterexample: None,
         resource: None,
         measurement: None,
         wall_ms: 0.0,

@@ -96,12 +96,12 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
 }
 
 fn require_pass(context: &Context, outcome: &Outcome, reply: &[u8]) -> Result<(), RunError> {
-    if outcome.ending.success() && reply == GREETING {
+    if outcome.termination.success() && reply == GREETING {
         return Ok(());
     }
     let how = format!(
         "{}\n{}",
-        outcome.ending,
+        outcome.termination,
         String::from_utf8_lossy(&outcome.stderr).trim()
     );
     Err(failure(context, &how).into())

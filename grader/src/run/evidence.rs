@@ -49,7 +49,7 @@ fn has_evidence(record: &CheckRecord, outcome: &Outcome, limits: &Limits, sandbo
         (Verdict::Failed, _) => !os_error::is_mentioned(&format!("{record:?}")),
         // The sandbox's wall clock only ends a check whose monitor was held up.
         (Verdict::TimedOut, _) => {
-            outcome.ending != Termination::TimedOut(Clock::Wall) && isolation::has_exact_cpu_clock(sandbox)
+            outcome.termination != Termination::TimedOut(Clock::Wall) && isolation::has_exact_cpu_clock(sandbox)
         }
         (Verdict::Crashed, _) => {
             record.detail.contains(&judge::Termination::StackOverflow.to_string()) && has_room(limits)

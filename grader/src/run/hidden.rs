@@ -71,7 +71,7 @@ impl Checking<'_> {
                 let record = record(CheckId::new(CheckKind::Hidden, name), verdict, &detail);
                 records.push(CheckRecord {
                     resource,
-                    story: counterexample.map(judging::counterexample),
+                    counterexample: counterexample.map(judging::counterexample),
                     wall_ms,
                     cpu_ms,
                     ..record

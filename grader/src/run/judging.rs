@@ -24,24 +24,24 @@ pub enum JudgeError {
     #[error(transparent)]
     Sandbox(#[from] SandboxError),
     /// The judge failed or printed invalid output.
-    #[error("the judge `{program}` {ending}: {stderr}")]
+    #[error("the judge `{program}` {termination}: {stderr}")]
     Failed {
         /// The judge's path.
         program: PathBuf,
         /// A description of the failure.
-        ending: String,
+        termination: String,
         /// The tail of its standard error.
         stderr: String,
     },
     /// Another process killed or stopped the judge or its runner.
     #[error(
-        "the judge `{program}` {ending}, so no mark is given; check that the host has enough memory, and try again"
+        "the judge `{program}` {termination}, so no mark is given; check that the host has enough memory, and try again"
     )]
     Interrupted {
         /// The judge's path.
         program: PathBuf,
         /// How its job ended.
-        ending: Termination,
+        termination: Termination,
     },
     /// The judge omitted a result.
     #[error("the judge `{0}` did not answer every check; run `moulinette kit clean` and try again")]
@@ -77,10 +77,10 @@ pub(super) fn blame_submission(
     children: bool,
     ids: impl Iterator<Item = CheckId>,
 ) -> Result<Vec<Attempt>, JudgeError> {
-    let JudgeError::Interrupted { ending, .. } = error else {
+    let JudgeError::Interrupted { termination, .. } = error else {
         return Err(error);
     };
-    let is_protected = match ending {
+    let is_protected = match termination {
         Termination::Suspended => isolation::has(sandbox, "seccomp"),
         _ => isolation::confines_signals(sandbox, children),
     };
@@ -91,7 +91,7 @@ pub(super) fn blame_submission(
         record: record(
             id,
             Verdict::Crashed,
-            &format!("the process that ran this check {ending}"),
+            &format!("the process that ran this check {termination}"),
         ),
         is_final: false,
     };
@@ -117,25 +117,25 @@ pub(super) fn run(
     let mut job = Job::new(judge, directory, limits, Profile::Trusted);
     job.stdin = serde_json::to_vec(request).expect("a request is plain data");
     let outcome = sandbox.run(&job)?;
-    let failed = |ending: String| {
+    let failed = |termination: String| {
         let stderr = String::from_utf8_lossy(&outcome.stderr);
         let start = stderr.char_indices().rev().nth(2000).map_or(0, |(at, _)| at);
         JudgeError::Failed {
             program: judge.to_owned(),
-            ending,
+            termination,
             stderr: stderr[start..].trim().to_owned(),
         }
     };
-    if let ending @ (Termination::Suspended | Termination::Signalled(SIGKILL | SIGTERM | SIGINT | SIGHUP)) =
-        outcome.ending
+    if let termination @ (Termination::Suspended | Termination::Signalled(SIGKILL | SIGTERM | SIGINT | SIGHUP)) =
+        outcome.termination
     {
         return Err(JudgeError::Interrupted {
             program: judge.to_owned(),
-            ending,
+            termination,
         });
     }
-    if !outcome.ending.success() {
-        return Err(failed(outcome.ending.to_string()));
+    if !outcome.termination.success() {
+        return Err(failed(outcome.termination.to_string()));
     }
     let mut events = Vec::new();
     for line in outcome

@@ -236,7 +236,7 @@ fn outcome(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore {
         verdict,
         detail: detail.to_owned(),
         command: None,
-        story: None,
+        counterexample: None,
         resource: None,
         criterion: None,
         worth: None,
@@ -249,7 +249,7 @@ fn recorded(info: &CheckInfo, record: Option<&CheckRecord>) -> CheckScore {
     };
     CheckScore {
         command: info.command.clone().filter(|_| record.verdict != Verdict::Passed),
-        story: record.story.clone(),
+        counterexample: record.counterexample.clone(),
         resource: record.resource,
         ..outcome(info, record.verdict, &record.detail)
     }

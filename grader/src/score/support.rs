@@ -108,7 +108,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         id: id.clone(),
         verdict,
         detail: String::new(),
-        story: None,
+        counterexample: None,
         resource: None,
         measurement: None,
         wall_ms: 1.0,

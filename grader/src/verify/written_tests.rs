@@ -171,7 +171,7 @@ impl Prover<'_> {
             };
             for id in self.hidden_checks(case) {
                 let record = run::replay::whole_check(&self.context, &programs, id, &options).await?;
-                if let Some(body) = record.story.as_ref().and_then(|story| story.test.clone()) {
+                if let Some(body) = record.counterexample.as_ref().and_then(|example| example.test.clone()) {
                     let name = format!("{}_{index}", record.id.name());
                     return Ok(Some(Offer {
                         case,

@@ -116,7 +116,7 @@ impl<'a> Watched<'a> {
             options,
             report: &|record| self.record(record),
         };
-        let stored = |record: &CheckRecord| Some((record.id.clone(), record.story.as_ref()?.script.clone()?));
+        let stored = |record: &CheckRecord| Some((record.id.clone(), record.counterexample.as_ref()?.script.clone()?));
         let cases: Vec<_> = self.history.borrow().values().filter_map(stored).collect();
         let replay = replay::counterexamples(context, programs, cases, options);
         let public = self.failures_first(CheckKind::Spec);

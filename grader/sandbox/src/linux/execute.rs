@@ -84,14 +84,14 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
     } else {
         Duration::from_nanos(report.wall)
     };
-    let ending = if overflow {
+    let termination = if overflow {
         Termination::Exhausted(Resource::Output)
     } else {
         classify::termination(&report.end, cpu, &job.limits, &stderr)
     };
-    tracing::debug!(?cpu, ?wall, truncated, "{} {ending}", job.program.display());
+    tracing::debug!(?cpu, ?wall, truncated, "{} {termination}", job.program.display());
     Outcome {
-        ending,
+        termination,
         stdout,
         stderr,
         truncated,

@@ -337,7 +337,7 @@ impl Sandbox for ProcessSandbox {
             }),
             _ => {
                 let mut outcome = execute::outcome(job, &report, capture, started.elapsed());
-                let is_timeout = matches!(outcome.ending, Termination::TimedOut(_) | Termination::Stalled);
+                let is_timeout = matches!(outcome.termination, Termination::TimedOut(_) | Termination::Stalled);
                 outcome.paused |= is_timeout && self.layers().iter().any(|layer| layer.name == CPU_CLOCK);
                 Ok(outcome)
             }

@@ -43,7 +43,7 @@ fn a_watchdog_gets_the_process_id_and_can_end_the_job() {
         job.watchdog = Some(Watchdog::new(Duration::from_millis(5), |pid| {
             fs::read_to_string(format!("/proc/{pid}/comm")).unwrap() == "sleep\n"
         }));
-        assert_eq!(full().run(&job).unwrap().ending, Termination::Stalled);
+        assert_eq!(full().run(&job).unwrap().termination, Termination::Stalled);
         assert!(!job.cancel.is_cancelled());
     }
 }
@@ -51,5 +51,5 @@ fn a_watchdog_gets_the_process_id_and_can_end_the_job() {
 #[tokio::test]
 async fn a_job_runs_on_a_tokio_blocking_thread() {
     let outcome = tokio::task::spawn_blocking(|| crate::support::run("exit 3")).await;
-    assert_eq!(outcome.unwrap().ending, Termination::Exited(3));
+    assert_eq!(outcome.unwrap().termination, Termination::Exited(3));
 }

@@ -11,7 +11,7 @@ fn the_channel_goes_both_ways_beside_the_streams() {
     job.channel = Some(b"a \xff script\n".to_vec());
     job.stdin = b"input".to_vec();
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Termination::Exited(0));
+    assert_eq!(outcome.termination, Termination::Exited(0));
     assert_eq!(outcome.channel, b"a \xff script\n");
     assert_eq!(
         (text(&outcome.stdout), text(&outcome.stderr)),
@@ -34,6 +34,6 @@ fn a_flooded_channel_ends_the_job() {
     let mut job = shell(dir.path(), "yes >&4");
     job.channel = Some(Vec::new());
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Output));
+    assert_eq!(outcome.termination, Termination::Exhausted(Resource::Output));
     assert_eq!(outcome.channel.len() as u64, limits().output);
 }

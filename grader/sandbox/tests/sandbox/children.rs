@@ -54,7 +54,7 @@ fn children_and_orphans_end_with_the_job() {
         let (dir, duration) = (scratch(), unique_duration(71));
         let script = format!("(sleep {duration} &); sleep {duration} & sleep 0.1");
         let outcome = sandbox.run(&parent(dir.path(), &script)).unwrap();
-        assert_eq!((outcome.ending, sleepers(&duration)), (Termination::Exited(0), 0));
+        assert_eq!((outcome.termination, sleepers(&duration)), (Termination::Exited(0), 0));
     }
 }
 
@@ -65,7 +65,7 @@ fn children_share_the_cpu_and_memory_limits() {
         let mut job = parent(dir.path(), "(while :; do :; done &); sleep 60");
         job.limits.cpu = Duration::from_millis(200);
         let outcome = sandbox.run(&job).unwrap();
-        assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
+        assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
         assert!(outcome.cpu >= job.limits.cpu);
 
         // Each child stays within the limit. The first that is killed ends the job.
@@ -79,7 +79,7 @@ fn children_share_the_cpu_and_memory_limits() {
         job.limits.memory = 64 << 20;
         job.limits.cpu *= 10;
         assert_eq!(
-            sandbox.run(&job).unwrap().ending,
+            sandbox.run(&job).unwrap().termination,
             Termination::Exhausted(Resource::Memory)
         );
     }
@@ -93,7 +93,7 @@ fn children_share_the_task_limit() {
         let outcome = sandbox.run(&job).unwrap();
         let is_refused = text(&outcome.stderr).contains("fork");
         assert!(
-            is_refused || outcome.ending == Termination::Exhausted(Resource::Processes),
+            is_refused || outcome.termination == Termination::Exhausted(Resource::Processes),
             "{outcome:?}"
         );
     }
@@ -107,7 +107,7 @@ fn a_parent_cannot_signal_processes_outside_its_job() {
         // Signal 0 only asks for permission.
         let may_signal = |target: &str| {
             let outcome = sandbox.run(&parent(dir.path(), &format!("sleep 9 & kill -s 0 -- {target}")));
-            outcome.unwrap().ending.success()
+            outcome.unwrap().termination.success()
         };
         assert!(may_signal("$!"));
         assert!(!has(&sandbox, "seccomp") || !may_signal("-1"));

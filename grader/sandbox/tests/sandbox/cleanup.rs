@@ -23,10 +23,10 @@ fn a_job_with_too_many_processes_is_stopped_and_cleaned_up() {
     let outcome = sandbox().run(&job).unwrap();
     // Either the kernel refuses a fork, or the supervisor counts the processes.
     assert!(
-        text(&outcome.stderr).contains("fork") || outcome.ending == Termination::Exhausted(Resource::Processes),
+        text(&outcome.stderr).contains("fork") || outcome.termination == Termination::Exhausted(Resource::Processes),
         "{outcome:?}"
     );
-    assert!(!outcome.ending.success());
+    assert!(!outcome.termination.success());
     assert_eq!(sleepers(&duration), 0);
 }
 
@@ -36,7 +36,7 @@ fn daemons_do_not_survive_their_job() {
     let outcome = run(&format!(
         "setsid sh -c 'setsid sleep {duration} & sleep {duration}' >/dev/null 2>&1 & sleep 0.2; exit 0"
     ));
-    assert_eq!(outcome.ending, Termination::Exited(0));
+    assert_eq!(outcome.termination, Termination::Exited(0));
     assert_eq!(sleepers(&duration), 0);
 }
 
@@ -45,7 +45,7 @@ fn a_background_child_that_keeps_the_output_open_does_not_delay_the_end() {
     let duration = unique_duration(16);
     let started = Instant::now();
     assert_eq!(
-        run(&format!("sleep {duration} & exit 0")).ending,
+        run(&format!("sleep {duration} & exit 0")).termination,
         Termination::Exited(0)
     );
     assert!(started.elapsed() < Duration::from_secs(60));
@@ -62,7 +62,7 @@ fn a_trusted_job_keeps_its_user_but_is_supervised() {
     );
     job.profile = Profile::Trusted;
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Termination::Exited(0));
+    assert_eq!(outcome.termination, Termination::Exited(0));
     assert_eq!(text(&outcome.stdout).trim(), nix::unistd::getuid().to_string());
     assert_eq!(sleepers(&duration), 0);
 }
@@ -176,7 +176,7 @@ fn a_killed_supervisor_leaves_nothing_running() {
             assert!(matches!(outcome, Err(SandboxError::Lost { .. })), "{outcome:?}");
         }
         assert_eq!(
-            sandbox.run(&shell(dir.path(), "exit 3")).unwrap().ending,
+            sandbox.run(&shell(dir.path(), "exit 3")).unwrap().termination,
             Termination::Exited(3)
         );
     }
@@ -186,10 +186,10 @@ fn a_killed_supervisor_leaves_nothing_running() {
 fn only_a_job_of_the_same_user_can_kill_its_supervisor() {
     let outcome = run("kill -9 $PPID; sleep 0.5; exit 3");
     if has_users() {
-        assert_eq!(outcome.ending, Termination::Exited(3));
+        assert_eq!(outcome.termination, Termination::Exited(3));
         assert!(text(&outcome.stderr).contains("not permitted"));
     } else {
-        assert_eq!(outcome.ending, Termination::Signalled(9));
+        assert_eq!(outcome.termination, Termination::Signalled(9));
     }
 }
 

@@ -29,11 +29,16 @@ fn a_program_is_compiled_linked_and_run_by_two_jobs() {
     let (out, home) = (scratch(), scratch());
     let source = r#"fn main() { println!("{}", std::thread::spawn(|| 6 * 7).join().unwrap()); }"#;
     let compiled = compile(out.path(), source);
-    assert_eq!(compiled.ending, Termination::Exited(0), "{}", text(&compiled.stderr));
+    assert_eq!(
+        compiled.termination,
+        Termination::Exited(0),
+        "{}",
+        text(&compiled.stderr)
+    );
     assert!(compiled.cpu.as_millis() > 10);
     let outcome = run_at(home.path(), out.path().join("program"));
     assert_eq!(
-        (outcome.ending, text(&outcome.stdout)),
+        (outcome.termination, text(&outcome.stdout)),
         (Termination::Exited(0), "42\n".into())
     );
 }
@@ -41,7 +46,7 @@ fn a_program_is_compiled_linked_and_run_by_two_jobs() {
 #[test]
 fn a_compile_error_is_an_exit_status() {
     let error = compile(scratch().path(), "fn main() { missing() }");
-    assert_eq!(error.ending, Termination::Exited(1));
+    assert_eq!(error.termination, Termination::Exited(1));
     assert!(text(&error.stderr).contains("E0425"));
 }
 
@@ -56,7 +61,7 @@ fn a_compiler_that_dies_hangs_or_prints_too_much_is_reported() {
         let mut job = shell(dir.path(), script);
         job.profile = Profile::Compile;
         job.limits.wall = Duration::from_secs(seconds);
-        assert_eq!(full().run(&job).unwrap().ending, expected, "{script}");
+        assert_eq!(full().run(&job).unwrap().termination, expected, "{script}");
     }
 }
 
@@ -71,7 +76,7 @@ fn a_compiler_cannot_include_an_unlisted_file() {
     fs::write(&hidden, "secret").unwrap();
     set_mode(&hidden, 0o644);
     let outcome = compile(out.path(), &format!("fn main() {{ include_str!({hidden:?}); }}"));
-    assert_eq!(outcome.ending, Termination::Exited(1));
+    assert_eq!(outcome.termination, Termination::Exited(1));
     let stderr = text(&outcome.stderr);
     assert!(
         stderr.contains("Permission denied") || stderr.contains("No such file"),

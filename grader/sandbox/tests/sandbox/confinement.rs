@@ -68,7 +68,7 @@ fn a_directory_passes_from_one_job_to_the_next() {
         sandbox
             .run(&shell(dir.path(), "umask 077; echo one > file"))
             .unwrap()
-            .ending
+            .termination
             .success()
     );
     drop(_held);
@@ -121,7 +121,12 @@ fn many_jobs_at_once_do_not_disturb_each_other() {
                     let outcome = sandbox
                         .run(&shell(dir.path(), &format!("sleep 0.05 & wait; exit {number}")))
                         .unwrap();
-                    assert_eq!(outcome.ending, Termination::Exited(number), "{}", text(&outcome.stderr));
+                    assert_eq!(
+                        outcome.termination,
+                        Termination::Exited(number),
+                        "{}",
+                        text(&outcome.stderr)
+                    );
                 }
             });
         }
@@ -136,7 +141,7 @@ fn a_job_owns_the_files_in_its_directory_but_not_hard_links() {
     fs::write(other.path().join("shared"), "").unwrap();
     set_mode(&other.path().join("shared"), 0o644);
     fs::hard_link(other.path().join("shared"), dir.path().join("link")).unwrap();
-    let run = |script| sandbox().run(&shell(dir.path(), script)).unwrap().ending.success();
+    let run = |script| sandbox().run(&shell(dir.path(), script)).unwrap().termination.success();
     assert!(run("echo >data/input && echo >data/output"));
     assert_eq!(run("echo >link"), !has_users());
 }
@@ -146,12 +151,12 @@ fn a_directory_with_locked_contents_can_be_reused() {
     let scratch = scratch();
     let dir = scratch.path().to_owned();
     let script = "mkdir a && mkdir a/b && echo x > a/b/c  && chmod 0 a/b a .";
-    assert!(sandbox().run(&shell(&dir, script)).unwrap().ending.success());
+    assert!(sandbox().run(&shell(&dir, script)).unwrap().termination.success());
     assert!(
         sandbox()
             .run(&shell(&dir, "chmod 700 a && chmod 700 a/b && echo y > a/b/c"))
             .unwrap()
-            .ending
+            .termination
             .success()
     );
     scratch.close().unwrap();

@@ -44,10 +44,10 @@ fn assert_compilers_have_namespaces(sandbox: &ProcessSandbox) {
     let mut job = shell(dir.path(), "readlink /proc/self/exe; test ! -e /etc/passwd");
     job.profile = Profile::Compile;
     let outcome = sandbox.run(&job).unwrap();
-    assert!(outcome.ending.success(), "{}", text(&outcome.stderr));
+    assert!(outcome.termination.success(), "{}", text(&outcome.stderr));
     assert!(text(&outcome.stdout).starts_with('/'));
     let outcome = sandbox.run(&shell(dir.path(), "test ! -e /proc/1")).unwrap();
-    assert!(outcome.ending.success(), "{}", text(&outcome.stderr));
+    assert!(outcome.termination.success(), "{}", text(&outcome.stderr));
     crate::children::assert_programs_can_be_controlled(sandbox);
 
     // A toolchain in a private home.
@@ -59,7 +59,7 @@ fn assert_compilers_have_namespaces(sandbox: &ProcessSandbox) {
     fs::copy("/bin/true", tree.join("true")).unwrap();
     let mut job = Job::new(tree.join("true"), dir.path(), limits(), Profile::Compile);
     job.reads = vec![tree];
-    assert!(sandbox.run(&job).unwrap().ending.success());
+    assert!(sandbox.run(&job).unwrap().termination.success());
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn a_limit_that_cannot_be_lowered_is_listed_and_the_others_apply() {
             let mut job = shell(dir.path(), "ulimit -n");
             assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "1024\n");
             job.profile = Profile::Trusted;
-            assert!(sandbox.run(&job).unwrap().ending.success());
+            assert!(sandbox.run(&job).unwrap().termination.success());
         });
     }
 }
@@ -125,7 +125,7 @@ fn the_task_limit_is_exact_with_a_user_or_a_user_namespace() {
     let (dir, home) = (scratch(), scratch());
     let job = Job::new(program(dir.path(), source), home.path(), limits(), Profile::Run);
     let outcome = sandbox.run(&job).unwrap();
-    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Processes));
+    assert_eq!(outcome.termination, Termination::Exhausted(Resource::Processes));
     assert_eq!(text(&outcome.stdout).lines().count() as u64, limits().tasks);
 }
 

@@ -94,7 +94,7 @@ fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
     judge.args.push("judge".into());
     judge.args.extend_from_slice(launcher.argv());
     let outcome = sandbox.run(&judge).unwrap();
-    assert_eq!(outcome.ending, Termination::Exited(0), "{}", text(&outcome.stderr));
+    assert_eq!(outcome.termination, Termination::Exited(0), "{}", text(&outcome.stderr));
     let uid = launcher.uid().unwrap_or_else(|| nix::unistd::getuid().as_raw());
     assert_eq!(text(&outcome.stdout), format!("{uid}\n"));
     assert_eq!(sleepers(&duration), 0);

@@ -186,15 +186,18 @@ fn termination_is_the_same_with_any_layers() {
         without(&[User, Namespaces]),
         without(&[User]),
     ] {
-        let ending = |what, with| try_in(&sandbox, what, with).ending;
-        assert_eq!(ending("nothing", ""), Termination::Exited(0));
-        assert_eq!(ending("exit", "7"), Termination::Exited(7));
-        assert_eq!(ending("panic", ""), Termination::Exited(101));
-        assert_eq!(ending("abort", ""), Termination::Signalled(6));
-        assert_eq!(ending("allocate", "1000"), Termination::Exhausted(Resource::Memory));
+        let termination = |what, with| try_in(&sandbox, what, with).termination;
+        assert_eq!(termination("nothing", ""), Termination::Exited(0));
+        assert_eq!(termination("exit", "7"), Termination::Exited(7));
+        assert_eq!(termination("panic", ""), Termination::Exited(101));
+        assert_eq!(termination("abort", ""), Termination::Signalled(6));
+        assert_eq!(
+            termination("allocate", "1000"),
+            Termination::Exhausted(Resource::Memory)
+        );
         assert_eq!(text(&try_in(&sandbox, "threads", "12").stdout), "done\n");
         let overflow = try_in(&sandbox, "overflow", "");
-        assert_eq!(overflow.ending, Termination::Signalled(6));
+        assert_eq!(overflow.termination, Termination::Signalled(6));
         assert!(
             text(&overflow.stderr).contains("overflowed its stack"),
             "{}",
@@ -204,11 +207,14 @@ fn termination_is_the_same_with_any_layers() {
         let mut job = attempt(dir.path(), "loop", "");
         job.limits.cpu = Duration::from_millis(200);
         let outcome = sandbox.run(&job).unwrap();
-        assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
+        assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
         assert!(outcome.cpu >= Duration::from_millis(190), "{:?}", outcome.cpu);
         let mut job = attempt(dir.path(), "sleep", "");
         job.limits.wall = Duration::from_millis(200);
-        assert_eq!(sandbox.run(&job).unwrap().ending, Termination::TimedOut(Clock::Wall));
+        assert_eq!(
+            sandbox.run(&job).unwrap().termination,
+            Termination::TimedOut(Clock::Wall)
+        );
     }
 }
 
@@ -222,7 +228,7 @@ fn shared_memory_is_bounded_by_the_address_space() {
     if has(&sandbox, "cgroup") {
         // Without seccomp the job has a control group, which counts shared memory.
         assert_eq!(
-            try_in(&sandbox, "share", "1200").ending,
+            try_in(&sandbox, "share", "1200").termination,
             Termination::Exhausted(Resource::Memory)
         );
     }
@@ -238,15 +244,18 @@ fn a_control_group_limits_the_total_memory() {
     let mut job = attempt(dir.path(), "allocate-thrice", "200");
     job.profile = Profile::Compile;
     assert_eq!(
-        sandbox.run(&job).unwrap().ending,
+        sandbox.run(&job).unwrap().termination,
         Termination::Exhausted(Resource::Memory)
     );
     // The earlier kill is not attributed to the next job.
     job.args = vec!["nothing".into()];
-    assert_eq!(sandbox.run(&job).unwrap().ending, Termination::Exited(0));
+    assert_eq!(sandbox.run(&job).unwrap().termination, Termination::Exited(0));
     let mut alone = attempt(dir.path(), "allocate-thrice", "200");
     alone.profile = Profile::Compile;
-    assert_eq!(without(&[Cgroup]).run(&alone).unwrap().ending, Termination::Exited(0));
+    assert_eq!(
+        without(&[Cgroup]).run(&alone).unwrap().termination,
+        Termination::Exited(0)
+    );
 }
 
 #[test]
@@ -262,7 +271,7 @@ fn a_daemon_of_a_compiler_is_gone_with_it() {
         let dir = scratch();
         let mut job = attempt(dir.path(), "leave", &duration);
         job.profile = Profile::Compile;
-        assert_eq!(sandbox.run(&job).unwrap().ending, Termination::Exited(0));
+        assert_eq!(sandbox.run(&job).unwrap().termination, Termination::Exited(0));
         assert_eq!(sleepers(&duration), 0);
     }
 }
@@ -360,7 +369,7 @@ fn reserved_stacks_allow_many_threads_but_no_more_memory() {
         assert_eq!(text(&outcome.stdout), "done\n", "{outcome:?}");
         job.args = vec!["hold".into(), "500".into()];
         assert_eq!(
-            sandbox.run(&job).unwrap().ending,
+            sandbox.run(&job).unwrap().termination,
             Termination::Exhausted(Resource::Memory)
         );
     }

@@ -12,7 +12,7 @@ use crate::support::{full, has_users, lacks_layer, limits, program, run, run_at,
 #[test]
 fn an_exit_status_and_both_streams_come_back() {
     let outcome = run("echo out; echo err >&2; exit 3");
-    assert_eq!(outcome.ending, Termination::Exited(3));
+    assert_eq!(outcome.termination, Termination::Exited(3));
     assert_eq!(
         (text(&outcome.stdout), text(&outcome.stderr)),
         ("out\n".into(), "err\n".into())
@@ -23,8 +23,8 @@ fn an_exit_status_and_both_streams_come_back() {
 
 #[test]
 fn a_fatal_signal_is_reported() {
-    assert_eq!(run("kill -TERM $$").ending, Termination::Signalled(15));
-    assert_eq!(run("kill -KILL $$").ending, Termination::Signalled(9));
+    assert_eq!(run("kill -TERM $$").termination, Termination::Signalled(15));
+    assert_eq!(run("kill -KILL $$").termination, Termination::Signalled(9));
 }
 
 #[test]
@@ -33,7 +33,7 @@ fn an_endless_loop_runs_out_of_cpu_time() {
     let mut job = shell(dir.path(), "while :; do :; done");
     job.limits.cpu = Duration::from_millis(300);
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
+    assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
     assert!(
         outcome.cpu >= Duration::from_millis(290) && outcome.cpu < Duration::from_millis(900),
         "{:?}",
@@ -50,7 +50,7 @@ fn cpu_time_is_the_sum_over_processes_and_ignoring_the_signal_does_not_help() {
     );
     job.limits.cpu = Duration::from_secs(1);
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Termination::TimedOut(Clock::Cpu));
+    assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
     assert!(outcome.cpu < Duration::from_millis(1600), "{:?}", outcome.cpu);
 }
 
@@ -61,7 +61,7 @@ fn a_sleeper_runs_out_of_wall_time() {
     job.limits.wall = Duration::from_millis(300);
     let started = Instant::now();
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.ending, Termination::TimedOut(Clock::Wall));
+    assert_eq!(outcome.termination, Termination::TimedOut(Clock::Wall));
     assert!(outcome.wall >= job.limits.wall);
     assert!(started.elapsed() < Duration::from_secs(60));
 }
@@ -87,7 +87,7 @@ fn a_job_that_stays_stopped_ends_as_suspended() {
     let dir = scratch();
     let mut job = shell(dir.path(), "kill -STOP $$");
     job.limits.wall = Duration::from_secs(2);
-    assert_eq!(sandbox().run(&job).unwrap().ending, Termination::Suspended);
+    assert_eq!(sandbox().run(&job).unwrap().termination, Termination::Suspended);
 }
 
 #[test]
@@ -95,14 +95,14 @@ fn a_job_cannot_stop_itself_under_seccomp() {
     let (dir, sandbox) = (scratch(), full());
     if !lacks_layer(&sandbox, "seccomp") {
         let outcome = sandbox.run(&shell(dir.path(), "kill -STOP $$ || exit 3")).unwrap();
-        assert_eq!(outcome.ending, Termination::Exited(3));
+        assert_eq!(outcome.termination, Termination::Exited(3));
     }
 }
 
 #[test]
 fn surplus_output_is_dropped_and_the_job_continues() {
     let outcome = run("head -c 3000000 /dev/zero && exit 7");
-    assert_eq!(outcome.ending, Termination::Exited(7));
+    assert_eq!(outcome.termination, Termination::Exited(7));
     assert!(outcome.truncated);
     assert_eq!(outcome.stdout.len() as u64, limits().output);
 }
@@ -112,13 +112,16 @@ fn endless_output_ends_at_the_time_limit() {
     let dir = scratch();
     let mut job = shell(dir.path(), "yes");
     job.limits.wall = Duration::from_millis(500);
-    assert_eq!(sandbox().run(&job).unwrap().ending, Termination::TimedOut(Clock::Wall));
+    assert_eq!(
+        sandbox().run(&job).unwrap().termination,
+        Termination::TimedOut(Clock::Wall)
+    );
 }
 
 #[test]
 fn both_streams_share_one_limit_and_the_last_error_is_kept() {
     let outcome = run("head -c 200000 /dev/zero; head -c 200000 /dev/zero >&2; echo last >&2");
-    assert_eq!(outcome.ending, Termination::Exited(0));
+    assert_eq!(outcome.termination, Termination::Exited(0));
     assert!(outcome.stderr.ends_with(b"last\n"));
     assert_eq!((outcome.stdout.len() + outcome.stderr.len()) as u64, limits().output);
 }
@@ -126,14 +129,14 @@ fn both_streams_share_one_limit_and_the_last_error_is_kept() {
 #[test]
 fn output_up_to_the_limit_is_whole() {
     let outcome = run("head -c 65536 /dev/zero");
-    assert_eq!(outcome.ending, Termination::Exited(0));
+    assert_eq!(outcome.termination, Termination::Exited(0));
     assert_eq!((outcome.stdout.len(), outcome.truncated), (65536, false));
 }
 
 #[test]
 fn a_large_file_is_refused() {
     let outcome = run("exec head -c 2000000 /dev/zero > big");
-    assert_eq!(outcome.ending, Termination::Exhausted(Resource::Disk));
+    assert_eq!(outcome.termination, Termination::Exhausted(Resource::Disk));
 }
 
 #[test]
@@ -147,7 +150,7 @@ fn exceeding_the_memory_limit_is_reported() {
     let home = scratch();
     let outcome = run_at(home.path(), binary);
     assert_eq!(
-        outcome.ending,
+        outcome.termination,
         Termination::Exhausted(Resource::Memory),
         "{}",
         text(&outcome.stderr)
@@ -164,7 +167,7 @@ fn a_program_that_may_have_one_task_cannot_fork() {
     let mut job = shell(dir.path(), "/bin/true; echo not reached");
     job.limits.tasks = 1;
     let outcome = sandbox().run(&job).unwrap();
-    assert!(!outcome.ending.success());
+    assert!(!outcome.termination.success());
     assert_eq!(text(&outcome.stdout), "");
 }
 
@@ -191,14 +194,14 @@ fn the_thread_limit_is_enforced_and_reported() {
     job.args = vec!["15".into()];
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(
-        (outcome.ending, text(&outcome.stdout)),
+        (outcome.termination, text(&outcome.stdout)),
         (Termination::Exited(0), "15000\n".into())
     );
     if has_users() {
         job.args = vec!["64".into()];
         let outcome = sandbox().run(&job).unwrap();
         assert_eq!(
-            outcome.ending,
+            outcome.termination,
             Termination::Exhausted(Resource::Processes),
             "{}",
             text(&outcome.stderr)
@@ -213,7 +216,7 @@ fn a_program_too_large_to_start_is_not_our_error() {
         static mut HUGE: MaybeUninit<[u8; 1 << 30]> = MaybeUninit::uninit();
         fn main() { println!(\"{:p}\", &raw const HUGE); }";
     let outcome = run_at(home.path(), program(dir.path(), source));
-    assert!(!outcome.ending.success());
+    assert!(!outcome.termination.success());
 }
 
 #[test]

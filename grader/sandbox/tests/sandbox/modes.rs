@@ -55,7 +55,7 @@ fn off_confines_nothing_and_says_so() {
             "id -u; ulimit -f; grep NoNewPrivs /proc/self/status",
         ))
         .unwrap();
-    assert_eq!(outcome.ending, Termination::Exited(0));
+    assert_eq!(outcome.termination, Termination::Exited(0));
     let (uid, stdout) = (nix::unistd::getuid(), text(&outcome.stdout));
     // A container may already have set the flag on the test itself.
     let inherited = u8::from(nix::sys::prctl::get_no_new_privs().unwrap());
@@ -85,7 +85,7 @@ fn jobs_run_where_close_range_is_rejected() {
         let leaked = nix::fcntl::fcntl(std::io::stderr(), nix::fcntl::FcntlArg::F_DUPFD(200)).unwrap();
         let outcome = crate::support::run(&format!("[ -e /proc/$$/fd/1 ] && [ ! -e /proc/$$/fd/{leaked} ]"));
         nix::unistd::close(leaked).unwrap();
-        outcome.ending
+        outcome.termination
     });
     assert_eq!(thread.join().unwrap(), Termination::Exited(0));
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::desk::{Command, Handed};
+use super::fixture::{Command, Handed};
 
 /// Example students. With a roster, the last two form the team `red`.
 pub const STUDENTS: [&str; 4] = ["ada", "bob", "cy", "di"];

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use super::desk::{Command, Desk, Handed};
+use super::fixture::{Command, Fixture, Handed};
 use super::model::{Policy, Work};
 
 /// These earn 100 and 40.
@@ -30,7 +30,7 @@ fn on_day(day: u32) -> String {
     format!("id,submitted_at\nada,2027-01-{day:02} 12:00")
 }
 
-impl Desk {
+impl Fixture {
     /// Returns the announcement.
     #[track_caller]
     fn succeed(&self, command: &Command) -> String {
@@ -60,193 +60,195 @@ fn a_newer_worksheet_does_not_make_a_stored_upload_late() {
              Participant 7,Ada Example,Submitted for grading,,\"{day} January 2027, 12:00 PM\",-"
         )
     };
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("7", GOOD)], &worksheet("Friday, 1")));
-    assert_eq!(desk.summary(), ["7 100.00 1"]);
-    desk.succeed(&cohort(&[("7", GOOD)], &worksheet("Sunday, 3")));
-    assert_eq!(desk.summary(), ["7 100.00 1 time"]);
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("7", GOOD)], &worksheet("Friday, 1")));
+    assert_eq!(fixture.summary(), ["7 100.00 1"]);
+    fixture.succeed(&cohort(&[("7", GOOD)], &worksheet("Sunday, 3")));
+    assert_eq!(fixture.summary(), ["7 100.00 1 time"]);
 }
 
 #[test]
 fn an_id_does_not_pass_to_another_person() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("1", GOOD)], "id,name\n1,Ada Example"));
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("1", GOOD)], "id,name\n1,Ada Example"));
     let roster = |text: &str, confirm| Command {
         confirm,
         ..cohort(&[], text)
     };
     for confirm in [false, true] {
-        let error = desk.fail(&roster("id,name\n1,Zoe Example\n2,Ada Example", confirm));
+        let error = fixture.fail(&roster("id,name\n1,Zoe Example\n2,Ada Example", confirm));
         assert!(error.contains("1: Ada Example -> Zoe Example"), "{error}");
     }
     assert!(
-        desk.fail(&roster("id,name\n1,Ada Renamed", false))
+        fixture
+            .fail(&roster("id,name\n1,Ada Renamed", false))
             .contains("--confirm")
     );
-    desk.succeed(&roster("id,name\n1,Ada Renamed", true));
+    fixture.succeed(&roster("id,name\n1,Ada Renamed", true));
 }
 
 #[test]
 fn folders_that_differ_only_in_case_are_reported() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada", GOOD)], ""));
-    desk.succeed(&cohort(&[("Ada", POOR)], ""));
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", GOOD)], ""));
+    fixture.succeed(&cohort(&[("Ada", POOR)], ""));
     assert!(
-        desk.summary()[0].starts_with("Ada-2 40.00 1 doubtful"),
+        fixture.summary()[0].starts_with("Ada-2 40.00 1 doubtful"),
         "{:?}",
-        desk.summary()
+        fixture.summary()
     );
 }
 
 #[test]
 fn earlier_work_counts_again_only_with_a_later_time() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
-    desk.succeed(&cohort(&[("ada", POOR)], &on_day(2)));
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
+    fixture.succeed(&cohort(&[("ada", POOR)], &on_day(2)));
     for day in [1, 2] {
-        desk.succeed(&cohort(&[("ada", GOOD)], &on_day(day)));
-        assert_eq!(desk.summary(), ["ada 36.00 2 attempts"]);
+        fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(day)));
+        assert_eq!(fixture.summary(), ["ada 36.00 2 attempts"]);
     }
-    let announced = desk.succeed(&cohort(&[("ada", GOOD)], &on_day(3)));
+    let announced = fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(3)));
     assert!(announced.contains("attempt 3 counts, days late 1 -> 2"), "{announced}");
-    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
-    assert_eq!(desk.summary(), ["ada 80.00 3"]);
+    fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
+    assert_eq!(fixture.summary(), ["ada 80.00 3"]);
 }
 
 #[test]
 fn a_roster_dates_only_the_uploads_that_it_describes() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
-    desk.succeed(&cohort(&[("bob", GOOD)], &(on_day(4) + "\nbob,2027-01-01")));
-    assert_eq!(desk.summary()[0], "ada 90.00 1 time");
-    desk.succeed(&cohort(&[], &on_day(4)));
-    assert_eq!(desk.summary()[0], "ada 70.00 1");
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
+    fixture.succeed(&cohort(&[("bob", GOOD)], &(on_day(4) + "\nbob,2027-01-01")));
+    assert_eq!(fixture.summary()[0], "ada 90.00 1 time");
+    fixture.succeed(&cohort(&[], &on_day(4)));
+    assert_eq!(fixture.summary()[0], "ada 70.00 1");
     assert!(
-        desk.fail(&cohort(&[("ada", GOOD)], &on_day(2)))
+        fixture
+            .fail(&cohort(&[("ada", GOOD)], &on_day(2)))
             .contains("submitted_at of attempt 1")
     );
     // Without a new roster, a resubmission is at least as late as the attempt before it.
-    desk.succeed(&cohort(&[("ada", POOR)], ""));
-    assert_eq!(desk.summary()[0], "ada 28.00 2 time");
+    fixture.succeed(&cohort(&[("ada", POOR)], ""));
+    assert_eq!(fixture.summary()[0], "ada 28.00 2 time");
 }
 
 #[test]
 fn dropping_an_extension_needs_confirmation() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(
         &[("ada", GOOD)],
         "id,submitted_at,extension_days\nada,2027-01-03 12:00,2",
     ));
     let mut stale = cohort(&[("ada", GOOD)], &on_day(3));
-    assert!(desk.fail(&stale).contains("roster: ada extension_days: 2 -> none"));
+    assert!(fixture.fail(&stale).contains("roster: ada extension_days: 2 -> none"));
     stale.confirm = true;
-    assert!(desk.succeed(&stale).contains("days late 0 -> 2, roster changed"));
+    assert!(fixture.succeed(&stale).contains("days late 0 -> 2, roster changed"));
 }
 
 #[test]
 fn a_corrected_roster_matches_stored_uploads() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(
         &[("misc", GOOD), ("other", POOR)],
         "id,upload\nada,\nbbo,other",
     ));
-    assert_eq!(desk.grades(), ["ada ", "bbo 40.00", "misc 100.00"]);
-    let announced = desk.succeed(&cohort(&[], "id,upload\nada,misc\nbob,other"));
-    assert_eq!(desk.grades(), ["ada 100.00", "bob 40.00"]);
+    assert_eq!(fixture.grades(), ["ada ", "bbo 40.00", "misc 100.00"]);
+    let announced = fixture.succeed(&cohort(&[], "id,upload\nada,misc\nbob,other"));
+    assert_eq!(fixture.grades(), ["ada 100.00", "bob 40.00"]);
     assert!(
         announced.contains("no longer in the class under this ID"),
         "{announced}"
     );
-    assert!(!desk.path("class/reports/misc.html").exists());
+    assert!(!fixture.path("class/reports/misc.html").exists());
 }
 
 #[test]
 fn a_roster_that_takes_an_upload_away_needs_confirmation() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada@example.org", GOOD)], "id,email\ns1,ada@example.org"));
-    let error = desk.fail(&cohort(&[], "id\ns1"));
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada@example.org", GOOD)], "id,email\ns1,ada@example.org"));
+    let error = fixture.fail(&cohort(&[], "id\ns1"));
     assert!(error.contains("s1 is matched to: ada@example.org -> none"), "{error}");
 }
 
 #[test]
 fn a_manual_mark_does_not_settle_a_conflict() {
-    let desk = Desk::new();
-    desk.write(
+    let fixture = Fixture::new();
+    fixture.write(
         "class/adjustments.toml",
         "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'",
     );
-    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
-    assert_eq!(desk.grades(), ["ada ", "bob "]);
-    assert_eq!(desk.recorded(1), desk.grades());
+    fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
+    assert_eq!(fixture.grades(), ["ada ", "bob "]);
+    assert_eq!(fixture.recorded(1), fixture.grades());
 }
 
 #[test]
 fn a_team_with_unordered_uploads_has_no_mark_until_one_is_chosen() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
-    assert_eq!(desk.summary(), ["ada   conflict", "bob   conflict"]);
-    desk.write("class/adjustments.toml", "[[choice]]\nteam = 'red'\nattempt = 1");
-    desk.succeed(&Command::named("rescore"));
-    assert_eq!(desk.grades(), ["ada 100.00", "bob 100.00"]);
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
+    assert_eq!(fixture.summary(), ["ada   conflict", "bob   conflict"]);
+    fixture.write("class/adjustments.toml", "[[choice]]\nteam = 'red'\nattempt = 1");
+    fixture.succeed(&Command::named("rescore"));
+    assert_eq!(fixture.grades(), ["ada 100.00", "bob 100.00"]);
 }
 
 #[test]
 fn the_later_upload_of_a_team_counts_for_all_members() {
-    let (desk, roster) = (
-        Desk::new(),
+    let (fixture, roster) = (
+        Fixture::new(),
         "id,team,submitted_at\nada,red,2027-01-02 12:00\nbob,red,2027-01-01 12:00",
     );
-    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], roster));
-    assert_eq!(desk.summary(), ["ada 90.00 1 attempts", "bob 90.00 1 attempts"]);
+    fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], roster));
+    assert_eq!(fixture.summary(), ["ada 90.00 1 attempts", "bob 90.00 1 attempts"]);
 }
 
 #[test]
 fn a_manual_mark_that_meets_a_newer_upload_is_reported() {
-    let (desk, manual) = (
-        Desk::new(),
+    let (fixture, manual) = (
+        Fixture::new(),
         "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'\n",
     );
-    desk.succeed(&cohort(&[("ada", POOR)], &on_day(1)));
-    desk.write("class/adjustments.toml", manual);
-    desk.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
-    assert_eq!(desk.summary(), ["ada 90.00 2 adjustment"]);
+    fixture.succeed(&cohort(&[("ada", POOR)], &on_day(1)));
+    fixture.write("class/adjustments.toml", manual);
+    fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
+    assert_eq!(fixture.summary(), ["ada 90.00 2 adjustment"]);
     for (attempt, expected) in [(1, "ada 90.00 2"), (2, "ada 55.00 2")] {
-        desk.write("class/adjustments.toml", &format!("{manual}attempt = {attempt}"));
-        desk.succeed(&Command::named("rescore"));
-        assert_eq!(desk.summary(), [expected]);
+        fixture.write("class/adjustments.toml", &format!("{manual}attempt = {attempt}"));
+        fixture.succeed(&Command::named("rescore"));
+        assert_eq!(fixture.summary(), [expected]);
     }
 }
 
 #[test]
 fn edits_to_outputs_are_applied_or_kept() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada", POOR)], ""));
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", POOR)], ""));
     let edited = ["grades.csv", "reports/ada.html", "reports/bob.html"];
     edited
         .iter()
-        .for_each(|file| desk.write(&format!("class/{file}"), "Mine"));
-    let rubric = desk.read("class/applied-rubrics/ex.toml");
-    desk.write(
+        .for_each(|file| fixture.write(&format!("class/{file}"), "Mine"));
+    let rubric = fixture.read("class/applied-rubrics/ex.toml");
+    fixture.write(
         "class/applied-rubrics/ex.toml",
         &rubric.replace("= 40", "= 30").replace("= 60", "= 70"),
     );
-    desk.succeed(&Command {
+    fixture.succeed(&Command {
         policy: None,
         ..cohort(&[("bob", GOOD)], "")
     });
-    assert_eq!(desk.grades(), ["ada 30.00", "bob 100.00"]);
+    assert_eq!(fixture.grades(), ["ada 30.00", "bob 100.00"]);
     assert_eq!(
-        edited.map(|file| desk.read(&format!("class/kept/1/{file}"))),
+        edited.map(|file| fixture.read(&format!("class/kept/1/{file}"))),
         ["Mine"; 3]
     );
-    assert!(!desk.path("class/kept/1/applied-rubrics").exists());
+    assert!(!fixture.path("class/kept/1/applied-rubrics").exists());
 }
 
 #[test]
 fn a_lost_manifest_is_an_error_until_it_is_restored() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada", GOOD)], ""));
-    let manifest = desk.read("class/class.json");
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", GOOD)], ""));
+    let manifest = fixture.read("class/class.json");
     for (text, message) in [
         (Some(String::new()), "is damaged"),
         (
@@ -256,48 +258,49 @@ fn a_lost_manifest_is_an_error_until_it_is_restored() {
         (None, "is missing"),
     ] {
         match text {
-            Some(text) => desk.write("class/class.json", &text),
-            None => fs::remove_file(desk.path("class/class.json")).unwrap(),
+            Some(text) => fixture.write("class/class.json", &text),
+            None => fs::remove_file(fixture.path("class/class.json")).unwrap(),
         }
-        assert!(desk.fail(&cohort(&[("bob", POOR)], "")).contains(message));
-        desk.succeed(&Command {
+        assert!(fixture.fail(&cohort(&[("bob", POOR)], "")).contains(message));
+        fixture.succeed(&Command {
             restore: Some(1),
             ..Command::named("history")
         });
-        desk.succeed(&Command::named("rescore"));
-        assert_eq!(desk.grades(), ["ada 100.00"]);
+        fixture.succeed(&Command::named("rescore"));
+        assert_eq!(fixture.grades(), ["ada 100.00"]);
     }
 }
 
 #[test]
 fn a_provisional_mark_is_a_range_until_a_run_decides_it() {
-    let (desk, open) = (
-        Desk::new(),
+    let (fixture, open) = (
+        Fixture::new(),
         Work {
             id: 3,
             passes: 0b1_0011,
         },
     );
-    desk.succeed(&cohort(&[("ada", open)], &on_day(1)));
+    fixture.succeed(&cohort(&[("ada", open)], &on_day(1)));
     let columns = ["mark", "mark_at_most", "passed", "attention"];
-    assert_eq!(desk.columns(&columns), ["40.00 100.00  provisional"]);
-    let page = desk.read("class/index.html");
+    assert_eq!(fixture.columns(&columns), ["40.00 100.00  provisional"]);
+    let page = fixture.read("class/index.html");
     assert!(page.contains("40.00–100.00*") && page.contains("Undecided"));
 
-    let (result, announced) = desk.run(&Command::named("cohort"), &[(open.id, GOOD.passes)].into(), None);
+    let (result, announced) = fixture.run(&Command::named("cohort"), &[(open.id, GOOD.passes)].into(), None);
     assert!(result.is_ok() && announced.contains("now final"), "{announced}");
-    assert_eq!(desk.columns(&columns), ["100.00  true "]);
+    assert_eq!(fixture.columns(&columns), ["100.00  true "]);
 }
 
 #[test]
 fn swapped_results_are_an_error() {
-    let desk = Desk::new();
-    desk.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], ""));
-    let files = fs::read_dir(desk.path("class/results")).unwrap();
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], ""));
+    let files = fs::read_dir(fixture.path("class/results")).unwrap();
     let files = Vec::from_iter(files.map(|file| file.unwrap().path()));
     fs::copy(&files[0], &files[1]).unwrap();
     assert!(
-        desk.fail(&Command::named("rescore"))
+        fixture
+            .fail(&Command::named("rescore"))
             .contains("belongs to another upload")
     );
 }

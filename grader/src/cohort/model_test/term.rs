@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 
-use super::desk::{COURSE, Command, Desk, Handed, read_catalog};
+use super::fixture::{COURSE, Command, Fixture, Handed, read_catalog};
 use super::model::{Policy, Work};
 use crate::cohort::{CohortError, Term};
 
@@ -16,19 +16,19 @@ const STUDENTS: [&str; 8] = ["s0", "s1", "s2", "s3", "s4", "s5", "s6", "s7"];
 const DAY: i64 = 24 * 60;
 const GRACE: i64 = 30;
 
-/// Grades the assignment `name` in a desk of its own. Each upload is an owner and the checks that pass.
-fn grade(course: &str, name: &'static str, roster: &str, uploads: &[(&'static str, u8)]) -> Desk {
-    let desk = Desk::new();
-    add(&desk, course, name, roster, uploads);
-    desk
+/// Grades the assignment `name` in a fixture of its own. Each upload is an owner and the checks that pass.
+fn grade(course: &str, name: &'static str, roster: &str, uploads: &[(&'static str, u8)]) -> Fixture {
+    let fixture = Fixture::new();
+    add(&fixture, course, name, roster, uploads);
+    fixture
 }
 
-fn add(desk: &Desk, course: &str, name: &'static str, roster: &str, uploads: &[(&'static str, u8)]) {
+fn add(fixture: &Fixture, course: &str, name: &'static str, roster: &str, uploads: &[(&'static str, u8)]) {
     let upload = |&(owner, passes)| {
         Handed::Upload(
             owner,
             Work {
-                id: desk.revision(),
+                id: fixture.revision(),
                 passes,
             },
         )
@@ -44,19 +44,19 @@ fn add(desk: &Desk, course: &str, name: &'static str, roster: &str, uploads: &[(
         assignment: Some(name),
         ..Command::named("cohort")
     };
-    desk.run(&command, &BTreeMap::new(), None).0.unwrap();
+    fixture.run(&command, &BTreeMap::new(), None).0.unwrap();
 }
 
-fn open<'a>(classes: impl IntoIterator<Item = &'a Desk>) -> Result<Term, CohortError> {
-    let dirs = Vec::from_iter(classes.into_iter().map(|desk| desk.path("class")));
+fn open<'a>(classes: impl IntoIterator<Item = &'a Fixture>) -> Result<Term, CohortError> {
+    let dirs = Vec::from_iter(classes.into_iter().map(|fixture| fixture.path("class")));
     Term::open(&dirs, &COURSE, &COURSE, &|course, _| {
         Ok(read_catalog(course).as_ref().clone())
     })
 }
 
-/// Writes the term into `class` of a new desk, where [`Desk::columns`] finds its grades.
-fn combine<'a>(classes: impl IntoIterator<Item = &'a Desk>) -> Result<Desk, CohortError> {
-    let (term, output) = (open(classes)?, Desk::new());
+/// Writes the term into `class` of a new fixture, where [`Fixture::columns`] finds its grades.
+fn combine<'a>(classes: impl IntoIterator<Item = &'a Fixture>) -> Result<Fixture, CohortError> {
+    let (term, output) = (open(classes)?, Fixture::new());
     term.publish(&mut term.totals()?, &output.path("class"))?;
     Ok(output)
 }
@@ -205,7 +205,7 @@ impl Plan {
         cells.join(" ")
     }
 
-    fn grade(&self, at: usize) -> Desk {
+    fn grade(&self, at: usize) -> Fixture {
         let time = |minutes: i64| {
             format!(
                 "2027-01-{:02}T{:02}:{:02}:00Z",
@@ -240,10 +240,10 @@ impl Plan {
                 decisions += &format!("[[adjustment]]\nstudent = '{id}'\n{exercise}\nmark = 5\nreason = 'Example'\n");
             }
         }
-        let desk = Desk::new();
-        desk.write("class/adjustments.toml", &decisions);
-        add(&desk, &course, NAMES[at], &roster, &uploads);
-        desk
+        let fixture = Fixture::new();
+        fixture.write("class/adjustments.toml", &decisions);
+        add(&fixture, &course, NAMES[at], &roster, &uploads);
+        fixture
     }
 }
 

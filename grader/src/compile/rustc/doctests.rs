@@ -88,7 +88,7 @@ impl Builder<'_> {
                 if must_fail {
                     let unresolved = errors_of(&outcome).into_iter().filter(is_unresolved);
                     example.unresolved = unresolved.filter_map(|error| offset_in(&error, &path)).collect();
-                } else if !outcome.ending.success() {
+                } else if !outcome.termination.success() {
                     // `ignore` also marks fragments that were never meant to compile.
                     listed.tests.retain(|test| *test != example.test);
                 }
@@ -122,7 +122,7 @@ impl Builder<'_> {
                 Expectation::CompileFail => {
                     let outcome = self.compile_alone(admitted, crates, example, &root)?;
                     match wrong_failure(example, &outcome) {
-                        _ if outcome.ending.success() => stub(r#"assert!(false, "the example must not compile")"#),
+                        _ if outcome.termination.success() => stub(r#"assert!(false, "the example must not compile")"#),
                         Some(reason) => unavailable(&reason),
                         None => stub(""),
                     }
@@ -165,7 +165,7 @@ impl Builder<'_> {
                 )?;
             }
             let outcome = self.run(&job, &output)?;
-            if outcome.ending.success() {
+            if outcome.termination.success() {
                 break;
             }
             let (found, before) = (errors_of(&outcome), intact.len());

@@ -11,7 +11,7 @@ const LOAD_ERRORS: [&str; 7] = ["E0460", "E0461", "E0462", "E0463", "E0464", "E0
 /// Returns whether a failed compiler call shows that the code is at fault: by errors that point
 /// into it, or by reaching one of the job's own `limits`.
 pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> bool {
-    match outcome.ending {
+    match outcome.termination {
         Termination::Exited(1) => {
             let messages = diagnostics::read(&outcome.stderr);
             let errors = || messages.iter().filter(|message| message.is_error());
@@ -42,10 +42,10 @@ mod tests {
         format!(r#"{{"message":"{text}","level":"error","code":{{"code":"{code}"}},"spans":[{span}]}}"#) + "\n"
     }
 
-    fn is_evidence(ending: Termination, stderr: &str) -> bool {
+    fn is_evidence(termination: Termination, stderr: &str) -> bool {
         let outcome = Outcome {
             stderr: stderr.into(),
-            ..Outcome::silent(ending)
+            ..Outcome::silent(termination)
         };
         let sandbox = sandbox::ScriptedSandbox::new(|_| Err(sandbox::SandboxError::Interrupted));
         has_evidence(&outcome, &Limits::compile(), &sandbox)
@@ -72,7 +72,7 @@ mod tests {
     #[test]
     fn only_the_limits_of_the_job_are_evidence() {
         assert!(is_evidence(Termination::TimedOut(Clock::Cpu), ""));
-        for ending in [
+        for termination in [
             Termination::Exited(101),
             Termination::Signalled(9),
             Termination::Suspended,
@@ -81,7 +81,7 @@ mod tests {
             Termination::Exhausted(Resource::Processes),
             Termination::Exhausted(Resource::Disk),
         ] {
-            assert!(!is_evidence(ending, ""), "{ending}");
+            assert!(!is_evidence(termination, ""), "{termination}");
         }
     }
 }

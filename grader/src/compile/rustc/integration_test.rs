@@ -36,7 +36,7 @@ impl Builder<'_> {
         job.reads
             .extend([&folder, library.parent().unwrap_or(&folder)].map(Path::to_owned));
         let outcome = self.run(&job, &program)?;
-        if outcome.ending.success() {
+        if outcome.termination.success() {
             return Ok(Ok(Program {
                 path: self.keep(&program, "bin")?,
                 lost: Losses::default(),

@@ -160,7 +160,7 @@ impl Builder<'_> {
         if findings.iter().any(|finding| finding.rule == rules::UNSAFE.id) {
             return Ok(Err(Compiled::Refused(findings)));
         }
-        if outcome.ending == Termination::Exited(0) && self.output(unit).is_file() {
+        if outcome.termination == Termination::Exited(0) && self.output(unit).is_file() {
             findings.extend(diagnostics::findings(&messages, root));
             return Ok(Ok(findings));
         }
@@ -187,7 +187,7 @@ impl Builder<'_> {
             write_sources(unit.root, &sources, admitted.exercise())?;
             let job = builder.unit_job(admitted, unit, &Crates::default());
             let (outcome, _) = self.run_lowering_lints(job, &sources, &self.output(unit))?;
-            Ok(outcome.ending.success().then_some(()))
+            Ok(outcome.termination.success().then_some(()))
         };
         shims::apply(&admitted.exercise().shims, &admitted.sources().files, compile).map(drop)
     }
@@ -299,7 +299,7 @@ impl Builder<'_> {
                 .map(|message| &*message.code)
                 .collect();
             // An error of code generation may be in unused code, which cargo would not generate.
-            if !outcome.ending.success()
+            if !outcome.termination.success()
                 && codes.iter().all(|code| ["", "E0080", "E0275"].contains(code))
                 && let Some(at) = job.args.iter().position(|flag| flag == flags::EAGER_CODEGEN)
             {

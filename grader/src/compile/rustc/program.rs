@@ -79,7 +79,7 @@ impl Builder<'_> {
         let mut editors = Editors::new(*sources);
         for round in 0..=MAX_ROUNDS + 1 {
             let outcome = compile()?;
-            if outcome.ending == Termination::Exited(0) {
+            if outcome.termination == Termination::Exited(0) {
                 return Ok(editors.finish());
             }
             let messages = diagnostics::read(&outcome.stderr);

@@ -71,7 +71,7 @@ fn build(toolchain: &Toolchain, sandbox: &dyn Sandbox, workdir: &Workdir) -> Res
     job.reads.extend(toolchain.readable());
     job.env = vec![("PATH".into(), toolchain::PATH.into())];
     let outcome = sandbox.run(&job).map_err(at(step))?;
-    if !outcome.ending.success() {
+    if !outcome.termination.success() {
         return Err(at(step)(compiler_error(&outcome)));
     }
     let program = workdir.path().join("bin/main");
@@ -86,15 +86,19 @@ fn compiler_error(outcome: &Outcome) -> String {
     let text = first.map_or_else(|| String::from_utf8_lossy(&outcome.stderr), |it| (&it.rendered).into());
     // The linker's command line is longer than everything else together.
     let lines: Vec<_> = text.lines().filter(|line| !line.contains("\"cc\"")).collect();
-    format!("the compiler {}\n{}", outcome.ending, lines.join("\n").trim_end())
+    format!("the compiler {}\n{}", outcome.termination, lines.join("\n").trim_end())
 }
 
 fn require_echo(outcome: &Outcome, reply: &[u8]) -> Result<(), String> {
-    if outcome.ending.success() && reply == GREETING {
+    if outcome.termination.success() && reply == GREETING {
         return Ok(());
     }
     let stderr = String::from_utf8_lossy(&outcome.stderr);
-    Err(format!("it {} without answering\n{}", outcome.ending, stderr.trim()))
+    Err(format!(
+        "it {} without answering\n{}",
+        outcome.termination,
+        stderr.trim()
+    ))
 }
 
 /// Returns a function that attributes an error to a step.

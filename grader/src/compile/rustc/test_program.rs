@@ -157,13 +157,13 @@ impl Builder<'_> {
             .map(Into::into)
             .collect();
         let attempt = || Ok(self.sandbox.run(&job)?);
-        let is_done = |outcome: &Outcome| outcome.ending.success();
+        let is_done = |outcome: &Outcome| outcome.termination.success();
         let outcome = match self.control {
             Some(control) => retry::with_control(attempt, is_done, || control.compile())?,
             None => attempt()?,
         };
         if !is_done(&outcome) {
-            let text = format!("the test program cannot list its tests: it {}", outcome.ending);
+            let text = format!("the test program cannot list its tests: it {}", outcome.termination);
             return Err(self.checks_error(&text, Vec::new()));
         }
         let printed = String::from_utf8_lossy(&outcome.stdout);

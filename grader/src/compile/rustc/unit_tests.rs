@@ -177,7 +177,7 @@ impl Builder<'_> {
         // A warning does not stop the build, so none may be overlooked.
         let printed = outcome.stderr.split(|byte| *byte == b'\n');
         let warnings = printed.filter(|line| line.starts_with(b"{") && line.len() > diagnostics::MAX_LINE_BYTES);
-        if outcome.ending.success() && (outcome.truncated || warnings.count() > 0) {
+        if outcome.termination.success() && (outcome.truncated || warnings.count() > 0) {
             return Err(self.checks_error("the compiler's messages are too long to be checked", Vec::new()));
         }
         let clashes: Vec<_> = messages.into_iter().filter(|message| message.code == "E0428").collect();

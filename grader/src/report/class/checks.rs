@@ -157,7 +157,10 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
         _ => {
             let failed = decided(exercise).filter(|check| !check.verdict.earns());
             let check = failed.min_by_key(|check| {
-                let steps = check.story.as_ref().map_or(usize::MAX, |example| example.lines.len());
+                let steps = check
+                    .counterexample
+                    .as_ref()
+                    .map_or(usize::MAX, |example| example.lines.len());
                 (steps, check.verdict == Verdict::NotRun)
             })?;
             Some(view::failure(

@@ -14,7 +14,7 @@ fn with_verdict(verdict: Verdict, open: &[usize]) -> Scorecard {
     let checks = &mut card.exercises[0].checks;
     let model = checks
         .iter()
-        .find(|check| check.story.is_some())
+        .find(|check| check.counterexample.is_some())
         .expect("a counterexample");
     *checks = vec![model.clone(); 20];
     for (at, check) in checks.iter_mut().enumerate() {

@@ -63,7 +63,7 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
     for example in card.exercises[0]
         .checks
         .iter_mut()
-        .filter_map(|check| check.story.as_mut())
+        .filter_map(|check| check.counterexample.as_mut())
     {
         example.violation = "call:     f()\nexpected: one leader\nactual:   two".to_owned();
     }

@@ -149,7 +149,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         id: id(check),
         verdict,
         detail: detail.to_owned(),
-        story: None,
+        counterexample: None,
         resource: None,
         measurement: None,
         wall_ms: 12.3456,
@@ -236,8 +236,8 @@ fn finding(kind: FindingKind, rule: &str, line: u32, message: &str) -> Finding {
 }
 
 fn examined() -> RunResults {
-    let story = |check: &str, story: Counterexample| CheckRecord {
-        story: Some(story),
+    let counterexample = |check: &str, counterexample: Counterexample| CheckRecord {
+        counterexample: Some(counterexample),
         ..record(check, Verdict::Failed, "does not agree")
     };
     let checks = vec![
@@ -247,8 +247,8 @@ fn examined() -> RunResults {
             Verdict::Failed,
             "assertion failed: left == right (spec.rs:40)",
         ),
-        story("hidden/merge_takes_the_maximum", merge_counterexample()),
-        story(
+        counterexample("hidden/merge_takes_the_maximum", merge_counterexample()),
+        counterexample(
             "hidden/merge_learns",
             Counterexample {
                 found_after: 9,
@@ -258,7 +258,7 @@ fn examined() -> RunResults {
                 ..merge_counterexample()
             },
         ),
-        story("hidden/nodes_are_listed", long_counterexample()),
+        counterexample("hidden/nodes_are_listed", long_counterexample()),
         record(
             "hidden/bytes_survive",
             Verdict::NotCompiled,

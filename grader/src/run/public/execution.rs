@@ -6,7 +6,7 @@ use judge::{Cost, Hang};
 use nix::libc::SIGABRT;
 use sandbox::{Clock, Outcome, Termination};
 
-use crate::compile::harness::{Ending, Reply};
+use crate::compile::harness::{Reply, TestResult};
 use crate::model::ids::CheckId;
 use crate::model::run_results::CheckRecord;
 use crate::model::verdict::Verdict;
@@ -32,7 +32,7 @@ impl Execution {
     /// Reads the `outcome` of a process that received `token`. `detected` is the watchdog's finding.
     pub fn new(outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
         let (mut reply, mut hang) = (None, None);
-        match outcome.ending {
+        match outcome.termination {
             Termination::Exited(status) => reply = Reply::authenticate(&outcome.channel, status, token),
             Termination::Stalled => hang = detected,
             Termination::TimedOut(Clock::Cpu) => hang = Some(Hang::Busy),
@@ -44,7 +44,7 @@ impl Execution {
 
     /// Returns the cost of a passed check. The CPU time excludes process startup.
     pub(super) fn cost(&self) -> Option<Cost> {
-        let reply = self.reply.as_ref().filter(|reply| reply.ending == Ending::Passed)?;
+        let reply = self.reply.as_ref().filter(|reply| reply.result == TestResult::Passed)?;
         Some(Cost {
             cpu: Duration::from_micros(reply.cpu_us),
             wall: self.outcome.wall,
@@ -55,7 +55,7 @@ impl Execution {
     pub fn record(&self, id: CheckId) -> CheckRecord {
         let (verdict, detail) = self.verdict();
         CheckRecord {
-            resource: match self.outcome.ending {
+            resource: match self.outcome.termination {
                 Termination::Exhausted(resource) => Some(resource),
                 _ => None,
             },
@@ -88,16 +88,16 @@ impl Execution {
         };
         let message = reply.message.trim_start_matches(PROPTEST_FAILURE);
         let is_placeholder = PLACEHOLDERS.iter().any(|start| message.starts_with(start));
-        match reply.ending {
+        match reply.result {
             // The message has the time taken, which varies.
             _ if self.is_overdue() => (Verdict::TimedOut, "the test exceeded its own `#[timeout]`".to_owned()),
-            Ending::Passed if is_placeholder && self.should_panic() => (
+            TestResult::Passed if is_placeholder && self.should_panic() => (
                 Verdict::Failed,
                 format!("a placeholder is not the expected panic: {panic}"),
             ),
-            Ending::Passed => (Verdict::Passed, String::new()),
-            Ending::Unavailable => (Verdict::NotCompiled, panic),
-            Ending::Failed => (Verdict::Failed, self.describe_failure(panic)),
+            TestResult::Passed => (Verdict::Passed, String::new()),
+            TestResult::Unavailable => (Verdict::NotCompiled, panic),
+            TestResult::Failed => (Verdict::Failed, self.describe_failure(panic)),
         }
     }
 
@@ -105,12 +105,12 @@ impl Execution {
     pub(super) fn is_overdue(&self) -> bool {
         self.reply.as_ref().is_some_and(
             |Reply {
-                 ending, place, message, ..
+                 result, place, message, ..
              }| {
                 let is_rstest =
                     place.contains("rstest") && message.starts_with("Timeout ") && message.ends_with(" expired");
                 let is_ntest = message.starts_with("timeout: the function call took ");
-                (is_rstest || is_ntest) && (*ending == Ending::Failed || self.should_panic())
+                (is_rstest || is_ntest) && (*result == TestResult::Failed || self.should_panic())
             },
         )
     }
@@ -152,7 +152,7 @@ impl Execution {
 
     fn describe_crash(&self) -> (Verdict, String) {
         let overflowed = || String::from_utf8_lossy(&self.outcome.stderr).contains("overflowed its stack");
-        let detail = match self.outcome.ending {
+        let detail = match self.outcome.termination {
             exhausted @ Termination::Exhausted(_) => return (Verdict::Exhausted, format!("the test {exhausted}")),
             Termination::Exited(0) => "the process exited before the test finished".to_owned(),
             Termination::Signalled(SIGABRT) if overflowed() => judge::Termination::StackOverflow.to_string(),
@@ -174,12 +174,12 @@ mod tests {
 
     const TOKEN: u64 = 0x1234_5678_9abc_def0;
 
-    fn verdict(ending: Termination, reply: &str, stdout: &str, stderr: &str) -> (Verdict, String) {
+    fn verdict(termination: Termination, reply: &str, stdout: &str, stderr: &str) -> (Verdict, String) {
         let outcome = Outcome {
             stdout: stdout.into(),
             stderr: stderr.into(),
             channel: reply.replace("TOKEN", &format!("{TOKEN:x}")).into(),
-            ..Outcome::silent(ending)
+            ..Outcome::silent(termination)
         };
         Execution::new(outcome, TOKEN, None).verdict()
     }

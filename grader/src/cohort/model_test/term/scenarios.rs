@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::{COURSE, Command, Desk, Term, add, combine, grade, open, read_catalog};
+use super::{COURSE, Command, Fixture, Term, add, combine, grade, open, read_catalog};
 use crate::cohort::Concern;
 use crate::cohort::export::Worksheet;
 use crate::cohort::export::tests::column;
@@ -14,16 +14,16 @@ const RULES: &str = "pass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\nterm
                   { name = 'b', exercises = ['ex'], due = 2027-01-20T12:00:00Z }]";
 
 /// Grades the assignments `a` and `b`, each with a roster and uploads.
-fn classes(rosters: [&str; 2], uploads: [&[(&'static str, u8)]; 2]) -> [Desk; 2] {
+fn classes(rosters: [&str; 2], uploads: [&[(&'static str, u8)]; 2]) -> [Fixture; 2] {
     [0, 1].map(|at| grade(RULES, ["a", "b"][at], rosters[at], uploads[at]))
 }
 
-fn totals(classes: &[Desk]) -> Vec<String> {
+fn totals(classes: &[Fixture]) -> Vec<String> {
     combine(classes).unwrap().columns(&["id", "status", "mark"])
 }
 
-fn files(desk: &Desk) -> BTreeMap<PathBuf, Vec<u8>> {
-    let entries = walkdir::WalkDir::new(desk.path("class")).into_iter().flatten();
+fn files(fixture: &Fixture) -> BTreeMap<PathBuf, Vec<u8>> {
+    let entries = walkdir::WalkDir::new(fixture.path("class")).into_iter().flatten();
     let read = |entry: walkdir::DirEntry| (entry.path().to_owned(), std::fs::read(entry.path()).unwrap_or_default());
     entries.map(read).collect()
 }
@@ -53,7 +53,7 @@ fn edits_that_are_not_applied_are_pending() {
 
 #[test]
 fn a_later_best_attempt_takes_only_the_free_days_that_it_needs() {
-    let (rules, desk) = (format!("attempts = 'best'\n{RULES}"), Desk::new());
+    let (rules, fixture) = (format!("attempts = 'best'\n{RULES}"), Fixture::new());
     for (day, uploads) in [
         (10, &[("ada", 13), ("bob", 15)][..]),
         (12, &[("ada", 15), ("bob", 15)]),
@@ -61,15 +61,15 @@ fn a_later_best_attempt_takes_only_the_free_days_that_it_needs() {
     ] {
         let lines = uploads.iter().map(|(id, _)| format!("{id},2027-01-{day} 11:00\n"));
         add(
-            &desk,
+            &fixture,
             &rules,
             "a",
             &format!("id,submitted_at\n{}", String::from_iter(lines)),
             uploads,
         );
     }
-    assert_eq!(desk.grades(), ["ada 83.50", "bob 100.00"]);
-    let lines = combine([&desk])
+    assert_eq!(fixture.grades(), ["ada 83.50", "bob 100.00"]);
+    let lines = combine([&fixture])
         .unwrap()
         .columns(&["id", "mark", "free_late_days_used"]);
     assert_eq!(lines, ["ada 100.00 2", "bob 100.00 0"]);
@@ -77,20 +77,20 @@ fn a_later_best_attempt_takes_only_the_free_days_that_it_needs() {
 
 #[test]
 fn adjustments_apply_after_free_days_and_no_class_changes() {
-    let desk = Desk::new();
-    desk.write(
+    let fixture = Fixture::new();
+    fixture.write(
         "class/adjustments.toml",
         "[[adjustment]]\nstudent = 'ada'\npoints = -5\nreason = 'Example'",
     );
     add(
-        &desk,
+        &fixture,
         RULES,
         "a",
         "id,submitted_at\nada,2027-01-14 11:00",
         &[("ada", 15)],
     );
-    let before = files(&desk);
-    let statement = combine([&desk]).unwrap().read("class/statements/ada.html");
+    let before = files(&fixture);
+    let statement = combine([&fixture]).unwrap().read("class/statements/ada.html");
     for text in [
         "(1 × 85.00) ÷ (1) = 85.00",
         "55.00 without free days",
@@ -100,14 +100,15 @@ fn adjustments_apply_after_free_days_and_no_class_changes() {
     ] {
         assert!(statement.contains(text), "{text}: {statement}");
     }
-    let term = open([&desk]).unwrap();
+    let term = open([&fixture]).unwrap();
     for output in ["class", "class/new/term", "new/../class"] {
         assert!(
-            term.publish(&mut term.totals().unwrap(), &desk.path(output)).is_err(),
+            term.publish(&mut term.totals().unwrap(), &fixture.path(output))
+                .is_err(),
             "{output}"
         );
     }
-    assert!(files(&desk) == before);
+    assert!(files(&fixture) == before);
 }
 
 #[test]
@@ -157,27 +158,27 @@ fn classes_must_differ_in_assignment_and_agree_on_the_term() {
 fn a_section_without_a_due_date_needs_attention() {
     let rules = RULES.replace("'a',", "'a', sections.Tuesday = 2027-01-08T12:00:00Z,");
     let roster = "id,section,submitted_at\nada,tuesday,2027-01-09 11:00\nbob,Tusday,2027-01-09 11:00\n";
-    let desk = grade(&rules, "a", roster, &[("ada", 15), ("bob", 15)]);
-    assert_eq!(desk.columns(&["mark", "attention"]), ["90.00 ", "100.00 roster"]);
-    assert!(desk.read("class/index.html").contains("<h1>Class results: a</h1>"));
+    let fixture = grade(&rules, "a", roster, &[("ada", 15), ("bob", 15)]);
+    assert_eq!(fixture.columns(&["mark", "attention"]), ["90.00 ", "100.00 roster"]);
+    assert!(fixture.read("class/index.html").contains("<h1>Class results: a</h1>"));
 }
 
 #[test]
 fn replaced_mark_takes_no_free_days() {
-    let desk = Desk::new();
-    desk.write(
+    let fixture = Fixture::new();
+    fixture.write(
         "class/adjustments.toml",
         "[[adjustment]]\nstudent = 'ada'\nmark = 75\nreason = 'Oral exam'",
     );
     add(
-        &desk,
+        &fixture,
         RULES,
         "a",
         "id,submitted_at\nada,2027-01-14 11:00",
         &[("ada", 15)],
     );
     let later = grade(RULES, "b", "id,submitted_at\nada,2027-01-22 11:00", &[("ada", 15)]);
-    let term = combine([&desk, &later]).unwrap();
+    let term = combine([&fixture, &later]).unwrap();
     assert_eq!(term.columns(&["a", "b", "free_late_days_used"]), ["75.00 100.00 2"]);
     let statement = term.read("class/statements/ada.html");
     assert!(statement.contains("mark set by the instructor: Oral exam") && !statement.contains("keeps"));
@@ -185,7 +186,7 @@ fn replaced_mark_takes_no_free_days() {
 
 #[test]
 fn due_date_that_is_not_applied_is_pending() {
-    let desk = grade(RULES, "a", "", &[("ada", 15)]);
+    let fixture = grade(RULES, "a", "", &[("ada", 15)]);
     for (old, new, expected) in [("01-10", "01-15", true), ("days = 3", "days = 2", false)] {
         let mut edited = COURSE.clone();
         edited.offer_rubric(
@@ -193,7 +194,7 @@ fn due_date_that_is_not_applied_is_pending() {
             &RULES.replace(old, new),
             Path::new("edited").join("course.toml"),
         );
-        let term = Term::open(&[desk.path("class")], &COURSE, &edited, &|course, _| {
+        let term = Term::open(&[fixture.path("class")], &COURSE, &edited, &|course, _| {
             Ok(read_catalog(course).as_ref().clone())
         });
         let term = term.unwrap();
@@ -214,17 +215,17 @@ fn new_scale_needs_converted_adjustments_or_confirmation() {
         ([75, 50], false, Ok(["ada 75.00", "bob 50.00"])),
         ([15, 10], true, Ok(["ada 15.00", "bob 10.00"])),
     ] {
-        let desk = Desk::new();
+        let fixture = Fixture::new();
         let adjust = |[ada, bob]: [u32; 2]| {
             let text = format!(
                 "adjustment = [{{ student = 'ada', mark = {ada}, reason = 'Example' }},
                                {{ student = 'bob', mark = {bob}, reason = 'Example' }}]"
             );
-            desk.write("class/adjustments.toml", &text);
+            fixture.write("class/adjustments.toml", &text);
         };
         adjust([15, 10]);
         add(
-            &desk,
+            &fixture,
             &format!("scale = 20\n{RULES}"),
             "a",
             "",
@@ -237,9 +238,9 @@ fn new_scale_needs_converted_adjustments_or_confirmation() {
             confirm,
             ..Command::named("rescore")
         };
-        let result = desk.run(&command, &BTreeMap::new(), None).0;
+        let result = fixture.run(&command, &BTreeMap::new(), None).0;
         match expected {
-            Ok(grades) => assert_eq!(result.map(|()| desk.grades()).unwrap(), grades),
+            Ok(grades) => assert_eq!(result.map(|()| fixture.grades()).unwrap(), grades),
             Err(text) => assert!(result.unwrap_err().to_string().contains(text), "{text}"),
         }
     }

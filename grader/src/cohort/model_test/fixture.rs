@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use tempfile::TempDir;
 
 use super::model::{Marks, Policy, STUDENTS, Work};
-use super::{FUSE, OWN_FILE};
+use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::cohort::{Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster};
 use crate::cohort::{Settings, Update, Upload, history};
 use crate::course::Course;
@@ -26,19 +26,19 @@ const CHECKS: [&str; 4] = ["a", "b", "c", "d"];
 
 /// A course of one exercise with four public checks.
 pub static COURSE: LazyLock<Course> = LazyLock::new(|| {
-    let desk = Desk::new();
+    let fixture = Fixture::new();
     let exercise = "id = 'ex'\ntitle = 'Example'\nsummary = 'Example'\nentry = 'src/lib.rs'\ncrates = []\n\
         network = 'none'\n[[requirement]]\nid = 'R1'\ntitle = 'Example'\ntext = 'It works.'\n";
     let specs = CHECKS.map(|name| format!("/// R1: it works.\n#[test]\nfn {name}() {{}}\n"));
-    desk.write("exercises/ex/exercise.toml", exercise);
-    desk.write("exercises/ex/spec.rs", &specs.concat());
+    fixture.write("exercises/ex/exercise.toml", exercise);
+    fixture.write("exercises/ex/spec.rs", &specs.concat());
     for file in ["Cargo.toml", "reference/ex/src/lib.rs", "grader/runner/Cargo.toml"] {
-        desk.write(file, "");
+        fixture.write(file, "");
     }
     for (name, text) in rubric_files(Policy::COURSE) {
-        desk.write(&format!("rubrics/{name}"), &text);
+        fixture.write(&format!("rubrics/{name}"), &text);
     }
-    let (mut course, id) = (Course::read(desk.0.path()).unwrap(), exercise_id("ex"));
+    let (mut course, id) = (Course::read(fixture.0.path()).unwrap(), exercise_id("ex"));
     let mut listing = Package::unlisted(&course, &id).unwrap().suite.listing;
     listing.programs.push(Listed {
         kind: TargetKind::Test,
@@ -91,9 +91,9 @@ impl Command {
 }
 
 /// A working directory, whose class is in `class`.
-pub struct Desk(TempDir);
+pub struct Fixture(TempDir);
 
-impl Desk {
+impl Fixture {
     pub fn new() -> Self {
         // Syncing costs nothing in memory.
         Self(
@@ -198,9 +198,9 @@ impl Desk {
         let parts = (1..=2).filter(|_| command.name == "merge");
         let parts = Vec::from_iter(parts.map(|index| self.grade_part(command, index)));
         let mut announced = String::new();
-        FUSE.set(fuse);
+        OPERATIONS_LEFT.set(fuse);
         let result = self.update(command, &parts, verdicts, &mut announced);
-        FUSE.set(None);
+        OPERATIONS_LEFT.set(None);
         if self.revision() > 0 && self.read("own file was written").is_empty() {
             self.write(OWN_FILE, "Example");
             self.write("own file was written", "yes");
