@@ -33,7 +33,7 @@ pub mod watch;
 #[cfg(test)]
 mod tests;
 
-pub use explain::{ExplainError, explain, find_checks};
+pub use explain::{explain, find_checks};
 pub use view::count;
 
 /// The output format of a report.

@@ -315,6 +315,11 @@ impl Helpers {
             .insert(solution.to_owned(), (starter.to_owned(), is_solved));
     }
 
+    /// Returns whether the crate in `dir` is replaced by a starter with other sources.
+    pub fn is_unsolved(&self, dir: &Path) -> bool {
+        self.starters.get(dir).is_some_and(|(_, is_solved)| !is_solved)
+    }
+
     /// Returns the crate to use for the one in `dir`, and its folder in `crates/`.
     pub fn resolve(&mut self, dir: &Path) -> Result<(Crate, String), AdoptError> {
         let helper = self

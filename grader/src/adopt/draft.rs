@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use fs_err as fs;
 use toml::Value;
 
-use super::crates::{Cargo, Crate, Helpers, Pair};
+use super::crates::{Crate, Helpers, Pair};
 use super::differences::Differences;
 use super::ids::Name;
 use super::manifest::Manifest;
@@ -128,7 +128,7 @@ impl Draft {
                 return Ok(".".to_owned());
             }
             let (helper, name) = helpers.resolve(&dir)?;
-            if helpers.starters.get(&dir).is_some_and(|(_, is_solved)| !is_solved) {
+            if helpers.is_unsolved(&dir) {
                 self.unsolved.push(name.clone());
             }
             if self.helpers.insert(name.clone()) {

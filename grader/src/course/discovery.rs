@@ -15,7 +15,7 @@ mod shims;
 
 pub use functions::{Documented, functions};
 pub use header::Header;
-pub use hidden::{Check, hidden_checks};
+pub use hidden::hidden_checks;
 pub use listed::{protocol_steps, workload_names};
 pub use shims::shims;
 
