@@ -1,5 +1,5 @@
-//! Reads the declarations in an exercise's Rust files: hidden checks, steps, workloads and shims,
-//! and the doc comments of tests.
+//! Reads the declarations in an exercise's Rust files: hidden checks, steps and shims, and the
+//! doc comments of tests.
 //!
 //! No code runs, so a submission cannot change the set of checks.
 
@@ -16,7 +16,7 @@ mod shims;
 pub use functions::{Documented, functions};
 pub use header::Header;
 pub use hidden::hidden_checks;
-pub use listed::{protocol_steps, workload_names};
+pub use listed::protocol_steps;
 pub use shims::shims;
 
 /// A mistake in an exercise's files.

@@ -1,9 +1,7 @@
-//! Reads the names of protocol steps and workloads from an exercise's macros.
+//! Reads the names of protocol steps from an exercise's macro.
 
 use proc_macro2::{TokenStream, TokenTree};
-use syn::parse::Parser;
-use syn::punctuated::Punctuated;
-use syn::{Ident, Item, Macro, Token};
+use syn::{Item, Macro};
 
 use super::{Problem, parse};
 
@@ -18,21 +16,6 @@ pub fn protocol_steps(file: &str, text: &str) -> Result<Vec<String>, Problem> {
         ));
     }
     Ok(steps)
-}
-
-/// Returns the names that `runner::workloads!` lists in a workload.rs, in order.
-pub fn workload_names(file: &str, text: &str) -> Result<Vec<String>, Problem> {
-    let body = invocation(file, &parse(file, text)?.items, &["runner", "workloads"])?;
-    let names = Punctuated::<Ident, Token![,]>::parse_terminated
-        .parse2(body)
-        .map_err(|error| {
-            Problem::new(
-                file,
-                error.span(),
-                "`runner::workloads!` lists names of functions, separated by commas",
-            )
-        })?;
-    Ok(names.iter().map(Ident::to_string).collect())
 }
 
 /// Returns the arguments of the macro `path`, which must be invoked exactly once in `items`.

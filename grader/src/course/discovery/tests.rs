@@ -100,7 +100,7 @@ fn mistakes_in_a_judge_name_file_and_line() {
 }
 
 #[test]
-fn steps_and_workloads_are_listed_by_name() {
+fn steps_are_listed_by_name() {
     let protocol = r#"
         runner::protocol! {
             /// fn not_this();
@@ -128,8 +128,5 @@ fn steps_and_workloads_are_listed_by_name() {
             .to_string()
             .contains("declares no step")
     );
-    let workload = "use runner::workloads;\nworkloads! { compare, merge, }\nfn compare() {}";
-    assert_eq!(workload_names("workload.rs", workload).unwrap(), ["compare", "merge"]);
-    assert!(workload_names("workload.rs", "runner::workloads! { a b }").is_err());
-    assert!(workload_names("workload.rs", "runner::workloads! { a }\nrunner::workloads! { b }").is_err());
+    assert!(protocol_steps("protocol.rs", &protocol.repeat(2)).is_err());
 }
