@@ -21,6 +21,7 @@ pub(crate) mod skeleton;
 pub(crate) mod source_edit;
 pub(crate) mod statement;
 pub mod suite;
+pub(crate) mod translation;
 
 pub use files::{Course, CourseError, MAX_FILE_BYTES, Origin, hash_file};
 pub use parts::is_ignored;

@@ -20,7 +20,7 @@ use crate::compile::kit::{ExerciseKit, published};
 use crate::course::catalog::Package;
 use crate::course::handout::{Handout, MANIFEST, MANIFEST_DIGEST, Manifest, Options, PublishedExercise};
 use crate::course::manifest::{self, Manifest as CrateManifest};
-use crate::course::{Course, catalog, embedded, statement};
+use crate::course::{Course, catalog, embedded, statement, translation};
 use crate::host::toolchain::{Toolchain, pinned};
 use crate::model::ids::CheckKind;
 use crate::model::language::Language;
@@ -157,7 +157,7 @@ fn write_sources(out: &mut Writer<'_>, course: &Course, package: &Package, langu
     Ok(())
 }
 
-/// Adds the starter in each language, its lockfile and its path crates, by path in the course.
+/// Adds the starter, its translations, its lockfile and its path crates, by path in the course.
 fn add_crates(
     files: &mut BTreeMap<String, Vec<u8>>,
     course: &Course,
@@ -166,23 +166,18 @@ fn add_crates(
 ) -> io::Result<()> {
     let id = &package.exercise.id;
     let starter = format!("templates/{id}");
-    let translations = languages[1..]
-        .iter()
-        .map(|language| format!("templates/{language}/{id}"));
-    for folder in translations.chain([starter.clone()]) {
-        let manifest = CrateManifest::starter(course, id, &package.suite, &folder);
-        let mut exported = manifest.export(course, &str::to_owned)?;
-        let own = exported.remove(&format!("{starter}/Cargo.toml"));
-        // Another exercise may depend on this starter. Its own, complete manifest then wins.
-        for (path, bytes) in exported {
-            files.entry(path).or_insert(bytes);
-        }
-        files.extend(
-            course
-                .below(&folder)
-                .map(|(path, bytes)| (path.to_owned(), bytes.to_vec())),
-        );
-        files.extend(own.map(|text| (format!("{folder}/Cargo.toml"), text)));
+    let mut exported = CrateManifest::starter(course, id, &package.suite).export(course, &str::to_owned)?;
+    let own = exported.remove_entry(&format!("{starter}/Cargo.toml"));
+    // Another exercise may depend on this starter. Its own, complete manifest then wins.
+    for (path, bytes) in exported {
+        files.entry(path).or_insert(bytes);
+    }
+    let sources = course.below(&starter);
+    files.extend(sources.map(|(path, bytes)| (path.to_owned(), bytes.to_vec())));
+    files.extend(own);
+    for language in &languages[1..] {
+        let path = translation::path(id.as_str(), *language);
+        files.extend(course.bytes(&path).map(|bytes| (path, bytes.to_vec())));
     }
     let lock = lockfile::of_exercise(course, id);
     files.extend(lock.map(|bytes| (format!("{starter}/Cargo.lock"), bytes.to_vec())));

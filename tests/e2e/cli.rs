@@ -71,10 +71,11 @@ fn grade<A: AsRef<OsStr>>(sample: &Sample, options: impl IntoIterator<Item = A>)
 /// Returns an editable copy of the course with a single exercise.
 fn small_course(exercise: &str) -> TempDir {
     let course = scratch();
-    for file in ["Cargo.toml", "Cargo.lock"] {
+    fs::create_dir_all(course.path().join("templates/fr")).expect("a folder can be made");
+    for file in ["Cargo.toml", "Cargo.lock", &format!("templates/fr/{exercise}.toml")] {
         fs::copy(repository().join(file), course.path().join(file)).expect("a file can be copied");
     }
-    let folders = ["exercises", "reference", "templates", "templates/fr"].map(|folder| format!("{folder}/{exercise}"));
+    let folders = ["exercises", "reference", "templates"].map(|folder| format!("{folder}/{exercise}"));
     let runtimes = ["grader/runner", "grader/judge"].map(str::to_owned);
     for folder in folders.iter().chain(&runtimes) {
         copy(&repository().join(folder), &course.path().join(folder));

@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::{env, fs};
 
+use moulinette::course::samples;
 use moulinette::verify::samples::Expected;
 use serde_json::Value;
 
-use crate::support::{Sample, each, exercises_below, moulinette, names, repository, scratch};
+use crate::support::{Sample, checkout, each, exercises_below, moulinette, names, repository, scratch};
 
 /// The approximate number of samples graded by default.
 const GRADED: usize = 10;
@@ -65,6 +66,13 @@ fn a_patch_must_be_exported_before_grading() {
     export().expect(0);
     assert_eq!(names(&out.path().join(&name)), ["Cargo.toml", "expected.toml", "src"]);
     assert!(export().expect(2).stderr.contains("already exists"));
+
+    let exported = out.path().join(&name).display().to_string();
+    let patch = fs::read_to_string(stored(&sample).join(samples::PATCH)).unwrap();
+    let base = format!("{}/{}", sample.exercise, samples::patch::base(&patch).unwrap());
+    let printed = moulinette(["sample", "diff", &base, &exported, "--course", &course]).expect(0);
+    let patched = samples::patch::apply(samples::base_files(checkout(), &base).unwrap(), &printed.stdout);
+    assert_eq!(patched, Ok(samples::read_crate(exported.as_ref()).unwrap()));
 }
 
 /// The samples, in order.

@@ -170,7 +170,8 @@ impl Sample {
         if !stored.join(samples::PATCH).exists() {
             return stored;
         }
-        let version = checkout().digest(&[&format!("{}/{}", samples::FOLDER, self.exercise)]);
+        let samples = format!("{}/{}", samples::FOLDER, self.exercise);
+        let version = checkout().digest(&[&samples, "reference", "templates"]);
         let exported = reachable().join("samples").join(&version.to_hex()[..16]).join(&name);
         let _guard = EXPORTING.lock().expect("no export has failed");
         if !exported.exists() {

@@ -22,8 +22,8 @@ pub enum SampleAction {
     },
     /// Print the sample.patch that turns one crate into another
     Diff {
-        /// The folder of the base sample, as in `tests/submissions/ex00/perfect`
-        base: PathBuf,
+        /// The base, as in `ex00/perfect`, `ex00/starter`, `ex00/starter.fr` or `ex00/reference`
+        base: String,
         /// The folder of the edited crate
         edited: PathBuf,
     },
@@ -34,13 +34,11 @@ pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliErr
     match action {
         SampleAction::Export { dir, samples } => export(&course_with_samples(common)?, dir, samples)?,
         SampleAction::Diff { base, edited } => {
-            let read = |folder: &Path| {
-                reject_patch(folder)?;
-                samples::read_crate(folder).map_err(usage)
-            };
-            let base = fs_err::canonicalize(base).map_err(usage)?;
-            let name = base.file_name().unwrap_or_default().to_string_lossy();
-            output::print(&samples::diff(&name, &read(&base)?, &read(edited)?))?;
+            reject_patch(edited)?;
+            let original = samples::base_files(&course_with_samples(common)?, base).map_err(usage)?;
+            let edited = samples::read_crate(edited).map_err(usage)?;
+            let name = base.split_once('/').unwrap_or_default().1;
+            output::print(&samples::diff(name, &original, &edited))?;
         }
     }
     Ok(Exit::Done)

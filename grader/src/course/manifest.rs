@@ -53,12 +53,10 @@ impl Manifest {
         }
     }
 
-    /// Reads the manifest of a starter, or of its translation in `source`, and adds the crates and
-    /// targets that only the reference declares for the public tests.
-    pub fn starter(course: &Course, id: &ExerciseId, suite: &Suite, source: &str) -> Self {
-        let folder = format!("templates/{id}");
-        let text = [source, &folder].map(|folder| course.text(&format!("{folder}/Cargo.toml")));
-        let mut manifest = Self::parse(course, &folder, &text.into_iter().flatten().next().unwrap_or_default());
+    /// Reads the manifest of a starter, and adds the crates and targets that only the reference
+    /// declares for the public tests.
+    pub fn starter(course: &Course, id: &ExerciseId, suite: &Suite) -> Self {
+        let mut manifest = Self::read(course, &format!("templates/{id}"));
         let (reference, table) = (
             Self::read(course, &format!("reference/{id}")).table,
             &mut manifest.table,
@@ -307,7 +305,7 @@ mod tests {
     fn complete_starters_are_not_rewritten() {
         let course = Course::embedded();
         for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
-            let manifest = Manifest::starter(&course, &id, &package.suite, "");
+            let manifest = Manifest::starter(&course, &id, &package.suite);
             assert_eq!(manifest.text.clone(), manifest.render(&str::to_owned));
         }
     }

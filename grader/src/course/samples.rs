@@ -1,26 +1,21 @@
-//! Sample submissions, stored in `tests/submissions/exNN/NAME/` as a crate or as a patch.
+//! Sample submissions, stored in `tests/submissions/exNN/NAME/` as a crate or as a [patch].
 //!
-//! A `sample.patch` names a sibling that is stored as a crate, lists the files that it removes, and
-//! continues with a unified diff:
-//!
-//! ```text
-//! Base: perfect
-//! Delete: src/wire.rs
-//!
-//! --- a/src/lib.rs
-//! +++ b/src/lib.rs
-//! ```
+//! The base of a patch is `starter`, a translated starter such as `starter.fr`, `reference`, or
+//! another sample of the exercise.
 
-use std::collections::BTreeMap;
 use std::io;
-use std::path::{Component, Path};
-
-use diffy::DiffOptions;
-use diffy::patch_set::{FileOperation, ParseOptions, PatchSet};
+use std::path::Path;
 
 use super::files::{Course, CourseError, read_tree};
+use super::translation::{Translation, TranslationError};
+use crate::model::language::Language;
+
+mod diff;
+pub mod patch;
 
 pub use super::files::SAMPLES as FOLDER;
+pub use diff::diff;
+pub use patch::Files;
 
 /// The file that holds a sample's changes to its base.
 pub const PATCH: &str = "sample.patch";
@@ -28,43 +23,49 @@ pub const PATCH: &str = "sample.patch";
 /// The file that holds a sample's expected verdicts. It is not inherited from the base.
 pub const EXPECTED: &str = "expected.toml";
 
-/// Text files by relative path.
-pub type Files = BTreeMap<String, String>;
+/// A failure to read a sample. Samples and bases are named as in `exNN/NAME`.
+#[derive(Debug, thiserror::Error)]
+pub enum SampleError {
+    /// There is no such sample or base.
+    #[error("there is no `{0}`; name a sample of `{FOLDER}`, or as a base `starter`, `starter.LANG` or `reference`")]
+    Missing(String),
+    /// A sample has a patch and another file.
+    #[error("`{FOLDER}/{0}` has both {PATCH} and `{1}`; remove one of them")]
+    Mixed(String, String),
+    /// A patch does not name its base.
+    #[error("`{FOLDER}/{0}/{PATCH}` must begin with `Base: NAME`")]
+    NoBase(String),
+    /// The bases of a sample lead back to it.
+    #[error("`{FOLDER}/{0}` is based on itself; give it or one of its bases another base")]
+    Cycle(String),
+    /// A patch is malformed, or its base has changed.
+    #[error("`{FOLDER}/{sample}/{PATCH}` does not apply to its base `{base}`: {error}")]
+    Patch {
+        /// The sample.
+        sample: String,
+        /// The base, as the patch names it.
+        base: String,
+        /// The line at fault.
+        error: patch::PatchError,
+    },
+    /// The base is a starter whose translation is invalid.
+    #[error(transparent)]
+    Translation(#[from] TranslationError),
+}
 
 /// Returns the files of the sample `exNN/NAME`, with its patch applied.
-///
-/// # Errors
-/// Fails if the sample or its base is missing, or if the patch is malformed or does not apply.
-pub fn files(course: &Course, sample: &str) -> Result<Files, String> {
-    let mut own = course.texts(&format!("{FOLDER}/{sample}"));
-    if own.is_empty() {
-        return Err("no such sample".to_owned());
-    }
-    let Some(patch) = own.remove(PATCH) else {
-        return Ok(own);
-    };
-    if let Some(extra) = own.keys().find(|path| *path != EXPECTED) {
-        return Err(format!("it has both {PATCH} and `{extra}`; remove one of them"));
-    }
-    let base = patch.lines().next().and_then(|line| line.strip_prefix("Base: "));
-    let base = base.ok_or_else(|| format!("{PATCH} must begin with `Base: NAME`"))?;
-    let exercise = sample.split('/').next().unwrap_or_default();
-    let mut files = course.texts(&format!("{FOLDER}/{exercise}/{base}"));
-    if files.is_empty() || files.contains_key(PATCH) {
-        return Err(format!(
-            "the base `{base}` must be a sample of {exercise} that is not a patch"
-        ));
-    }
-    files.remove(EXPECTED);
-    apply(&mut files, &patch).map_err(|error| format!("{PATCH} does not apply to `{base}`: {error}"))?;
-    files.append(&mut own);
-    Ok(files)
+pub fn files(course: &Course, sample: &str) -> Result<Files, SampleError> {
+    expand(course, sample, &[])
+}
+
+/// Returns the files that a patch with `Base: NAME` starts from, given `exNN/NAME`.
+pub fn base_files(course: &Course, base: &str) -> Result<Files, SampleError> {
+    expand_base(course, base, &[])
 }
 
 /// Writes the sample `exNN/NAME` as a crate into `directory`.
 pub fn export(course: &Course, sample: &str, directory: &Path) -> io::Result<()> {
-    let files = files(course, sample).map_err(|error| io::Error::other(format!("{FOLDER}/{sample}: {error}")))?;
-    for (path, text) in files {
+    for (path, text) in files(course, sample).map_err(io::Error::other)? {
         let path = directory.join(path);
         fs_err::create_dir_all(path.parent().unwrap_or(directory))?;
         fs_err::write(path, text)?;
@@ -72,88 +73,110 @@ pub fn export(course: &Course, sample: &str, directory: &Path) -> io::Result<()>
     Ok(())
 }
 
-/// Reads a crate for [`diff`], without its expected verdicts and cargo's output.
+/// Reads a crate for [`diff()`], without its expected verdicts and cargo's output.
 pub fn read_crate(directory: &Path) -> Result<Files, CourseError> {
     let files = read_tree(directory, directory)?.into_iter();
     Ok(files
-        .filter(|(path, _)| path != EXPECTED && path != "Cargo.lock")
+        .filter(|(path, _)| is_patched(path))
         .map(|(path, bytes)| (path, String::from_utf8_lossy(&bytes).into_owned()))
         .collect())
 }
 
-/// Returns the patch that turns `base`, the sample called `base_name`, into `edited`.
-pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
-    let mut patch = format!("Base: {base_name}\n");
-    for path in base.keys().filter(|path| !edited.contains_key(*path)) {
-        patch += &format!("Delete: {path}\n");
-    }
-    patch.push('\n');
-    for (path, text) in edited.iter().filter(|(path, text)| base.get(*path) != Some(text)) {
-        let original = base.get(path);
-        patch += &DiffOptions::new()
-            .set_context_len(2)
-            .set_original_filename(original.map_or("/dev/null".to_owned(), |_| format!("a/{path}")))
-            .set_modified_filename(format!("b/{path}"))
-            .create_patch(original.map_or("", String::as_str), text)
-            .to_string();
-    }
-    patch
+fn is_patched(path: &str) -> bool {
+    path != EXPECTED && path != "Cargo.lock"
 }
 
-fn apply(files: &mut Files, patch: &str) -> Result<(), String> {
-    let (header, diff) = patch.split_once("\n\n").unwrap_or((patch, ""));
-    let missing = |path: &str| format!("the base has no `{path}`");
-    for line in header.lines().skip(1) {
-        let path = line.strip_prefix("Delete: ");
-        let path = path.ok_or_else(|| format!("expected `Delete: FILE` or an empty line, found `{line}`"))?;
-        files.remove(path).ok_or_else(|| missing(path))?;
+/// `dependents` are the samples that are being expanded and need this one.
+fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, SampleError> {
+    if dependents.contains(&sample) {
+        return Err(SampleError::Cycle(sample.to_owned()));
     }
-    if diff.is_empty() {
-        return Ok(());
+    let mut own = course.texts(&format!("{FOLDER}/{sample}"));
+    if own.is_empty() {
+        return Err(SampleError::Missing(sample.to_owned()));
     }
-    for file in PatchSet::parse(diff, ParseOptions::unidiff()) {
-        let file = file.map_err(|error| error.to_string())?;
-        let (path, original) = match file.operation().strip_prefix(1) {
-            FileOperation::Create(path) => (path, String::new()),
-            FileOperation::Modify { original, modified } => {
-                (modified, files.remove(&*original).ok_or_else(|| missing(&original))?)
-            }
-            _ => return Err("remove files with a `Delete: FILE` line after `Base:`".to_owned()),
-        };
-        if !Path::new(&*path)
-            .components()
-            .all(|part| matches!(part, Component::Normal(_)))
-        {
-            return Err(format!("`{path}` is outside the sample"));
-        }
-        let hunks = file.patch().as_text().ok_or("binary patches are not supported")?;
-        let text = diffy::apply(&original, hunks).map_err(|error| format!("`{path}`: {error}"))?;
-        files.insert(path.into_owned(), text);
+    let Some(text) = own.remove(PATCH) else {
+        return Ok(own);
+    };
+    if let Some(extra) = own.keys().find(|path| *path != EXPECTED) {
+        return Err(SampleError::Mixed(sample.to_owned(), extra.clone()));
     }
-    Ok(())
+    let base = patch::base(&text).ok_or_else(|| SampleError::NoBase(sample.to_owned()))?;
+    let exercise = sample.split('/').next().unwrap_or_default();
+    let original = expand_base(course, &format!("{exercise}/{base}"), &[dependents, &[sample]].concat())?;
+    let mut files = patch::apply(original, &text).map_err(|error| SampleError::Patch {
+        sample: sample.to_owned(),
+        base: base.to_owned(),
+        error,
+    })?;
+    files.append(&mut own);
+    Ok(files)
+}
+
+fn expand_base(course: &Course, base: &str, dependents: &[&str]) -> Result<Files, SampleError> {
+    let missing = || SampleError::Missing(base.to_owned());
+    let (exercise, name) = base.split_once('/').ok_or_else(missing)?;
+    let starter = || course.texts(&format!("templates/{exercise}"));
+    let mut files = match (name, name.strip_prefix("starter.").and_then(Language::from_code)) {
+        ("reference", _) => course.texts(&format!("reference/{exercise}")),
+        ("starter", _) => starter(),
+        (_, Some(language)) => Translation::read(course, exercise, language)?.apply_all(starter()),
+        (_, None) => expand(course, base, dependents)?,
+    };
+    files.retain(|path, _| is_patched(path));
+    if files.is_empty() { Err(missing()) } else { Ok(files) }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn tree<const N: usize>(files: [(&str, &str); N]) -> Files {
-        files.map(|(path, text)| (path.to_owned(), text.to_owned())).into()
+    /// Returns the course with samples of ex00, given by name and patch.
+    fn course_with(patches: &[(&str, &str)]) -> Course {
+        let mut course = Course::embedded();
+        for (name, patch) in patches {
+            course.insert(format!("{FOLDER}/ex00/{name}/{PATCH}"), (*patch).to_owned());
+            course.insert(format!("{FOLDER}/ex00/{name}/{EXPECTED}"), (*name).to_owned());
+        }
+        course
     }
 
     #[test]
-    fn a_patch_changes_adds_and_deletes_files() {
-        let mut base = tree([("changed", "a\n\nb\n\n"), ("deleted", "c\n"), ("kept", "d\n")]);
-        let edited = tree([("changed", "a\n\nB\n\n"), ("kept", "d\n"), ("new", "no newline")]);
-        let patch = diff("perfect", &base, &edited);
-        apply(&mut base, &patch).unwrap();
-        assert_eq!(base, edited);
+    fn the_base_is_a_starter_the_reference_or_a_sample() {
+        let course = course_with(&[
+            ("a", "Base: starter\n"),
+            ("b", "Base: starter.fr\n"),
+            ("c", "Base: reference\n"),
+            ("d", "Base: b\nDelete: Cargo.toml\n"),
+        ]);
+        let [a, b, c, d] = ["ex00/a", "ex00/b", "ex00/c", "ex00/d"].map(|name| files(&course, name).unwrap());
+        assert_eq!(a["src/lib.rs"], course.text("templates/ex00/src/lib.rs").unwrap());
+        assert!(b["src/lib.rs"].contains("Remplacez chaque"));
+        assert_eq!(c["src/lib.rs"], course.text("reference/ex00/src/lib.rs").unwrap());
+        assert_eq!(Vec::from_iter(d.values()), ["d", b["src/lib.rs"].as_str()]);
     }
 
     #[test]
-    fn a_stale_patch_names_the_file() {
-        let patch = diff("perfect", &tree([("lib.rs", "a\n")]), &tree([("lib.rs", "b\n")]));
-        let error = apply(&mut tree([("lib.rs", "c\n")]), &patch).unwrap_err();
-        assert!(error.contains("`lib.rs`"), "{error}");
+    fn errors_name_the_patch_at_fault_and_its_base() {
+        let course = course_with(&[
+            (
+                "stale",
+                "Base: starter\n\n--- a/src/lib.rs\n+++ b/src/lib.rs\n@@\n-gone\n",
+            ),
+            ("dependent", "Base: stale\n"),
+            ("orphan", "Base: starter.xx\n"),
+            ("a", "Base: b\n"),
+            ("b", "Base: a\n"),
+        ]);
+        let stale = "ex00/stale/sample.patch` does not apply to its base `starter`: line 5: `src/lib.rs` lacks";
+        for (sample, expected) in [
+            ("ex00/stale", stale),
+            ("ex00/dependent", stale),
+            ("ex00/orphan", "there is no `ex00/starter.xx`"),
+            ("ex00/a", "ex00/a` is based on itself"),
+        ] {
+            let error = files(&course, sample).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
+        }
     }
 }

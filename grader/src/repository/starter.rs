@@ -7,27 +7,32 @@ use std::path::Path;
 use super::workspace;
 use crate::course::catalog::{Catalog, Package};
 use crate::course::manifest::Manifest;
+use crate::course::translation::Translation;
 use crate::course::{Course, statement};
 use crate::locale::{self, tr};
 use crate::model::ids::ExerciseId;
 
-/// Returns the manifest of the starter in the current language.
+/// Returns the manifest of the starter.
 pub fn manifest(course: &Course, package: &Package) -> Manifest {
-    let id = &package.exercise.id;
-    let translation = format!("templates/{}/{id}", locale::current());
-    Manifest::starter(course, id, &package.suite, &translation)
+    Manifest::starter(course, &package.exercise.id, &package.suite)
 }
 
 /// Returns the starter crate, statement, public tests and path crates, by path in the repository.
 pub(super) fn files(course: &Course, package: &Package, manifest: Manifest) -> io::Result<BTreeMap<String, Vec<u8>>> {
     let (id, language) = (&package.exercise.id, locale::current());
     let mut files = public_tests(package);
-    for (path, original) in course.below(&format!("templates/{id}")) {
-        let path = &path["templates/".len()..];
-        let translation = course.bytes(&format!("templates/{language}/{path}"));
+    let translation = Translation::read(course, id.as_str(), language).map_err(io::Error::other)?;
+    let translate = |name: &str, bytes: &[u8]| match str::from_utf8(bytes) {
+        Ok(text) => translation.apply(name, text).into_bytes(),
+        Err(_) => bytes.to_vec(),
+    };
+    let folder = format!("templates/{id}/");
+    for (path, original) in course.below(&folder) {
+        let name = &path[folder.len()..];
+        let path = format!("{id}/{name}");
         // The grader prefers the reference's version of a test or of its data.
-        if files.get(path).is_none_or(|graded| graded == original) {
-            files.insert(path.to_owned(), translation.unwrap_or(original).to_vec());
+        if files.get(&path).is_none_or(|graded| graded == original) {
+            files.insert(path, translate(name, original));
         }
     }
     // `lockfile::update` writes the lockfile where cargo reads it.
@@ -35,6 +40,9 @@ pub(super) fn files(course: &Course, package: &Package, manifest: Manifest) -> i
     let statement = statement::render(course, package, language);
     files.insert(format!("{id}/STATEMENT.md"), statement.into_bytes());
     files.extend(manifest.export(course, &|folder| workspace::locate(id, folder))?);
+    if let Some(bytes) = files.get_mut(&format!("{id}/Cargo.toml")) {
+        *bytes = translate("Cargo.toml", bytes);
+    }
     Ok(files)
 }
 

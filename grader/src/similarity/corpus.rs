@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 
 use crate::cohort::Class;
+use crate::course::translation::Translation;
 use crate::course::{Course, hash_file};
 use crate::model::ids::ExerciseId;
 use crate::model::language::Language;
@@ -41,9 +42,12 @@ impl Corpus {
             numbers: HashMap::new(),
         };
         fs::create_dir_all(&corpus.folder)?;
-        let mut starter = library(course.texts(&format!("templates/{exercise}")));
+        let original = library(course.texts(&format!("templates/{exercise}")));
+        let mut starter = original.clone();
         for language in Language::ALL {
-            let translated = library(course.texts(&format!("templates/{language}/{exercise}")));
+            let translation = Translation::read(course, exercise.as_str(), language).map_err(io::Error::other)?;
+            let mut translated = translation.apply_all(original.clone());
+            translated.retain(|path, text| original[path] != *text);
             starter.extend(
                 translated
                     .into_iter()

@@ -119,7 +119,7 @@ pub async fn run(
         solution
     } else {
         let perfect = samples::files(&grader.env.course, &format!("{}/perfect", package.exercise.id));
-        super::samples::to_sources(perfect.map_err(BugsError::Input)?)
+        super::samples::to_sources(perfect.map_err(|error| BugsError::Input(error.to_string()))?)
     };
     for bug in &file.bug {
         versions.push((

@@ -105,8 +105,8 @@ pub(super) fn cases<'p>(
         let root = format!("{folder}/{name}");
         let files = match samples::files(course, &format!("{}/{name}", package.exercise.id)) {
             Ok(files) => files,
-            Err(message) => {
-                problems.push((root, message));
+            Err(error) => {
+                problems.push((root, error.to_string()));
                 continue;
             }
         };

@@ -1,12 +1,13 @@
 //! Checks that an exercise exists in every language of the course, with the same requirements and
 //! the same API.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use super::Problem;
 use crate::course::catalog::Package;
+use crate::course::translation::{self, Translation, comments};
 use crate::course::{Course, statement};
 use crate::model::exercise::Requirement;
 use crate::model::language::{Language, Text};
@@ -19,7 +20,6 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     let original = course.text(&format!("exercises/{id}/statement.md")).unwrap_or_default();
     for language in Language::ALL {
         let path = statement::translation_path(id, language);
-        let folder = format!("templates/{language}/{id}");
         let is_required = rules.languages.iter().skip(1).any(|other| *other == language);
         let messages = match course.text(&path) {
             Some(text) if is_required => compare_statements(&original, &text, &package.exercise.requirements),
@@ -30,14 +30,8 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
             None => Vec::new(),
         };
         found.extend(messages.into_iter().map(|message| (path.clone(), message)));
-        let starter = course.texts(&folder);
-        if is_required || !starter.is_empty() {
-            let differences = compare_starters(&course.texts(&format!("templates/{id}")), &starter);
-            found.extend(
-                differences
-                    .into_iter()
-                    .map(|(name, message)| (format!("{folder}/{name}"), message)),
-            );
+        if is_required || course.bytes(&translation::path(id.as_str(), language)).is_some() {
+            found.extend(check_starter(course, id.as_str(), language));
         }
     }
     found
@@ -148,38 +142,58 @@ fn code_blocks(statement: &str) -> Vec<String> {
         .collect()
 }
 
-/// Compares two starters, given as texts by path. Returns a path and a message per problem.
-fn compare_starters(
-    original: &BTreeMap<String, String>,
-    translation: &BTreeMap<String, String>,
-) -> Vec<(String, String)> {
-    let paths: BTreeSet<_> = original.keys().chain(translation.keys()).collect();
-    let compare = |path: &String| {
-        let is_code = path.ends_with(".rs") || path.ends_with(".proto");
-        let Some(expected) = original.get(path) else {
-            return Some("translates no file of the starter; remove or rename it".to_owned());
-        };
-        let Some(actual) = translation.get(path) else {
-            let has_comments = is_code && expected.lines().any(|line| line.trim_start().starts_with("//"));
-            return (has_comments || path.ends_with(".md"))
-                .then(|| "is missing; copy the starter's file and translate its prose".to_owned());
-        };
-        let [expected, actual] = [expected, actual].map(|text| {
-            if path.ends_with(".toml") {
-                let table: toml::Table = text.parse().unwrap_or_default();
-                table.to_string().split_whitespace().map(str::to_owned).collect()
-            } else if is_code {
-                tokens(text)
-            } else {
-                Vec::new()
-            }
-        });
-        difference(&expected, &actual).map(|detail| format!("must differ from the starter only in comments: {detail}"))
+/// Returns a file, usually with a line, and a message for each comment of the starter that lacks a
+/// translation, and for each translation that lacks a comment.
+fn check_starter(course: &Course, id: &str, language: Language) -> Vec<(String, String)> {
+    let (file, folder) = (translation::path(id, language), format!("templates/{id}"));
+    let translation = match Translation::read(course, id, language) {
+        Ok(translation) => translation,
+        Err(error) => return vec![(file, error.to_string())],
     };
-    paths
-        .into_iter()
-        .filter_map(|path| Some((path.clone(), compare(path)?)))
-        .collect()
+    let (mut found, mut used, mut draft) = (Vec::new(), BTreeSet::new(), String::new());
+    for (path, original) in course.texts(&folder) {
+        let mut missing = String::new();
+        for comment in comments::find(&path, &original) {
+            let is_first = used.insert((path.clone(), comment.key.clone()));
+            if is_first && !comment.text.trim().is_empty() && translation.get(&path, &comment.key).is_none() {
+                let entry = format!("{} = {}", comment.key, toml::Value::from(comment.text));
+                let message = format!("has no `{language}` version; translate this in [{path:?}] of {file}: {entry}");
+                found.push((format!("{folder}/{path}:{}", comment.lines.start + 1), message));
+                missing += &format!("{entry}\n");
+            }
+        }
+        if !missing.is_empty() {
+            draft += &format!("\n[{path:?}]\n{missing}");
+        }
+        // A line inside a string can look like a comment.
+        let [expected, actual] = [&original, &translation.apply(&path, &original)].map(|text| code(&path, text));
+        if let Some(detail) = difference(&expected, &actual) {
+            found.push((file.clone(), format!("changes the code of `{path}`: {detail}")));
+        }
+    }
+    if course.bytes(&file).is_none() && !draft.is_empty() {
+        let message = format!("is missing; create it from this text, and translate the strings:\n{draft}");
+        return vec![(file, message)];
+    }
+    for (path, key, line) in translation.entries() {
+        if !used.contains(&(path.to_owned(), key.to_owned())) {
+            let message = format!("`{key}` is stale: `{path}` no longer has that comment; update or remove it");
+            found.push((format!("{file}:{line}"), message));
+        }
+    }
+    found
+}
+
+/// Returns the words of a starter's file that a translation must not change.
+fn code(path: &str, text: &str) -> Vec<String> {
+    match path.rsplit('.').next() {
+        Some("rs" | "proto") => tokens(text),
+        Some("toml") => {
+            let table: toml::Table = text.parse().unwrap_or_default();
+            table.to_string().split_whitespace().map(str::to_owned).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// Splits code into tokens, without comments and doc comments.
@@ -287,20 +301,52 @@ mod tests {
         assert!(compare("{{requirements}}", "{{requirements R1}}").contains("placeholders differ"));
     }
 
+    /// Checks the French version of a starter with one file, and returns `location: message` lines.
+    fn check(source: &str, translated: Option<&str>) -> Vec<String> {
+        let mut course = Course::embedded();
+        course.insert("templates/lists/lib.rs".to_owned(), source.to_owned());
+        if let Some(text) = translated {
+            course.insert("templates/fr/lists.toml".to_owned(), text.to_owned());
+        }
+        let found = check_starter(&course, "lists", Language::French).into_iter();
+        found
+            .map(|(location, message)| format!("{location}: {message}"))
+            .collect()
+    }
+
+    /// Returns the text that `verify` proposes for a missing translation.
+    fn draft(source: &str) -> String {
+        let found = check(source, None).concat();
+        assert!(found.starts_with("templates/fr/lists.toml: is missing"), "{found}");
+        found.split_once("\n\n").unwrap().1.to_owned()
+    }
+
     #[test]
-    fn starters_may_differ_only_in_comments() {
-        let original = [("lib.rs", "//! One\npub fn f() {}"), ("Cargo.toml", "a = 1")];
-        let original = original.map(|(path, text)| (path.to_owned(), text.to_owned())).into();
-        let compare = |path: &str, text: &str| {
-            format!(
-                "{:?}",
-                compare_starters(&original, &[(path.to_owned(), text.to_owned())].into())
-            )
+    fn missing_and_stale_comments_are_reported_with_their_lines() {
+        let source = "//! \"One\"\n//! line\n\n/// Two\npub fn f() {}\n";
+        let translated = draft(source).replace("Two", "Deux");
+        assert_eq!(check(source, Some(&translated)), [""; 0]);
+
+        let found = check(&source.replace("Two", "Three"), Some(&translated));
+        let [missing, stale] = &found[..] else {
+            panic!("{found:?}")
         };
-        assert_eq!(compare("lib.rs", "//! Un\n//! Deux\npub fn f() {}"), "[]");
-        assert!(compare("lib.rs", "//! Un\nfn f() {}").contains("expected `pub fn f"));
-        assert!(compare("Cargo.toml", "a = 2").contains("found `a = 2`"));
-        let renamed = compare("main.rs", "");
-        assert!(renamed.contains("is missing") && renamed.contains("translates no file"));
+        assert!(
+            missing.starts_with("templates/lists/lib.rs:4: has no `fr`"),
+            "{missing}"
+        );
+        assert!(missing.ends_with("= \"Three\""), "{missing}");
+        let location = format!("templates/fr/lists.toml:{}: `f-", translated.lines().count());
+        assert!(stale.starts_with(&location), "{stale}");
+
+        assert_eq!(check(source, Some(&translated.replace("Deux", ""))).len(), 1);
+        assert!(check(source, Some("[")).concat().contains("is invalid"));
+    }
+
+    #[test]
+    fn a_translation_may_not_change_a_string() {
+        let source = "const TEXT: &str = \"\n// One\n\";\n";
+        let found = check(source, Some(&draft(source).replace("One", "Un"))).concat();
+        assert!(found.contains("changes the code of `lib.rs`"), "{found}");
     }
 }

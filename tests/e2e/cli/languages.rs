@@ -2,7 +2,9 @@
 
 use std::fs;
 
-use crate::support::{command, finish, repository, scratch};
+use moulinette::course::samples;
+
+use crate::support::{checkout, command, finish, scratch};
 
 #[test]
 fn the_option_wins_over_the_locale_variables_in_their_order() {
@@ -35,10 +37,12 @@ fn a_french_starter_gets_one_scorecard_that_renders_in_both_languages() {
     };
     let read = |path| fs::read_to_string(work.path().join(path)).unwrap();
     run("init . ex00 --lang fr");
+    let starter = read("ex00/src/lib.rs");
     assert_eq!(
-        read("ex00/src/lib.rs"),
-        fs::read_to_string(repository().join("templates/fr/ex00/src/lib.rs")).unwrap()
+        starter,
+        samples::base_files(checkout(), "ex00/starter.fr").unwrap()["src/lib.rs"]
     );
+    assert!(starter.contains("\n//! Remplacez chaque `todo!()`"), "{starter}");
     assert!(read("README.md").starts_with("# Dépôt du cours"));
     assert!(read(".moulinette/settings.sh").contains("--lang fr"));
 

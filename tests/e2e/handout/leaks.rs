@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use moulinette::course::samples;
 use walkdir::WalkDir;
 
 use crate::support::{checkout, scratch};
@@ -64,9 +65,20 @@ fn private_lines() -> String {
         .iter()
         .any(|part| path.contains(part) && !path.starts_with("grader/"))
     };
+    // Samples and translated starters are searched for as a student would see them.
+    let mut course = checkout().clone();
+    for id in checkout().entries("exercises") {
+        let names = checkout().entries(&format!("{}/{id}", samples::FOLDER));
+        let crates = names.iter().map(|name| (samples::FOLDER, name.as_str()));
+        for (folder, name) in crates.chain([("templates", "starter.fr")]) {
+            for (path, text) in samples::base_files(checkout(), &format!("{id}/{name}")).expect("it expands") {
+                course.insert(format!("{folder}/{id}/{name}/{path}"), text);
+            }
+        }
+    }
     let (mut private, mut public) = (BTreeSet::new(), BTreeSet::new());
     for folder in ["exercises", "reference", "templates", "grader", "tests/submissions"] {
-        for (path, bytes) in checkout().below(folder) {
+        for (path, bytes) in course.below(folder) {
             let lines = str::from_utf8(bytes).unwrap_or_default().lines().map(str::trim);
             let set = if is_private(path) { &mut private } else { &mut public };
             set.extend(lines.filter(|line| line.len() >= MIN_LINE_BYTES));

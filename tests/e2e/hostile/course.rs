@@ -30,14 +30,14 @@ const LIMITS: &str = "[limits]\ncpu_ms = 500\nmemory_mib = 64\noutput_kib = 64\n
 /// Writes the course to a temporary directory.
 pub fn create(budgets: bool) -> TempDir {
     let course = scratch();
-    for file in ["Cargo.toml", "Cargo.lock"] {
+    fs::create_dir_all(course.path().join("templates/fr")).expect("a folder can be made");
+    for file in ["Cargo.toml", "Cargo.lock", "templates/fr/ex00.toml"] {
         fs::copy(repository().join(file), course.path().join(file)).expect("a file can be copied");
     }
     for folder in [
         "exercises/ex00",
         "reference/ex00",
         "templates/ex00",
-        "templates/fr/ex00",
         "grader/runner",
         "grader/judge",
     ] {

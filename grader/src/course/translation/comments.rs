@@ -1,0 +1,122 @@
+//! Finds the comments of a starter's file, and gives each the key of its translation.
+
+use std::ops::Range;
+
+/// The words that may precede the name in a declaration of Rust or Protocol Buffers.
+const KEYWORDS: &str = "pub crate super async unsafe const static fn struct enum trait type mod impl use let mut \
+    service rpc message optional repeated";
+
+/// Consecutive lines that hold only a comment, with the same indentation and marker.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Comment<'a> {
+    /// The indices of its lines, from 0.
+    pub lines: Range<usize>,
+    /// The indentation and the marker, such as `///`.
+    pub prefix: &'a str,
+    /// The lines without their prefix and the space after it.
+    pub text: String,
+    /// The name of the item that follows, and a digest of the words of `text`, as in `tick-3fa2c1`.
+    pub key: String,
+}
+
+impl Comment<'_> {
+    /// Returns the lines of a comment in the same place that says `text`.
+    pub fn render(&self, text: &str) -> String {
+        let space = if self.prefix.is_empty() { "" } else { " " };
+        let line = |line: &str| format!("{}{}{line}\n", self.prefix, if line.is_empty() { "" } else { space });
+        text.lines().map(line).collect()
+    }
+}
+
+/// Returns the comments of a Rust, Protocol Buffers or TOML file. A Markdown file is one comment.
+pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
+    let lines: Vec<_> = file.lines().collect();
+    let markers: &[&str] = match path.rsplit('.').next() {
+        Some("rs" | "proto") => &["//!", "///", "//"],
+        Some("toml") => &["#"],
+        Some("md") => &[""],
+        _ => &[],
+    };
+    let prefix_of = |line: &'a str| {
+        let marker = markers.iter().find(|marker| line.trim_start().starts_with(**marker))?;
+        Some(&line[..line.find(marker)? + marker.len()])
+    };
+    let (mut comments, mut end) = (Vec::new(), 0);
+    for run in lines.chunk_by(|a, b| prefix_of(a) == prefix_of(b)) {
+        end += run.len();
+        let Some(prefix) = prefix_of(run[0]) else { continue };
+        let strip = |line: &&'a str| match line[prefix.len()..].strip_prefix(' ') {
+            Some(rest) if !prefix.is_empty() => rest,
+            _ => &line[prefix.len()..],
+        };
+        let text = run.iter().map(strip).collect::<Vec<_>>().join("\n");
+        // Wrapping a comment differently does not make its translation stale.
+        let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let name = match prefix.trim_start() {
+            "//!" => Some("module"),
+            _ => item_name(&lines[end..]),
+        };
+        let digest = blake3::hash(words.as_bytes()).to_hex();
+        comments.push(Comment {
+            lines: end - run.len()..end,
+            prefix,
+            text,
+            key: format!("{}-{digest:.6}", name.unwrap_or("text")),
+        });
+    }
+    comments
+}
+
+/// Returns the first name in `lines` after any attributes, if it is on the first such line.
+fn item_name<'a>(lines: &[&'a str]) -> Option<&'a str> {
+    let line = lines.iter().find(|line| !line.trim_start().starts_with("#["))?;
+    let code = line.split("//").next()?;
+    let mut words = code.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+    words.find(|word| !word.is_empty() && KEYWORDS.split(' ').all(|keyword| keyword != *word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn keys(path: &str, file: &str) -> Vec<String> {
+        find(path, file).into_iter().map(|comment| comment.key).collect()
+    }
+
+    #[test]
+    fn comments_are_named_after_the_next_item() {
+        let file = "//! a\n\n/// b\n///\n/// c\n#[derive(Debug)]\npub struct Clock {\n    // d\n}\nlet x; // e\n";
+        let found = find("src/lib.rs", file);
+        let summary = found.iter().map(|it| {
+            let name = it.key.split('-').next().unwrap();
+            (it.lines.clone(), it.prefix, it.text.as_str(), name)
+        });
+        assert_eq!(
+            Vec::from_iter(summary),
+            [
+                (0..1, "//!", "a", "module"),
+                (2..5, "///", "b\n\nc", "Clock"),
+                (7..8, "    //", "d", "text")
+            ]
+        );
+        assert_eq!(found[2].render("un\n\n  deux"), "    // un\n    //\n    //   deux\n");
+    }
+
+    #[test]
+    fn a_key_changes_with_the_words_but_not_with_the_wrapping() {
+        let original = keys("lib.rs", "/// a b\nfn f() {}");
+        assert_eq!(keys("lib.rs", "\n/// a\n/// b\npub fn f(x: u8) {}"), original);
+        assert_ne!(keys("lib.rs", "/// a c\nfn f() {}"), original);
+    }
+
+    #[test]
+    fn the_kind_of_file_decides_what_a_comment_is() {
+        let file = "# a\n\n  // b\n";
+        let texts = |path| Vec::from_iter(find(path, file).into_iter().map(|comment| comment.text));
+        assert_eq!(texts("Cargo.toml"), ["a"]);
+        assert_eq!(texts("task.proto"), ["b"]);
+        assert_eq!(texts("README.md"), [file.trim_end()]);
+        assert!(texts("data.txt").is_empty());
+        assert_eq!(find("README.md", file)[0].render(file), file);
+    }
+}
