@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::hidden::Check;
 use super::*;
 
 const JUDGE: &str = r#"//! Judge.
