@@ -1,8 +1,8 @@
 //! The hidden checks of EX06.
 //!
-//! The broker chooses partitions, so the models start from the results of `publish`. `consumer_model`
-//! models groups with one consumer, and `group_model` those with several. Fully determined scripts are
-//! compared with the reference. `notes.md` lists the designs that must pass.
+//! The broker chooses partitions, so the models start from the results of `publish`.
+//! `consumer_model` covers groups with one consumer, and `group_model` those with several. Fully
+//! determined scripts are compared with the reference. `notes.md` lists the designs that must pass.
 
 mod acks;
 mod consumer_model;

@@ -104,7 +104,7 @@ pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunne
         .and_then(|| play(property, vec![relay]))
 }
 
-/// Over four times the bound of R18 for the clusters of [`unresponsive_member_is_eventually_declared_dead`].
+/// Over four times the bound of R18 for the clusters of the next check.
 const PATIENT_ROUNDS: u16 = 112;
 
 /// R12, R13: a member that stops answering ends up `Dead`, also after an earlier failure.
