@@ -211,7 +211,7 @@ impl Single {
     }
 
     pub(super) fn time_left(&self, timer: &str) -> Option<u64> {
-        Some(self.timers.0.get(timer)?.saturating_sub(self.now))
+        Some(self.timers.deadline(timer)?.saturating_sub(self.now))
     }
 
     /// Delivers the peers' responses to the queued probes.

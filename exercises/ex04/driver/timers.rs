@@ -11,6 +11,10 @@ impl Timers {
         self.0.insert(name, at);
     }
 
+    pub(super) fn deadline(&self, name: &str) -> Option<u64> {
+        self.0.get(name).copied()
+    }
+
     /// Removes and returns the earliest timer, if it has expired by `now`.
     pub(super) fn due(&mut self, now: u64) -> Option<(u64, String)> {
         let (at, name) = self.0.iter().map(|(name, at)| (*at, name)).min()?;
