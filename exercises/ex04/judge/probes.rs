@@ -282,8 +282,8 @@ pub fn suspect_becomes_dead_after_the_suspicion_timeout(property: &mut PropertyR
         .and_then(|| check_repeated_suspicion(property))
 }
 
-/// Helper: checks that duplicates do not extend a suspicion. Their effect on a dead member is unspecified,
-/// so the member only has to be `Dead` at some point.
+/// Helper: checks that duplicates do not extend a suspicion. Their effect on a dead member is
+/// unspecified, so the member only has to be `Dead` at some point.
 fn check_repeated_suspicion(property: &mut PropertyRunner<Script>) -> Verdict {
     let rounds = (0..8).flat_map(|_| [gossip(1, vec![news(2, State::Suspect, 0)]), pass(1), members()]);
     let script = [vec![sync(alive(1..=2)), behave(2, Answers::Never)], rounds.collect()].concat();

@@ -388,8 +388,8 @@ fn rejection_counts() -> Vec<Vec<Step>> {
     ]
 }
 
-/// Helper: rejects `m2` five times while `m1` is unacknowledged. A `nack` may affect `m1` too, so `m1` may
-/// be redelivered or become a dead letter, but must not be lost.
+/// Helper: rejects `m2` five times while `m1` is unacknowledged. A `nack` may affect `m1` too, so
+/// `m1` may be redelivered or become a dead letter, but must not be lost.
 fn check_dead_letter_behind_held_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut script = one_topic(2, &[create_dead_letters(0)]);
     script.extend(vec![[poll(0, 0, 2), nack_offsets(0, 0, vec![(0, 1)])]; 5].concat());

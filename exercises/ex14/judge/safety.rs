@@ -145,8 +145,8 @@ pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) 
     property.require_progress(verdict, &script, "the value is not found", is_value)
 }
 
-/// Helper: lets a response name 20 dead nodes that are closer to the key than all 20 live ones. The value
-/// must still reach the live ones.
+/// Helper: lets a response name 20 dead nodes that are closer to the key than all 20 live ones. The
+/// value must still reach the live ones.
 fn check_put_skips_dead_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = spread(0);
     let nodes = ranked(0..64, &key);
