@@ -1,5 +1,9 @@
 //! Packs the runtimes and the course into the blobs that `course::embedded` reads, and hashes the
 //! grader's sources so that results cached by another build are not reused.
+//!
+//! `cargo package` takes no file from outside this folder, and no folder that has a `Cargo.toml`. So
+//! `embedded/` has symbolic links to those files, with `.in` added to the names that cargo reserves.
+//! Packaging replaces each link by a copy.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
@@ -10,20 +14,27 @@ mod parts;
 
 fn main() -> io::Result<()> {
     let manifest = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
-    let root = manifest.parent().expect("the grader is a folder of the repository");
-    let is_runtime = |part: &&str| part.starts_with("grader/") || part.starts_with("Cargo.");
-    let (runtimes, mut course): (Vec<_>, Vec<_>) = parts::PARTS.iter().copied().partition(is_runtime);
-    if env::var_os("CARGO_FEATURE_COURSE").is_none() {
-        course.clear();
-    }
-    println!("cargo:rustc-env=MOULINETTE_SOURCES={:016x}", own_sources(&manifest)?);
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
-    fs::write(out.join("runtimes.bin"), pack(root, &runtimes)?)?;
-    fs::write(out.join("course.bin"), pack(root, &course)?)
+    println!("cargo:rustc-env=MOULINETTE_SOURCES={:016x}", own_sources(&manifest)?);
+    let runtimes = pack(
+        &manifest.join("embedded/runtimes"),
+        &["Cargo.toml.in", "Cargo.lock.in", "grader"],
+        true,
+    )?;
+    fs::write(out.join("runtimes.bin"), runtimes)?;
+
+    // A package has no nested crates, and the folder above it is not ours.
+    let is_checkout = manifest.join("runner/Cargo.toml").is_file();
+    let has_course = is_checkout && env::var_os("CARGO_FEATURE_COURSE").is_some();
+    let mut course = parts::PARTS.to_vec();
+    course.retain(|part| has_course && !part.starts_with("grader/") && !part.starts_with("Cargo."));
+    let root = manifest.parent().unwrap_or(&manifest);
+    fs::write(out.join("course.bin"), pack(root, &course, false)?)
 }
 
-/// Returns the blob of the files at or below `parts`.
-fn pack(root: &Path, parts: &[&str]) -> io::Result<Vec<u8>> {
+/// Returns the blob of the files at or below `parts`. If they are `linked`, as in `embedded/`, cargo's
+/// files get their real names back.
+fn pack(root: &Path, parts: &[&str], linked: bool) -> io::Result<Vec<u8>> {
     let mut files = Vec::new();
     for part in parts {
         println!("cargo:rerun-if-changed={}", root.join(part).display());
@@ -33,6 +44,8 @@ fn pack(root: &Path, parts: &[&str]) -> io::Result<Vec<u8>> {
     let mut blob = Vec::new();
     for file in &files {
         let name = file.strip_prefix(root).expect("below the root").to_string_lossy();
+        let is_renamed = |name: &&str| linked && (name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock"));
+        let name = name.strip_suffix(".in").filter(is_renamed).unwrap_or(&name);
         for field in [name.as_bytes(), &fs::read(file)?] {
             blob.extend(u32::try_from(field.len()).map_err(io::Error::other)?.to_le_bytes());
             blob.extend_from_slice(field);
@@ -71,7 +84,7 @@ fn collect(path: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     for entry in fs::read_dir(path)? {
         let entry = entry?;
         let name = entry.file_name();
-        if parts::is_ignored(&name.to_string_lossy()) || entry.file_type()?.is_symlink() {
+        if parts::is_ignored(&name.to_string_lossy()) {
             continue;
         }
         collect(&entry.path(), files)?;

@@ -161,7 +161,13 @@ fn package(stage: &Stage, id: &str, checks: &Table, versions: &Value) -> Result<
         )]))
     };
     let version = |name: &str| match name {
-        "runner" | "judge" => path(format!("grader/{name}")),
+        "runner" | "judge" => {
+            let mut entry = path(format!("grader/{name}"));
+            if let Some(table) = entry.as_table_mut() {
+                table.insert("package".into(), format!("moulinette-{name}").into());
+            }
+            entry
+        }
         _ => versions.get(name).cloned().unwrap_or_else(|| "*".into()),
     };
     let allowed = stage

@@ -106,7 +106,7 @@ impl Build<'_> {
             Some(protocol) => Some(Judged {
                 judge: self.copy_judge(artifacts.judge.as_deref().ok_or_else(|| missing("judge"))?)?,
                 protocol: library(&format!("{}_protocol", self.exercise.crate_name()), protocol)?,
-                runner: library("runner", package("runner")?)?,
+                runner: library("runner", package("moulinette-runner")?)?,
             }),
             None => None,
         };

@@ -47,7 +47,7 @@ struct Allowed {
 pub(super) fn describe(course: &Course) -> String {
     let Manifest { mut workspace } = parse(course, "Cargo.toml");
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
-    let mut pending = vec!["runner".to_owned(), "judge".to_owned()];
+    let mut pending = vec!["moulinette-runner".to_owned(), "moulinette-judge".to_owned()];
     for member in locked.iter().filter(|package| package.source.is_none()) {
         if let Some(reference) = member.name.strip_suffix("-checks") {
             pending.extend([member.name.clone(), reference.to_owned()]);

@@ -144,8 +144,9 @@ fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, K
     if let Some(dependencies) = kept.get_mut("dependencies").and_then(Value::as_table_mut) {
         dependencies.remove("moulinette");
         for name in ["runner", "judge"] {
-            let path = Table::from_iter([("path".to_owned(), Value::from(format!("{runtime}grader/{name}")))]);
-            dependencies.insert(name.to_owned(), Value::Table(path));
+            let (package, path) = (format!("moulinette-{name}"), format!("{runtime}grader/{name}"));
+            let entry = [("package", package), ("path", path)].map(|(key, value)| (key.to_owned(), Value::from(value)));
+            dependencies.insert(name.to_owned(), Table::from_iter(entry).into());
         }
     }
     kept.insert("resolver".into(), "3".into());

@@ -116,8 +116,8 @@ impl Restricted {
 /// Returns the policy as a Markdown page for students.
 pub fn guide() -> String {
     match locale::current() {
-        Language::English => include_str!("../../../../POLICY.md").to_owned(),
-        Language::French => include_str!("../../../../docs/policy.fr.md").to_owned(),
+        Language::English => include_str!("../../../embedded/POLICY.md").to_owned(),
+        Language::French => include_str!("../../../embedded/policy.fr.md").to_owned(),
     }
 }
 
