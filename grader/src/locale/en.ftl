@@ -404,7 +404,7 @@ template-phrases =
     .installed = installed $handout
     .settings = Settings of install.sh and grade.sh. `moulinette init` changes those that it is given as options.
     .url = The address of the handout archive. {"{arch}"} stands for the output of
-    .checksum = The accepted checksums, one per architecture. If empty, any that matches the address plus
+    .checksum = The accepted checksums, one per architecture. If empty, the one published at the address plus
     .assignment = The assignment that CI grades. If empty, CI grades all released exercises of the handout.
     .options = More options for
 

@@ -3,7 +3,7 @@
 # The address of the handout archive. {arch} stands for the output of `uname -m`.
 HANDOUT_URL=''
 
-# The accepted checksums, one per architecture. If empty, any that matches the address plus `.sha256`.
+# The accepted checksums, one per architecture. If empty, the one published at the address plus `.sha256`.
 HANDOUT_SHA256=''
 
 # The assignment that CI grades. If empty, CI grades all released exercises of the handout.
