@@ -2,7 +2,7 @@
 //! reference's time against a limit of 2.
 //!
 //! ```sh
-//! cargo run --release -p judge --example timing_experiment -- --runs 200 --load
+//! cargo run --release -p moulinette-judge --example timing_experiment -- --runs 200 --load
 //! ```
 //!
 //! `--load` keeps the other cores busy and `--load-all` every core; `--wipe` makes the load evict
