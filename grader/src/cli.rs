@@ -26,7 +26,6 @@ mod handout;
 mod help;
 mod history;
 mod init;
-mod keep;
 mod kit;
 mod last_card;
 mod new;

@@ -44,9 +44,6 @@ pub struct GradeArgs {
     /// Stop after this long (such as 540, 90s or 9m) and report the exercises graded so far
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     deadline: Option<Duration>,
-    /// Write a cargo package for each exercise to a directory, to reproduce the build by hand
-    #[arg(long, value_name = "DIR")]
-    keep: Option<PathBuf>,
     /// Submission time in RFC 3339 format, for the late policy
     #[arg(long, value_name = "TIME", value_parser = timestamp)]
     submitted_at: Option<Timestamp>,
@@ -87,10 +84,6 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let machine = session::Machine::new(common, args.sandbox.into())?;
     if args.sandbox == SandboxArg::Off {
         output::warn("the sandbox is off: the submission runs with your rights", common);
-    }
-    if let Some(directory) = &args.keep {
-        let loaded = grade::load(&catalog, &request)?;
-        super::keep::packages(directory, &course, &loaded.catalog, &loaded.submission)?;
     }
     if args.submitted_at.is_some() && catalog.packages.keys().all(|id| catalog.rules.due(id).is_none()) {
         output::warn(

@@ -1,11 +1,10 @@
 //! The help text and basic behaviour of each command.
 
-use std::process::Command;
 use std::{env, fs};
 
 use super::{grade, snapshot};
 use crate::schema;
-use crate::support::{Sample, cargo_target, command, exercises_below, finish, moulinette, names, repository, scratch};
+use crate::support::{Sample, command, exercises_below, finish, moulinette, names, repository, scratch};
 
 #[test]
 fn every_command_explains_itself() {
@@ -188,33 +187,6 @@ fn starter_crates_are_written_once_and_earn_next_to_nothing() {
         card["mark"].as_f64().is_some_and(|mark| mark < 10.0),
         "{}",
         card["mark"]
-    );
-}
-
-#[test]
-#[ignore = "builds dependencies with cargo"]
-fn a_kept_package_reproduces_a_failing_public_check() {
-    let place = scratch();
-    let kept = place.path().join("kept");
-    let sample = Sample::named("ex00", "merge-forgets-local-tick");
-    grade(&sample, ["--keep".as_ref(), kept.as_os_str()]).expect(0);
-    fs::copy(repository().join("Cargo.lock"), kept.join("Cargo.lock")).expect("it can be copied");
-    let mut test = Command::new(env!("CARGO"));
-    test.args(["test", "--offline", "--test", "spec", "--", "--color", "never"])
-        .current_dir(&kept)
-        .env("CARGO_TARGET_DIR", cargo_target())
-        .env_remove("RUSTFLAGS");
-    let outcome = finish(test).expect(101);
-    assert!(
-        outcome.stdout.contains("test test_merge ... FAILED"),
-        "{}\n{}",
-        outcome.stdout,
-        outcome.stderr
-    );
-    assert!(
-        outcome.stdout.contains("test test_basic_tick ... ok"),
-        "{}",
-        outcome.stdout
     );
 }
 

@@ -70,29 +70,16 @@ fn invalid_arguments_exit_2() {
 }
 
 #[test]
-fn output_errors_lose_neither_existing_files_nor_the_report() {
+fn an_output_error_does_not_lose_the_report() {
     let submission = scratch();
     copy(
         &Sample::named("ex00", "does-not-compile").directory(),
         &submission.path().join("ex00"),
     );
-    let manifest = submission.path().join("ex00/Cargo.toml");
-    let before = fs::read(&manifest).ok();
-    let call = |arguments: &[&str]| {
-        let mut command = command();
-        command.args(["grade", "--exercise", "ex00"]).args(arguments);
-        command.current_dir(submission.path());
-        finish(command)
-    };
-    let refused = call(&[".", "--keep", "."]).expect(2);
-    assert!(refused.stderr.contains("holds other files"), "{}", refused.stderr);
-    assert_eq!(fs::read(&manifest).ok(), before);
-    let kept = submission.path().join("kept");
-    let kept = kept.to_str().expect("a plain path");
-    for _ in 0..2 {
-        call(&[".", "--keep", kept]).expect(0);
-    }
-    let full = call(&[".", "--output", "/dev/full"]).expect(70);
+    let mut command = command();
+    command.args(["grade", ".", "--exercise", "ex00", "--output", "/dev/full"]);
+    command.current_dir(submission.path());
+    let full = finish(command).expect(70);
     assert!(full.stdout.contains("Mark 0.00"), "the report is shown all the same");
 }
 

@@ -120,11 +120,8 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
                 .contains("test doubles ... ok")
         );
     }
-    let scorecard = student(&example, "grade work --format json --keep kept")
-        .expect(0)
-        .json();
+    let scorecard = student(&example, "grade work --format json").expect(0).json();
     assert_eq!(scorecard["mark"], 100.0, "{scorecard:#}");
-    cargo_test(&example.path().join("kept/sets")).expect(0);
 
     example.write("work/lists", &[("src/lib.rs", "pub fn double(n: u32) -> u32 { n }\n")]);
     Watcher::piped(handout_command(&example, "handout", "watch work -e lists")).expect(&["spec/doubles", "Waiting"]);
@@ -147,14 +144,9 @@ fn a_program_with_unit_tests_is_handed_out_without_its_solution() {
     student(&example, "init work").expect(0);
     for (body, verdict) in [("n / 2", "passed"), ("n", "failed")] {
         example.write("work/lists", &[("src/main.rs", &main(body))]);
-        let graded = Graded(
-            student(&example, "grade work --format json --keep kept")
-                .expect(0)
-                .json(),
-        );
+        let graded = Graded(student(&example, "grade work --format json").expect(0).json());
         graded.assert_verdicts(&format!("tests::halves={verdict}"));
     }
-    cargo_test(&example.path().join("kept")).expect(0);
 }
 
 #[test]

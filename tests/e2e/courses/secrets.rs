@@ -97,7 +97,7 @@ fn no_output_of_a_grading_quotes_a_secret_test() {
         .map(|format| format!("--report {format}=out/{format}"))
         .join(" ");
     example.write("out", &[("printed", "")]);
-    let graded = example.run(&format!("grade student --format json --keep out/kept {reports}"));
+    let graded = example.run(&format!("grade student --format json {reports}"));
     Graded(graded.clone().expect(0).json()).assert_verdicts(ALL_VERDICTS);
     crate::support::copy(&example.path().join("student"), &example.path().join("uploads/example"));
     let mut printed = format!("{graded:?}");
