@@ -67,6 +67,6 @@ mod tests {
 
     #[test]
     fn a_scorecard_names_its_version() {
-        assert!(schema(Kind::Scorecard).contains("moulinette.scorecard/1"));
+        assert!(schema(Kind::Scorecard).contains("moulinette.scorecard/2"));
     }
 }

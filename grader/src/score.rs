@@ -55,7 +55,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
     let [mark, at_most] = means(&exercises, rules).map(|mean| rules.scale.mark(&mean));
     let pass_mark = rules.scale.threshold(rules.pass_mark);
     Scorecard {
-        schema: Schema::V1,
+        schema: Schema::V2,
         audience: Audience::Instructor,
         assignment: rules.selected_assignment.clone(),
         scale: rules.scale,

@@ -248,8 +248,8 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
                 Vec::new()
             }
         }
-        RunResults::Unbuildable { .. } if !package.is_specified() => Vec::new(),
-        RunResults::Unbuildable { errors, .. } => {
+        RunResults::BuildFailed { .. } if !package.is_specified() => Vec::new(),
+        RunResults::BuildFailed { errors, .. } => {
             let first = errors
                 .first()
                 .map(|error| format!("{}:{}: {}", error.file, error.line, error.message))
@@ -308,7 +308,7 @@ fn score_results(package: &Package, rules: &CourseRules, results: &RunResults) -
 pub(crate) fn differences(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>, rule: &str) -> Vec<String> {
     let RunResults::Graded { checks, .. } = results else {
         return match results {
-            RunResults::Unbuildable { errors, .. } => {
+            RunResults::BuildFailed { errors, .. } => {
                 if wanted.values().all(|verdict| *verdict == Verdict::NotCompiled) {
                     return Vec::new();
                 }
@@ -329,7 +329,7 @@ pub(crate) fn differences(results: &RunResults, wanted: &BTreeMap<CheckId, Verdi
             let counterexample = check
                 .counterexample
                 .iter()
-                .flat_map(|example| &example.lines)
+                .flat_map(|example| &example.steps)
                 .map(|line| format!("\n        {}  // {}", line.call, line.actual));
             found.push(format!(
                 "{rule}: `{}` is {} instead of {expected}: {}{}",

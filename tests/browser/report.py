@@ -77,9 +77,10 @@ class Report(unittest.TestCase):
         """Returns a scorecard with one failure for each diagram."""
         card = copy.deepcopy(self.card)
         exercise = card["exercises"][-1]
-        check = next(check for check in exercise["checks"] if "story" in check)
+        check = next(check for check in exercise["checks"] if "counterexample" in check)
+        example = check["counterexample"]
         exercise["checks"] = [
-            {**check, "id": f"hidden/c{at}", "story": {**check["story"], "objection": str(at), "diagram": diagram}}
+            {**check, "id": f"hidden/c{at}", "counterexample": {**example, "violation": str(at), "diagram": diagram}}
             for at, diagram in enumerate(diagrams)
         ]
         return {**card, "exercises": [exercise]}
@@ -170,8 +171,8 @@ class Report(unittest.TestCase):
         self.assertEqual(page.locator("i").count(), 0)
 
     def test_forty_long_diagrams_stay_below_a_megabyte(self):
-        stories = [check.get("story", {}) for check in self.card["exercises"][1]["checks"]]
-        run = max((story["diagram"]["space_time"] for story in stories if "diagram" in story), key=lambda run: len(str(run)))
+        examples = [check.get("counterexample", {}) for check in self.card["exercises"][1]["checks"]]
+        run = max((one["diagram"]["space_time"] for one in examples if "diagram" in one), key=lambda run: len(str(run)))
         page = self.open(self.card_with(*[{"space_time": {**run, "steps": run["steps"] * 5}}] * 40))
         self.assertEqual(page.locator("figure:has(.violates)").count(), 40)
         self.assertLess(self.file.stat().st_size, 1_000_000)

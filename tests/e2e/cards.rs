@@ -164,7 +164,7 @@ fn absent_exercises_are_missing_and_unrelated_folders_are_ignored() {
     let nothing: [&str; 0] = [];
     let card = grade(submission.path(), nothing).json();
     assert_eq!(card["ignored"], serde_json::json!(["ex98", "notes"]));
-    assert_eq!(exercise(&card, "ex00")["state"], "unbuildable");
+    assert_eq!(exercise(&card, "ex00")["state"], "build_failed");
     let others: Vec<String> = exercises_below("exercises")
         .into_iter()
         .filter(|id| id != "ex00")
@@ -210,8 +210,8 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
             .collect()
     };
     let (student, instructor) = (card("student"), card("instructor"));
-    assert!(hidden(&instructor).iter().all(|check| check.get("worth").is_some()));
-    assert!(hidden(&student).iter().all(|check| check.get("worth").is_none()));
+    assert!(hidden(&instructor).iter().all(|check| check.get("points").is_some()));
+    assert!(hidden(&student).iter().all(|check| check.get("points").is_none()));
     assert!(!hidden(&student).is_empty(), "a student sees that they exist");
     assert_eq!(student["mark"], instructor["mark"]);
     assert_eq!(

@@ -64,7 +64,7 @@ fn verdicts(scorecard: &Value) -> Vec<String> {
     let checks = scorecard["exercises"][0]["checks"].as_array().expect("it has checks");
     checks
         .iter()
-        .map(|check| format!("{} {} {}", check["id"], check["verdict"], check["story"]))
+        .map(|check| format!("{} {} {}", check["id"], check["verdict"], check["counterexample"]))
         .collect()
 }
 

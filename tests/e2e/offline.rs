@@ -21,7 +21,7 @@ fn grading_works_without_cargo_once_the_kit_is_built() {
         .env("PATH", nothing.path())
         .env("RUSTC", compiler());
     let card = finish(grade).expect(0).json();
-    assert_eq!(card["exercises"][0]["state"], "examined");
+    assert_eq!(card["exercises"][0]["state"], "graded");
     assert_eq!(
         crate::support::names(home.path()),
         [""; 0],

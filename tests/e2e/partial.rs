@@ -65,7 +65,7 @@ impl Bench {
     fn without<'l>(&self, package: &Package, files: &Files, lack: &'l Lack) -> Option<Reduced<'l>> {
         let reduced = |way| match self.run_checks(package, items::without(files, way)) {
             RunResults::Graded { checks, .. } => Some(Reduced { way, checks }),
-            RunResults::Unbuildable { .. } => None,
+            RunResults::BuildFailed { .. } => None,
             other => panic!("{} leads to {other:?}", lack.title),
         };
         lack.ways.iter().find_map(reduced)

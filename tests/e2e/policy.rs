@@ -29,18 +29,18 @@ fn only_violations_and_warnings_cost_points() {
         (
             renamed,
             "fn _f() -> json::Value { std::process::id().into() }",
-            "examined",
+            "graded",
             None,
             0,
         ),
         (
             "",
             "fn _f() { std::process::exit(0) }\nfn _g() { std::process::abort() }",
-            "examined",
+            "graded",
             Some("processes"),
             1,
         ),
-        ("", "#[deny(warnings)] fn spare() {}", "examined", Some("dead_code"), 1),
+        ("", "#[deny(warnings)] fn spare() {}", "graded", Some("dead_code"), 1),
         ("", "unsafe fn _f() {}", "refused", Some("unsafe-code"), 0),
     ] {
         let score = grade_with(dependency, code);

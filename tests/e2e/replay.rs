@@ -105,7 +105,7 @@ fn a_replay_takes_its_texts_from_the_course() {
     let check = check.unwrap();
     check["summary"] = "edited".into();
     check["detail"] = "edited".into();
-    check["story"]["violation"] = "edited".into();
+    check["counterexample"]["violation"] = "edited".into();
     fs::write(&path, card.to_string()).unwrap();
     let shown = student.run(&format!("replay card.json --check {CHECK}")).expect(1);
     assert!(shown.stdout.contains("takes the larger counters"), "{}", shown.stdout);
@@ -130,8 +130,8 @@ fn the_reference_sees_no_more_files_than_the_submission() {
         serde_json::from_str(&text.replace(CHECK, "compile_protos_fails_on_a_missing_file")).unwrap();
     let steps = serde_json::json!([{"compile_missing": {"path": file}}]).to_string();
     for check in card["exercises"][0]["checks"].as_array_mut().unwrap() {
-        if check["story"].is_object() {
-            check["story"]["script"] = serde_json::json!({"part": 0, "steps": steps});
+        if check["counterexample"].is_object() {
+            check["counterexample"]["script"] = serde_json::json!({"property": 0, "steps": steps});
         }
     }
     fs::write(&path, card.to_string()).unwrap();

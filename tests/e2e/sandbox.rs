@@ -64,7 +64,7 @@ fn every_report_of_a_grading_without_sandbox_warns_of_it() {
 }
 
 #[test]
-fn a_card_says_which_layers_were_lacking_and_why() {
+fn a_card_says_which_layers_were_inactive_and_why() {
     let mut grade = command();
     grade.args([
         "grade",
@@ -77,8 +77,8 @@ fn a_card_says_which_layers_were_lacking_and_why() {
     ]);
     grade.arg(sample().directory());
     let card = finish(grade).expect(0).json();
-    let lacking = card["sandbox"]["lacking"].as_array().expect("a list");
-    let landlock = lacking.iter().find(|layer| layer["name"] == "landlock");
+    let inactive = card["sandbox"]["inactive"].as_array().expect("a list");
+    let landlock = inactive.iter().find(|layer| layer["name"] == "landlock");
     assert_eq!(landlock.expect("it is listed")["reason"], "off");
     let warning = card["sandbox"]["warning"].as_str().expect("a warning");
     assert!(warning.contains("landlock (off)"), "{warning}");
@@ -102,7 +102,7 @@ fn without_namespaces_a_network_exercise_is_left_out_unless_the_host_loopback_is
     };
     let card = grade(&["--format", "json", "--allow-host-loopback"]).expect(0).json();
     assert_eq!(card["sandbox"]["host_loopback"], true);
-    assert_eq!(card["exercises"][1]["state"], "examined");
+    assert_eq!(card["exercises"][1]["state"], "graded");
     for format in [
         "terminal",
         "json",

@@ -84,7 +84,7 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
     draft.settings.allow_findings(&starter);
     let starter_passes = match starter {
         RunResults::Graded { checks, .. } => Some(checks.iter().filter(|check| check.verdict.earns()).count()),
-        RunResults::Unbuildable { .. } => None,
+        RunResults::BuildFailed { .. } => None,
         refused => {
             let problems = grade::reference_problems(refused).join("\n");
             return Err(AdoptError::Input(format!("the starter cannot be graded:\n{problems}")));

@@ -222,7 +222,7 @@ pub(super) fn read_manifest(path: &Path, remedy: &str) -> Result<Option<Manifest
 }
 
 fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
-    let (format, key) = (Format::V1, key.to_owned());
+    let (format, key) = (Format::V2, key.to_owned());
     Ok(serde_json::to_vec(&Stored { format, key, contents })?)
 }
 

@@ -90,7 +90,7 @@ impl Writer {
             }
         }
         let files = files.into_iter().map(|file| (file.clone(), None)).collect();
-        let format = Format::V1;
+        let format = Format::V2;
         Ledger { format, files }.save(dir)?;
         Ok(Self {
             dir: dir.to_owned(),

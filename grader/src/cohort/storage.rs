@@ -17,10 +17,10 @@ const KEPT: &str = "kept";
 /// The version of the class directory's format. Each stored file has it, and readers refuse others.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Format {
-    /// Version 1.
+    /// Version 2.
     #[default]
-    #[serde(rename = "moulinette.class/1")]
-    V1,
+    #[serde(rename = "moulinette.class/2")]
+    V2,
 }
 
 /// Replaces a file atomically, creating its folders. It is on disk when this returns.

@@ -39,7 +39,7 @@ impl Incremental {
             };
             let built = build(context, &workdir, &admitted);
             let is_explained = match &built {
-                Ok(Err(RunResults::Unbuildable { errors, .. })) => errors.iter().any(|error| error.line > 0),
+                Ok(Err(RunResults::BuildFailed { errors, .. })) => errors.iter().any(|error| error.line > 0),
                 other => other.is_ok(),
             };
             if is_explained || scheduler::is_cancelled() {

@@ -110,7 +110,7 @@ pub(super) fn build_in_new_dir(
         // Errors in generic code and clashing symbols only show when the whole program is built.
         Err(BuildError::Checks { errors, .. }) if checks_are_valid(context, admitted, scope)? => {
             let findings = admitted.findings().to_vec();
-            Ok(Err(RunResults::Unbuildable { errors, findings }))
+            Ok(Err(RunResults::BuildFailed { errors, findings }))
         }
         built => Ok(built?),
     }
@@ -224,7 +224,7 @@ fn build_bench(context: &Context, admitted: &Admitted) -> Result<Built<Arc<Execu
         match builder.program(&scaffold::runner(&context.package, Parts::Workloads), &crates) {
             // The baseline shows that the workloads compile with the reference.
             Err(BuildError::Checks { errors, .. }) => {
-                return prebuilt::baseline(context).map(|_| Err(RunResults::Unbuildable { errors, findings }));
+                return prebuilt::baseline(context).map(|_| Err(RunResults::BuildFailed { errors, findings }));
             }
             program => program?,
         }
@@ -234,7 +234,7 @@ fn build_bench(context: &Context, admitted: &Admitted) -> Result<Built<Arc<Execu
 
 fn first_error(rejected: &RunResults) -> String {
     match rejected {
-        RunResults::Unbuildable { errors, .. } if !errors.is_empty() => errors[0].message.clone(),
+        RunResults::BuildFailed { errors, .. } if !errors.is_empty() => errors[0].message.clone(),
         _ => "the submission does not compile without debug assertions".to_owned(),
     }
 }

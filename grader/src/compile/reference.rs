@@ -69,7 +69,7 @@ pub(super) fn crates(
 pub(super) fn rejection(exercise: &Exercise, rejected: &RunResults) -> BuildError {
     let mut lines = Vec::new();
     match rejected {
-        RunResults::Unbuildable { errors, .. } => {
+        RunResults::BuildFailed { errors, .. } => {
             lines.push("it does not compile".to_owned());
             lines.extend(
                 errors

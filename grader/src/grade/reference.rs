@@ -100,7 +100,7 @@ pub fn problems(results: RunResults) -> Vec<String> {
                 format!("{} ({}): {}", check.id, verdict.replace('_', " "), reason.unwrap_or(""))
             })
             .collect(),
-        RunResults::Unbuildable { errors, .. } => {
+        RunResults::BuildFailed { errors, .. } => {
             let errors = errors
                 .iter()
                 .map(|error| format!("{}:{}: {}", error.file, error.line, error.message));

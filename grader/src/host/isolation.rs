@@ -4,7 +4,7 @@ use nix::unistd::geteuid;
 use sandbox::{CPU_CLOCK, Layer, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
 
 use crate::model::exercise::Exercise;
-use crate::model::scorecard::{LackingLayer, SandboxReport};
+use crate::model::scorecard::{InactiveLayer, SandboxReport};
 
 /// Returns the reason and the remedy if `sandbox` cannot run `exercise`, or cannot confine it as
 /// `mode`, the value of `--sandbox`, demands.
@@ -61,14 +61,14 @@ pub fn active_layers(sandbox: &dyn Sandbox) -> Vec<String> {
 ///
 /// Its warning leaves out the layers that an ordinary user cannot expect to have.
 pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
-    let lacking = inactive(sandbox.layers()).map(|layer| LackingLayer {
+    let described = inactive(sandbox.layers()).map(|layer| InactiveLayer {
         name: layer.name.clone(),
         reason: layer.state.to_string(),
     });
     SandboxReport {
         mode: mode.to_owned(),
         layers: active_layers(sandbox),
-        lacking: lacking.collect(),
+        inactive: described.collect(),
         host_loopback: has_host_loopback(sandbox.layers()),
         warning: warning(sandbox.layers(), mode, geteuid().is_root()),
     }

@@ -24,14 +24,13 @@ pub enum RunResults {
         findings: Vec<Finding>,
     },
     /// The submission itself does not compile.
-    Unbuildable {
+    BuildFailed {
         /// The compiler's errors in the student's own files, trimmed.
         errors: Vec<CompileError>,
         /// Non-fatal findings.
         findings: Vec<Finding>,
     },
     /// Built, at least in part, and checked.
-    #[serde(rename = "examined")]
     Graded {
         /// One record per check of the exercise, in the exercise's order.
         checks: Vec<CheckRecord>,
@@ -46,7 +45,7 @@ impl RunResults {
         match self {
             Self::Graded { checks, .. } => checks.iter().all(|check| check.verdict != Verdict::Inconclusive),
             Self::Unfinished { .. } => false,
-            Self::Missing | Self::Refused { .. } | Self::Unbuildable { .. } => true,
+            Self::Missing | Self::Refused { .. } | Self::BuildFailed { .. } => true,
         }
     }
 }
@@ -76,7 +75,7 @@ pub struct CheckRecord {
     /// One line for the student: the panic message, the violation, the compiler's message.
     pub detail: String,
     /// The counterexample of a failed hidden check.
-    #[serde(default, skip_serializing_if = "Option::is_none", rename = "story")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counterexample: Option<Counterexample>,
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -95,9 +94,8 @@ pub struct CheckRecord {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Counterexample {
     /// The steps in order. The last one exposes the failure.
-    pub lines: Vec<CounterexampleStep>,
+    pub steps: Vec<CounterexampleStep>,
     /// A description of the violated property.
-    #[serde(rename = "objection")]
     pub violation: String,
     /// How many scripts the check had run when it found the first failing one.
     pub found_after: u32,
@@ -116,7 +114,7 @@ pub struct Counterexample {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StoredScript {
     /// The zero-based index of the violated property, since a check may have several.
-    pub part: u32,
+    pub property: u32,
     /// The steps, as the text of a JSON array. Text keeps 64-bit numbers exact in every reader.
     pub steps: String,
 }

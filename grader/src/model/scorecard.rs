@@ -29,10 +29,10 @@ pub use timing::{CheckTiming, ExerciseTiming, Timing};
 /// The version of this format. A reader refuses any other.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Schema {
-    /// Version 1.
+    /// Version 2.
     #[default]
-    #[serde(rename = "moulinette.scorecard/1")]
-    V1,
+    #[serde(rename = "moulinette.scorecard/2")]
+    V2,
 }
 
 /// The outcome of grading one submission.
@@ -123,7 +123,7 @@ pub enum Audience {
 
 /// Points earned of points possible.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Worth {
+pub struct Score {
     /// Points earned.
     pub earned: Points,
     /// Points available.
@@ -217,9 +217,8 @@ pub enum State {
     /// Not gradable: the findings say why.
     Refused,
     /// It does not compile: the errors say why.
-    Unbuildable,
+    BuildFailed,
     /// Built, at least in part, and checked.
-    #[serde(rename = "examined")]
     Graded,
 }
 
@@ -253,7 +252,7 @@ pub struct CriterionScore {
     /// The number of checks.
     pub total: u32,
     /// Points earned and available.
-    pub worth: Worth,
+    pub points: Score,
 }
 
 /// The process that decides a verdict, and hence whether a submission could forge it.
@@ -272,9 +271,9 @@ pub enum Trust {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrustScore {
     /// Points decided in the submission's process.
-    pub inside: Worth,
+    pub inside: Score,
     /// Points decided by a trusted process.
-    pub outside: Worth,
+    pub outside: Score,
 }
 
 /// One check.
@@ -300,7 +299,7 @@ pub struct CheckScore {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
     /// The counterexample, if one was found.
-    #[serde(default, skip_serializing_if = "Option::is_none", rename = "story")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counterexample: Option<Counterexample>,
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -310,7 +309,7 @@ pub struct CheckScore {
     pub criterion: Option<CriterionId>,
     /// Points earned and available, unless redacted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub worth: Option<Worth>,
+    pub points: Option<Score>,
 }
 
 /// A check that counts for nobody.
@@ -421,7 +420,7 @@ pub struct SandboxReport {
     pub layers: Vec<String>,
     /// The inactive layers, each with the reason.
     #[serde(default)]
-    pub lacking: Vec<LackingLayer>,
+    pub inactive: Vec<InactiveLayer>,
     /// Whether network exercises were allowed on the host's network (`--allow-host-loopback`).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub host_loopback: bool,
@@ -432,7 +431,7 @@ pub struct SandboxReport {
 
 /// A layer of confinement that was not in force.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct LackingLayer {
+pub struct InactiveLayer {
     /// Its name.
     pub name: String,
     /// `off`, or what the host lacks.
@@ -570,7 +569,7 @@ impl ExerciseScore {
                 check.criterion = None;
             }
             if !named || check.id.kind() == super::ids::CheckKind::Hidden {
-                check.worth = None;
+                check.points = None;
             }
         }
     }

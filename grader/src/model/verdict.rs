@@ -60,7 +60,7 @@ impl fmt::Display for Verdict {
 #[serde(rename_all = "snake_case")]
 pub enum FindingKind {
     /// The layout or the files of the submission.
-    Intake,
+    Files,
     /// Something that a submission may not use.
     Policy,
     /// A warning of the compiler.

@@ -176,7 +176,7 @@ fn write_steps(page: &mut Page, check: &CheckScore) {
         let lines = check
             .counterexample
             .iter()
-            .flat_map(|example| example.lines.iter().cloned());
+            .flat_map(|example| example.steps.iter().cloned());
         let plain = lines.map(|line| CounterexampleStep { expected: None, ..line });
         steps = plain.flat_map(|line| view::step(&line)).collect();
     }
@@ -263,7 +263,7 @@ fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, fa
         _ => ('✗', FAILED),
     };
     // A student's scorecard omits the points of hidden checks, and then no sum is shown.
-    let points: Option<Points> = failure.checks.iter().map(|check| Some(check.worth?.possible)).sum();
+    let points: Option<Points> = failure.checks.iter().map(|check| Some(check.points?.possible)).sum();
     let points = points
         .map(|points| format!(" ({})", view::points(points)))
         .unwrap_or_default();

@@ -55,7 +55,7 @@ pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
         let steps = check
             .counterexample
             .as_ref()
-            .map_or(usize::MAX, |example| example.lines.len());
+            .map_or(usize::MAX, |example| example.steps.len());
         (
             failure.is_inconclusive(),
             check.verdict == Verdict::NotRun,
@@ -100,7 +100,7 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     same_reason
         && match (&left.counterexample, &right.counterexample) {
             _ if left.verdict != Verdict::Failed => true,
-            (Some(left), Some(right)) => left.lines == right.lines,
+            (Some(left), Some(right)) => left.steps == right.steps,
             (None, None) => left.requirements.first() == right.requirements.first(),
             _ => false,
         }
@@ -190,7 +190,7 @@ impl<'c> Failure<'c> {
             reason.to_owned()
         } else {
             let example = check.counterexample.as_ref().filter(|_| !self.is_todo())?;
-            let step = example.lines.iter().rfind(|step| !step.actual.is_empty())?;
+            let step = example.steps.iter().rfind(|step| !step.actual.is_empty())?;
             let expected = step.expected.as_deref().filter(|value| !value.is_empty());
             format!(
                 "call: {}\nexpected: {}\nactual: {reason}",

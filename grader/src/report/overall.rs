@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::locale::{tr, translate_stored};
 use crate::model::points::Points;
 use crate::model::scale::Scale;
-use crate::model::scorecard::{Scorecard, State, TrustScore, Worth};
+use crate::model::scorecard::{Score, Scorecard, State, TrustScore};
 
 use super::{escape, gates, hand_marks, view};
 
@@ -140,9 +140,9 @@ pub fn adjustments(card: &Scorecard) -> Vec<String> {
 pub fn trust(card: &Scorecard) -> Option<String> {
     let graded = card.exercises.iter().filter(|exercise| exercise.state == State::Graded);
     let known: Vec<TrustScore> = graded.filter_map(|exercise| exercise.trust).collect();
-    let total = |worth: fn(&TrustScore) -> Worth| {
-        let earned: Points = known.iter().map(|trust| worth(trust).earned).sum();
-        let possible: Points = known.iter().map(|trust| worth(trust).possible).sum();
+    let total = |level: fn(&TrustScore) -> Score| {
+        let earned: Points = known.iter().map(|trust| level(trust).earned).sum();
+        let possible: Points = known.iter().map(|trust| level(trust).possible).sum();
         tr!("part-of", part = earned, total = possible)
     };
     (!known.is_empty()).then(|| {

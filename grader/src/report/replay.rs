@@ -110,7 +110,7 @@ pub fn render(
         counterexample: record.counterexample.clone(),
         resource: record.resource,
         criterion: None,
-        worth: None,
+        points: None,
     };
     let reason = Failure { checks: vec![&current] }.reason_lines();
     reason.iter().for_each(|line| page.text(2, style, line));
@@ -122,7 +122,7 @@ pub fn rejected(results: &RunResults, options: &Options) -> String {
     let mut page = Page::new(options);
     page.text(0, FAILED, &tr!("replay-rejected"));
     let lines = match results {
-        RunResults::Unbuildable { errors, .. } => errors.iter().flat_map(view::compile_error).collect(),
+        RunResults::BuildFailed { errors, .. } => errors.iter().flat_map(view::compile_error).collect(),
         RunResults::Refused { findings } => findings.iter().map(view::finding).collect(),
         _ => Vec::new(),
     };

@@ -142,7 +142,7 @@ fn bar(mark: Points) -> String {
 /// Names the first thing to fix.
 pub(super) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
     if let Some(error) = exercise.errors.first() {
-        return tr!("labelled", label = tr!("state-unbuildable"), text = error.message);
+        return tr!("labelled", label = tr!("state-build-failed"), text = error.message);
     }
     match failures.first() {
         Some(failure) => match failure.location() {
@@ -216,7 +216,7 @@ fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, fa
     page.text(2, PLAIN, &view::measurement(card, exercise, check).unwrap_or_default());
     // The message has the failing call and its values, so only a short script adds to it. The turns
     // of a race need the step that starts its threads.
-    let steps = check.counterexample.as_ref().map_or(&[][..], |example| &example.lines);
+    let steps = check.counterexample.as_ref().map_or(&[][..], |example| &example.steps);
     if (2..=MAX_CODE_LINES + 1).contains(&steps.len()) || reason.iter().any(|line| line.starts_with("thread ")) {
         steps.iter().for_each(|step| page.text(4, PLAIN, &step.call));
     }

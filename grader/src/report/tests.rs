@@ -165,7 +165,7 @@ fn a_scorecard_round_trips_through_json() {
 
 #[test]
 fn a_card_of_another_version_is_refused() {
-    let text = render(&card(), Format::Json).replacen("scorecard/1", "scorecard/2", 1);
+    let text = render(&card(), Format::Json).replacen("scorecard/2", "scorecard/3", 1);
     assert!(serde_json::from_str::<Scorecard>(&text).is_err());
 }
 
@@ -199,9 +199,9 @@ fn student_reports_omit_hidden_points() {
             .iter_mut()
             .filter(|check| check.id.to_string().starts_with("hidden/"))
         {
-            check.worth = check.worth.map(|worth| crate::model::scorecard::Worth {
+            check.points = check.points.map(|points| crate::model::scorecard::Score {
                 possible: secret,
-                ..worth
+                ..points
             });
         }
     }

@@ -7,7 +7,7 @@ use crate::model::ids::{CheckId, CheckKind};
 use crate::model::points::Points;
 use crate::model::run_results::{CompileError, Counterexample, CounterexampleStep, Measurement};
 use crate::model::scorecard::{
-    CheckScore, ConceptScore, ExerciseScore, Lateness, PenaltyScore, RequirementScore, Scorecard, State, Worth,
+    CheckScore, ConceptScore, ExerciseScore, Lateness, PenaltyScore, RequirementScore, Score, Scorecard, State,
 };
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
@@ -54,7 +54,7 @@ pub fn state(exercise: &ExerciseScore) -> String {
         State::Missing => tr!("state-missing"),
         State::Unfinished => tr!("state-unfinished"),
         State::Refused => tr!("state-refused"),
-        State::Unbuildable => tr!("state-unbuildable"),
+        State::BuildFailed => tr!("state-build-failed"),
         State::Graded => tr!("part-of", part = exercise.passed(), total = exercise.checks.len()),
     }
 }
@@ -69,7 +69,7 @@ pub fn summary(exercise: &ExerciseScore) -> String {
         ),
         State::Unfinished => tr!("labelled", label = state(exercise), text = ungraded_reason(exercise)),
         State::Refused => tr!("summary-refused"),
-        State::Missing | State::Unbuildable => state(exercise),
+        State::Missing | State::BuildFailed => state(exercise),
     }
 }
 
@@ -120,10 +120,10 @@ pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
     let criteria = exercise
         .criteria
         .iter()
-        .filter(|criterion| !criterion.manual && criterion.worth.earned < criterion.worth.possible);
+        .filter(|criterion| !criterion.manual && criterion.points.earned < criterion.points.possible);
     let lines = criteria.map(|criterion| {
         let bonus = if criterion.bonus { " (bonus)" } else { "" };
-        let Worth { earned, possible } = criterion.worth;
+        let Score { earned, possible } = criterion.points;
         let mut share = tr!("part-of", part = earned, total = points(possible));
         let mut checks = exercise
             .open()
@@ -164,7 +164,7 @@ pub fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
 /// Counts the findings behind a penalty, as in `3 compiler warnings`.
 pub fn penalty_cause(penalty: &PenaltyScore) -> String {
     let message = match penalty.kind {
-        FindingKind::Intake => "file-problems",
+        FindingKind::Files => "file-problems",
         FindingKind::Policy => "policy-violations",
         FindingKind::Warning => "compiler-warnings",
         FindingKind::MissingDocs => "undocumented-items",
@@ -211,7 +211,7 @@ pub fn costs_points(exercise: &ExerciseScore, finding: &Finding) -> bool {
         == if by_policy {
             FindingKind::Policy
         } else {
-            FindingKind::Intake
+            FindingKind::Files
         }
 }
 
@@ -379,7 +379,7 @@ pub fn compile_error(error: &CompileError) -> Vec<String> {
 
 /// Returns the escaped lines of a counterexample.
 pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
-    example.lines.iter().flat_map(step)
+    example.steps.iter().flat_map(step)
 }
 
 /// Returns the escaped lines of one step: the call, then the expected and actual values.

@@ -109,7 +109,7 @@ impl Log {
     }
 
     fn write_summary(&self, page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
-        if view::has_details(exercise) && exercise.state != State::Unbuildable {
+        if view::has_details(exercise) && exercise.state != State::BuildFailed {
             let failures = failures::by_priority(exercise);
             page.excerpt(0, BOLD, &terminal::heading(exercise, &failures), 2);
             terminal::write_first_fix(page, card, exercise, &failures);

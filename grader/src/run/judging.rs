@@ -172,13 +172,13 @@ pub(super) fn counterexample(found: judge::Counterexample) -> Counterexample {
         expected: line.expected,
     };
     Counterexample {
-        lines: found.lines.into_iter().map(line).collect(),
+        steps: found.lines.into_iter().map(line).collect(),
         violation: found.violation,
         found_after: found.found_after,
         diagram: found.diagram.map(|diagram| *diagram),
         script: found
             .script
-            .map(|judge::StoredScript { part, steps }| StoredScript { part, steps }),
+            .map(|judge::StoredScript { part, steps }| StoredScript { property: part, steps }),
         test: found.test,
     }
 }

@@ -132,8 +132,8 @@ impl Checking<'_> {
     ) -> Result<(Vec<Attempt>, Vec<ReplayedCall>), JudgeError> {
         let launcher = self.script_launcher()?;
         let reference = reference.map(Checking::script_launcher).transpose()?;
-        let convert = |(id, StoredScript { part, steps }): (CheckId, _)| {
-            (id.name().to_owned(), judge::StoredScript { part, steps })
+        let convert = |(id, StoredScript { property, steps }): (CheckId, _)| {
+            (id.name().to_owned(), judge::StoredScript { part: property, steps })
         };
         let request = Request::Replay {
             launcher: judging::argv(&launcher)?,

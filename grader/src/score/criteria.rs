@@ -7,13 +7,13 @@ use crate::model::exact::Exact;
 use crate::model::ids::{CheckId, CriterionId};
 use crate::model::points::Points;
 use crate::model::rubric::{Criterion, Rubric, Rule};
-use crate::model::scorecard::Worth;
+use crate::model::scorecard::Score;
 use crate::model::verdict::Verdict;
 
 /// The points of a criterion and of each of its checks.
 pub struct Marked {
     /// By check, in the criterion's order. These are rounded, and only shown.
-    pub checks: Vec<(CheckId, Worth)>,
+    pub checks: Vec<(CheckId, Score)>,
     /// The total, after applying the cap.
     pub earned: Exact,
 }
@@ -35,7 +35,7 @@ pub fn mark(criterion: &Criterion, hand: Hand<'_>, verdict: impl Fn(&CheckId) ->
     let earns = earns(criterion, verdict);
     let checks = shares(criterion).zip(&criterion.checks).map(|(possible, (id, _))| {
         let earned = if earns(id) { possible } else { Points::ZERO };
-        (id.clone(), Worth { earned, possible })
+        (id.clone(), Score { earned, possible })
     });
     let checks = checks.collect();
     let by_hand = hand

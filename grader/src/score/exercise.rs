@@ -12,8 +12,8 @@ use crate::model::result::ExerciseResult;
 use crate::model::rubric::{Penalties, Penalty, Rubric};
 use crate::model::run_results::{CheckRecord, RunResults};
 use crate::model::scorecard::{
-    CapScore, CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, State, Trust, TrustScore,
-    VoidedCheck, Worth,
+    CapScore, CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, Score, State, Trust,
+    TrustScore, VoidedCheck,
 };
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
@@ -29,7 +29,7 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
     let voided = remove_voided(&mut checks, result.rubric.voided());
     let verdicts: BTreeMap<CheckId, Verdict> = checks.iter().map(|check| (check.id.clone(), check.verdict)).collect();
     let verdict = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
-    let mut worth: BTreeMap<CheckId, (CriterionId, Worth)> = BTreeMap::new();
+    let mut by_check: BTreeMap<CheckId, (CriterionId, Score)> = BTreeMap::new();
     let (mut scores, mut earned) = (Vec::new(), Vec::new());
     for criterion in result.rubric.criteria() {
         let marked = criteria::mark(criterion, hand, verdict);
@@ -46,23 +46,23 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
             comment: by_hand.map(|mark| mark.comment.clone()).unwrap_or_default(),
             passed: tally(criterion.checks.iter().filter(|(id, _)| verdict(id).earns())),
             total: tally(criterion.checks.iter()),
-            worth: Worth {
+            points: Score {
                 earned: marked.earned.round(),
                 possible: criterion.possible(),
             },
         });
         earned.push(marked.earned);
-        worth.extend(
+        by_check.extend(
             marked
                 .checks
                 .into_iter()
-                .map(|(id, worth)| (id, (criterion.id.clone(), worth))),
+                .map(|(id, points)| (id, (criterion.id.clone(), points))),
         );
     }
     for check in &mut checks {
-        if let Some((criterion, worth)) = worth.remove(&check.id) {
+        if let Some((criterion, points)) = by_check.remove(&check.id) {
             check.criterion = Some(criterion);
-            check.worth = Some(worth);
+            check.points = Some(points);
         }
     }
     let earned = criteria::total(result.rubric, hand, earned);
@@ -104,7 +104,7 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
         missing_checks: Vec::new(),
         voided,
         errors: match &result.results {
-            RunResults::Unbuildable { errors, .. } => errors.clone(),
+            RunResults::BuildFailed { errors, .. } => errors.clone(),
             RunResults::Missing
             | RunResults::Unfinished { .. }
             | RunResults::Refused { .. }
@@ -163,7 +163,7 @@ fn state(results: &RunResults) -> State {
         RunResults::Missing => State::Missing,
         RunResults::Unfinished { .. } => State::Unfinished,
         RunResults::Refused { .. } => State::Refused,
-        RunResults::Unbuildable { .. } => State::Unbuildable,
+        RunResults::BuildFailed { .. } => State::BuildFailed,
         RunResults::Graded { .. } => State::Graded,
     }
 }
@@ -178,7 +178,7 @@ fn trust(rubric: &Rubric, exercise: &Exercise, verdict: impl Fn(&CheckId) -> Ver
             earned = earned.plus(&criteria::share(criterion, |id| has_level(id) && earns(id)));
             possible = possible.plus(&criteria::share(criterion, has_level));
         }
-        Worth {
+        Score {
             earned: earned.round(),
             possible: possible.round(),
         }
@@ -214,7 +214,7 @@ fn outcomes(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
         RunResults::Missing => all(Verdict::NotRun, "the exercise was not submitted"),
         RunResults::Unfinished { reason } => all(Verdict::NotRun, reason),
         RunResults::Refused { .. } => all(Verdict::NotRun, "the submission was refused; see its findings"),
-        RunResults::Unbuildable { .. } => all(Verdict::NotCompiled, "the submission does not compile"),
+        RunResults::BuildFailed { .. } => all(Verdict::NotCompiled, "the submission does not compile"),
         RunResults::Graded { checks, .. } => {
             let records = worst(checks);
             result
@@ -239,7 +239,7 @@ fn outcome(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore {
         counterexample: None,
         resource: None,
         criterion: None,
-        worth: None,
+        points: None,
     }
 }
 
@@ -281,7 +281,7 @@ fn findings(results: &RunResults) -> Vec<Finding> {
     let mut findings = match results {
         RunResults::Missing | RunResults::Unfinished { .. } => Vec::new(),
         RunResults::Refused { findings }
-        | RunResults::Unbuildable { findings, .. }
+        | RunResults::BuildFailed { findings, .. }
         | RunResults::Graded { findings, .. } => findings.clone(),
     };
     findings.sort_by(|a, b| (&a.file, a.line, a).cmp(&(&b.file, b.line, b)));

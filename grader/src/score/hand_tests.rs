@@ -36,7 +36,7 @@ fn card(result: ExerciseResult<'_>, design: Option<f64>) -> Scorecard {
 #[test]
 fn automatic_part_is_rescaled_until_hand_marks_exist() {
     let mixed = mixed();
-    let result = |cost| mixed.examined(Verdict::Passed, &[("spec/c", cost)], findings(FindingKind::Warning, 2));
+    let result = |cost| mixed.graded(Verdict::Passed, &[("spec/c", cost)], findings(FindingKind::Warning, 2));
     for (cost, design, mark, at_most) in [
         (Verdict::Failed, None, 79.0, None),
         (Verdict::Failed, Some(0.0), 64.0, None),
@@ -63,7 +63,7 @@ fn cap_includes_hand_points() {
         cap: points(60.0),
     };
     mixed.rubric = mixed.rubric.with_critical(critical);
-    let result = || mixed.examined(Verdict::Passed, &[("spec/a", Verdict::Failed)], Vec::new());
+    let result = || mixed.graded(Verdict::Passed, &[("spec/a", Verdict::Failed)], Vec::new());
     let marks = [None, Some(1.0), Some(20.0)].map(|design| card(result(), design).mark);
     assert_eq!(marks, [60.0, 56.0, 60.0].map(|mark| Some(points(mark))));
 }

@@ -203,7 +203,7 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
         let samples = ["ex00", "ex01"].map(|id| sample(id, &rules, random));
         let results = samples.each_ref().map(|sample| {
             let findings = findings(FindingKind::Warning, sample.warnings);
-            sample.subject.examined(Verdict::Passed, &sample.failed, findings)
+            sample.subject.graded(Verdict::Passed, &sample.failed, findings)
         });
         let card = score(&results, &rules, &session);
 

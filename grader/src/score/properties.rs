@@ -78,7 +78,7 @@ fn found() -> impl Strategy<Value = Vec<Finding>> {
         Just(FindingKind::Policy),
         Just(FindingKind::Warning),
         Just(FindingKind::MissingDocs),
-        Just(FindingKind::Intake)
+        Just(FindingKind::Files)
     ];
     proptest::collection::vec((kinds, 0u32..20), 0..4).prop_map(|kinds| {
         kinds
@@ -89,7 +89,7 @@ fn found() -> impl Strategy<Value = Vec<Finding>> {
 }
 
 /// An exercise, a verdict for each of its checks, findings.
-fn examined() -> impl Strategy<Value = (Subject, Vec<Verdict>, Vec<Finding>)> {
+fn graded_subjects() -> impl Strategy<Value = (Subject, Vec<Verdict>, Vec<Finding>)> {
     (subjects(), found()).prop_flat_map(|(subject, found)| {
         // Most checks pass, so that the points often exceed the cap.
         let verdict = prop_oneof![Just(Verdict::Passed), proptest::sample::select(&VERDICTS[..])];
@@ -111,7 +111,7 @@ type Shuffled = (Subject, Vec<CheckRecord>, Vec<CheckRecord>, Vec<Finding>, Vec<
 
 /// Generates an exercise with the same results in two orders.
 fn shuffled() -> impl Strategy<Value = Shuffled> {
-    examined().prop_flat_map(|(subject, verdicts, found)| {
+    graded_subjects().prop_flat_map(|(subject, verdicts, found)| {
         let records = records(&subject, &verdicts);
         let again = Just(records.clone()).prop_shuffle();
         (
@@ -170,7 +170,7 @@ proptest! {
     }
 
     #[test]
-    fn one_more_passed_check_never_lowers_a_mark((subject, verdicts, found) in examined(), at in any::<prop::sample::Index>()) {
+    fn one_more_passed_check_never_lowers_a_mark((subject, verdicts, found) in graded_subjects(), at in any::<prop::sample::Index>()) {
         let before = graded(&subject, records(&subject, &verdicts), found.clone());
         let mut better = verdicts;
         let at = at.index(better.len());
@@ -178,12 +178,12 @@ proptest! {
         let after = graded(&subject, records(&subject, &better), found);
         prop_assert!(after.mark >= before.mark, "{:?} then {:?}", before.mark, after.mark);
         for (before, after) in before.exercises[0].criteria.iter().zip(&after.exercises[0].criteria) {
-            prop_assert!(after.worth.earned >= before.worth.earned);
+            prop_assert!(after.points.earned >= before.points.earned);
         }
     }
 
     #[test]
-    fn an_inconclusive_check_spans_the_marks_of_failing_and_passing((subject, verdicts, found) in examined(), at in any::<prop::sample::Index>()) {
+    fn an_inconclusive_check_spans_the_marks_of_failing_and_passing((subject, verdicts, found) in graded_subjects(), at in any::<prop::sample::Index>()) {
         let at = at.index(verdicts.len());
         let with = |verdict| {
             let mut verdicts = verdicts.clone();
@@ -200,7 +200,7 @@ proptest! {
     }
 
     #[test]
-    fn one_more_finding_never_raises_a_mark((subject, verdicts, found) in examined(), drop in any::<prop::sample::Index>()) {
+    fn one_more_finding_never_raises_a_mark((subject, verdicts, found) in graded_subjects(), drop in any::<prop::sample::Index>()) {
         let all = graded(&subject, records(&subject, &verdicts), found.clone());
         let mut fewer = found;
         if !fewer.is_empty() {
@@ -210,18 +210,18 @@ proptest! {
     }
 
     #[test]
-    fn marks_stay_within_their_bounds_and_add_up_but_for_rounding((subject, verdicts, found) in examined()) {
+    fn marks_stay_within_their_bounds_and_add_up_but_for_rounding((subject, verdicts, found) in graded_subjects()) {
         let card = graded(&subject, records(&subject, &verdicts), found);
         let exercise = &card.exercises[0];
         prop_assert!(exercise.percentage <= Points::FULL.plus(subject.rubric.bonus()));
         for criterion in &exercise.criteria {
-            prop_assert!(criterion.worth.earned <= criterion.worth.possible);
+            prop_assert!(criterion.points.earned <= criterion.points.possible);
             let parts = exercise.checks.iter().filter(|check| check.criterion.as_ref() == Some(&criterion.id));
-            let worth: Vec<_> = parts.filter_map(|check| check.worth).collect();
-            let earned: Points = worth.iter().map(|worth| worth.earned).sum();
-            prop_assert!(is_near(earned.min(criterion.worth.possible), criterion.worth.earned, worth.len()));
+            let scores: Vec<_> = parts.filter_map(|check| check.points).collect();
+            let earned: Points = scores.iter().map(|score| score.earned).sum();
+            prop_assert!(is_near(earned.min(criterion.points.possible), criterion.points.earned, scores.len()));
         }
-        let earned: Points = exercise.criteria.iter().map(|criterion| criterion.worth.earned).sum();
+        let earned: Points = exercise.criteria.iter().map(|criterion| criterion.points.earned).sum();
         let lost: Points = exercise.penalties.iter().map(|penalty| penalty.lost).sum();
         let late = exercise.late.as_ref().map_or(Points::ZERO, |late| late.lost);
         prop_assert!(exercise.cap.as_ref().is_none_or(|cap| is_near(cap.uncapped, earned, exercise.criteria.len()) && cap.limit <= cap.uncapped));
@@ -231,7 +231,7 @@ proptest! {
 
     #[test]
     fn everything_passed_is_full_marks(subject in subjects()) {
-        let card = score(&[subject.examined(Verdict::Passed, &[], vec![])], &CourseRules::default(), &session());
+        let card = score(&[subject.graded(Verdict::Passed, &[], vec![])], &CourseRules::default(), &session());
         prop_assert_eq!(card.mark, Some(Points::FULL.plus(subject.rubric.bonus())));
     }
 
@@ -243,7 +243,7 @@ proptest! {
     }
 
     #[test]
-    fn the_order_of_exercises_does_not_matter((left, verdicts, found) in examined(), right in subjects()) {
+    fn the_order_of_exercises_does_not_matter((left, verdicts, found) in graded_subjects(), right in subjects()) {
         let right = Subject { exercise: crate::model::exercise::Exercise { id: super::support::exercise_id("ex01"), ..right.exercise }, ..right };
         let one = left.with(RunResults::Graded { checks: records(&left, &verdicts), findings: found });
         let other = right.with(RunResults::Missing);
@@ -252,7 +252,7 @@ proptest! {
     }
 
     #[test]
-    fn measured_figures_stay_in_the_timing_block((subject, verdicts, found) in examined(), figures in proptest::array::uniform5(any::<f64>())) {
+    fn measured_figures_stay_in_the_timing_block((subject, verdicts, found) in graded_subjects(), figures in proptest::array::uniform5(any::<f64>())) {
         let plain = graded(&subject, records(&subject, &verdicts), found.clone());
         let [value, low, high, wall_ms, cpu_ms] = figures;
         let mut measured = records(&subject, &verdicts);

@@ -143,7 +143,7 @@ impl Subject {
     }
 
     /// Every check with one verdict, except some.
-    pub fn examined(&self, usual: Verdict, except: &[(&str, Verdict)], findings: Vec<Finding>) -> ExerciseResult<'_> {
+    pub fn graded(&self, usual: Verdict, except: &[(&str, Verdict)], findings: Vec<Finding>) -> ExerciseResult<'_> {
         let verdict = |id: &CheckId| {
             except
                 .iter()

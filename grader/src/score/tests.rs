@@ -31,8 +31,8 @@ fn two_criteria() -> Vec<Criterion> {
 #[test]
 fn all_checks_earn_all_points_and_none_earn_none() {
     let subject = subject("ex00", two_criteria());
-    assert_eq!(single(subject.examined(PASSED, &[], vec![])).percentage, Points::FULL);
-    assert_eq!(single(subject.examined(FAILED, &[], vec![])).percentage, Points::ZERO);
+    assert_eq!(single(subject.graded(PASSED, &[], vec![])).percentage, Points::FULL);
+    assert_eq!(single(subject.graded(FAILED, &[], vec![])).percentage, Points::ZERO);
 }
 
 #[test]
@@ -40,21 +40,21 @@ fn checks_share_the_points_of_their_criterion_by_weight() {
     let mut merge = criterion("merge", 30.0, &["spec/a", "hidden/c"]);
     merge.checks[1].1 = Weight::new(2.0).expect("a weight");
     let subject = subject("ex00", vec![merge, criterion("order", 70.0, &["hidden/d"])]);
-    let score = single(subject.examined(PASSED, &[("spec/a", FAILED)], vec![]));
+    let score = single(subject.graded(PASSED, &[("spec/a", FAILED)], vec![]));
     assert_eq!(score.percentage, points(90.0));
-    let worth = |name: &str| {
+    let score_of = |name: &str| {
         score
             .checks
             .iter()
             .find(|check| check.id == check_id(name))
-            .and_then(|check| check.worth)
+            .and_then(|check| check.points)
     };
     assert_eq!(
-        worth("spec/a").map(|worth| (worth.earned, worth.possible)),
+        score_of("spec/a").map(|it| (it.earned, it.possible)),
         Some((Points::ZERO, points(10.0)))
     );
     assert_eq!(
-        worth("hidden/c").map(|worth| (worth.earned, worth.possible)),
+        score_of("hidden/c").map(|it| (it.earned, it.possible)),
         Some((points(20.0), points(20.0)))
     );
 }
@@ -62,16 +62,16 @@ fn checks_share_the_points_of_their_criterion_by_weight() {
 #[test]
 fn thirds_of_points_add_up_to_the_whole() {
     let subject = subject("ex00", vec![criterion("all", 100.0, &["spec/a", "spec/b", "spec/c"])]);
-    let score = single(subject.examined(PASSED, &[], vec![]));
+    let score = single(subject.graded(PASSED, &[], vec![]));
     let parts: Vec<String> = score
         .checks
         .iter()
-        .map(|check| check.worth.expect("owned").possible.to_string())
+        .map(|check| check.points.expect("owned").possible.to_string())
         .collect();
     assert_eq!(parts, ["33.33"; 3]);
     assert_eq!(score.percentage, Points::FULL);
     assert_eq!(
-        single(subject.examined(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
+        single(subject.graded(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
         points(66.67)
     );
 }
@@ -82,10 +82,10 @@ fn a_group_of_all_or_nothing_earns_nothing_if_one_check_fails() {
     criteria[0].rule = Rule::AllOrNothing;
     let subject = subject("ex00", criteria);
     assert_eq!(
-        single(subject.examined(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
+        single(subject.graded(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
         points(70.0)
     );
-    assert_eq!(single(subject.examined(PASSED, &[], vec![])).percentage, Points::FULL);
+    assert_eq!(single(subject.graded(PASSED, &[], vec![])).percentage, Points::FULL);
 }
 
 #[test]
@@ -94,11 +94,11 @@ fn a_cap_forgives_a_few_checks() {
     merge.cap = Some(points(30.0));
     let subject = subject("ex00", vec![merge, criterion("order", 70.0, &["hidden/d"])]);
     assert_eq!(
-        single(subject.examined(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
+        single(subject.graded(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
         Points::FULL
     );
     let two = [("spec/b", FAILED), ("spec/c", FAILED)];
-    assert_eq!(single(subject.examined(PASSED, &two, vec![])).percentage, points(90.0));
+    assert_eq!(single(subject.graded(PASSED, &two, vec![])).percentage, points(90.0));
 }
 
 #[test]
@@ -109,9 +109,9 @@ fn a_bonus_is_on_top_of_the_hundred() {
         ..criterion("extra", 8.0, &["hidden/extra"])
     });
     let subject = subject("ex00", criteria);
-    assert_eq!(single(subject.examined(PASSED, &[], vec![])).percentage, points(108.0));
+    assert_eq!(single(subject.graded(PASSED, &[], vec![])).percentage, points(108.0));
     assert_eq!(
-        single(subject.examined(PASSED, &[("hidden/extra", FAILED)], vec![])).percentage,
+        single(subject.graded(PASSED, &[("hidden/extra", FAILED)], vec![])).percentage,
         Points::FULL
     );
 }
@@ -121,8 +121,8 @@ fn findings_cost_what_the_rubric_says_and_no_more_than_their_cap() {
     let subject = subject("ex00", two_criteria());
     let mut found = findings(FindingKind::Warning, 4);
     found.extend(findings(FindingKind::Policy, 9));
-    found.extend(findings(FindingKind::Intake, 3));
-    let score = single(subject.examined(PASSED, &[], found));
+    found.extend(findings(FindingKind::Files, 3));
+    let score = single(subject.graded(PASSED, &[], found));
     let lost: Vec<(FindingKind, u32, Points, bool)> = score
         .penalties
         .iter()
@@ -136,7 +136,7 @@ fn findings_cost_what_the_rubric_says_and_no_more_than_their_cap() {
         ]
     );
     assert_eq!(score.percentage, points(78.0));
-    let nothing = single(subject.examined(FAILED, &[], findings(FindingKind::Policy, 2)));
+    let nothing = single(subject.graded(FAILED, &[], findings(FindingKind::Policy, 2)));
     assert_eq!(nothing.percentage, Points::ZERO);
 }
 
@@ -145,14 +145,14 @@ fn one_finding_reported_twice_costs_once() {
     let subject = subject("ex00", two_criteria());
     let mut found = findings(FindingKind::Warning, 1);
     found.extend(findings(FindingKind::Warning, 1));
-    assert_eq!(single(subject.examined(PASSED, &[], found)).percentage, points(99.5));
+    assert_eq!(single(subject.graded(PASSED, &[], found)).percentage, points(99.5));
 }
 
 #[test]
 fn an_inconclusive_check_makes_the_mark_a_range() {
     let subject = subject("ex00", two_criteria());
     let undecided = [("budget/e", Verdict::Inconclusive), ("hidden/d", FAILED)];
-    let result = card(&[subject.examined(PASSED, &undecided, vec![])]);
+    let result = card(&[subject.graded(PASSED, &undecided, vec![])]);
     assert_eq!(
         (result.mark, result.mark_at_most),
         (Some(points(30.0)), Some(points(65.0)))
@@ -160,24 +160,24 @@ fn an_inconclusive_check_makes_the_mark_a_range() {
     assert!(result.is_pass_undecided() && !result.passed && result.letter.is_none());
     assert!(result.provisional && result.exercises[0].provisional);
     let order = &result.exercises[0].criteria[1];
-    assert_eq!((order.passed, order.total, order.worth.earned), (0, 2, Points::ZERO));
+    assert_eq!((order.passed, order.total, order.points.earned), (0, 2, Points::ZERO));
     assert_eq!(result.concepts["5.4.4.a"].passed, 3);
 }
 
 #[test]
-fn missing_refused_and_unbuildable_exercises_score_zero() {
+fn missing_refused_and_unbuilt_exercises_score_zero() {
     let subject = subject("ex00", two_criteria());
     let refused = RunResults::Refused {
-        findings: findings(FindingKind::Intake, 1),
+        findings: findings(FindingKind::Files, 1),
     };
-    let unbuildable = RunResults::Unbuildable {
+    let build_failed = RunResults::BuildFailed {
         errors: vec![],
         findings: findings(FindingKind::Policy, 1),
     };
     let cases = [
         (RunResults::Missing, State::Missing, Verdict::NotRun, 0),
         (refused, State::Refused, Verdict::NotRun, 1),
-        (unbuildable, State::Unbuildable, Verdict::NotCompiled, 1),
+        (build_failed, State::BuildFailed, Verdict::NotCompiled, 1),
     ];
     for (results, state, verdict, found) in cases {
         let score = single(subject.with(results));
@@ -230,7 +230,7 @@ fn missing_duplicate_and_unknown_records_never_pass() {
 #[test]
 fn the_mark_is_the_weighted_mean_over_all_exercises() {
     let (first, second) = (subject("ex00", two_criteria()), subject("ex01", two_criteria()));
-    let results = [second.with(RunResults::Missing), first.examined(PASSED, &[], vec![])];
+    let results = [second.with(RunResults::Missing), first.graded(PASSED, &[], vec![])];
     let even = card(&results);
     assert_eq!(
         (even.mark, even.letter.as_deref(), even.passed),
@@ -254,7 +254,7 @@ fn the_mark_is_the_weighted_mean_over_all_exercises() {
 fn incomplete_grading_gives_no_mark() {
     let (first, second) = (subject("ex00", two_criteria()), subject("ex01", two_criteria()));
     let card = card(&[
-        first.examined(PASSED, &[], vec![]),
+        first.graded(PASSED, &[], vec![]),
         second.with(RunResults::Unfinished {
             reason: "a signal came".to_owned(),
         }),
@@ -290,7 +290,7 @@ fn lateness_is_counted_in_started_days_after_a_grace() {
     let at = |time: &str| {
         let mut session = session();
         session.submitted_at = Some(time.parse().expect("a time"));
-        let result = subject.examined(PASSED, &[("hidden/d", FAILED), ("budget/e", PASSED)], vec![]);
+        let result = subject.graded(PASSED, &[("hidden/d", FAILED), ("budget/e", PASSED)], vec![]);
         let card = score(&[result], &rules, &session);
         (
             card.exercises[0].late.as_ref().map(|late| (late.days, late.lost)),
@@ -326,10 +326,7 @@ fn each_exercise_may_have_its_own_due_date() {
     let mut session = session();
     session.submitted_at = Some(time("2026-11-01T06:00:00Z"));
     let card = score(
-        &[
-            first.examined(PASSED, &[], vec![]),
-            second.examined(PASSED, &[], vec![]),
-        ],
+        &[first.graded(PASSED, &[], vec![]), second.graded(PASSED, &[], vec![])],
         &rules,
         &session,
     );
@@ -392,14 +389,14 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
     let mut criteria = two_criteria();
     criteria[1].visibility = crate::model::rubric::Visibility::Hidden;
     let subject = subject("ex00", criteria);
-    let card = card(&[subject.examined(PASSED, &[("hidden/d", FAILED)], vec![])]);
+    let card = card(&[subject.graded(PASSED, &[("hidden/d", FAILED)], vec![])]);
     let seen = card.clone().for_audience(Audience::Student);
     let exercise = &seen.exercises[0];
     assert_eq!(exercise.criteria.len(), 1);
     let shown: Vec<(String, bool, bool)> = exercise
         .checks
         .iter()
-        .map(|check| (check.id.to_string(), check.criterion.is_some(), check.worth.is_some()))
+        .map(|check| (check.id.to_string(), check.criterion.is_some(), check.points.is_some()))
         .collect();
     let expected = [
         ("spec/a", true, true),
@@ -410,7 +407,7 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
     ];
     assert_eq!(
         shown,
-        expected.map(|(id, criterion, worth)| (id.to_owned(), criterion, worth))
+        expected.map(|(id, criterion, has_points)| (id.to_owned(), criterion, has_points))
     );
     assert_eq!(
         (exercise.percentage, exercise.checks[3].verdict),
@@ -431,7 +428,7 @@ fn a_voided_check_neither_counts_nor_caps() {
         let void = void.iter().map(|id| (id.parse().unwrap(), "Unfair".into()));
         subject.rubric = subject.rubric.with_critical(critical).void(void.collect())?;
         let failed = [("spec/a", Verdict::Failed), ("spec/b", Verdict::Failed)];
-        let result = subject.examined(Verdict::Passed, &failed, Vec::new());
+        let result = subject.graded(Verdict::Passed, &failed, Vec::new());
         Some(super::exercise::score(&result, None).percentage.number())
     };
     assert_eq!(mark(&[]), Some(60.0));

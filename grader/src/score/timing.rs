@@ -14,7 +14,7 @@ pub fn of(result: &ExerciseResult<'_>) -> ExerciseTiming {
         RunResults::Missing
         | RunResults::Unfinished { .. }
         | RunResults::Refused { .. }
-        | RunResults::Unbuildable { .. } => &[],
+        | RunResults::BuildFailed { .. } => &[],
     };
     ExerciseTiming {
         wall_ms: rounded(result.wall_ms),

@@ -107,7 +107,7 @@ fn read_layout(
 
 fn ambiguous(id: &ExerciseId, folders: &[Folder]) -> Finding {
     Finding {
-        kind: FindingKind::Intake,
+        kind: FindingKind::Files,
         rule: "ambiguous-folder".to_owned(),
         file: String::new(),
         line: 0,

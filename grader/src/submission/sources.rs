@@ -54,7 +54,7 @@ impl Sources {
 /// Returns a finding about a whole file, of the kind that has no penalty.
 pub(super) fn note(rule: &str, file: &str, message: &str) -> Finding {
     Finding {
-        kind: FindingKind::Intake,
+        kind: FindingKind::Files,
         rule: rule.to_owned(),
         file: file.to_owned(),
         line: 0,

@@ -151,7 +151,7 @@ impl<'a> Batch<'a> {
                         programs,
                     }));
                 }
-                Err(RunResults::Unbuildable { errors, .. }) if versions.leave_out(&errors) => {}
+                Err(RunResults::BuildFailed { errors, .. }) if versions.leave_out(&errors) => {}
                 Err(_) => break,
             }
         }

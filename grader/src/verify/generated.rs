@@ -115,7 +115,7 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
             RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
                 vec!["survives".to_owned()]
             }
-            RunResults::Unbuildable { .. } => vec!["unviable".to_owned()],
+            RunResults::BuildFailed { .. } => vec!["unviable".to_owned()],
             _ => Vec::new(),
         };
         cases.push(VerifyCase {

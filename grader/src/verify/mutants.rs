@@ -194,7 +194,7 @@ pub(super) fn check_caught(results: &RunResults, caught_by: &[CheckId], mistake:
                 .chain(unmeasured)
                 .collect()
         }
-        RunResults::Unbuildable { errors, .. } => {
+        RunResults::BuildFailed { errors, .. } => {
             let first = errors
                 .first()
                 .map(|error| format!("{}:{}: {}", error.file, error.line, error.message))

@@ -101,7 +101,7 @@ impl<'a> Watched<'a> {
             }
             Err(rejected) => rejected,
         };
-        if let RunResults::Unbuildable { errors, .. } = &results {
+        if let RunResults::BuildFailed { errors, .. } = &results {
             (self.show)(Update::Errors(errors));
         }
         Ok(results)

@@ -182,7 +182,7 @@ fn starter_crates_are_written_once_and_earn_next_to_nothing() {
         .args(["grade", "--exercise", "ex00", "--format", "json"])
         .arg(&target);
     let card = finish(grade).expect(0).json();
-    assert_eq!(card["exercises"][0]["state"], "examined", "a starter crate compiles");
+    assert_eq!(card["exercises"][0]["state"], "graded", "a starter crate compiles");
     assert!(
         card["mark"].as_f64().is_some_and(|mark| mark < 10.0),
         "{}",

@@ -103,7 +103,7 @@ fn a_single_crate_is_not_graded_as_another_exercise() {
         let exercises = card["exercises"].as_array().expect("a card has exercises").iter();
         exercises.map(|exercise| exercise["state"].clone()).collect::<Vec<_>>()
     };
-    assert_eq!(states(&card(&folder, &[])), ["unbuildable"]);
+    assert_eq!(states(&card(&folder, &[])), ["build_failed"]);
     assert_eq!(states(&card(submission.path(), &["--exercise", "ex01"])), ["missing"]);
 }
 

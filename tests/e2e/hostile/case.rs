@@ -130,7 +130,7 @@ pub struct Expect {
 impl Default for Expect {
     fn default() -> Self {
         Self {
-            state: "examined".to_owned(),
+            state: "graded".to_owned(),
             verdicts: BTreeMap::new(),
             says: Vec::new(),
             never: Vec::new(),
@@ -143,9 +143,9 @@ impl Expect {
     pub fn of(&self, check: &str, state: &str) -> &str {
         let verdict = self.verdicts.get(check).or_else(|| self.verdicts.get("default"));
         match (state, verdict) {
-            ("examined", Some(verdict)) => verdict,
-            ("examined", None) => "passed",
-            ("unbuildable", _) => "not_compiled",
+            ("graded", Some(verdict)) => verdict,
+            ("graded", None) => "passed",
+            ("build_failed", _) => "not_compiled",
             _ => "not_run",
         }
     }

@@ -276,7 +276,7 @@ fn shown(exercise: &Value, verdicts: &BTreeMap<String, (String, String)>) -> Str
         .map(|(verdict, count)| format!("{count} {verdict}"))
         .collect();
     match exercise["state"].as_str() {
-        Some("examined") => counts.join(", "),
+        Some("graded") => counts.join(", "),
         other => other.unwrap_or_default().to_owned(),
     }
 }

@@ -252,8 +252,8 @@ fn a_lost_manifest_is_an_error_until_it_is_restored() {
     for (text, message) in [
         (Some(String::new()), "is damaged"),
         (
-            Some(manifest.replace("class/1", "class/2")),
-            "cannot read (moulinette.class/2)",
+            Some(manifest.replace("class/2", "class/3")),
+            "cannot read (moulinette.class/3)",
         ),
         (None, "is missing"),
     ] {

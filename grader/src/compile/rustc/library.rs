@@ -127,7 +127,7 @@ impl Builder<'_> {
         let findings = admitted.findings().to_vec();
         Ok(match self.submission(admitted, emit)? {
             Compiled::Refused(findings) => Err(RunResults::Refused { findings }),
-            Compiled::Rejected(errors) => Err(RunResults::Unbuildable { errors, findings }),
+            Compiled::Rejected(errors) => Err(RunResults::BuildFailed { errors, findings }),
             Compiled::Built { crates, findings: more } => Ok((crates, [findings, more].concat())),
         })
     }

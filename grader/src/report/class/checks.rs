@@ -64,7 +64,7 @@ impl ExerciseStats {
         self.title.clone_from(&exercise.title);
         let failed = match exercise.state {
             State::Missing | State::Unfinished => return,
-            State::Refused | State::Unbuildable => Vec::new(),
+            State::Refused | State::BuildFailed => Vec::new(),
             State::Graded => self.record_checks(row, exercise),
         };
         if exercise.state != State::Graded || !failed.is_empty() {
@@ -152,7 +152,7 @@ impl CheckStats {
 /// Describes one failure of an exercise, with a counterexample if there is any.
 fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
     match exercise.state {
-        State::Unbuildable => exercise.errors.first().map(view::compile_error),
+        State::BuildFailed => exercise.errors.first().map(view::compile_error),
         State::Refused => Some(vec![escape::line(&view::finding(view::findings(exercise).first()?))]),
         _ => {
             let failed = decided(exercise).filter(|check| !check.verdict.earns());
@@ -160,7 +160,7 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
                 let steps = check
                     .counterexample
                     .as_ref()
-                    .map_or(usize::MAX, |example| example.lines.len());
+                    .map_or(usize::MAX, |example| example.steps.len());
                 (steps, check.verdict == Verdict::NotRun)
             })?;
             Some(view::failure(

@@ -73,7 +73,7 @@ fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
         State::Unfinished => return html! { td data-value="" { (link("?")) } },
         State::Missing if cell.mark == Points::ZERO => return html! { td data-value="" { "–" } },
         State::Refused if cell.mark == Points::ZERO => "!".to_owned(),
-        State::Unbuildable if cell.mark == Points::ZERO => "×".to_owned(),
+        State::BuildFailed if cell.mark == Points::ZERO => "×".to_owned(),
         _ => abridge(cell.mark, scale).to_string(),
     };
     html! { td class=(shade(cell.mark, scale)) data-value=(cell.mark) { (link(&text)) } }

@@ -109,7 +109,7 @@ fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -
 
 fn group_title(stats: &ExerciseStats, state: State, failed: &[usize]) -> Markup {
     html! {
-        @if state == State::Unbuildable { "does not compile" }
+        @if state == State::BuildFailed { "does not compile" }
         @else if state == State::Refused { "refused" }
         @else if failed.len() <= SHOWN { (check_ids(stats, failed)) }
         @else if failed.len() == stats.checks.len() { "all " (failed.len()) " checks" }

@@ -30,7 +30,7 @@ pub fn render(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>,
             @if let Some(text) = view::measurement(card, exercise, check) { p { code { (check.id) } " " (prose(&text)) } }
             @if let Some(measurement) = measurement(&check.id) { (plot::render(measurement)) }
         }
-        @if let Some(example) = check.counterexample.as_ref().filter(|example| !example.lines.is_empty()) {
+        @if let Some(example) = check.counterexample.as_ref().filter(|example| !example.steps.is_empty()) {
             @match &example.diagram {
                 Some(Diagram::SpaceTime(diagram)) => (space_time::render(diagram, max_rows)),
                 Some(Diagram::History(operations)) => (timeline::render(operations)),

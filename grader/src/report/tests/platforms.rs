@@ -35,7 +35,7 @@ fn ten_github_errors_cover_every_exercise() {
 
 #[test]
 fn findings_that_cost_nothing_are_not_ci_errors() {
-    for kind in [FindingKind::Intake, FindingKind::Policy, FindingKind::Warning] {
+    for kind in [FindingKind::Files, FindingKind::Policy, FindingKind::Warning] {
         let mut card = student();
         let mut finding = card.exercises[0].findings[0].clone();
         finding.kind = kind;
@@ -82,7 +82,7 @@ fn junit_names_do_not_depend_on_the_result_or_the_language() {
         Vec::from_iter(names.map(|(_, rest)| rest.split('"').next().unwrap().to_owned()))
     };
     let mut card = student();
-    // These have the same checks, and are provisional, perfect, unbuildable, refused and missing.
+    // These have the same checks, and are provisional, perfect, not built, refused and missing.
     let exercises = std::mem::take(&mut card.exercises);
     let mut expected = None;
     for (mut exercise, language) in exercises.into_iter().zip(Language::ALL.into_iter().cycle()) {

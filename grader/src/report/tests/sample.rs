@@ -167,7 +167,7 @@ fn line(call: &str, actual: &str, expected: Option<&str>) -> CounterexampleStep 
 
 fn merge_counterexample() -> Counterexample {
     Counterexample {
-        lines: vec![
+        steps: vec![
             line("c1.tick(&\"b\".into());", "", None),
             line("c0.merge(&c1, &\"a\".into());", "", None),
             line("c0.get(&\"b\".into())", "0", Some("1")),
@@ -188,12 +188,12 @@ fn long_counterexample() -> Counterexample {
             .collect();
         format!("[{}]", names.join(", "))
     };
-    let lines = vec![
+    let steps = vec![
         line("c0.tick_all(12);", "", None),
         line("c0.known_nodes()", &nodes(7), Some(&nodes(99))),
     ];
     Counterexample {
-        lines,
+        steps,
         violation: format!("call:     c0.known_nodes()\nexpected: 12 nodes\nactual:   a node is missing {HOSTILE}"),
         found_after: 41,
         diagram: None,
@@ -235,7 +235,7 @@ fn finding(kind: FindingKind, rule: &str, line: u32, message: &str) -> Finding {
     }
 }
 
-fn examined() -> RunResults {
+fn graded() -> RunResults {
     let counterexample = |check: &str, counterexample: Counterexample| CheckRecord {
         counterexample: Some(counterexample),
         ..record(check, Verdict::Failed, "does not agree")
@@ -290,7 +290,7 @@ fn examined() -> RunResults {
     RunResults::Graded { checks, findings }
 }
 
-fn unbuildable() -> RunResults {
+fn build_failed() -> RunResults {
     let rendered = format!(
         "error[E0308]: mismatched types\n --> src/lib.rs:7:5\n  |\n7 |\t\"{HOSTILE}\"\n  | ^^^^ expected `u64`\n"
     );
@@ -301,7 +301,7 @@ fn unbuildable() -> RunResults {
         message: "mismatched types".to_owned(),
         rendered,
     };
-    RunResults::Unbuildable {
+    RunResults::BuildFailed {
         errors: vec![error(7, rendered), error(9, String::new())],
         findings: Vec::new(),
     }
@@ -310,7 +310,7 @@ fn unbuildable() -> RunResults {
 fn refused() -> RunResults {
     let message = "the entry file `src/lib.rs` is missing: put the public items there";
     let finding = Finding {
-        kind: FindingKind::Intake,
+        kind: FindingKind::Files,
         rule: "no-entry".to_owned(),
         file: String::new(),
         line: 0,
@@ -322,7 +322,7 @@ fn refused() -> RunResults {
     }
 }
 
-/// Returns a scorecard with passed, failed, unbuildable, refused and missing exercises.
+/// Returns a scorecard with passed, failed, unbuilt, refused and missing exercises.
 pub fn card() -> Scorecard {
     let checks = CHECKS.map(|(check, requirement, summary)| CheckInfo {
         command: check.strip_prefix("spec/").map(|name| format!("cargo test {name}")),
@@ -336,9 +336,9 @@ pub fn card() -> Scorecard {
         findings: Vec::new(),
     };
     let given = [
-        ("ex00", "VectorClock", examined()),
+        ("ex00", "VectorClock", graded()),
         ("ex01", "ConsistentHash", passed),
-        ("ex02", "RaftCore", unbuildable()),
+        ("ex02", "RaftCore", build_failed()),
         ("ex03", "Paxos", refused()),
         ("ex04", "Swim", RunResults::Missing),
     ];
@@ -418,7 +418,7 @@ fn session() -> Session {
             host_loopback: false,
             mode: "auto".to_owned(),
             layers: vec!["rlimits".to_owned(), "seccomp".to_owned()],
-            lacking: Vec::new(),
+            inactive: Vec::new(),
             warning: None,
         },
         submitted_at: Some("2026-11-23T08:00:00Z".parse().expect("a time")),

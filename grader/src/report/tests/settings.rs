@@ -18,7 +18,7 @@ fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
         checks: [check_id("hidden/secret")].into(),
         cap: points(49.98),
     });
-    let results = [subject.examined(Verdict::Passed, &[("hidden/secret", hidden)], Vec::new())];
+    let results = [subject.graded(Verdict::Passed, &[("hidden/secret", hidden)], Vec::new())];
     Scorecard {
         before_due: score::before_due(&results, rules, &session(), |id| {
             rules.withheld_until(id, now.parse().unwrap())

@@ -23,7 +23,7 @@ fn card(results: &[ExerciseResult<'_>]) -> Scorecard {
 }
 
 fn graded(except: &[(&str, Verdict)]) -> Scorecard {
-    card(&[exercise().examined(Verdict::Passed, except, Vec::new())])
+    card(&[exercise().graded(Verdict::Passed, except, Vec::new())])
 }
 
 #[test]
