@@ -13,6 +13,7 @@ use crate::host::isolation;
 use crate::host::scheduler::{Queue, Stage};
 use crate::model::exercise::Network;
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 use crate::model::run_results::RunResults;
 use crate::model::scope::Scope;
 use crate::model::scorecard::Scorecard;
@@ -134,15 +135,13 @@ impl Grader {
         let admission = queue.run(Stage::Policy, move || policy::scan(sources, &exercise)).await;
         match (admission, self.unsupported(package)) {
             (Admission::Refused(findings), _) => Err(RunResults::Refused { findings }),
-            (_, Some(reason)) => Err(RunResults::Unfinished {
-                reason: reason.to_owned(),
-            }),
+            (_, Some(reason)) => Err(RunResults::Unfinished { reason }),
             (Admission::Admitted(admitted), None) => Ok(admitted),
         }
     }
 
     /// Returns the reason why this host cannot run the exercise, if there is one.
-    pub fn unsupported(&self, package: &Package) -> Option<&'static str> {
+    pub fn unsupported(&self, package: &Package) -> Option<Message> {
         isolation::unsupported(&self.env.sandbox, self.env.sandbox_mode, &package.exercise)
     }
 

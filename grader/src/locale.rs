@@ -1,7 +1,7 @@
 //! The program's own wording in each language, from the Fluent files in `locale/`.
 //!
-//! Format messages only when rendering. Scorecards and cached results must not depend on the
-//! current language.
+//! Use `tr!` only when rendering. Scorecards and cached results must not depend on the current
+//! language, so they store the result of `msg!`.
 
 use std::cell::Cell;
 use std::sync::OnceLock;
@@ -11,6 +11,7 @@ use fluent_bundle::types::FluentNumber;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
 pub use crate::model::language::Language;
+pub(crate) use stored::create_message;
 pub use stored::translate_stored;
 
 mod stored;
@@ -25,6 +26,18 @@ macro_rules! tr {
     };
 }
 pub(crate) use tr;
+
+/// Creates a `Message` to store, which [`translate_stored`] later shows in any language. Arguments
+/// are `name = value`, with a `String`, a `&str` or another `Message`.
+macro_rules! msg {
+    ($id:expr $(, $name:ident = $value:expr)* $(,)?) => {
+        $crate::locale::create_message(
+            $id,
+            vec![$((stringify!($name), $crate::model::message::Message::from($value))),*],
+        )
+    };
+}
+pub(crate) use msg;
 
 static DEFAULT: OnceLock<Language> = OnceLock::new();
 

@@ -10,6 +10,7 @@ pub(crate) mod gate;
 pub mod ids;
 pub(crate) mod language;
 pub mod limits;
+pub mod message;
 pub mod points;
 pub(crate) mod result;
 pub(crate) mod rubric;

@@ -258,7 +258,7 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
         }
         RunResults::Refused { findings } => vec![format!("the template is refused:{}", list(findings))],
         RunResults::Missing => vec!["the template is missing".to_owned()],
-        RunResults::Unfinished { reason } => vec![reason.clone()],
+        RunResults::Unfinished { reason } => vec![reason.text.clone()],
     };
     Some(VerifyCase {
         location: root,

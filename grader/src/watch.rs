@@ -15,6 +15,7 @@ use tokio::sync::watch::{Receiver, Sender, channel};
 use crate::course::catalog::Catalog;
 use crate::grade::{GradeError, Grader};
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 use crate::model::watch::Update;
 use crate::run::RunError;
 use crate::submission::load::{self, LoadLimits, LoadOutcome, Submission};
@@ -65,7 +66,7 @@ impl Watch<'_> {
         if initial.exercises.is_empty() {
             initial.note_unpublished(&self.catalog.rules.unpublished);
             let reason = if initial.is_empty {
-                initial.notes.join("\n")
+                Message::join(&initial.notes, "\n")
             } else {
                 "it has none of the selected exercises".to_owned()
             };

@@ -80,7 +80,7 @@ fn a_card_says_which_layers_were_inactive_and_why() {
     let inactive = card["sandbox"]["inactive"].as_array().expect("a list");
     let landlock = inactive.iter().find(|layer| layer["name"] == "landlock");
     assert_eq!(landlock.expect("it is listed")["reason"], "off");
-    let warning = card["sandbox"]["warning"].as_str().expect("a warning");
+    let warning = card["sandbox"]["warning"]["text"].as_str().expect("a warning");
     assert!(warning.contains("landlock (off)"), "{warning}");
 }
 

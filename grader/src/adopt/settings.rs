@@ -88,7 +88,7 @@ impl Settings {
         };
         for finding in findings.iter().filter(|finding| finding.kind == FindingKind::Policy) {
             let mut modules = Module::NAMED.iter().map(|(name, _)| *name);
-            match modules.find(|name| finding.message.starts_with(&format!("`{name}"))) {
+            match modules.find(|name| finding.message.text.starts_with(&format!("`{name}"))) {
                 _ if finding.rule == rules::UNSAFE.id => self.allow("unsafe"),
                 Some(name) if name.ends_with("::net") => self.network = true,
                 Some(name) => self.allow(name),

@@ -124,7 +124,7 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
 /// Fails if this host cannot run the exercise.
 fn finished(results: RunResults) -> Result<RunResults, AdoptError> {
     match results {
-        RunResults::Unfinished { reason } => Err(AdoptError::Host(reason)),
+        RunResults::Unfinished { reason } => Err(AdoptError::Host(reason.text)),
         results => Ok(results),
     }
 }

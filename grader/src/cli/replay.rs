@@ -120,7 +120,7 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let options = for_stdout(Options::default(), common);
     let replay = match replay {
         Ok(replay) => replay,
-        Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason)),
+        Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason.text)),
         Err(rejected) => return output::print(&report::replay::rejected(&rejected, &options)).map(|()| Exit::Below),
     };
     output::print(&report::replay::render(

@@ -141,7 +141,7 @@ pub(super) fn retain_released(catalog: &mut Catalog, time: Timestamp, common: &C
             .retain_released(time)
             .map_err(|error| CliError::Usage(error.to_string()))?
     {
-        output::warn(&note, common);
+        output::warn(&note.text, common);
     }
     Ok(())
 }

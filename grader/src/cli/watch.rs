@@ -70,7 +70,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     let machine = session::Machine::new(common, args.sandbox.into())?;
     let mut grader = machine.into_grader(course, common, args.jobs, options, false);
     if let Some(warning) = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning {
-        output::warn(&warning, common);
+        output::warn(&warning.text, common);
     }
     let status = Status::new(common);
     if !common.quiet {

@@ -13,6 +13,7 @@ use crate::course::catalog::Catalog;
 use crate::grade::Grading;
 use crate::model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 use crate::model::points::Points;
 use crate::model::rules::{AttemptRule, CourseRules};
 use crate::model::run_results::RunResults;
@@ -354,7 +355,7 @@ impl<'a> Entry<'a> {
 
     fn marked(student: &'a Student, card: Scorecard) -> Self {
         let (status, reason) = if card.exercises.iter().all(|exercise| exercise.state == State::Missing) {
-            let notes = Some(card.notes.join("; ")).filter(|notes| !notes.is_empty());
+            let notes = Some(Message::join(&card.notes, "; ")).filter(|notes| !notes.is_empty());
             let reason = notes.unwrap_or_else(|| "the upload has none of the exercises".to_owned());
             (Status::Empty, reason)
         } else if card.provisional {

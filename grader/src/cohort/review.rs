@@ -32,7 +32,10 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     found.extend(concern.map(|concern| Attention::new(concern, &entry.row.reason)));
     let exercises = entry.card.iter().flat_map(|card| &card.exercises);
     for exercise in exercises.filter(|exercise| exercise.state == State::Refused) {
-        let reason = exercise.findings.first().map_or("", |finding| &finding.message);
+        let reason = exercise
+            .findings
+            .first()
+            .map_or("", |finding| finding.message.text.as_str());
         let text = format!("{} was not compiled: {reason}", exercise.id);
         found.push(Attention::new(Concern::Refused, text));
     }

@@ -9,9 +9,11 @@ use crate::course::discovery::{self, Problem};
 use crate::course::suite::Suite;
 use crate::course::{Course, hash_file, skeleton};
 use crate::host::scheduler;
+use crate::locale::msg;
 use crate::model::check::CheckInfo;
 use crate::model::exercise::Exercise;
 use crate::model::ids::{CheckId, CheckKind, ExerciseId};
+use crate::model::message::Message;
 use crate::model::rubric::Rubric;
 use crate::model::rules::CourseRules;
 
@@ -85,7 +87,7 @@ pub struct NothingReleased;
 
 impl Catalog {
     /// Removes the exercises that are not released at `time`. Returns a note that names them.
-    pub fn retain_released(&mut self, time: jiff::Timestamp) -> Result<Option<String>, NothingReleased> {
+    pub fn retain_released(&mut self, time: jiff::Timestamp) -> Result<Option<Message>, NothingReleased> {
         let unreleased = self.packages.extract_if(.., |id, _| !self.rules.is_released(id, time));
         let skipped: Vec<String> = unreleased.map(|(id, _)| id.into()).collect();
         if skipped.is_empty() {
@@ -93,7 +95,7 @@ impl Catalog {
         } else if self.packages.is_empty() {
             Err(NothingReleased)
         } else {
-            Ok(Some(format!("not released yet, so left out: {}", skipped.join(", "))))
+            Ok(Some(msg!("note-unreleased", exercises = skipped.join(", "))))
         }
     }
 

@@ -8,8 +8,10 @@ use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
 use crate::host::{cache, glibc};
+use crate::locale::msg;
 use crate::model::check::CheckInfo;
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 
 /// The file that holds the [`Manifest`].
 pub const MANIFEST: &str = "handout.json";
@@ -110,18 +112,15 @@ impl Handout {
     }
 
     /// Returns the notices for a report on `exercises`, if its marks can differ from the instructor's.
-    pub fn notices<'a>(&self, exercises: impl Iterator<Item = &'a ExerciseId>) -> Vec<String> {
+    pub fn notices<'a>(&self, exercises: impl Iterator<Item = &'a ExerciseId>) -> Vec<Message> {
         let exercises: Vec<_> = exercises
             .filter_map(|id| self.manifest.exercises.get_key_value(id))
             .collect();
         let partial = exercises.iter().filter(|(_, exercise)| exercise.omitted_tests > 0);
         let ids: Vec<_> = partial.map(|(id, _)| id.as_str()).collect();
         let is_judged = exercises.iter().any(|(_, exercise)| exercise.is_judged);
-        let secret = format!(
-            "This mark leaves out the secret tests of {}. The official mark counts them too.",
-            ids.join(", ")
-        );
-        let general = self.manifest.options.notice(is_judged).map(str::to_owned);
+        let secret = msg!("note-secret-tests", exercises = ids.join(", "));
+        let general = self.manifest.options.notice(is_judged);
         general.into_iter().chain((!ids.is_empty()).then_some(secret)).collect()
     }
 
@@ -152,15 +151,15 @@ impl Handout {
 }
 
 impl Options {
-    fn notice(self, is_judged: bool) -> Option<&'static str> {
+    fn notice(self, is_judged: bool) -> Option<Message> {
         if self.public_only && is_judged {
-            Some("This mark covers the public tests only. The official mark also counts hidden checks and budgets.")
+            Some(msg!("note-public-only"))
         } else if self.full_rubrics {
             None
         } else if is_judged {
-            Some("This mark is advisory. The official mark uses the instructor's seed and weights for hidden checks.")
+            Some(msg!("note-advisory"))
         } else {
-            Some("This mark is advisory. The official mark is your instructor's.")
+            Some(msg!("note-advisory-public"))
         }
     }
 }

@@ -8,6 +8,8 @@ use super::error::GradeError;
 use super::request::Request;
 use crate::course::catalog::Catalog;
 use crate::host::scheduler::{Queue, Stage};
+use crate::locale::msg;
+use crate::model::message::Message;
 use crate::submission::load::{self, LoadLimits, Submission};
 
 /// A submission in memory.
@@ -37,7 +39,7 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
     if submission.is_empty && request.reject_empty {
         return Err(GradeError::Empty {
             path: request.path.clone(),
-            reason: submission.notes.join("\n"),
+            reason: Message::join(&submission.notes, "\n"),
         });
     }
     let mut catalog = Arc::clone(catalog);
@@ -49,9 +51,9 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
                 .next()
                 .filter(|_| catalog.packages.len() > 1)
             {
-                submission.notes.push(format!(
-                    "only {id} counts in this mark, because its folder was given; grade the parent folder for all exercises"
-                ));
+                submission
+                    .notes
+                    .push(msg!("note-single-exercise", exercise = id.as_str()));
             }
             Arc::make_mut(&mut catalog)
                 .packages

@@ -116,6 +116,6 @@ pub fn problems(results: RunResults) -> Vec<String> {
                 .collect()
         }
         RunResults::Missing => vec!["it is missing".to_owned()],
-        RunResults::Unfinished { reason } => vec![reason],
+        RunResults::Unfinished { reason } => vec![reason.text],
     }
 }

@@ -7,9 +7,13 @@ use std::time::Instant;
 use jiff::Timestamp;
 use tokio_util::sync::CancellationToken;
 
+use crate::locale::msg;
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 use crate::model::run_results::RunResults;
 use crate::submission::load::Submission;
+
+const INTERRUPTED: &str = "grading was interrupted before this exercise finished; run the command again";
 
 /// A submission to grade, and when to stop.
 #[derive(Debug, Clone, Default)]
@@ -44,12 +48,10 @@ impl Request {
         };
         let reason = tokio::select! {
             biased;
-            () = self.cancel.cancelled() => "grading was interrupted before this exercise finished; run the command again",
-            () = deadline => "the time limit for grading was reached; raise `--deadline` or grade fewer exercises",
+            () = self.cancel.cancelled() => Message::from(INTERRUPTED),
+            () = deadline => msg!("reason-deadline"),
             results = work => return results,
         };
-        Ok(RunResults::Unfinished {
-            reason: reason.to_owned(),
-        })
+        Ok(RunResults::Unfinished { reason })
     }
 }

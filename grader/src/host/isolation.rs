@@ -3,21 +3,19 @@
 use nix::unistd::geteuid;
 use sandbox::{CPU_CLOCK, Layer, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
 
+use crate::locale::msg;
 use crate::model::exercise::Exercise;
+use crate::model::message::Message;
 use crate::model::scorecard::{InactiveLayer, SandboxReport};
 
 /// Returns the reason and the remedy if `sandbox` cannot run `exercise`, or cannot confine it as
 /// `mode`, the value of `--sandbox`, demands.
-pub fn unsupported(sandbox: &dyn Sandbox, mode: &str, exercise: &Exercise) -> Option<&'static str> {
+pub fn unsupported(sandbox: &dyn Sandbox, mode: &str, exercise: &Exercise) -> Option<Message> {
     let (is_strict, children) = (mode == "strict", exercise.starts_programs());
     if is_strict && (children || exercise.limits.has_many_threads()) && !has(sandbox, "cgroup") {
-        Some(
-            "this host cannot limit the total memory of child processes or many threads, as `--sandbox strict` requires; provide a writable control group, or use `--sandbox auto`",
-        )
+        Some(msg!("reason-strict-memory"))
     } else if is_strict && children && !confines_signals(sandbox, children) {
-        Some(
-            "this host cannot confine the signals of child processes, as `--sandbox strict` requires; grade as root or on Linux 6.12, or use `--sandbox auto`",
-        )
+        Some(msg!("reason-strict-signals"))
     } else {
         missing_network(sandbox, exercise.network)
     }
@@ -30,11 +28,8 @@ pub fn confines_signals(sandbox: &dyn Sandbox, children: bool) -> bool {
 }
 
 /// Returns the reason and the remedy if `sandbox` cannot provide `network`.
-pub fn missing_network(sandbox: &dyn Sandbox, network: Network) -> Option<&'static str> {
-    (network == Network::Loopback && !sandbox.has_loopback()).then_some(
-        "this host cannot create a private loopback network; enable user namespaces, or pass \
-         `--allow-host-loopback` inside a disposable container",
-    )
+pub fn missing_network(sandbox: &dyn Sandbox, network: Network) -> Option<Message> {
+    (network == Network::Loopback && !sandbox.has_loopback()).then(|| msg!("reason-no-loopback"))
 }
 
 /// Returns false if the host's CPU clocks also count time spent waiting, as under gVisor.
@@ -76,20 +71,18 @@ pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
 
 /// Describes how isolation is weakened, if it is. Unless `expects_all` is set, layers that usually
 /// need root are not mentioned when they are unavailable.
-pub fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<String> {
+pub fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
     let needs_root =
         |layer: &Layer| layer.state != LayerState::Off && ["user", "cgroup"].contains(&layer.name.as_str());
     let list: Vec<_> = inactive(layers)
         .filter(|layer| expects_all || !needs_root(layer))
         .map(|layer| format!("{} ({})", layer.name, layer.state))
         .collect();
-    let incomplete = format!("the sandbox was not complete: {}", list.join(", "));
+    let incomplete = msg!("sandbox-incomplete", layers = list.join(", "));
     if mode == "off" {
-        Some("graded without a sandbox: the submission had the same access as the grader".to_owned())
+        Some(msg!("sandbox-off"))
     } else if has_host_loopback(layers) {
-        Some(format!(
-            "graded with `--allow-host-loopback`: network exercises could reach the host's network; {incomplete}"
-        ))
+        Some(msg!("sandbox-host-loopback", incomplete = incomplete))
     } else {
         (!list.is_empty()).then_some(incomplete)
     }
@@ -114,7 +107,7 @@ mod tests {
                 name: (*name).to_owned(),
                 state: state.clone(),
             };
-            warning(&names.iter().map(layer).collect::<Vec<_>>(), "auto", expects_all)
+            warning(&names.iter().map(layer).collect::<Vec<_>>(), "auto", expects_all).map(|message| message.text)
         };
         let incomplete = |list: &str| Some(format!("the sandbox was not complete: {list}"));
         let unavailable = LayerState::Unavailable("no".to_owned());

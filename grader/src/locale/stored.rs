@@ -1,55 +1,51 @@
-//! Translates the notes and findings that scorecards and cached results store in English.
+//! Creates and translates the messages that scorecards and cached results store.
 
-use std::sync::LazyLock;
+use std::collections::BTreeMap;
 
-use super::{Language, attributes, current};
+use fluent_bundle::FluentArgs;
 
-/// Stands for the variable parts of a sentence.
-pub(super) const WILDCARD: char = '…';
+use super::{Language, bundle, current};
+use crate::model::message::Message;
 
-/// A sentence may quote another one. The bound also limits the work on submitted text.
+/// How deeply nested messages are translated. It limits the work on an edited scorecard.
 const MAX_DEPTH: usize = 3;
 
-/// The known sentences of each language, in the same order.
-pub(super) static SENTENCES: LazyLock<[Vec<String>; Language::ALL.len()]> =
-    LazyLock::new(|| Language::ALL.map(|language| attributes("stored-sentences", language)));
-
-/// Returns `text` in the current language if it is a known sentence, and unchanged otherwise.
-pub fn translate_stored(text: &str) -> String {
-    match current() {
-        Language::English => text.to_owned(),
-        language => translate(text, language, MAX_DEPTH),
+/// Implements `msg!`. An unknown ID, which the tests rule out, becomes the text.
+pub(crate) fn create_message(id: &str, args: Vec<(&str, Message)>) -> Message {
+    let args: BTreeMap<String, Message> = args.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+    let text = render(id, &args, Language::English, 0);
+    debug_assert!(text.is_some(), "`{id}` is not defined, or has other variables");
+    Message {
+        text: text.unwrap_or_else(|| id.to_owned()),
+        id: Some(id.to_owned()),
+        args,
     }
 }
 
-fn translate(text: &str, language: Language, depth: usize) -> String {
-    let mut pairs = SENTENCES[Language::English as usize]
-        .iter()
-        .zip(&SENTENCES[language as usize]);
-    let found = pairs.find_map(|(english, translation)| Some((capture(english, text)?, translation)));
-    let Some((parts, translation)) = found.filter(|_| depth > 0) else {
-        return text.to_owned();
-    };
-    let mut parts = parts.into_iter().map(|part| translate(part, language, depth - 1));
-    translation
-        .split(WILDCARD)
-        .map(|literal| literal.to_owned() + &parts.next().unwrap_or_default())
-        .collect()
+/// Returns `message` in the current language. Literal text stays as it is, and so does a message of
+/// another version whose ID or variables this one does not know.
+pub fn translate_stored(message: &Message) -> String {
+    translate(message, current(), MAX_DEPTH)
 }
 
-/// Returns the text at each wildcard if `sentence` matches all of `text`.
-fn capture<'t>(sentence: &str, text: &'t str) -> Option<Vec<&'t str>> {
-    let mut literals = sentence.split(WILDCARD);
-    let mut rest = text.strip_prefix(literals.next()?)?;
-    let Some(last) = literals.next_back() else {
-        return rest.is_empty().then(Vec::new);
-    };
-    let mut parts = Vec::new();
-    for literal in literals {
-        let (part, after) = rest.split_once(literal)?;
-        parts.push(part);
-        rest = after;
+fn translate(message: &Message, language: Language, depth: usize) -> String {
+    let id = message
+        .id
+        .as_deref()
+        .filter(|_| language != Language::English && depth > 0);
+    id.and_then(|id| render(id, &message.args, language, depth - 1))
+        .unwrap_or_else(|| message.text.clone())
+}
+
+fn render(id: &str, args: &BTreeMap<String, Message>, language: Language, depth: usize) -> Option<String> {
+    let bundle = bundle(language);
+    let pattern = bundle.get_message(id).and_then(|message| message.value())?;
+    let mut values = FluentArgs::with_capacity(args.len());
+    for (name, value) in args {
+        // Never a number: a folder named `1.5` keeps its name in French.
+        values.set(name.as_str(), translate(value, language, depth));
     }
-    parts.push(rest.strip_suffix(last)?);
-    Some(parts)
+    let mut errors = Vec::new();
+    let text = bundle.format_pattern(pattern, Some(&values), &mut errors);
+    errors.is_empty().then(|| text.into_owned())
 }

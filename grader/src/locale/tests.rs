@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::*;
+use crate::model::message::Message;
 
 /// Returns the ID and the variables of each message and attribute, in file order.
 fn outline(language: Language) -> Vec<(&'static str, BTreeSet<&'static str>)> {
@@ -46,7 +47,8 @@ fn code() -> String {
 fn every_message_is_defined_and_used() {
     let code = code();
     // The last letters of `include_str!` look like a call.
-    for call in code.replace("_str!", "").split(concat!("tr!", "(")).skip(1) {
+    let calls = code.replace("_str!", "").replace("msg!", "tr!");
+    for call in calls.split(concat!("tr!", "(")).skip(1) {
         if let Some((id, _)) = call
             .trim_start()
             .strip_prefix('"')
@@ -81,28 +83,37 @@ fn plurals_and_decimal_marks_follow_the_language() {
     assert_eq!(tr!("note", text = "007"), "Note: 007");
 }
 
+fn in_french(message: &Message) -> String {
+    with(Language::French, || translate_stored(message))
+}
+
 #[test]
-fn stored_sentences_match_the_code_that_writes_them() {
-    let (code, [english, french]) = (code(), &*stored::SENTENCES);
-    for (english, french) in english.iter().zip(french) {
-        let literals: Vec<_> = english.split(stored::WILDCARD).collect();
-        assert!(
-            literals
-                .iter()
-                .all(|literal| code.contains(literal.trim_start_matches(": "))),
-            "{english}"
-        );
-        assert_eq!(with(Language::French, || translate_stored(english)), *french);
-        assert_eq!(french.split(stored::WILDCARD).count(), literals.len(), "{french}");
+fn a_stored_message_is_the_same_in_every_locale_and_translates_its_parts() {
+    let create = || msg!("files-unreadable-entry", reason = msg!("files-large-file", kib = "512"));
+    let json = serde_json::to_string(&with(Language::French, create)).unwrap();
+    let message: Message = serde_json::from_str(&json).unwrap();
+    assert_eq!(message, create());
+    assert_eq!(message.text, "cannot read the entry file: it is larger than 512 KiB");
+    assert_eq!(translate_stored(&message), message.text);
+    assert_eq!(
+        in_french(&message),
+        "impossible de lire le fichier d'entrée : il dépasse 512 Kio"
+    );
+}
+
+#[test]
+fn literal_text_is_never_translated() {
+    for folder in ["1.5", "it is not a regular file", "{ $exercise }"] {
+        let message = msg!("note-renamed-folder", exercise = "ex00", folder = folder);
+        assert_eq!(in_french(&message), format!("ex00 : dossier corrigé : `{folder}`"));
     }
 }
 
 #[test]
-fn stored_sentences_keep_their_values_and_unknown_text() {
-    let translate = |text| with(Language::French, || translate_stored(text));
-    assert_eq!(
-        translate("cannot read `a….rs`: it is larger than 512 KiB"),
-        "impossible de lire `a….rs` : il dépasse 512 Kio"
-    );
-    assert_eq!(translate("unused variable: `x`"), "unused variable: `x`");
+fn a_message_of_another_version_is_shown_in_english() {
+    let [mut renamed, mut changed] = ["1", "2"].map(|kib| msg!("files-large-file", kib = kib));
+    renamed.id = Some("no-such-message".to_owned());
+    changed.args.clear();
+    assert_eq!(in_french(&renamed), "it is larger than 1 KiB");
+    assert_eq!(in_french(&changed), "it is larger than 2 KiB");
 }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::adjustment::HandMarks;
 use super::check::CheckInfo;
 use super::exercise::Exercise;
+use super::message::Message;
 use super::rubric::Rubric;
 use super::run_results::RunResults;
 use super::scorecard::{Digests, ExerciseDigests, SandboxReport};
@@ -53,7 +54,7 @@ pub struct Session {
     /// Folders of the submission that belong to no exercise.
     pub ignored: Vec<String>,
     /// Messages about the upload: folders that were chosen, archives that could not be extracted.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     /// When grading started.
     pub started_at: Timestamp,
     /// How long grading took, milliseconds.

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::diagram::Diagram;
 use super::ids::CheckId;
+use super::message::Message;
 use super::verdict::{Finding, Resource, Verdict};
 
 /// The results for one exercise, by the stage that grading reached.
@@ -16,7 +17,7 @@ pub enum RunResults {
     /// Not graded, because grading was stopped or the host cannot run the exercise.
     Unfinished {
         /// The cause and its remedy.
-        reason: String,
+        reason: Message,
     },
     /// Submitted but rejected, for example for its size or by the policy.
     Refused {

@@ -16,6 +16,7 @@ use super::exercise::{Network, ProcessLimits};
 use super::gate::{GateOutcome, GateResult};
 use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::language::{Language, Translations};
+use super::message::Message;
 use super::points::{Points, Weight};
 use super::rubric::{Rule, Visibility};
 use super::run_results::{CompileError, Counterexample};
@@ -85,7 +86,7 @@ pub struct Scorecard {
     pub ignored: Vec<String>,
     /// Messages about the upload: folders that were chosen, archives that could not be extracted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     /// Manual adjustments. The mark and the percentages include them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub adjustments: Vec<AppliedAdjustment>,
@@ -146,6 +147,9 @@ pub struct ExerciseScore {
     pub entry: String,
     /// The stage that grading reached.
     pub state: State,
+    /// Why it was not graded, and the remedy. Present in the state `unfinished`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Message>,
     /// Criterion points up to `cap`, minus penalties and lateness: 0 to 100, plus any bonus.
     /// Inconclusive checks count as failed.
     pub percentage: Points,
@@ -212,7 +216,7 @@ pub struct CapScore {
 pub enum State {
     /// Not submitted.
     Missing,
-    /// Not graded; the details of its checks give the reason.
+    /// Not graded: the reason says why.
     Unfinished,
     /// Not gradable: the findings say why.
     Refused,
@@ -426,7 +430,7 @@ pub struct SandboxReport {
     pub host_loopback: bool,
     /// Warnings about weakened isolation.
     #[serde(default)]
-    pub warning: Option<String>,
+    pub warning: Option<Message>,
 }
 
 /// A layer of confinement that was not in force.

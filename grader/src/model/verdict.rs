@@ -6,6 +6,8 @@ pub use sandbox::Resource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::message::Message;
+
 /// The outcome of one check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
@@ -84,5 +86,5 @@ pub struct Finding {
     #[serde(default)]
     pub column: u32,
     /// The problem and its remedy.
-    pub message: String,
+    pub message: Message,
 }

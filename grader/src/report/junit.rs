@@ -93,7 +93,7 @@ fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
         let mut lines = vec![view::summary(exercise)];
         lines.extend(exercise.errors.iter().flat_map(view::compile_error).chain(findings));
         if view::submitted(card).next().is_none() {
-            lines.extend(card.notes.iter().map(|note| translate_stored(note)));
+            lines.extend(card.notes.iter().map(translate_stored));
         }
         let kind = if exercise.state == State::Unfinished {
             ERROR

@@ -54,7 +54,7 @@ fn an_incomplete_grading_shows_results_and_remedies_but_no_mark() {
     let mut card = student();
     (card.mark, card.letter, card.passed, card.incomplete) = (None, None, false, true);
     card.exercises[0].state = State::Unfinished;
-    card.exercises[0].checks[0].detail = "no time left; raise the deadline".to_owned();
+    card.exercises[0].reason = Some("no time left; raise the deadline".into());
     for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
         let shown = render(&card, format);
         for text in [
@@ -104,7 +104,7 @@ fn every_format_warns_of_a_missing_sandbox() {
         assert!(!render(&card, format).contains("graded without a sandbox"));
     }
     card.sandbox.mode = "off".to_owned();
-    card.sandbox.warning = Some(format!("graded without a sandbox {HOSTILE}"));
+    card.sandbox.warning = Some(format!("graded without a sandbox {HOSTILE}").into());
     for format in FORMATS {
         let text = render(&card, format);
         assert!(text.contains("graded without a sandbox"), "{format:?}");

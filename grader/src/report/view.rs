@@ -35,9 +35,9 @@ pub fn range((mark, at_most): (Points, Option<Points>)) -> String {
     }
 }
 
-/// Every check of an ungraded exercise carries the same reason and remedy.
+/// Returns the reason why an exercise was not graded, with the remedy.
 pub fn ungraded_reason(exercise: &ExerciseScore) -> String {
-    translate_stored(exercise.checks.first().map_or("", |check| &check.detail))
+    exercise.reason.as_ref().map(translate_stored).unwrap_or_default()
 }
 
 /// Returns the escaped ID and title of an exercise. An adopted exercise may have its ID as a title.

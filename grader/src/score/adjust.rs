@@ -103,7 +103,9 @@ mod tests {
 
     #[test]
     fn ungraded_work_gets_no_mark() {
-        let original = card(RunResults::Unfinished { reason: String::new() });
+        let original = card(RunResults::Unfinished {
+            reason: "stopped".into(),
+        });
         let mut adjusted = original.clone();
         adjust(&mut adjusted, &adjustments(), &CourseRules::default());
         assert_eq!(adjusted, original);

@@ -88,6 +88,13 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
         folder: result.folder.clone(),
         entry: result.exercise.entry.clone(),
         state,
+        reason: match &result.results {
+            RunResults::Unfinished { reason } => Some(reason.clone()),
+            RunResults::Missing
+            | RunResults::Refused { .. }
+            | RunResults::BuildFailed { .. }
+            | RunResults::Graded { .. } => None,
+        },
         percentage: exact.round(),
         percentage_at_most: exact_at_most.as_ref().map(Exact::round),
         exact,
@@ -212,7 +219,7 @@ fn outcomes(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
     };
     match &result.results {
         RunResults::Missing => all(Verdict::NotRun, "the exercise was not submitted"),
-        RunResults::Unfinished { reason } => all(Verdict::NotRun, reason),
+        RunResults::Unfinished { reason } => all(Verdict::NotRun, reason.text.as_str()),
         RunResults::Refused { .. } => all(Verdict::NotRun, "the submission was refused; see its findings"),
         RunResults::BuildFailed { .. } => all(Verdict::NotCompiled, "the submission does not compile"),
         RunResults::Graded { checks, .. } => {

@@ -123,7 +123,7 @@ pub fn findings(kind: FindingKind, count: u32) -> Vec<Finding> {
         file: "src/lib.rs".to_owned(),
         line,
         column: 0,
-        message: "message".to_owned(),
+        message: "message".into(),
     };
     (1..=count).map(finding).collect()
 }

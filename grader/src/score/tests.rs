@@ -256,11 +256,12 @@ fn incomplete_grading_gives_no_mark() {
     let card = card(&[
         first.graded(PASSED, &[], vec![]),
         second.with(RunResults::Unfinished {
-            reason: "a signal came".to_owned(),
+            reason: "a signal came".into(),
         }),
     ]);
     assert_eq!((card.mark, card.letter, card.passed), (None, None, false));
     assert!(card.incomplete);
+    assert_eq!(card.exercises[1].reason, Some("a signal came".into()));
     let states = card
         .exercises
         .iter()

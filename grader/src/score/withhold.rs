@@ -3,6 +3,7 @@
 
 use jiff::Timestamp;
 
+use crate::locale::msg;
 use crate::model::check::CheckInfo;
 use crate::model::ids::ExerciseId;
 use crate::model::result::{ExerciseResult, Session};
@@ -39,7 +40,7 @@ pub fn before_due(
         match rubric {
             Some(rubric) => result.rubric = rubric,
             None => {
-                let reason = "only hidden checks carry points, and their results are withheld".to_owned();
+                let reason = msg!("reason-withheld");
                 result.results = RunResults::Unfinished { reason };
             }
         }

@@ -6,8 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::locate::{self, Folder, Layout};
+use crate::locale::msg;
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 use crate::model::verdict::{Finding, FindingKind};
 
 mod read;
@@ -30,7 +32,7 @@ pub struct Submission {
     /// Whether the upload is a folder named after its only exercise, so that no others are expected.
     pub is_single_exercise: bool,
     /// Messages about folders that were chosen and archives that could not be extracted.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     /// Folders that contain no exercise.
     pub ignored: Vec<String>,
     /// Known exercises that were found but not read.
@@ -50,10 +52,7 @@ impl Submission {
             // The advice to rename the folders would be wrong.
             self.notes.clear();
         }
-        self.notes.push(format!(
-            "this handout lacks {}; to grade that work, download the handout of its assignment",
-            ids.join(", ")
-        ));
+        self.notes.push(msg!("note-unpublished", exercises = ids.join(", ")));
     }
 }
 
@@ -112,9 +111,10 @@ fn ambiguous(id: &ExerciseId, folders: &[Folder]) -> Finding {
         file: String::new(),
         line: 0,
         column: 0,
-        message: format!(
-            "several folders could be {id}: {}; submit only one, or put the right one at the top level as `{id}`",
-            locate::names(folders)
+        message: msg!(
+            "files-ambiguous",
+            exercise = id.as_str(),
+            folders = locate::names(folders)
         ),
     }
 }

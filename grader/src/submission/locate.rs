@@ -10,8 +10,10 @@ use std::path::{Path, PathBuf};
 
 use super::archive;
 use crate::host::workdir::Workdir;
+use crate::locale::msg;
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 
 mod identify;
 mod search;
@@ -66,7 +68,7 @@ pub struct Layout {
     /// Folders that contain no exercise.
     pub ignored: Vec<String>,
     /// Messages about choices that were made and parts that could not be read.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     /// Whether the upload contains no exercise at all, requested or not.
     pub is_empty: bool,
     /// Whether the upload is a folder named after the only exercise in it. Never true of an archive,
@@ -152,9 +154,7 @@ fn find(
     layout.is_single_exercise = may_select && layout.exercises.keys().eq(&named);
     if layout.is_empty {
         let example = graded.first().map_or("exNN", ExerciseId::as_str);
-        layout.notes.push(format!(
-            "no exercise was found in the submission: put each exercise in a folder named after it, as in `{example}/src/`"
-        ));
+        layout.notes.push(msg!("note-no-exercise", example = example));
     }
     truncate(&mut layout.notes, MAX_LISTED);
     Ok(layout)
@@ -303,13 +303,18 @@ impl Layout {
         if let [chosen] = best.as_slice()
             && chosen.depth > 0
         {
-            let name = &chosen.name;
+            let name = chosen.name.as_str();
             others.retain(|other| other.depth > 0 && !Path::new(&other.name).starts_with(name));
             if !others.is_empty() {
-                self.notes
-                    .push(format!("{id}: graded `{name}` and ignored {}", names(&others)));
+                self.notes.push(msg!(
+                    "note-chosen-folder",
+                    exercise = id.as_str(),
+                    folder = name,
+                    others = names(&others)
+                ));
             } else if chosen.label.as_ref().is_some_and(|label| label.quality > Match::Prefix) {
-                self.notes.push(format!("{id}: graded the folder `{name}`"));
+                self.notes
+                    .push(msg!("note-renamed-folder", exercise = id.as_str(), folder = name));
             }
         }
         self.exercises.insert(id.clone(), best);
@@ -343,14 +348,14 @@ fn ignored(folders: &[Folder], candidates: &[&Folder]) -> Vec<String> {
 
 /// Formats the first few folder names for a message.
 pub fn names(folders: &[Folder]) -> String {
-    let mut names = folders.iter().map(|folder| format!("`{}`", folder.name)).collect();
+    let mut names: Vec<String> = folders.iter().map(|folder| format!("`{}`", folder.name)).collect();
     truncate(&mut names, MAX_NAMED);
     names.join(", ")
 }
 
-fn truncate(items: &mut Vec<String>, limit: usize) {
+fn truncate<T: From<String>>(items: &mut Vec<T>, limit: usize) {
     if items.len() > limit {
         let omitted = items.split_off(limit).len();
-        items.push(format!("... and {omitted} more"));
+        items.push(T::from(format!("... and {omitted} more")));
     }
 }

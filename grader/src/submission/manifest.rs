@@ -13,6 +13,7 @@ use wildmatch::WildMatch;
 
 use super::cfg::Cfg;
 use super::sources::{Sources, normalize, note};
+use crate::locale::msg;
 use crate::model::text::plain;
 use crate::model::verdict::Finding;
 
@@ -112,16 +113,13 @@ impl Manifest {
                 (Some(Box::new(parsed)), None)
             }
             Err(error) => {
-                let message = format!(
-                    "the manifest is invalid and was ignored: {}",
-                    plain(error.message(), 200)
-                );
+                let message = msg!("files-invalid-manifest", reason = plain(error.message(), 200));
                 let line = line_of(&text, error.span());
                 (
                     None,
                     Some(Finding {
                         line,
-                        ..note("manifest-invalid", FILE, &message)
+                        ..note("manifest-invalid", FILE, message)
                     }),
                 )
             }

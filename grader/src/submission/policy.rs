@@ -10,6 +10,7 @@ use super::cfg::Cfg;
 use super::manifest::{self, Manifest};
 use super::sources::{Sources, note};
 use super::tokens::{Tokens, with_lexer};
+use crate::locale::msg;
 use crate::model::exercise::{Exercise, Module};
 use crate::model::verdict::Finding;
 
@@ -84,15 +85,15 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         let line = manifest.line(&["lib", "proc-macro"]);
         sources
             .findings
-            .push(rules::PROC_MACRO.finding(manifest::FILE, (line, 0), "`proc-macro = true`"));
+            .push(rules::PROC_MACRO.finding(manifest::FILE, (line, 0), "`proc-macro = true`".into()));
         return Admission::Refused(sources.findings);
     }
     if let Some(entry) = manifest
         .entry(&sources, &exercise.entry)
         .filter(|entry| *entry != exercise.entry)
     {
-        let message = format!("this file was used as the crate root in place of `{}`", exercise.entry);
-        sources.findings.push(note("entry-renamed", &entry, &message));
+        let message = msg!("files-renamed-entry", entry = exercise.entry.as_str());
+        sources.findings.push(note("entry-renamed", &entry, message));
     }
     Admission::Admitted(Admitted {
         sources: Box::new(sources),

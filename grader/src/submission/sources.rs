@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::course::hash_file;
+use crate::model::message::Message;
 use crate::model::verdict::{Finding, FindingKind};
 
 /// The files that the library of one exercise may need. Paths are relative to its folder.
@@ -15,7 +16,7 @@ pub struct Sources {
     /// Other files, unchanged, for `include_str!` and similar macros.
     pub assets: BTreeMap<String, Vec<u8>>,
     /// Files that could not be loaded, with the reason. Reported only if the build needs them.
-    pub skipped: BTreeMap<String, String>,
+    pub skipped: BTreeMap<String, Message>,
     /// The text of Cargo.toml.
     pub manifest: Option<String>,
     /// The text of the workspace's Cargo.toml, if the manifest inherits from it or it sets profiles.
@@ -40,26 +41,26 @@ impl Sources {
             hash_file(&mut hasher, path, bytes);
         }
         for (path, reason) in &self.skipped {
-            hash_file(&mut hasher, &format!("/skipped/{path}"), reason.as_bytes());
+            hash_file(&mut hasher, &format!("/skipped/{path}"), reason.text.as_bytes());
         }
         for finding in &self.findings {
             let location = format!("{}:{}:{}", finding.file, finding.line, finding.column);
             hash_file(&mut hasher, &finding.rule, location.as_bytes());
-            hash_file(&mut hasher, "", finding.message.as_bytes());
+            hash_file(&mut hasher, "", finding.message.text.as_bytes());
         }
         hasher.finalize()
     }
 }
 
 /// Returns a finding about a whole file, of the kind that has no penalty.
-pub(super) fn note(rule: &str, file: &str, message: &str) -> Finding {
+pub(super) fn note(rule: &str, file: &str, message: Message) -> Finding {
     Finding {
         kind: FindingKind::Files,
         rule: rule.to_owned(),
         file: file.to_owned(),
         line: 0,
         column: 0,
-        message: message.to_owned(),
+        message,
     }
 }
 

@@ -72,7 +72,7 @@ fn sensible(printed: &[u8]) -> Result<(), TestCaseError> {
     let findings = findings(&messages, Path::new("/here"));
     prop_assert!(findings.len() <= 200);
     for finding in findings {
-        prop_assert!(!finding.message.contains(char::is_control) && !finding.file.starts_with('/'));
+        prop_assert!(!finding.message.text.contains(char::is_control) && !finding.file.starts_with('/'));
     }
     Ok(())
 }

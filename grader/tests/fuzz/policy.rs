@@ -60,7 +60,7 @@ proptest! {
         for finding in findings(&code, &manifest) {
             let text = if finding.file == "Cargo.toml" { &manifest } else { &code };
             prop_assert!(finding.line as usize <= text.split('\n').count());
-            prop_assert!(finding.message.len() < 1500 && !finding.message.contains(char::is_control));
+            prop_assert!(finding.message.text.len() < 1500 && !finding.message.text.contains(char::is_control));
         }
     }
 

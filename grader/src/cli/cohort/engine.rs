@@ -155,7 +155,7 @@ impl HostArgs {
         let grader = machine.into_grader(course, &quiet, self.jobs, options, false);
         // An instructor runs the code of others, and so is told of every missing layer.
         if let Some(warning) = isolation::warning(grader.env.sandbox.layers(), grader.env.sandbox_mode, true) {
-            output::warn(&warning, common);
+            output::warn(&warning.text, common);
         }
         Ok(grader)
     }

@@ -93,7 +93,7 @@ fn finding(message: &Message, directory: &Path) -> Option<Finding> {
         file,
         line,
         column,
-        message: plain(&text, MAX_FINDING_CHARS),
+        message: plain(&text, MAX_FINDING_CHARS).into(),
     })
 }
 

@@ -238,7 +238,7 @@ fn warnings_become_findings_that_say_what_to_do() {
                 finding.kind,
                 finding.rule.as_str(),
                 finding.line,
-                finding.message.as_str(),
+                finding.message.text.as_str(),
             )
         })
         .collect();

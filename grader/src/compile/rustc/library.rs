@@ -10,6 +10,7 @@ use super::{BuildError, Builder, Crates, causes, errors, flag, flags, write};
 use crate::compile::diagnostics::{self, Message};
 use crate::compile::kit::Library;
 use crate::compile::shims;
+use crate::locale::msg;
 use crate::model::exercise::{Exercise, Module};
 use crate::model::run_results::{CompileError, RunResults};
 use crate::model::verdict::Finding;
@@ -370,7 +371,7 @@ pub(super) fn write_sources(root: &Path, sources: &Sources, exercise: &Exercise)
 
 /// Returns the finding for a crate that reads a file outside its folder.
 pub(super) fn outside_file(entry: &str) -> Finding {
-    rules::INCLUSION.finding(entry, (0, 0), "the crate includes a file from outside its folder")
+    rules::INCLUSION.finding(entry, (0, 0), msg!("policy-outside-file"))
 }
 
 pub(super) fn unsafe_code(messages: &[Message], root: &Path) -> Vec<Finding> {
@@ -379,11 +380,11 @@ pub(super) fn unsafe_code(messages: &[Message], root: &Path) -> Vec<Finding> {
         .map(|message| {
             let (file, line, column) = diagnostics::own_location(message, root).unwrap_or_default();
             let subject = if message.code == "unsafe_code" {
-                &message.text
+                message.text.as_str()
             } else {
                 "an `extern` block"
             };
-            rules::UNSAFE.finding(&file, (line, column), subject)
+            rules::UNSAFE.finding(&file, (line, column), subject.into())
         })
         .collect()
 }

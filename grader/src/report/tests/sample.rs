@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::locale::msg;
 use crate::model::check::CheckInfo;
 use crate::model::concepts::Concept;
 use crate::model::exact::Exact;
@@ -231,7 +232,7 @@ fn finding(kind: FindingKind, rule: &str, line: u32, message: &str) -> Finding {
         file: "src/clock.rs".to_owned(),
         line,
         column: 5,
-        message: message.to_owned(),
+        message: message.into(),
     }
 }
 
@@ -315,7 +316,7 @@ fn refused() -> RunResults {
         file: String::new(),
         line: 0,
         column: 0,
-        message: message.to_owned(),
+        message: message.into(),
     };
     RunResults::Refused {
         findings: vec![finding],
@@ -422,7 +423,12 @@ fn session() -> Session {
             warning: None,
         },
         submitted_at: Some("2026-11-23T08:00:00Z".parse().expect("a time")),
-        notes: vec!["ex00: graded `ex00-mine` and ignored `ex00_old`".to_owned()],
+        notes: vec![msg!(
+            "note-chosen-folder",
+            exercise = "ex00",
+            folder = "ex00-mine",
+            others = "`ex00_old`"
+        )],
         ignored: vec!["notes".to_owned(), HOSTILE.to_owned()],
         started_at: "2026-11-23T09:00:00Z".parse().expect("a time"),
         wall_ms: 1234.5678,

@@ -13,7 +13,9 @@ use std::path::{Path, PathBuf};
 
 use nix::fcntl::OFlag;
 
+use crate::locale::msg;
 use crate::model::exercise::Exercise;
+use crate::model::message::Message;
 use crate::model::verdict::Finding;
 use crate::submission::is_host_fault;
 use crate::submission::locate::LoadError;
@@ -66,7 +68,7 @@ const WORKSPACE_LEVELS: usize = 3;
 /// Fails if the host cannot read one of them.
 pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) -> Result<LoadOutcome, LoadError> {
     if folder.is_symlink() {
-        let message = "the exercise folder is a symbolic link; submit the folder itself";
+        let message = msg!("files-linked-folder");
         return Ok(LoadOutcome::Malformed(vec![note("symlink", "", message)]));
     }
     let mut reader = Reader {
@@ -81,7 +83,7 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) 
     };
     reader.load_manifests();
     if !exercise.generated && folder.join("build.rs").exists() {
-        let message = "build scripts are not run; this exercise does not need one";
+        let message = msg!("files-build-script");
         reader.sources.findings.push(note("build-script", "build.rs", message));
     }
     let manifest = Manifest::read(&reader.sources);
@@ -149,8 +151,8 @@ impl Reader<'_> {
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => {
-                let message = format!("the manifest was ignored: {error}");
-                self.sources.findings.push(note("unreadable", manifest::FILE, &message));
+                let message = msg!("files-ignored-manifest", reason = describe(error));
+                self.sources.findings.push(note("unreadable", manifest::FILE, message));
             }
         }
     }
@@ -212,7 +214,7 @@ impl Reader<'_> {
                 && !self.sources.files.contains_key(&lower)
                 && self.sources.skipped.len() < self.limits.files
             {
-                let reason = format!("file names are case-sensitive here; rename `{path}` to `{lower}`");
+                let reason = msg!("files-case", path = path, lower = lower.as_str());
                 self.sources.skipped.entry(lower).or_insert(reason);
             }
         }
@@ -225,7 +227,7 @@ impl Reader<'_> {
         if let Err(error) = self.try_load(path)
             && self.sources.skipped.len() < self.limits.files
         {
-            self.sources.skipped.insert(path.to_owned(), error.to_string());
+            self.sources.skipped.insert(path.to_owned(), describe(error));
         }
     }
 
@@ -239,9 +241,10 @@ impl Reader<'_> {
         let bytes = self.observe(path, read_inside(&self.folder, path, file_bytes))?;
         let count = self.sources.files.len() + self.sources.assets.len();
         if count >= files || self.bytes + bytes.len() as u64 > total_bytes {
-            return Err(io::Error::other(format!(
-                "the exercise exceeds {files} files or {} KiB; remove the files that it does not need",
-                total_bytes >> 10
+            return Err(io::Error::other(msg!(
+                "files-large-exercise",
+                files = files.to_string(),
+                kib = (total_bytes >> 10).to_string()
             )));
         }
         self.bytes += bytes.len() as u64;
@@ -251,7 +254,7 @@ impl Reader<'_> {
         }
         let text = str::from_utf8(&bytes).map_err(|error| {
             let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
-            io::Error::other(format!("line {line} is not valid UTF-8; save the file as UTF-8"))
+            io::Error::other(msg!("files-encoding", line = line.to_string()))
         })?;
         let quoted = text.lines().filter(|line| line.contains('"'));
         self.quoted_words.extend(quoted.flat_map(words).map(str::to_owned));
@@ -266,7 +269,11 @@ impl Reader<'_> {
             .iter()
             .find_map(|path| self.sources.skipped.get_key_value(path))
         {
-            return note("unreadable", path, &format!("cannot read the entry file: {reason}"));
+            return note(
+                "unreadable",
+                path,
+                msg!("files-unreadable-entry", reason = reason.clone()),
+            );
         }
         let listed = if self.folder.join("src").is_symlink() {
             Vec::new()
@@ -280,33 +287,40 @@ impl Reader<'_> {
             .take(10)
             .collect();
         let found = if found.is_empty() {
-            "no Rust file in `src/`".to_owned()
+            msg!("files-no-source")
         } else {
-            found.join(", ")
+            Message::from(found.join(", "))
         };
-        let message =
-            format!("the entry file `{entry}` is missing (found {found}); put the exercise's public items there");
-        note("no-entry-file", entry, &message)
+        let message = msg!("files-no-entry", entry = entry, found = found);
+        note("no-entry-file", entry, message)
     }
+}
+
+/// Returns the message that `error` carries, or else the system's text.
+fn describe(error: io::Error) -> Message {
+    error
+        .downcast::<Message>()
+        .unwrap_or_else(|error| Message::from(error.to_string()))
 }
 
 /// Reads a regular file of at most `limit` bytes. Links must stay inside the canonical `folder`.
 fn read_inside(folder: &Path, path: &str, limit: u64) -> io::Result<Vec<u8>> {
     let path = folder.join(path).canonicalize()?;
     if !path.starts_with(folder) {
-        return Err(io::Error::other(
-            "it links to a file outside the exercise; submit the file itself",
-        ));
+        return Err(io::Error::other(msg!("files-linked-file")));
     }
     // Without O_NONBLOCK, opening a named pipe waits for a writer.
     let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
     let file = OpenOptions::new().read(true).custom_flags(flags.bits()).open(path)?;
     let metadata = file.metadata()?;
     if !metadata.is_file() {
-        return Err(io::Error::other("it is not a regular file"));
+        return Err(io::Error::other(msg!("files-special-file")));
     }
     if metadata.len() > limit {
-        return Err(io::Error::other(format!("it is larger than {} KiB", limit >> 10)));
+        return Err(io::Error::other(msg!(
+            "files-large-file",
+            kib = (limit >> 10).to_string()
+        )));
     }
     let mut bytes = Vec::new();
     file.take(limit).read_to_end(&mut bytes)?;

@@ -57,7 +57,7 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
         panic!("ambiguous")
     };
     assert!(
-        findings[0].message.contains("`ex00_a`, `ex00_b`"),
+        findings[0].message.text.contains("`ex00_a`, `ex00_b`"),
         "{}",
         findings[0].message
     );

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::{LoadError, LoadLimits, Submission, read, read_layout};
+use crate::locale::msg;
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
 use crate::submission::locate::{self, Folder};
@@ -97,10 +98,13 @@ pub fn read_versions(
                 continue;
             };
             let name = if folder.name.is_empty() { "." } else { &folder.name };
+            // This replaces the note on the folder that `locate` chose.
             submission
                 .notes
-                .retain(|note| !note.starts_with(&format!("{id}: graded ")));
-            submission.notes.push(format!("{id}: graded the folder `{name}`"));
+                .retain(|note| note.args.get("exercise").is_none_or(|about| about.text != id.as_str()));
+            submission
+                .notes
+                .push(msg!("note-renamed-folder", exercise = id.as_str(), folder = name));
             submission.exercises.insert((*id).clone(), outcome.clone());
             submission.folders.insert((*id).clone(), folder.name.clone());
             folders.extend((kept.len() > 1).then(|| name.to_owned()));

@@ -8,7 +8,9 @@ use std::{env, fs, io};
 use super::LoadError;
 use super::identify::{self, Contents, Match};
 use crate::host::workdir::Workdir;
+use crate::locale::msg;
 use crate::model::ids::ExerciseId;
+use crate::model::message::Message;
 use crate::submission::archive::{self, ArchiveError, Budget};
 use crate::submission::is_host_fault;
 
@@ -53,7 +55,7 @@ pub struct Search {
     /// The visited folders.
     pub folders: Vec<Folder>,
     /// Parts of the upload that could not be read, as messages for the student.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     /// Owns the extracted files.
     pub scratch: Option<Workdir>,
     /// Archives that were seen but not opened yet.
@@ -115,7 +117,11 @@ impl Search {
                             source,
                         });
                     }
-                    Err(error) => self.notes.push(format!("cannot read `{}`: {error}", folder.name)),
+                    Err(error) => self.notes.push(msg!(
+                        "note-unreadable",
+                        folder = folder.name.as_str(),
+                        reason = error.to_string()
+                    )),
                 }
             }
             self.folders.push(folder);
@@ -167,7 +173,7 @@ impl Search {
         if self.opened > MAX_ARCHIVES {
             self.archives.clear();
             self.notes
-                .push(format!("only the first {MAX_ARCHIVES} archives were opened"));
+                .push(msg!("note-many-archives", limit = MAX_ARCHIVES.to_string()));
             return Ok(());
         }
         let scratch = match &mut self.scratch {
@@ -181,12 +187,18 @@ impl Search {
             .map_err(LoadError::Extract)?;
         match archive::extract(&folder.path, &path, &mut self.budget) {
             Ok(0) => {}
-            Ok(rejected) => self.notes.push(format!(
-                "links, special files and invalid paths in `{name}` were skipped ({rejected} in total)"
+            Ok(rejected) => self.notes.push(msg!(
+                "note-skipped-entries",
+                archive = name.to_string(),
+                count = rejected.to_string()
             )),
             Err(ArchiveError::Host(error)) => return Err(LoadError::Extract(error)),
             Err(error) => {
-                self.notes.push(format!("cannot extract `{name}`: {error}"));
+                self.notes.push(msg!(
+                    "note-bad-archive",
+                    archive = name.to_string(),
+                    reason = error.to_string()
+                ));
                 return Ok(());
             }
         }

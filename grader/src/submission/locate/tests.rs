@@ -108,7 +108,7 @@ fn skipped_siblings_are_reported() {
         "ex00: graded `hw/ex00` and ignored `hw/ex00-notes`",
         "ex01: graded `hw/ex01-b` and ignored `hw/ex01`",
     ];
-    assert_eq!(layout.notes, notes);
+    assert_eq!(Message::join(&layout.notes, "\n"), notes.join("\n"));
     assert_eq!(layout.ignored, ["hw/docs"]);
 }
 
@@ -119,7 +119,10 @@ fn nested_archives_are_opened_but_folders_take_precedence() {
     let root = folder(&[("hw.tgz", &outer), ("._hw.tgz", b"x"), ("ex00/src/lib.rs", CODE)]);
     let layout = find(root.path(), &[]);
     assert_eq!(chosen(&layout), ["ex00", "hw.tgz/ex01.ZIP"]);
-    assert_eq!(layout.notes, ["ex00: graded `ex00` and ignored `hw.tgz/ex00.zip`"]);
+    assert_eq!(
+        Message::join(&layout.notes, "\n"),
+        "ex00: graded `ex00` and ignored `hw.tgz/ex00.zip`"
+    );
 }
 
 #[test]
@@ -129,7 +132,10 @@ fn an_unnamed_crate_is_identified_by_the_request_or_its_package() {
     assert_eq!(chosen(&find(root.path(), &["ex00"])), ["ring"]);
     fs::write(root.path().join("ring/Cargo.toml"), "[package]\nname = 'ex01'").unwrap();
     assert!(chosen(&find(root.path(), &["ex00"])).is_empty());
-    assert_eq!(find(root.path(), &[]).notes, ["ex01: graded the folder `ring`"]);
+    assert_eq!(
+        Message::join(&find(root.path(), &[]).notes, "\n"),
+        "ex01: graded the folder `ring`"
+    );
     let layout = find(&root.path().join("ring"), &[]);
     assert_eq!(chosen(&layout), [""]);
     assert!(
@@ -152,7 +158,7 @@ fn unusable_uploads_are_empty_with_a_reason() {
     ];
     for (bytes, reason) in cases {
         let layout = find(folder(&[("hw.zip", bytes)]).path(), &[]);
-        assert!(layout.is_empty && layout.notes[0].contains(reason), "{layout:?}");
+        assert!(layout.is_empty && layout.notes[0].text.contains(reason), "{layout:?}");
     }
 }
 

@@ -1,6 +1,7 @@
 //! The policy rules. POLICY.md describes them for students.
 
-use crate::locale::{self, Language};
+use crate::locale::{self, Language, msg};
+use crate::model::message::Message;
 use crate::model::verdict::{Finding, FindingKind};
 
 /// A policy rule.
@@ -8,20 +9,20 @@ use crate::model::verdict::{Finding, FindingKind};
 pub struct Rule {
     /// Stable name, shown on the scorecard.
     pub id: &'static str,
-    /// The reason for the rule, and the alternative.
+    /// The ID of the message that gives the reason for the rule, and the alternative.
     advice: &'static str,
 }
 
 impl Rule {
     /// Returns a violation by `subject` at a 1-based line and column.
-    pub fn finding(self, file: &str, (line, column): (u32, u32), subject: &str) -> Finding {
+    pub fn finding(self, file: &str, (line, column): (u32, u32), subject: Message) -> Finding {
         Finding {
             kind: FindingKind::Policy,
             rule: self.id.to_owned(),
             file: file.to_owned(),
             line,
             column,
-            message: format!("{subject}: {}", self.advice),
+            message: msg!(self.advice, subject = subject),
         }
     }
 }
@@ -29,38 +30,38 @@ impl Rule {
 /// Refuses unsafe code.
 pub const UNSAFE: Rule = Rule {
     id: "unsafe-code",
-    advice: "unsafe code is not allowed in this course; use safe tools such as indices, `Arc`, `Cell` or atomics",
+    advice: "policy-unsafe",
 };
 
 /// Refuses a build that reads a file outside the exercise folder.
 pub const INCLUSION: Rule = Rule {
     id: "file-inclusion",
-    advice: "only the exercise's own files can be included; move the file into the exercise folder",
+    advice: "policy-inclusion",
 };
 
 pub(super) const PROC_MACRO: Rule = Rule {
     id: "procedural-macro",
-    advice: "the checks need an ordinary library; remove this line, and use `macro_rules!` for macros",
+    advice: "policy-macro",
 };
 
 const PROCESSES: Rule = Rule {
     id: "processes",
-    advice: "a library should not end its process or start another one; return an error",
+    advice: "policy-processes",
 };
 
 const FILES: Rule = Rule {
     id: "files",
-    advice: "this exercise does not use files; keep the state in memory",
+    advice: "policy-files",
 };
 
 const NETWORK: Rule = Rule {
     id: "network",
-    advice: "the checks run without a network; pass messages as values or over channels",
+    advice: "policy-network",
 };
 
 const PANIC_HOOK: Rule = Rule {
     id: "panic-hook",
-    advice: "the checks need the panic hook to report failures; return an error or use `catch_unwind`",
+    advice: "policy-panic-hook",
 };
 
 /// Library items whose use has a penalty.

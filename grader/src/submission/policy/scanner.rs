@@ -6,6 +6,7 @@ use proc_macro2::Delimiter;
 
 use super::paths;
 use super::rules::{self, RESTRICTED, Restricted};
+use crate::locale::msg;
 use crate::model::exercise::{Exercise, Module};
 use crate::model::verdict::Finding;
 use crate::submission::tokens::{Kind, Tokens};
@@ -25,7 +26,7 @@ pub(super) fn scan(files: &[(&str, Tokens)], exercise: &Exercise) -> Vec<Finding
             .find(is_unsafe_attribute)
             .filter(|_| !exercise.may_use(Module::Unsafe))
         {
-            findings.push(rules::UNSAFE.finding(file, tokens.position(at), "an `unsafe` attribute"));
+            findings.push(rules::UNSAFE.finding(file, tokens.position(at), msg!("policy-unsafe-attribute")));
         }
         let paths = resolve(tokens);
         for restricted in RESTRICTED {
@@ -54,7 +55,7 @@ pub(super) fn scan_exported_macros(file: &str, enabled: &Tokens, all: &Tokens) -
             matches!(*word, "no_mangle" | "export_name" | "link_section") && all.attribute(at - 2).is_some()
         };
         let word = all.keyword(at).filter(|word| *word == "unsafe" || is_attribute(word))?;
-        Some(rules::UNSAFE.finding(file, all.position(at), &format!("`{word}` in an exported macro")))
+        Some(rules::UNSAFE.finding(file, all.position(at), msg!("policy-unsafe-macro", word = word)))
     };
     bodies.filter_map(|mut body| body.find_map(finding)).collect()
 }
@@ -64,16 +65,20 @@ fn report(restricted: &Restricted, file: &str, tokens: &Tokens, paths: &[(usize,
         .iter()
         .filter_map(|(at, path)| Some((restricted.find(path)?, tokens.position(*at))));
     let (name, position) = uses.next()?;
-    let mut finding = restricted.rule.finding(file, position, &format!("`{name}`"));
+    let mut finding = restricted.rule.finding(file, position, format!("`{name}`").into());
     let others: BTreeSet<_> = uses
         .map(|(_, (line, _))| line)
         .filter(|line| *line != position.0)
         .collect();
     if !others.is_empty() {
         let lines: Vec<_> = others.iter().take(MAX_OTHER_LINES).map(u32::to_string).collect();
-        let plural = if others.len() > 1 { "s" } else { "" };
+        let id = if others.len() > 1 {
+            "policy-other-lines"
+        } else {
+            "policy-other-line"
+        };
         let more = if others.len() > MAX_OTHER_LINES { ", ..." } else { "" };
-        finding.message += &format!(" (also on line{plural} {}{more})", lines.join(", "));
+        finding.message = msg!(id, finding = finding.message, lines = lines.join(", ") + more);
     }
     Some(finding)
 }

@@ -29,7 +29,7 @@ fn repeated_uses_are_one_finding_unless_the_exercise_allows_them() {
     let mut exercise = exercise();
     let found = findings(code, &exercise);
     assert_eq!((found.len(), found[0].line, found[0].column), (1, 2, 11));
-    assert!(found[0].message.ends_with("(also on line 3)"));
+    assert!(found[0].message.text.ends_with("(also on line 3)"));
     exercise.allows.push(Module::StdFs);
     assert_eq!(findings(code, &exercise), []);
 }

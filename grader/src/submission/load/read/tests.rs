@@ -20,7 +20,7 @@ fn tree(files: &[(&str, &[u8])]) -> TempDir {
 fn load(folder: &Path) -> Result<Sources, String> {
     match exercise(folder, &fixtures::exercise(), &LoadLimits::default()).unwrap() {
         LoadOutcome::Received(sources) => Ok(sources),
-        LoadOutcome::Malformed(findings) => Err(findings[0].message.clone()),
+        LoadOutcome::Malformed(findings) => Err(findings[0].message.text.clone()),
     }
 }
 
@@ -57,8 +57,12 @@ fn named_files_are_loaded_or_skipped_with_a_reason() {
     );
     assert_eq!(sources.files["src/lib.rs"], "declare!(a, latin, inside, outside);\n");
     assert_eq!(sources.assets["data/x-1.bin"], b"\xff\r\n");
-    assert!(sources.skipped["src/latin.rs"].starts_with("line 2 is not valid UTF-8"));
-    assert!(sources.skipped["src/outside.rs"].contains("outside the exercise"));
+    assert!(
+        sources.skipped["src/latin.rs"]
+            .text
+            .starts_with("line 2 is not valid UTF-8")
+    );
+    assert!(sources.skipped["src/outside.rs"].text.contains("outside the exercise"));
     assert_eq!(sources.findings, []);
     fs::write(folder.join("data/x-1.bin"), "new").expect("written");
     assert_ne!(load(&folder).expect("loaded").digest(), sources.digest());
@@ -74,7 +78,7 @@ fn a_module_file_in_the_wrong_case_is_explained() {
     ]);
     let skipped = load(root.path()).expect("loaded").skipped;
     assert_eq!(Vec::from_iter(skipped.keys()), ["src/clock.rs", "src/error.rs"]);
-    assert!(skipped["src/clock.rs"].contains("rename `src/Clock.rs`"));
+    assert!(skipped["src/clock.rs"].text.contains("rename `src/Clock.rs`"));
 }
 
 #[test]

@@ -1,0 +1,46 @@
+//! Text that is stored in English, and that reports can show in other languages.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A sentence for the reader. Other programs need only its `text`; IDs and arguments may change.
+// It implements `Error` so that an `io::Error` can carry it.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, thiserror::Error)]
+#[error("{text}")]
+pub struct Message {
+    /// The whole text, in English.
+    pub text: String,
+    /// The ID by which reports translate it. Absent for literal text, such as the compiler's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// The values of its variables, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub args: BTreeMap<String, Message>,
+}
+
+impl Message {
+    /// Joins the English texts of `messages`.
+    pub fn join(messages: &[Self], separator: &str) -> String {
+        let texts: Vec<&str> = messages.iter().map(|message| message.text.as_str()).collect();
+        texts.join(separator)
+    }
+}
+
+impl From<String> for Message {
+    /// Returns literal text, which is the same in every language.
+    fn from(text: String) -> Self {
+        Self {
+            text,
+            id: None,
+            args: BTreeMap::new(),
+        }
+    }
+}
+
+impl From<&str> for Message {
+    fn from(text: &str) -> Self {
+        Self::from(text.to_owned())
+    }
+}
