@@ -10,7 +10,7 @@ use jiff::{SignedDuration, Timestamp};
 use super::gate::{self, GateArgs};
 use super::report::OutputArgs;
 use super::{CliError, Common, Exit, SandboxArg, last_card, output, selection, session};
-use crate::grade::{self, Request};
+use crate::grade::Request;
 use crate::host::signals;
 use crate::model::ids::ExerciseId;
 use crate::model::scorecard::State;
