@@ -84,7 +84,7 @@ fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
         summary.lines().count() <= 15 && summary.contains("reached a todo!()"),
         "{summary}"
     );
-    let details = run(root.path(), "explain --card card.json ex00 spec/test_merge")
+    let details = run(root.path(), "explain --scorecard card.json ex00 spec/test_merge")
         .expect(0)
         .stdout;
     assert!(

@@ -31,7 +31,7 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
         ),
         Err(_) => format!(
             "cannot store the scorecard in the cache ({reason}); \
-             use `--output FILE` and `explain --card FILE`"
+             use `--output FILE` and `explain --scorecard FILE`"
         ),
     };
     output::warn(&warning, common);
@@ -47,7 +47,7 @@ pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
     match fs::metadata(&usual) {
         Ok(file) if file.len() == 0 => Err(CliError::Usage(format!(
             "the last scorecard could not be stored in `{}`; \
-             free some space and grade again, or use `grade --output FILE` and `explain --card FILE`",
+             free some space and grade again, or use `grade --output FILE` and `explain --scorecard FILE`",
             usual.display()
         ))),
         _ => Ok(usual),

@@ -44,7 +44,7 @@ enum AudienceArg {
 #[derive(Debug, Args)]
 pub struct ReportArgs {
     /// A scorecard written by `grade --output` [default: the last grading]
-    card: Option<PathBuf>,
+    scorecard: Option<PathBuf>,
     #[command(flatten)]
     output: OutputArgs,
     /// The folder that was graded, for file paths in the `github` and `junit` formats
@@ -66,7 +66,7 @@ pub struct ExplainArgs {
     exercise: Option<ExerciseId>,
     /// A scorecard written by `grade --output` [default: the last grading]
     #[arg(long, value_name = "FILE")]
-    card: Option<PathBuf>,
+    scorecard: Option<PathBuf>,
 }
 
 fn parse_report(text: &str) -> Result<(Format, PathBuf), String> {
@@ -216,7 +216,7 @@ impl Reports {
 
 /// Runs `moulinette report`.
 pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> {
-    let mut card = read_scorecard(args.card.as_deref(), common)?;
+    let mut card = read_scorecard(args.scorecard.as_deref(), common)?;
     if args.hide_seed {
         card.seed = 0;
         card.before_due.iter_mut().for_each(|card| card.seed = 0);
@@ -232,7 +232,7 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
         );
     }
     let mut reports = args.output.open(args.submission.as_deref(), common)?;
-    if let Some(path) = &args.card {
+    if let Some(path) = &args.scorecard {
         if reports.files.iter().any(|(_, file)| file.replaces(path)) {
             return Err(CliError::Usage(format!(
                 "a report would overwrite the scorecard `{}`; give another file",
@@ -248,7 +248,7 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
 /// Runs `moulinette explain`.
 pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError> {
     let mut subjects: Vec<&String> = args.subjects.iter().collect();
-    let file = args.card.as_deref().or_else(|| {
+    let file = args.scorecard.as_deref().or_else(|| {
         let at = subjects.iter().position(|subject| subject.ends_with(".json"))?;
         Some(Path::new(subjects.remove(at)))
     });

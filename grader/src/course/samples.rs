@@ -23,31 +23,34 @@ pub const PATCH: &str = "sample.patch";
 /// The file that holds a sample's expected verdicts. It is not inherited from the base.
 pub const EXPECTED: &str = "expected.toml";
 
-/// A failure to read a sample. Samples and bases are named as in `exNN/NAME`.
+/// A failure to read a sample. A missing one is named as in `exNN/NAME`, and the others by their folder.
 #[derive(Debug, thiserror::Error)]
 pub enum SampleError {
     /// There is no such sample or base.
     #[error("there is no `{0}`; name a sample of `{FOLDER}`, or as a base `starter`, `starter.LANG` or `reference`")]
     Missing(String),
     /// A sample has a patch and another file.
-    #[error("`{FOLDER}/{0}` has both {PATCH} and `{1}`; remove one of them")]
+    #[error("`{0}` has both {PATCH} and `{1}`; remove one of them")]
     Mixed(String, String),
     /// A patch does not name its base.
-    #[error("`{FOLDER}/{0}/{PATCH}` must begin with `Base: NAME`")]
+    #[error("`{0}/{PATCH}` must begin with `Base: NAME`")]
     NoBase(String),
     /// The bases of a sample lead back to it.
-    #[error("`{FOLDER}/{0}` is based on itself; give it or one of its bases another base")]
+    #[error("`{0}` is based on itself; give it or one of its bases another base")]
     Cycle(String),
     /// A patch is malformed, or its base has changed.
-    #[error("`{FOLDER}/{sample}/{PATCH}` does not apply to its base `{base}`: {error}")]
+    #[error("`{folder}/{PATCH}` does not apply to its base `{base}`: {error}")]
     Patch {
-        /// The sample.
-        sample: String,
+        /// The sample's folder.
+        folder: String,
         /// The base, as the patch names it.
         base: String,
         /// The line at fault.
         error: patch::PatchError,
     },
+    /// A folder outside the course is unreadable.
+    #[error(transparent)]
+    Read(#[from] CourseError),
     /// The base is a starter whose translation is invalid.
     #[error(transparent)]
     Translation(#[from] TranslationError),
@@ -56,6 +59,11 @@ pub enum SampleError {
 /// Returns the files of the sample `exNN/NAME`, with its patch applied.
 pub fn files(course: &Course, sample: &str) -> Result<Files, SampleError> {
     expand(course, sample, &[])
+}
+
+/// Like [`files`], for a solution of `exercise` that is stored in a `folder` outside the course.
+pub fn files_in(course: &Course, exercise: &str, folder: &Path) -> Result<Files, SampleError> {
+    apply_own_patch(course, exercise, folder.display().to_string(), read_crate(folder)?, &[])
 }
 
 /// Returns the files that a patch with `Base: NAME` starts from, given `exNN/NAME`.
@@ -88,24 +96,38 @@ fn is_patched(path: &str) -> bool {
 
 /// `dependents` are the samples that are being expanded and need this one.
 fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, SampleError> {
+    let folder = format!("{FOLDER}/{sample}");
     if dependents.contains(&sample) {
-        return Err(SampleError::Cycle(sample.to_owned()));
+        return Err(SampleError::Cycle(folder));
     }
-    let mut own = course.texts(&format!("{FOLDER}/{sample}"));
+    let own = course.texts(&folder);
     if own.is_empty() {
         return Err(SampleError::Missing(sample.to_owned()));
     }
+    let exercise = sample.split('/').next().unwrap_or_default();
+    apply_own_patch(course, exercise, folder, own, &[dependents, &[sample]].concat())
+}
+
+/// Returns the files `own` of `folder` unchanged, unless one of them is a patch.
+fn apply_own_patch(
+    course: &Course,
+    exercise: &str,
+    folder: String,
+    mut own: Files,
+    dependents: &[&str],
+) -> Result<Files, SampleError> {
     let Some(text) = own.remove(PATCH) else {
         return Ok(own);
     };
     if let Some(extra) = own.keys().find(|path| *path != EXPECTED) {
-        return Err(SampleError::Mixed(sample.to_owned(), extra.clone()));
+        return Err(SampleError::Mixed(folder, extra.clone()));
     }
-    let base = patch::base(&text).ok_or_else(|| SampleError::NoBase(sample.to_owned()))?;
-    let exercise = sample.split('/').next().unwrap_or_default();
-    let original = expand_base(course, &format!("{exercise}/{base}"), &[dependents, &[sample]].concat())?;
+    let Some(base) = patch::base(&text) else {
+        return Err(SampleError::NoBase(folder));
+    };
+    let original = expand_base(course, &format!("{exercise}/{base}"), dependents)?;
     let mut files = patch::apply(original, &text).map_err(|error| SampleError::Patch {
-        sample: sample.to_owned(),
+        folder,
         base: base.to_owned(),
         error,
     })?;

@@ -24,7 +24,7 @@ const MAX_UNDOCUMENTED: usize = 3;
 #[derive(Debug, thiserror::Error)]
 pub enum ExplainError {
     /// The exercise was not part of the grading.
-    #[error("the scorecard does not include {0}; grade it first, or give another scorecard with `--card`")]
+    #[error("the scorecard does not include {0}; grade it first, or give another scorecard with `--scorecard`")]
     Exercise(ExerciseId),
     /// No check has the given name.
     #[error("the scorecard has no check `{name}`; {advice}")]

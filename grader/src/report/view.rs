@@ -96,7 +96,7 @@ pub fn has_details(exercise: &ExerciseScore) -> bool {
 /// Returns the command that shows the details of an exercise.
 pub fn explain_command(exercise: &ExerciseScore, options: &Options) -> String {
     match &options.card_file {
-        Some(file) => format!("moulinette explain --card {file} {}", exercise.id),
+        Some(file) => format!("moulinette explain --scorecard {file} {}", exercise.id),
         None => format!("moulinette explain {}", exercise.id),
     }
 }

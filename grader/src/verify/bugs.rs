@@ -99,7 +99,7 @@ impl fmt::Display for BugReport {
 }
 
 /// Grades the bugs in `directory/EXERCISE.toml`. They edit the solution in `directory/EXERCISE`,
-/// which counts as a valid variant itself, or else the `perfect` sample.
+/// or else the `perfect` sample. That solution is stored like a sample, and counts as a valid variant.
 pub async fn run(
     grader: &Grader,
     package: &Package,
@@ -112,15 +112,17 @@ pub async fn run(
     let invalid = |message: String| BugsError::Input(format!("{}: {message}", path.display()));
     let text = std::fs::read_to_string(&path).map_err(|error| invalid(error.to_string()))?;
     let file: File = toml::from_str(&text).map_err(|error| invalid(error.to_string()))?;
-    let mut versions = Vec::new();
+    let (course, id) = (&grader.env.course, package.exercise.id.as_str());
     let solution = if folder.is_dir() {
-        let solution = read_solution(&folder).map_err(|error| BugsError::Input(error.to_string()))?;
-        versions.push(("solution".to_owned(), Kind::Valid, solution.clone()));
-        solution
+        samples::files_in(course, id, &folder)
     } else {
-        let perfect = samples::files(&grader.env.course, &format!("{}/perfect", package.exercise.id));
-        super::samples::to_sources(perfect.map_err(|error| BugsError::Input(error.to_string()))?)
+        samples::files(course, &format!("{id}/perfect"))
     };
+    let solution = super::samples::to_sources(solution.map_err(|error| BugsError::Input(error.to_string()))?);
+    let mut versions = Vec::new();
+    if folder.is_dir() {
+        versions.push(("solution".to_owned(), Kind::Valid, solution.clone()));
+    }
     for bug in &file.bug {
         versions.push((
             bug.name.clone(),
@@ -166,18 +168,6 @@ pub async fn run(
         report.problems.extend(problem);
     }
     Ok(report)
-}
-
-/// Reads the manifest and the Rust files of a crate.
-fn read_solution(folder: &Path) -> std::io::Result<Sources> {
-    let mut files = samples::Files::new();
-    for entry in walkdir::WalkDir::new(folder) {
-        let path = entry?.into_path();
-        if let (true, Ok(name)) = (path.is_file(), path.strip_prefix(folder)) {
-            files.insert(name.to_string_lossy().into_owned(), fs_err::read_to_string(&path)?);
-        }
-    }
-    Ok(super::samples::to_sources(files))
 }
 
 /// Describes a mark below `least`, with the checks that did not pass.

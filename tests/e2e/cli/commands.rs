@@ -1,6 +1,6 @@
 //! The help text and basic behaviour of each command.
 
-use std::{env, fs};
+use std::fs;
 
 use super::{grade, snapshot};
 use crate::schema;
