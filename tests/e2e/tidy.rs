@@ -192,6 +192,17 @@ fn every_sample_is_complete() {
 }
 
 #[test]
+fn the_solutions_of_the_variants_apply_to_their_starters() {
+    let folder = repository().join("tests/bugs/variants");
+    let mut ids = names(&folder);
+    ids.retain(|name| folder.join(name).is_dir());
+    assert!(!ids.is_empty());
+    for id in ids {
+        samples::files_in(checkout(), &id, &folder.join(&id)).unwrap_or_else(|error| panic!("{error}"));
+    }
+}
+
+#[test]
 fn the_top_level_has_no_stray_entries() {
     let mut stray = files();
     stray.retain(|file| !file.starts_with('.') && !TOP_LEVEL.split(' ').any(|name| Path::new(file).starts_with(name)));
