@@ -3,18 +3,20 @@
 //! `tests/compatibility/record` writes those of a version. All students in them are invented examples.
 
 use std::fs;
-use std::path::PathBuf;
+use std::process::Command;
 
 use serde_json::Value;
+use tempfile::TempDir;
 
 use crate::schema;
-use crate::support::{command, copy, finish, moulinette, names, repository, scratch};
+use crate::support::{command, finish, moulinette, names, repository, scratch};
 
-/// Returns the folder of each recorded version. One of them is this version, up to its patch number.
-fn versions() -> Vec<PathBuf> {
+/// Unpacks each recorded version, and returns its name and folder. One of them is this version, up to
+/// its patch number.
+fn versions() -> Vec<(String, TempDir)> {
     let root = repository().join("tests/compatibility");
     let mut versions = names(&root);
-    versions.retain(|name| root.join(name).is_dir());
+    versions.retain(|name| name.ends_with(".tar.gz"));
     let current = concat!(
         env!("CARGO_PKG_VERSION_MAJOR"),
         ".",
@@ -25,7 +27,17 @@ fn versions() -> Vec<PathBuf> {
         versions.iter().any(|name| name.starts_with(current)),
         "run `tests/compatibility/record PROGRAM` for version {current}x"
     );
-    versions.iter().map(|name| root.join(name)).collect()
+    let unpack = |name: String| {
+        let folder = scratch();
+        let status = Command::new("tar")
+            .arg("-xzf")
+            .arg(root.join(&name))
+            .current_dir(&folder)
+            .status();
+        assert!(status.expect("tar starts").success(), "{name}");
+        (name, folder)
+    };
+    versions.into_iter().map(unpack).collect()
 }
 
 /// Asserts that `new` has every field of `old` with the same value. It may have more.
@@ -53,24 +65,22 @@ fn assert_extends(old: &Value, new: &Value, path: &str) {
 #[test]
 fn a_recorded_scorecard_is_read_without_loss() {
     let schema = moulinette(["schema", "scorecard"]).expect(0).json();
-    for version in versions() {
-        let path = version.join("scorecard.json");
+    for (version, site) in versions() {
+        let path = site.path().join("scorecard.json");
         let recorded: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
         assert_eq!(schema::mismatches(&schema, &recorded), [""; 0]);
         let report = |format| {
             let path = path.to_str().unwrap();
             moulinette(["report", path, "--audience", "instructor", "--format", format]).expect(0)
         };
-        assert_extends(&recorded, &report("json").json(), &version.display().to_string());
+        assert_extends(&recorded, &report("json").json(), &version);
         assert!(report("html").stdout.contains("VectorClock::new()"));
     }
 }
 
 #[test]
 fn a_recorded_class_is_scored_again_with_the_same_grades() {
-    for version in versions() {
-        let site = scratch();
-        copy(&version, site.path());
+    for (version, site) in versions() {
         let grades = || -> Value {
             let mut reader = csv::Reader::from_path(site.path().join("class/grades.csv")).unwrap();
             let rows = reader.deserialize::<std::collections::BTreeMap<String, String>>();
@@ -84,7 +94,7 @@ fn a_recorded_class_is_scored_again_with_the_same_grades() {
             command.args(arguments.split(' ')).current_dir(&site);
             finish(command).expect(0);
         }
-        assert_extends(&recorded, &grades(), &version.display().to_string());
+        assert_extends(&recorded, &grades(), &version);
         assert!(site.path().join("class/reports/example-wrong.html").is_file());
     }
 }

@@ -17,7 +17,7 @@ use crate::support::{checkout, exercises_below, names, repository};
 const MAX_LINES: usize = 600;
 
 /// Folders of student-style code, to which the conventions do not apply.
-const DATA: [&str; 3] = ["templates/", "tests/compatibility/", "tests/submissions/"];
+const DATA: [&str; 2] = ["templates/", "tests/submissions/"];
 
 /// The entries allowed at the top level, besides hidden ones.
 const TOP_LEVEL: &str = "CHANGELOG.md CONTRIBUTING.md Cargo.lock Cargo.toml LICENSE POLICY.md README.md \
