@@ -38,11 +38,15 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
     let errors = run("--assignment one --fail-under-each 90").expect(1).stderr;
     assert!(errors.contains("below 90: ex01 (not submitted)\n"));
     let released = run("").expect(0).stdout;
-    assert!(released.contains("\"ex03\"") && !released.contains("\"ex02\""));
     // JUnit reports need the IDs of their checks, which take half of this.
     assert!(released.len() < 200_000, "missing exercises take little space");
     let released: serde_json::Value = serde_json::from_str(&released).unwrap();
-    assert_eq!(released["exercises"][2]["checks"], json!([]));
+    let exercises = released["exercises"].as_array().unwrap();
+    assert!(exercises.iter().all(|exercise| exercise["id"] != "ex02"));
+    assert_eq!(
+        (&exercises[2]["id"], &exercises[2]["checks"]),
+        (&json!("ex03"), &json!([]))
+    );
     run("--assignment three").expect(2);
     run("--assignment one -e ex02").expect(2);
 }

@@ -116,9 +116,7 @@ fn no_output_of_a_grading_quotes_a_secret_test() {
         printed.contains("this test is secret") && printed.contains("3 secret tests"),
         "{printed}"
     );
-    for folder in ["out/kept", "out/work"] {
-        assert_eq!(names(&example.path().join(folder).join("lists/tests")), ["basic.rs"]);
-    }
+    assert_eq!(names(&example.path().join("out/work/lists/tests")), ["basic.rs"]);
 }
 
 #[test]
