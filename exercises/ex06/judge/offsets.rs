@@ -113,7 +113,7 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
 
 /// R9: a consumer that joins starts at the group's committed offset.
 pub fn joining_consumer_starts_at_the_committed_offset(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.cases(CASES).forall(committing(poll(0, 0, 1)), |case| {
+    let predicate = |case: &Case<'_>| {
         replay(case, |at, step, mark, first| match (step, first) {
             (Response::poll(Ok(records)), true) => {
                 let Some(record) = records.first() else {
@@ -140,7 +140,17 @@ pub fn joining_consumer_starts_at_the_committed_offset(property: &mut PropertyRu
             }
             _ => Ok(()),
         })
-    });
+    };
+    let rejoins = |before_leaving: &[Step]| {
+        let start = [create(0, 1), joining(0, 0, &[0]), publish_batch(0, vec![None; 3])];
+        let end = [poll(0, 0, 1), leave(0, 0), joining(0, 0, &[0]), poll(0, 0, 1)];
+        [&start, before_leaving, &end].concat()
+    };
+    let examples = [rejoins(&[]), rejoins(&[poll(0, 0, 1), acknowledge(0, 0)])];
+    let verdict = property
+        .cases(CASES)
+        .forall(committing(poll(0, 0, 1)), predicate)
+        .and_then(|| property.examples(examples, predicate));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 

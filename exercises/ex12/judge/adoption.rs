@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Event, Number, Reply, RoleIndex, Script, ValueId};
-use judge::{PropertyRunner, Verdict, ensure};
+use ex12_protocol::steps::{campaign, cluster, offer};
+use ex12_protocol::{AcceptorSet, Event, Number, Reply, RoleIndex, Script, ValueId};
+use judge::{Case, PropertyRunner, Verdict, ensure};
 
 use crate::judge::cluster::{MANY_SCHEDULES, SCHEDULES, check_events, check_schedules};
 use crate::judge::vacuity::{Progress, require_progress};
@@ -39,7 +40,7 @@ pub fn proposal_numbers_are_unique_and_increase(property: &mut PropertyRunner<Sc
 /// R5, R7, R9: a proposer sends `Accept` only after promises from a majority, with a value that
 /// those promises allow, and with one value for each number.
 pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_schedules(property, MANY_SCHEDULES, |case| {
+    let predicate = |case: &Case<'_, Script>| {
         let mut proposers = BTreeMap::<RoleIndex, Knowledge>::new();
         check_events(case, |total, event| {
             match *event {
@@ -52,7 +53,18 @@ pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) ->
             }
             Ok(())
         })
-    });
+    };
+    // Random schedules seldom make a proposer hear of its own earlier value and of a newer one.
+    let overtaken = vec![
+        cluster(3),
+        campaign(0, 0b011, AcceptorSet::MAX),
+        offer(0, 0b001),
+        campaign(1, 0b110, AcceptorSet::MAX),
+        offer(1, 0b110),
+        campaign(0, 0b011, AcceptorSet::MAX),
+        offer(0, 0b011),
+    ];
+    let verdict = check_schedules(property, MANY_SCHEDULES, predicate).and_then(|| property.once(overtaken, predicate));
     require_progress(property, Progress::Offers, verdict)
 }
 

@@ -96,19 +96,21 @@ pub fn heartbeat_adds_a_healthy_member(property: &mut PropertyRunner<Script>) ->
         script.push(members());
         script
     });
-    property.cases(64).forall(
-        scripts,
-        with_model(|model, step, seen, silent| match (step, seen) {
-            (Step::heard { id }, Response::heard(last)) => {
-                let expected = model.others.get(id).map(|heard| heard.last);
-                require(last.map(u64::from) == expected, || match expected {
-                    Some(millis) => format!("Some({millis}), in ms since the start"),
-                    None => format!("None, because {id} sent no heartbeat"),
-                })
-            }
-            _ => check_states(model, step, seen, silent),
-        }),
-    )
+    let predicate = with_model(|model, step, seen, silent| match (step, seen) {
+        (Step::heard { id }, Response::heard(last)) => {
+            let expected = model.others.get(id).map(|heard| heard.last);
+            require(last.map(u64::from) == expected, || match expected {
+                Some(millis) => format!("Some({millis}), in ms since the start"),
+                None => format!("None, because {id} sent no heartbeat"),
+            })
+        }
+        _ => check_states(model, step, seen, silent),
+    });
+    let repeated = vec![bully_manager(), beat(6), pass(1000), beat(6), heard(6)];
+    property
+        .cases(64)
+        .forall(scripts, &predicate)
+        .and_then(|| property.once(repeated, &predicate))
 }
 
 /// R9, R15: the local node is `Healthy` after each `join`, and absent after each `leave`.

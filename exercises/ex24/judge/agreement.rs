@@ -2,7 +2,6 @@
 
 use ex24_protocol::{Name, ReplicaId, ReplicaSet, RequestId, Script, Step, TraitorMessage, Traitors, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
-use proptest::prelude::*;
 
 use crate::judge::group::{ALL, agree, final_logs};
 use crate::judge::progress::{About, require_progress};
@@ -53,13 +52,13 @@ pub fn votes_with_a_forged_sender_are_ignored(property: &mut PropertyRunner<Scri
 
 /// R8, R9: `receive` ignores a `PrePrepare` that does not come from the primary.
 pub fn pre_prepare_from_a_backup_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (0..8_u16).prop_map(|some| {
+    let scripts = (0..8).map(|some| {
         let forged_proposal = [group(1, Traitors::Last), lie(0, some, first_pre_prepare(2, 2))];
         let mut script = with_traitor_votes(&forged_proposal, 1, &[Name::Own], &[2]);
-        script.push(propose(0, 1));
+        script.extend([propose(0, 1), deliver_all()]);
         script
     });
-    let verdict = property.cases(24).forall_then(script, &[deliver_all()], |case| {
+    let verdict = property.every(scripts.collect(), |case| {
         agree(case)?;
         let executor = final_logs(case)
             .into_iter()
