@@ -75,11 +75,14 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     let kit = outcome::kit();
     let mut wrong: Vec<String> = Vec::new();
     println!("hostile submissions, {mode}; in force: {:?}", setting.isolated);
-    let outcomes = each(&cases, |case| {
+    let grade = |case: &Case| {
         let outcome = Outcome::of(case, &setting);
         println!("{outcome}");
         outcome
-    });
+    };
+    let (alone, shared): (Vec<_>, Vec<_>) = cases.into_iter().partition(|case| case.alone);
+    let mut outcomes = each(&shared, grade);
+    outcomes.extend(alone.iter().map(grade));
     for outcome in &outcomes {
         wrong.extend(outcome.wrong.iter().map(|what| format!("{}: {what}", outcome.name)));
     }

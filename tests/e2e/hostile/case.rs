@@ -58,6 +58,10 @@ pub struct Case {
     /// Whether to skip the case on hosts without that isolation, because it would harm them.
     #[serde(default)]
     pub harmful: bool,
+    /// Whether no other case may run meanwhile. Without namespaces, the jobs of an ordinary user share
+    /// one task limit, so a case that reaches it would leave the other without a mark.
+    #[serde(default)]
+    pub alone: bool,
     /// The policy rule that must refuse the submission, if any.
     pub refused_by: Option<String>,
     /// The CPU time limit for grading, in seconds.
