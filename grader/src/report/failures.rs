@@ -52,17 +52,20 @@ pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let mut failures = group(exercise);
     failures.sort_by_key(|failure| {
         let check = failure.first();
-        let steps = check
-            .counterexample
-            .as_ref()
-            .map_or(usize::MAX, |example| example.steps.len());
+        // Among counterexamples with equally many steps, the shorter text has fewer calls.
+        let length = check.counterexample.as_ref().map_or((usize::MAX, 0), |example| {
+            (
+                example.steps.len(),
+                example.steps.iter().map(|step| step.call.len()).sum(),
+            )
+        });
         (
             failure.is_inconclusive(),
             check.verdict == Verdict::NotRun,
             check.id.kind() == CheckKind::Budget,
             exercise.cap.is_some() && !failure.is_critical(),
             Reverse(failure.checks.len()),
-            steps,
+            length,
         )
     });
     failures
