@@ -44,6 +44,8 @@ pub struct CourseRules {
     pub languages: Vec<Language>,
     /// The time zone in which late days are counted.
     pub time_zone: TimeZone,
+    /// Whether course.toml names no time zone, so that `time_zone` is UTC only by default.
+    pub lacks_time_zone: bool,
     /// Whether extension requirements are graded.
     pub extensions: bool,
     /// The penalties that apply unless a rubric overrides them.
@@ -216,6 +218,7 @@ impl Default for CourseRules {
             concepts: Concepts::new(),
             languages: vec![Language::English],
             time_zone: TimeZone::UTC,
+            lacks_time_zone: false,
             extensions: true,
             penalties: Penalties::default(),
             critical_cap: Critical::default().cap,

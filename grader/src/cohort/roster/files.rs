@@ -35,6 +35,12 @@ impl RosterFiles<'_> {
             .map(find_zone)
             .transpose()?
             .unwrap_or_else(|| rules.time_zone.clone());
+        if name.is_none() && rules.lacks_time_zone && exercises.iter().any(|id| rules.due(id).is_some()) {
+            self.roster
+                .into_iter()
+                .chain(self.worksheet)
+                .try_for_each(require_offsets)?;
+        }
         let read = |path: Option<&Path>| path.map(|path| Roster::read(path, &zone)).transpose();
         let mut roster = match (read(self.roster)?, read(self.worksheet)?, earlier) {
             (None, None, _) if self.time_zone.is_some() => {
@@ -58,6 +64,21 @@ impl RosterFiles<'_> {
         roster.check_deadlines(rules, exercises, &zone);
         Ok(Some(roster))
     }
+}
+
+/// Fails if a time in the file depends on the zone in which it is read.
+fn require_offsets(path: &Path) -> Result<(), CohortError> {
+    let in_utc = Roster::read(path, &TimeZone::UTC)?;
+    let elsewhere = Roster::read(path, &TimeZone::fixed(jiff::tz::offset(1)))?;
+    let mut lines = in_utc.lines.iter().zip(&elsewhere.lines);
+    lines.find(|(one, other)| one != other).map_or(Ok(()), |(line, _)| {
+        Err(CohortError::Input(format!(
+            "`{}` has a time without a UTC offset for `{}`, and the course has no time zone; set `time_zone` at \
+             the top of `rubrics/course.toml`, or give `--time-zone`, with a name such as `Europe/Paris`",
+            path.display(),
+            line.student.id
+        )))
+    })
 }
 
 /// Uses the bundled database, so that marks do not depend on the host's tzdata.

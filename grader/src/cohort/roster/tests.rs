@@ -123,6 +123,35 @@ fn extensions_overrides_and_drafts_are_read_in_both_languages() {
 }
 
 #[test]
+fn a_time_without_an_offset_needs_a_time_zone_if_work_is_due() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let read = |submitted_at: &str, time_zone, due| {
+        fs_err::write(&file, format!("id,submitted_at\nada,\nbob,{submitted_at}\n")).unwrap();
+        let mut rules = CourseRules {
+            lacks_time_zone: true,
+            ..CourseRules::default()
+        };
+        rules.late.due = due;
+        let files = RosterFiles {
+            roster: Some(file.path()),
+            worksheet: None,
+            time_zone,
+        };
+        let roster = files.read(None, &rules, &["ex00".parse().unwrap()]);
+        roster.map(|roster| roster.unwrap().lines[1].student.submitted_at)
+    };
+    let due = time("05T17:00");
+    let error = read("2027-03-05 17:30", None, due).unwrap_err().to_string();
+    assert!(error.contains("without a UTC offset for `bob`"), "{error}");
+    assert_eq!(
+        read("2027-03-05 17:30", Some("Europe/Paris"), due).unwrap(),
+        time("05T16:30")
+    );
+    assert_eq!(read("2027-03-05T17:30:00+01:00", None, due).unwrap(), time("05T16:30"));
+    assert!(read("2027-03-05 17:30", None, None).is_ok());
+}
+
+#[test]
 fn a_time_zone_that_contradicts_the_statuses_is_reported() {
     for (zone, punctual, late, flagged) in [
         (

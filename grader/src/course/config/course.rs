@@ -163,6 +163,7 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
             assignments: assignments
                 .map(|(index, table)| resolver.resolve_assignment(index, table))
                 .collect(),
+            lacks_time_zone: resolver.zone.is_none(),
             time_zone: resolver.zone.take().unwrap_or(TimeZone::UTC),
             extensions: file.extensions.unwrap_or(true),
             attempts: file.attempts,
