@@ -94,7 +94,7 @@ pub struct Cli {
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Global options")]
 pub struct Common {
-    /// Read the course from a directory laid out like the repository [default: the built-in course]
+    /// The folder of the course [default: the program's own course, if it has one]
     #[arg(long, global = true, value_name = "DIR")]
     course: Option<PathBuf>,
     /// Read the rubrics from another directory
@@ -160,7 +160,7 @@ pub enum Color {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Grade a submission: a directory with ex00/, ex01/ ..., or one exercise
+    /// Grade a submission: a folder with one or more exercises
     Grade(grade::GradeArgs),
     /// Grade an exercise again whenever it is saved
     Watch(watch::WatchArgs),

@@ -66,6 +66,7 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     text += &format!("cores       {}\n", crate::host::scheduler::available_cpus());
     text += &match course.entries("exercises").len() {
         0 => "course      none; pass `--course DIR`\n".to_owned(),
+        1 => format!("course      1 exercise, kit {}\n", kit.key()),
         count => format!("course      {count} exercises, kit {}\n", kit.key()),
     };
     text += &format!("program     {}\n", super::handout::version());

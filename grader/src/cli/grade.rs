@@ -20,7 +20,7 @@ use crate::run::RunOptions;
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]
 pub struct GradeArgs {
-    /// The submission: a folder, .zip or .tar.gz with ex00/, ex01/ ..., or with one exercise
+    /// The submission: a folder, .zip or .tar.gz with a folder for each exercise, or with one exercise
     dir: PathBuf,
     /// Grade these exercises only [default: all of the course]
     #[arg(long = "exercise", short, value_name = "ID")]

@@ -26,7 +26,7 @@ use crate::watch::{Watch, WatchError};
 /// The arguments of `moulinette watch`.
 #[derive(Debug, Args)]
 pub struct WatchArgs {
-    /// A folder with ex00/, ex01/ ..., or with one exercise
+    /// A folder with a folder for each exercise, or with one exercise
     #[arg(default_value = ".")]
     dir: PathBuf,
     /// Watch these exercises only [default: all of the course]

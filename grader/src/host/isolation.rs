@@ -71,7 +71,7 @@ pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
 
 /// Describes how isolation is weakened, if it is. Unless `expects_all` is set, layers that usually
 /// need root are not mentioned when they are unavailable.
-pub fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
+fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
     let needs_root =
         |layer: &Layer| layer.state != LayerState::Off && ["user", "cgroup"].contains(&layer.name.as_str());
     let list: Vec<_> = inactive(layers)

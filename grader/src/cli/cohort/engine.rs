@@ -153,8 +153,7 @@ impl HostArgs {
             ..common.clone()
         };
         let grader = machine.into_grader(course, &quiet, self.jobs, options, false);
-        // An instructor runs the code of others, and so is told of every missing layer.
-        if let Some(warning) = isolation::warning(grader.env.sandbox.layers(), grader.env.sandbox_mode, true) {
+        if let Some(warning) = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning {
             output::warn(&warning.text, common);
         }
         Ok(grader)
