@@ -82,8 +82,9 @@ pub fn writes_succeed_with_a_leader_and_enough_followers(property: &mut Property
         [Mode::Synchronous, Mode::SemiSynchronous(2)]
             .map(|mode| vec![single_leader(mode, vec![1, 70_000]), put(0), put(0)]),
     );
+    // A submission may elect any node, for example by hash order, and fail only for some choices.
     property
-        .cases(16)
+        .cases(128)
         .generated(with_failovers(), answers_exactly)
         .and_then(|| property.fixed(fixed, answers_exactly))
 }
