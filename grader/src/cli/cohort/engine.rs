@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::{env, io};
 
 use clap::{Args, ValueEnum, value_parser};
-use sandbox::Sandbox;
 
 use super::display::Progress;
 use crate::cli::{CliError, Common, Exit, SandboxArg, kit, output, selection, session};
