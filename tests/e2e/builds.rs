@@ -1,4 +1,4 @@
-//! Compiling the library once for checks and budgets changes no verdict.
+//! The way in which a submission is compiled and linked changes no verdict.
 
 use std::fs;
 
@@ -70,4 +70,24 @@ fn unused_code_that_cannot_be_generated_is_accepted_as_by_cargo() {
     let items = "fn never<T>() { const { assert!(size_of::<T>() == 0) } } async fn _unused() { never::<u8>() }";
     let card = grade_with("", items);
     assert_eq!(verdicts(&card, ""), ["passed"]);
+}
+
+#[test]
+fn the_order_of_a_hash_set_is_the_same_in_every_grading_but_differs_between_sets() {
+    let statement = "let order = || Vec::from_iter(std::collections::HashSet::<u8>::from_iter(0..20));
+        let first = order();
+        assert!(first == order(), \"order {first:?}\");";
+    let [first, second] = [(); 2].map(|()| {
+        let card = grade("true", &edit_reference(statement, ""), &[]).expect(0).json();
+        let checks = card["exercises"][0]["checks"].as_array().into_iter().flatten();
+        let orders = checks.filter_map(|check| {
+            let order = check.to_string().split_once("order [")?.1.split_once(']')?.0.to_owned();
+            Some(format!("{} {order}", check["id"].as_str()?))
+        });
+        orders.collect::<Vec<_>>()
+    });
+    for kind in ["spec/", "hidden/"] {
+        assert!(first.iter().any(|line| line.starts_with(kind)), "{first:?}");
+    }
+    assert_eq!(first, second);
 }

@@ -13,7 +13,7 @@ use crate::host::toolchain::Toolchain;
 use crate::submission::sources::Sources;
 
 /// The source of the crate.
-pub const SOURCE: &str = include_str!("harness/lib.rs.in");
+pub const SOURCE: &str = concat!(include_str!("harness/lib.rs.in"), include_str!("hash_keys.rs.in"));
 
 /// The file name of the compiled crate, which every kit has.
 pub const LIBRARY: &str = "libmoulinette_harness.rlib";

@@ -47,9 +47,9 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
             main += "#[global_allocator]\nstatic ALLOCATOR: runner::Counting = runner::Counting;\n";
         }
     }
-    main += &format!(
-        "fn main() -> std::process::ExitCode {{ runner::run(&runner::Runner {{ scripts: {scripts}, works: {works} }}) }}\n"
-    );
+    let run = format!("runner::run(&runner::Runner {{ scripts: {scripts}, works: {works} }})");
+    main += &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
+    main += include_str!("hash_keys.rs.in");
     Scaffold {
         name: "runner",
         main,
