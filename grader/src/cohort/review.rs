@@ -8,7 +8,8 @@ use super::entry::{Entry, Marker};
 use super::{Attempt, Attention, Concern, Platform, Row, Status, Student, Upload, attempts};
 use crate::model::adjustment::Choice;
 use crate::model::rules::AttemptRule;
-use crate::model::scorecard::State;
+use crate::model::scorecard::{ExerciseScore, State};
+use crate::submission::load::MISPLACED_ENTRY;
 
 /// The list of what needs attention, most urgent first, with the students that each entry concerns.
 /// An entry without students concerns the whole class.
@@ -31,14 +32,7 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     };
     found.extend(concern.map(|concern| Attention::new(concern, &entry.row.reason)));
     let exercises = entry.card.iter().flat_map(|card| &card.exercises);
-    for exercise in exercises.filter(|exercise| exercise.state == State::Refused) {
-        let reason = exercise
-            .findings
-            .first()
-            .map_or("", |finding| finding.message.text.as_str());
-        let text = format!("{} was not compiled: {reason}", exercise.id);
-        found.push(Attention::new(Concern::Refused, text));
-    }
+    found.extend(exercises.filter_map(review_files));
     if let Some(number) = entry.row.attempt.filter(|_| entry.card.is_some()) {
         found.extend(review_choice(marker, student, number));
         found.extend(review_time(marker, student, number));
@@ -63,7 +57,7 @@ pub(super) fn list<'a>(marker: &Marker<'_>, rows: &[Row<'a>], notes: &[Attention
     let (manifest, mut ignored) = (&marker.class.manifest, Vec::new());
     if !manifest.ignored.is_empty() {
         ignored.push(format!(
-            "these entries are not uploads: {}",
+            "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/",
             manifest.ignored.join(", ")
         ));
     }
@@ -99,6 +93,23 @@ pub(super) fn list<'a>(marker: &Marker<'_>, rows: &[Row<'a>], notes: &[Attention
         }
     }
     list
+}
+
+/// Reports an exercise whose work was not compiled, or may have been in another file.
+fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
+    let (id, mut findings) = (&exercise.id, exercise.findings.iter());
+    if exercise.state == State::Refused {
+        let reason = findings.next().map_or("", |finding| finding.message.text.as_str());
+        return Some(Attention::new(
+            Concern::Refused,
+            format!("{id} was not compiled: {reason}"),
+        ));
+    }
+    let finding = findings.find(|finding| finding.rule == MISPLACED_ENTRY)?;
+    Some(Attention::new(
+        Concern::Ignored,
+        format!("{id}: {}", finding.message.text),
+    ))
 }
 
 /// Reports a reason to doubt that attempt `number` is the one that should count.

@@ -447,6 +447,7 @@ files-invalid-manifest = the manifest is invalid and was ignored: { $reason }
 files-unreadable-entry = cannot read the entry file: { $reason }
 files-no-entry = the entry file `{ $entry }` is missing (found { $found }); put the exercise's public items there
 files-no-source = no Rust file in `src/`
+files-misplaced-entry = `{ $entry }` was graded, and `{ $path }` was not; if that file holds the work, move it to `{ $entry }`
 files-renamed-entry = this file was used as the crate root in place of `{ $entry }`
 policy-other-line = { $finding } (also on line { $lines })
 policy-other-lines = { $finding } (also on lines { $lines })

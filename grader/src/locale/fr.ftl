@@ -455,6 +455,7 @@ files-invalid-manifest = le manifeste est invalide et a été ignoré : { $reaso
 files-unreadable-entry = impossible de lire le fichier d'entrée : { $reason }
 files-no-entry = le fichier d'entrée `{ $entry }` manque (trouvé : { $found }) ; placez-y les éléments publics de l'exercice
 files-no-source = aucun fichier Rust dans `src/`
+files-misplaced-entry = `{ $entry }` a été noté, mais pas `{ $path }` ; si ce fichier contient le travail, déplacez-le vers `{ $entry }`
 files-renamed-entry = ce fichier a servi de racine de la crate à la place de `{ $entry }`
 policy-other-line = { $finding } (voir aussi ligne { $lines })
 policy-other-lines = { $finding } (voir aussi lignes { $lines })

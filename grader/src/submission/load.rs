@@ -17,7 +17,7 @@ mod versions;
 
 pub use super::locate::LoadError;
 pub use super::sources::Sources;
-pub use read::{LoadLimits, LoadOutcome};
+pub use read::{LoadLimits, LoadOutcome, MISPLACED_ENTRY};
 pub use versions::{Version, Versions, read_versions};
 
 /// The exercises that one student submitted.

@@ -270,3 +270,16 @@ fn classroom50_download_is_its_own_roster_and_its_times_are_flagged() {
         ]
     );
 }
+
+#[test]
+fn work_beside_src_needs_attention() {
+    let site = Site::new();
+    site.submit("ada", &broken(1));
+    site.write("in/ada/ex26/lib.rs", source("perfect"));
+    let listed = site.run(GRADE).expect(0).stdout;
+    assert!(
+        listed.contains("`src/lib.rs` was graded, and `lib.rs` was not"),
+        "{listed}"
+    );
+    assert_eq!(site.grades("out", "id mark attention"), ["ada|0.00|ignored"]);
+}

@@ -5,7 +5,7 @@
 //! Apart from the entry file, a file that cannot be loaded matters only if the build needs it.
 
 use std::cell::OnceCell;
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::fs::{self, OpenOptions};
 use std::io::{self, Read};
 use std::os::unix::fs::OpenOptionsExt;
@@ -55,6 +55,9 @@ impl Default for LoadLimits {
     }
 }
 
+/// The rule of the finding about an entry file that was not graded, because another one was.
+pub const MISPLACED_ENTRY: &str = "entry-misplaced";
+
 /// Maximum number of directory entries listed for one exercise.
 const MAX_ENTRIES: usize = 50_000;
 
@@ -99,6 +102,7 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) 
                 reader.words.extend(words(path).map(str::to_owned));
             }
             reader.load_named_files(&entry);
+            reader.note_misplaced_entries(&candidates, &entry);
             LoadOutcome::Received(reader.sources)
         }
         None => LoadOutcome::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]),
@@ -216,6 +220,19 @@ impl Reader<'_> {
             {
                 let reason = msg!("files-case", path = path, lower = lower.as_str());
                 self.sources.skipped.entry(lower).or_insert(reason);
+            }
+        }
+    }
+
+    /// Reports other versions of the entry file that lie beside `src/`, since they may hold the work.
+    fn note_misplaced_entries(&mut self, candidates: &[String], entry: &str) {
+        let files = &self.sources.files;
+        for path in BTreeSet::from_iter(candidates) {
+            let differs = files.get(path).is_some_and(|text| Some(text) != files.get(entry));
+            let is_included = || files.values().any(|text| text.contains(&format!("../{path}")));
+            if differs && !path.contains('/') && entry.contains('/') && !is_included() {
+                let message = msg!("files-misplaced-entry", path = path.as_str(), entry = entry);
+                self.sources.findings.push(note(MISPLACED_ENTRY, path, message));
             }
         }
     }
