@@ -42,6 +42,8 @@ pub struct Inputs<'a> {
     pub tests: Option<&'a Path>,
     /// Whether tests marked `#[ignore]` are graded.
     pub include_ignored: bool,
+    /// The course to add the exercises to, if it exists already.
+    pub course: Option<&'a Path>,
 }
 
 /// A failure to adopt a course or one of its exercises.
@@ -75,7 +77,7 @@ impl Adoption {
         let (pairs, mut helpers) = crates::find(inputs, &mut summary)?;
         let mut pending = Vec::new();
         for (pair, name) in pairs.iter().zip(ids::assign(&pairs)) {
-            match Draft::new(pair, name, inputs, &mut helpers) {
+            match Draft::new(pair, name, inputs, &mut helpers).and_then(|draft| check_fit(draft, inputs.course)) {
                 Ok(draft) => pending.push(draft),
                 Err(AdoptError::Input(reason)) => summary.leave_out(pair.starter.label(), reason),
                 Err(error) => return Err(error),
@@ -83,7 +85,7 @@ impl Adoption {
         }
         Ok(Self {
             pending,
-            files: course_files(),
+            files: inputs.course.map_or_else(course_files, |_| Files::new()),
             summary,
         })
     }
@@ -122,10 +124,35 @@ impl Adoption {
         Ok(())
     }
 
-    /// Returns the files of the course, and what became of each crate.
+    /// Returns the files to add to the course, and what became of each crate.
     pub fn finish(self) -> (Files, Summary) {
         (self.files, self.summary)
     }
+}
+
+/// Refuses a draft that would replace an exercise of `course`, or needs another version of a helper.
+fn check_fit(draft: Draft, course: Option<&Path>) -> Result<Draft, AdoptError> {
+    let Some(root) = course else { return Ok(draft) };
+    let id = &draft.name.id;
+    if root.join("exercises").join(id.as_str()).exists() {
+        return Err(AdoptError::Input(format!("the course already has an exercise `{id}`")));
+    }
+    for name in draft.helpers.iter().map(|name| format!("crates/{name}/")) {
+        let mut files = draft.copies.iter().filter(|(path, _)| path.starts_with(&name));
+        if root.join(&name).exists()
+            && let Some((path, _)) = files.find(|(path, bytes)| !has_file(root, path, bytes))
+        {
+            return Err(AdoptError::Input(format!(
+                "it needs another `{path}` than the course has; update that file, or rename the crate"
+            )));
+        }
+    }
+    Ok(draft)
+}
+
+/// Returns whether `root` has a file with exactly these contents.
+pub fn has_file(root: &Path, path: &str, bytes: &[u8]) -> bool {
+    fs_err::read(root.join(path)).is_ok_and(|found| found == bytes)
 }
 
 /// Writes `files` below `root`.

@@ -16,7 +16,7 @@ use crate::run::RunOptions;
 pub enum NewAction {
     /// Make a course from starter and solution crates, or start one with an example exercise
     Course {
-        /// The directory of the course
+        /// The directory of the course. With --starters, an existing course gets the new exercises
         dir: PathBuf,
         /// The ID of the example exercise
         #[arg(
@@ -75,6 +75,7 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
                     solutions,
                     tests: crates.tests.as_deref(),
                     include_ignored: crates.include_ignored,
+                    course: is_course(dir).then_some(dir),
                 };
                 return adopt(dir, &inputs, common);
             }
@@ -102,10 +103,10 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
 /// Tries each pair of crates, writes the course of those that can be graded, and prints a summary.
 fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliError> {
     // Checked first, because the trials can take minutes.
-    refuse_existing(
-        root,
-        ["exercises", "reference", "templates", "rubrics", "crates", "Cargo.toml"],
-    )?;
+    if inputs.course.is_none() {
+        let names = ["exercises", "reference", "templates", "rubrics", "crates", "Cargo.toml"];
+        refuse_existing(root, names)?;
+    }
     if root.exists() && !root.is_dir() {
         return Err(CliError::Usage(format!("`{}` is not a folder", root.display())));
     }
@@ -115,13 +116,15 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
         let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
         session::run_interruptible(&grader, adoption.try_pending(&grader))??;
     }
-    let (files, summary) = adoption.finish();
+    let (mut files, summary) = adoption.finish();
     if summary.is_empty() {
         output::print(&summary.to_string())?;
         return Err(CliError::Invalid(
             "no exercise could be adopted, so nothing was written".to_owned(),
         ));
     }
+    // Earlier exercises may use the same helpers.
+    files.retain(|path, bytes| !adopt::has_file(root, path, bytes));
     write(root, &files)?;
     output::print(&format!(
         "{summary}next: run `moulinette verify --course {}`",

@@ -106,7 +106,47 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         &run(root, "show week-1-lab --course course").stdout,
         &["Program R2 D2."],
     );
-    assert_has(&adopt(root, "").expect(2).stderr, &["already exists"]);
+    assert_has(
+        &adopt(root, "").expect(3).stdout,
+        &["week-1/lab: the course already has an exercise `week-1-lab`"],
+    );
+}
+
+#[test]
+fn later_crates_are_added_to_a_course_and_change_none_of_its_files() {
+    let place = scratch();
+    let root = place.path();
+    let add = |name: &str, helper: &str| {
+        for (side, code) in [("start", ""), ("done", "pub use support::double;")] {
+            let manifest = format!("package = {{ name = '{name}', edition = '2021' }}");
+            let manifest = manifest + "\ndependencies.support.path = '../../support'";
+            let test = format!("#[test] fn two() {{ assert_eq!({name}::double(2), 4); }}");
+            let files = [
+                ("Cargo.toml", &*manifest),
+                ("src/lib.rs", code),
+                ("tests/all.rs", &test),
+            ];
+            write(&root.join(side).join(name), &files);
+        }
+        write_crate(root, "support", "support", helper);
+        adopt(root, "")
+    };
+    add("one", SOLVED).expect(0);
+    let edited = ["rubrics/course.toml", "exercises/one/exercise.toml"].map(|name| root.join("course").join(name));
+    for path in &edited {
+        fs::write(path, fs::read_to_string(path).unwrap() + "# edited\n").unwrap();
+    }
+    assert_has(&add("two", SOLVED).expect(0).stdout, &["adopted 1 exercise"]);
+    assert_has(
+        &add("three", &format!("{SOLVED}// changed")).expect(3).stdout,
+        &["three: it needs another `crates/support/src/lib.rs`"],
+    );
+    assert!(
+        edited
+            .iter()
+            .all(|path| fs::read_to_string(path).unwrap().ends_with("# edited\n"))
+    );
+    assert_eq!(marks(root, "done"), [("one".into(), 100.0), ("two".into(), 100.0)]);
 }
 
 #[test]
