@@ -4,7 +4,7 @@
 //! Each case in `tests/submissions/hostile` gives its behaviour, the expected result and the
 //! isolation that it needs. On a host without that isolation, an escape counts as a skip. Forged
 //! verdicts, leftovers and grader failures are errors on every host. `HOSTILE=<substring>` selects
-//! cases by name.
+//! cases by name, and `HOSTILE_ISOLATION_ONLY=1` those that depend on the host's isolation.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -30,18 +30,15 @@ use outcome::{Outcome, Setting};
 #[test]
 #[ignore = "grades many times"]
 fn hostile_submissions_are_contained_and_forge_nothing() {
-    corpus("as this machine is", &[], |_| true);
-    without_namespaces_and_control_groups();
+    let all = std::env::var_os("HOSTILE_ISOLATION_ONLY").is_none();
+    corpus("as this machine is", &[], |case| all || depends_on_isolation(case));
+    let without = ["--sandbox-without", "namespaces,cgroup"];
+    corpus("without namespaces and control groups", &without, depends_on_isolation);
 }
 
-/// Repeats the cases that depend on isolation, as on a host without namespaces or control groups.
-fn without_namespaces_and_control_groups() {
-    let without = ["--sandbox-without", "namespaces,cgroup"];
-    let matters = |case: &Case| {
-        let subject = case.name.split('/').next().unwrap_or_default();
-        !case.needs.is_empty() || ["processes", "resources", "writing"].contains(&subject)
-    };
-    corpus("without namespaces and control groups", &without, matters);
+fn depends_on_isolation(case: &Case) -> bool {
+    let subject = case.name.split('/').next().unwrap_or_default();
+    !case.needs.is_empty() || ["processes", "resources", "writing"].contains(&subject)
 }
 
 /// Grades the cases two at a time, prints a table, and fails on any unexpected result.
