@@ -17,6 +17,7 @@ use crate::run::RunError;
 mod crates;
 mod differences;
 mod draft;
+mod existing;
 mod ids;
 mod manifest;
 mod settings;
@@ -25,6 +26,8 @@ mod tests_folder;
 mod trial;
 
 use draft::Draft;
+use existing::Existing;
+pub use existing::has_file;
 pub use summary::Summary;
 use trial::Trial;
 
@@ -75,9 +78,9 @@ impl Adoption {
     pub fn start(inputs: &Inputs<'_>) -> Result<Self, AdoptError> {
         let mut summary = Summary::default();
         let (pairs, mut helpers) = crates::find(inputs, &mut summary)?;
-        let mut pending = Vec::new();
+        let (existing, mut pending) = (Existing::read(inputs.course)?, Vec::new());
         for (pair, name) in pairs.iter().zip(ids::assign(&pairs)) {
-            match Draft::new(pair, name, inputs, &mut helpers).and_then(|draft| check_fit(draft, inputs.course)) {
+            match Draft::new(pair, name, inputs, &mut helpers).and_then(|draft| existing.admit(draft)) {
                 Ok(draft) => pending.push(draft),
                 Err(AdoptError::Input(reason)) => summary.leave_out(pair.starter.label(), reason),
                 Err(error) => return Err(error),
@@ -128,31 +131,6 @@ impl Adoption {
     pub fn finish(self) -> (Files, Summary) {
         (self.files, self.summary)
     }
-}
-
-/// Refuses a draft that would replace an exercise of `course`, or needs another version of a helper.
-fn check_fit(draft: Draft, course: Option<&Path>) -> Result<Draft, AdoptError> {
-    let Some(root) = course else { return Ok(draft) };
-    let id = &draft.name.id;
-    if root.join("exercises").join(id.as_str()).exists() {
-        return Err(AdoptError::Input(format!("the course already has an exercise `{id}`")));
-    }
-    for name in draft.helpers.iter().map(|name| format!("crates/{name}/")) {
-        let mut files = draft.copies.iter().filter(|(path, _)| path.starts_with(&name));
-        if root.join(&name).exists()
-            && let Some((path, _)) = files.find(|(path, bytes)| !has_file(root, path, bytes))
-        {
-            return Err(AdoptError::Input(format!(
-                "it needs another `{path}` than the course has; update that file, or rename the crate"
-            )));
-        }
-    }
-    Ok(draft)
-}
-
-/// Returns whether `root` has a file with exactly these contents.
-pub fn has_file(root: &Path, path: &str, bytes: &[u8]) -> bool {
-    fs_err::read(root.join(path)).is_ok_and(|found| found == bytes)
 }
 
 /// Writes `files` below `root`.

@@ -112,7 +112,7 @@ impl fmt::Display for Summary {
         if !self.settings.is_empty() {
             writeln!(
                 f,
-                "settings that the solutions need (SECURITY.md says what each gives up)"
+                "settings that the solutions need (SECURITY.md describes their risks)"
             )?;
         } else if !self.is_empty() {
             writeln!(f, "the solutions need no settings")?;

@@ -146,6 +146,7 @@ impl Catalog {
                 Err(mut found) => problems.append(&mut found),
             }
         }
+        problems.extend(shared_folders(course, &packages));
         if problems.is_empty() {
             Ok(Self { packages, rules })
         } else {
@@ -160,6 +161,21 @@ impl Catalog {
             .map(|(id, package)| (id.clone(), package.exercise.clone()))
             .collect()
     }
+}
+
+/// Reports exercises with the `folder` of another one, since work there could belong to either.
+fn shared_folders(course: &Course, packages: &BTreeMap<ExerciseId, Package>) -> Vec<Diagnostic> {
+    let mut owners = BTreeMap::new();
+    let problems = packages.iter().filter_map(|(id, package)| {
+        let folder = package.exercise.folder.as_deref()?;
+        let other = owners.insert(std::path::Path::new(folder), id)?;
+        Some(Diagnostic::about(
+            course.label(&format!("exercises/{id}/exercise.toml")),
+            format!("`{other}` also has the folder `{folder}`"),
+            "give each its own `folder`, such as `week-1/lab` and `week-2/lab`",
+        ))
+    });
+    problems.collect()
 }
 
 /// Reads `course.toml` and the optional `concepts.toml`.

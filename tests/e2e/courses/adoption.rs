@@ -139,7 +139,7 @@ fn later_crates_are_added_to_a_course_and_change_none_of_its_files() {
     assert_has(&add("two", SOLVED).expect(0).stdout, &["adopted 1 exercise"]);
     assert_has(
         &add("three", &format!("{SOLVED}// changed")).expect(3).stdout,
-        &["three: it needs another `crates/support/src/lib.rs`"],
+        &["three: its crate `support` differs from the course's"],
     );
     assert!(
         edited
@@ -147,6 +147,35 @@ fn later_crates_are_added_to_a_course_and_change_none_of_its_files() {
             .all(|path| fs::read_to_string(path).unwrap().ends_with("# edited\n"))
     );
     assert_eq!(marks(root, "done"), [("one".into(), 100.0), ("two".into(), 100.0)]);
+}
+
+#[test]
+fn exercises_never_share_a_folder() {
+    let place = scratch();
+    let root = place.path();
+    let add = |folder: &str| {
+        write_crate(&root.join("start"), folder, "lab", UNSOLVED);
+        write_crate(&root.join("done"), folder, "lab", SOLVED);
+        write(&root.join("done").join(folder), &[("tests/all.rs", TESTS)]);
+        adopt(root, "")
+    };
+    let set_folder = |folder: &str| {
+        let settings =
+            format!("id = 'lab'\ntitle = 'Lab'\nsummary = 'A lab'\nentry = 'src/lib.rs'\nfolder = '{folder}'");
+        write(root, &[("course/exercises/lab/exercise.toml", &settings)]);
+    };
+    add("one/task").expect(0);
+    let refusals = ["one/task: work in `task` is graded as", "two/task: work in `task`"];
+    assert_has(&add("two/task").expect(3).stdout, &refusals);
+    set_folder("one/task");
+    assert_has(&adopt(root, "").expect(0).stdout, &["adopted 1 exercise"]);
+    assert_eq!(
+        marks(root, "done"),
+        [("one/task".into(), 100.0), ("two/task".into(), 100.0)]
+    );
+    set_folder("two/task");
+    let stderr = run(root, "grade done --course course").expect(3).stderr;
+    assert_has(&stderr, &["`lab` also has the folder `two/task`"]);
 }
 
 #[test]
