@@ -57,7 +57,7 @@ pub(super) fn list<'a>(marker: &Marker<'_>, rows: &[Row<'a>], notes: &[Attention
     let (manifest, mut ignored) = (&marker.class.manifest, Vec::new());
     if !manifest.ignored.is_empty() {
         ignored.push(format!(
-            "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/",
+            "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
             manifest.ignored.join(", ")
         ));
     }

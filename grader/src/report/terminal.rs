@@ -4,6 +4,7 @@ use crate::locale::tr;
 use crate::model::gate::GateOutcome;
 use crate::model::points::Points;
 use crate::model::scorecard::{ExerciseScore, Scorecard, State};
+use crate::submission::load::MISPLACED_ENTRY;
 
 use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
@@ -164,6 +165,11 @@ pub(super) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Str
 }
 
 pub(super) fn write_first_fix(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failures: &[Failure<'_>]) {
+    // The errors and failures may be those of the wrong file.
+    let misplaced = exercise.findings.iter().find(|finding| finding.rule == MISPLACED_ENTRY);
+    if let Some(finding) = misplaced.filter(|_| !exercise.errors.is_empty() || !failures.is_empty()) {
+        page.excerpt(2, PLAIN, &view::finding(finding), MAX_CODE_LINES);
+    }
     let (total, others) = if let Some(error) = exercise.errors.first() {
         // The heading already has the first line.
         for line in view::compile_error(error).iter().skip(1).take(MAX_CODE_LINES) {

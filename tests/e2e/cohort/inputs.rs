@@ -282,4 +282,6 @@ fn work_beside_src_needs_attention() {
         "{listed}"
     );
     assert_eq!(site.grades("out", "id mark attention"), ["ada|0.00|ignored"]);
+    let report = site.run("grade in/ada -e ex26").expect(0).stdout;
+    assert!(report.contains("`lib.rs` was not"), "{report}");
 }

@@ -292,11 +292,10 @@ impl Reader<'_> {
                 msg!("files-unreadable-entry", reason = reason.clone()),
             );
         }
-        let listed = if self.folder.join("src").is_symlink() {
-            Vec::new()
-        } else {
-            self.list("src")
-        };
+        let mut listed = self.list("");
+        if !self.folder.join("src").is_symlink() {
+            listed.extend(self.list("src"));
+        }
         let found: Vec<_> = listed
             .into_iter()
             .map(|(path, _)| path)

@@ -86,6 +86,7 @@ fn a_missing_or_unreadable_entry_file_is_explained() {
     let reason = |path, bytes| load(tree(&[(path, bytes)]).path()).expect_err("no entry file");
     let large = vec![b' '; 2 << 20];
     assert!(reason("src/main.rs", &[][..]).contains("found src/main.rs"));
+    assert!(reason("work.rs", &[][..]).contains("found work.rs"));
     assert!(reason("src/lib.rs", &large).contains("larger than 1024 KiB"));
 }
 
