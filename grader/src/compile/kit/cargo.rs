@@ -230,14 +230,18 @@ impl Build<'_> {
             let _ = stderr.read_to_end(&mut text);
             text
         });
-        let mut artifacts = Artifacts::default();
+        let (mut artifacts, mut compiled) = (Artifacts::default(), BTreeSet::new());
         for message in Message::parse_stream(BufReader::new(stdout)).map_while(Result::ok) {
             match message {
                 Message::BuildScriptExecuted(script) => {
                     artifacts.scripts.insert(script.package_id.clone(), script);
                 }
                 Message::CompilerArtifact(artifact) => {
-                    if let Some(package) = metadata.packages.iter().find(|it| it.id == artifact.package_id) {
+                    // Progress is counted in packages, which may have several artifacts.
+                    if let Some(package) = metadata.packages.iter().find(|it| it.id == artifact.package_id)
+                        && !artifact.target.is_custom_build()
+                        && compiled.insert(&package.id)
+                    {
                         observer.on(Event::KitCompiled {
                             exercise: self.exercise.clone(),
                             package: package.name.to_string(),
