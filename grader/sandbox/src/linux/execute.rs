@@ -27,6 +27,8 @@ pub(super) struct Finished {
     pub report: Vec<u8>,
     /// The supervisor's own exit status, for error messages.
     pub status: String,
+    /// Whether the supervisor ended by itself, rather than by a signal.
+    pub has_exited: bool,
 }
 
 /// Runs the supervisor command `argv` and blocks until it has exited.
@@ -42,7 +44,8 @@ pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> 
         // The supervisor is not reaped yet, so its process ID cannot have been reused.
         let _ = kill(supervisor, Signal::SIGKILL);
     }
-    let status = match waitpid(supervisor, None) {
+    let ended = waitpid(supervisor, None);
+    let status = match ended {
         Ok(WaitStatus::Exited(_, status)) => format!("status {status}"),
         Ok(WaitStatus::Signaled(_, signal, _)) => format!("signal {signal}"),
         Ok(other) => format!("{other:?}"),
@@ -53,6 +56,7 @@ pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> 
         capture,
         report: report.unwrap_or_default(),
         status,
+        has_exited: matches!(ended, Ok(WaitStatus::Exited(..))),
     })
 }
 

@@ -310,6 +310,7 @@ impl Sandbox for ProcessSandbox {
             capture,
             report,
             status,
+            has_exited,
         } = execute::supervise(job, &self.command(&policy, job), lease.as_ref()).map_err(system("supervise a job"))?;
         let report = match serde_json::from_slice::<Report>(&report) {
             Ok(report) => {
@@ -318,10 +319,11 @@ impl Sandbox for ProcessSandbox {
                 }
                 Some(report)
             }
-            // A job that runs as the grader's user may have killed or stopped its supervisor.
-            Err(_) => self
-                .shares_our_user(job)
-                .then(|| Report::unmeasured(End::Signalled(libc::SIGKILL))),
+            // A job that runs as the grader's user may have killed or stopped its supervisor. One that
+            // exits without a report has failed by itself.
+            Err(_) => {
+                (self.shares_our_user(job) && !has_exited).then(|| Report::unmeasured(End::Signalled(libc::SIGKILL)))
+            }
         };
         if job.cancel.is_cancelled() {
             return Err(SandboxError::Interrupted);

@@ -134,3 +134,19 @@ fn linux_has_a_fine_cpu_clock_and_enforces_the_data_limit() {
     let sandbox = full();
     assert!(!is_unavailable(&sandbox, CPU_CLOCK) && !is_unavailable(&sandbox, "rlimit-data"));
 }
+
+/// Without `PR_GET_AUXV`, procfs 0.18 reads `/proc/self/auxv`, which an ordinary user's supervisor
+/// cannot open. Seen on Debian 12's Linux 6.1.
+#[test]
+fn limits_are_watched_on_kernels_before_6_4() {
+    const PR_GET_AUXV: u64 = 0x4155_5856;
+    refusing(libc::SYS_prctl, &[(0, SeccompCmpOp::Eq, PR_GET_AUXV)], || {
+        let dir = scratch();
+        let mut job = shell(dir.path(), "while :; do :; done");
+        job.limits.cpu = std::time::Duration::from_millis(300);
+        // The supervisor then samples memory too.
+        job.children = true;
+        let outcome = full().run(&job).unwrap();
+        assert_eq!(outcome.termination, Termination::TimedOut(sandbox::Clock::Cpu));
+    });
+}

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use nix::errno::Errno;
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
+use nix::unistd::{SysconfVar, sysconf};
 use procfs::FromRead;
 use procfs::process::{Stat, StatFlags};
 
@@ -51,7 +52,7 @@ pub(super) fn private_memory(pid: i32) -> Option<u64> {
     let process = procfs::process::Process::new(pid).ok()?;
     let is_copy = process.stat().ok()?.flags & StatFlags::PF_FORKNOEXEC.bits() != 0;
     let pages = process.statm().ok().filter(|_| !is_copy)?;
-    Some(pages.resident.saturating_sub(pages.shared) * procfs::page_size())
+    Some(pages.resident.saturating_sub(pages.shared) * constant(SysconfVar::PAGE_SIZE))
 }
 
 /// Returns the descendants of `root`. The list is complete if `root` is a subreaper and no process
@@ -98,7 +99,14 @@ fn parse(line: &[u8]) -> Option<Process> {
 
 /// Converts clock ticks to a duration.
 pub(super) fn time(ticks: u64) -> Duration {
-    Duration::from_nanos(ticks.saturating_mul(1_000_000_000 / procfs::ticks_per_second()))
+    Duration::from_nanos(ticks.saturating_mul(1_000_000_000 / constant(SysconfVar::CLK_TCK)))
+}
+
+/// Returns a constant of the system. Before Linux 6.4, `procfs` reads these from `/proc/self/auxv`,
+/// which a supervisor cannot open, because it is not dumpable.
+fn constant(name: SysconfVar) -> u64 {
+    let value = sysconf(name).ok().flatten();
+    value.expect("every Linux has this constant").unsigned_abs()
 }
 
 /// Reaps the children that have exited. Returns true if no child is left.
