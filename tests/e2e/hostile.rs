@@ -9,6 +9,7 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
+use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use sandbox::testing::skip;
@@ -26,12 +27,16 @@ mod run; // the program at work on it
 use case::Case;
 use outcome::{Outcome, Setting};
 
-/// Runs the modes in sequence, since each of them keeps the host busy.
 #[test]
 #[ignore = "grades many times"]
 fn hostile_submissions_are_contained_and_forge_nothing() {
     let all = std::env::var_os("HOSTILE_ISOLATION_ONLY").is_none();
     corpus("as this machine is", &[], |case| all || depends_on_isolation(case));
+}
+
+#[test]
+#[ignore = "grades many times"]
+fn hostile_submissions_are_contained_without_namespaces() {
     let without = ["--sandbox-without", "namespaces,cgroup"];
     corpus("without namespaces and control groups", &without, depends_on_isolation);
 }
@@ -43,6 +48,9 @@ fn depends_on_isolation(case: &Case) -> bool {
 
 /// Grades the cases two at a time, prints a table, and fails on any unexpected result.
 fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
+    // Cases have time limits, and one corpus already keeps the host busy.
+    static RUNNING: Mutex<()> = Mutex::new(());
+    let _running = RUNNING.lock().unwrap_or_else(PoisonError::into_inner);
     let started = Instant::now();
     let courses = [course::create(false), course::create(true)];
     let place = tempfile::Builder::new()
