@@ -60,7 +60,8 @@ impl Summary {
         if counts.unit_tests > 0 && !draft.shows_unit_tests {
             let tests = count(counts.unit_tests, "unit test");
             line += &format!(
-                "\n    the starter lacks the solution's {tests}; if students cannot pass them, set `kinds` in `[tests]`"
+                "\n    the starter lacks the solution's {tests}; if students cannot know what is tested, \
+                 set `kinds` under `[tests]` in exercise.toml"
             );
         } else if counts.unit_tests > 0 && !draft.differences.unknown_items.is_empty() {
             let names = draft.differences.unknown_items.join("`, `");

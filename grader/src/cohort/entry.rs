@@ -356,7 +356,9 @@ impl<'a> Entry<'a> {
     fn marked(student: &'a Student, card: Scorecard) -> Self {
         let (status, reason) = if card.exercises.iter().all(|exercise| exercise.state == State::Missing) {
             let notes = Some(Message::join(&card.notes, "; ")).filter(|notes| !notes.is_empty());
-            let reason = notes.unwrap_or_else(|| "the upload has none of the exercises".to_owned());
+            let reason = notes.unwrap_or_else(|| {
+                "the upload has none of the exercises; check that it is for this assignment".to_owned()
+            });
             (Status::Empty, reason)
         } else if card.provisional {
             let reason = "a check was inconclusive, so the mark is a range; `moulinette cohort` tries it again";

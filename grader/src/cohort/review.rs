@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use super::entry::{Entry, Marker};
 use super::{Attempt, Attention, Concern, Platform, Row, Status, Student, Upload, attempts};
 use crate::model::adjustment::Choice;
+use crate::model::points::Points;
 use crate::model::rules::AttemptRule;
 use crate::model::scorecard::{ExerciseScore, State};
 use crate::submission::load::MISPLACED_ENTRY;
@@ -105,7 +106,7 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
             format!("{id} was not compiled: {reason}"),
         ));
     }
-    let finding = findings.find(|finding| finding.rule == MISPLACED_ENTRY)?;
+    let finding = findings.find(|finding| finding.rule == MISPLACED_ENTRY && exercise.percentage < Points::FULL)?;
     Some(Attention::new(
         Concern::Ignored,
         format!("{id}: {}", finding.message.text),

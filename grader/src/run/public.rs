@@ -126,7 +126,15 @@ impl Testing<'_> {
         for folder in [&program.root, self.workdir.path(), self.tests.workdir.path()] {
             record.detail = record.detail.replace(&format!("{}/", folder.display()), "");
         }
-        let limits = self.context.package.exercise.limits.limits();
+        let limits = &self.context.package.exercise.limits;
+        // The system's error names no limit, and the same test passes under cargo.
+        if record.detail.contains("failed to spawn thread") {
+            record.detail += &format!(
+                "\nthis exercise allows {} threads at once, and {} MiB of memory including their stacks",
+                limits.threads, limits.memory_mib
+            );
+        }
+        let limits = limits.limits();
         let mut attempt = Attempt::new(record, &run.outcome, &limits, self.context.sandbox());
         // The test's own wall clock may have run out because the host is busy.
         attempt.is_final &= !run.is_overdue();

@@ -12,12 +12,14 @@ use crate::model::ids::ExerciseId;
 use crate::model::message::Message;
 use crate::model::verdict::{Finding, FindingKind};
 
+mod misplaced;
 mod read;
 mod versions;
 
 pub use super::locate::LoadError;
 pub use super::sources::Sources;
-pub use read::{LoadLimits, LoadOutcome, MISPLACED_ENTRY};
+pub use misplaced::MISPLACED_ENTRY;
+pub use read::{LoadLimits, LoadOutcome};
 pub use versions::{Version, Versions, read_versions};
 
 /// The exercises that one student submitted.
@@ -85,9 +87,10 @@ fn read_layout(
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
     let (mut exercises, mut folders) = (BTreeMap::new(), BTreeMap::new());
+    let search = misplaced::Search::new(layout, limits);
     for (id, candidates) in &layout.exercises {
         let loaded = match candidates.as_slice() {
-            [folder] => read::exercise(&folder.path, &course[id], limits)?,
+            [folder] => search.annotate(read::exercise(&folder.path, &course[id], limits)?, folder, &course[id]),
             several => LoadOutcome::Malformed(vec![ambiguous(id, several)]),
         };
         exercises.insert(id.clone(), loaded);

@@ -67,6 +67,8 @@ pub struct Layout {
     pub others: BTreeSet<ExerciseId>,
     /// Folders that contain no exercise.
     pub ignored: Vec<String>,
+    /// The visited folders that belong to no exercise, including the upload itself.
+    pub unassigned: Vec<Folder>,
     /// Messages about choices that were made and parts that could not be read.
     pub notes: Vec<Message>,
     /// Whether the upload contains no exercise at all, requested or not.
@@ -140,7 +142,9 @@ fn find(
     let wrappers = ancestors(&candidates);
     candidates.retain(|folder| folder.contents != Contents::Empty || !wrappers.contains(Path::new(&folder.name)));
 
+    let is_unassigned = |folder: &&Folder| folder.label.as_ref().is_none_or(|label| label.depth == 0);
     let mut layout = Layout {
+        unassigned: search.folders.iter().filter(is_unassigned).cloned().collect(),
         ignored: ignored(&search.folders, &candidates),
         others,
         notes: search.notes,

@@ -99,7 +99,7 @@ fn a_thousand_threads_meet_and_too_many_are_a_verdict() {
     if has("user") || has("namespaces") {
         let twice = library.replace("usize) {", "usize) { let count = count * 2;");
         let graded = course.grade(&[("src/lib.rs", &twice)]);
-        assert!(graded.detail("meet").contains("thread"), "{:#}", graded.0);
+        assert!(graded.detail("meet").contains("allows 1024 threads"), "{:#}", graded.0);
     }
 }
 

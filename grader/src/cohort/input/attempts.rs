@@ -77,7 +77,7 @@ pub(super) fn describe(found: &Found, all: Versions) -> Vec<Loaded> {
     }
     if !all.passed_over.is_empty() {
         let text = format!(
-            "the upload has other sources in {}, which were not graded",
+            "the upload has other sources in {}, which were not graded; check that they are not the work",
             list(&all.passed_over)
         );
         notes.push(Attention::new(Concern::Attempts, text));

@@ -5,7 +5,7 @@
 //! Apart from the entry file, a file that cannot be loaded matters only if the build needs it.
 
 use std::cell::OnceCell;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 use std::fs::{self, OpenOptions};
 use std::io::{self, Read};
 use std::os::unix::fs::OpenOptionsExt;
@@ -55,9 +55,6 @@ impl Default for LoadLimits {
     }
 }
 
-/// The rule of the finding about an entry file that was not graded, because another one was.
-pub const MISPLACED_ENTRY: &str = "entry-misplaced";
-
 /// Maximum number of directory entries listed for one exercise.
 const MAX_ENTRIES: usize = 50_000;
 
@@ -102,7 +99,6 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) 
                 reader.words.extend(words(path).map(str::to_owned));
             }
             reader.load_named_files(&entry);
-            reader.note_misplaced_entries(&candidates, &entry);
             LoadOutcome::Received(reader.sources)
         }
         None => LoadOutcome::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]),
@@ -224,19 +220,6 @@ impl Reader<'_> {
         }
     }
 
-    /// Reports other versions of the entry file that lie beside `src/`, since they may hold the work.
-    fn note_misplaced_entries(&mut self, candidates: &[String], entry: &str) {
-        let files = &self.sources.files;
-        for path in BTreeSet::from_iter(candidates) {
-            let differs = files.get(path).is_some_and(|text| Some(text) != files.get(entry));
-            let is_included = || files.values().any(|text| text.contains(&format!("../{path}")));
-            if differs && !path.contains('/') && entry.contains('/') && !is_included() {
-                let message = msg!("files-misplaced-entry", path = path.as_str(), entry = entry);
-                self.sources.findings.push(note(MISPLACED_ENTRY, path, message));
-            }
-        }
-    }
-
     fn load(&mut self, path: &str) {
         if self.sources.files.contains_key(path) || self.sources.assets.contains_key(path) {
             return;
@@ -320,7 +303,7 @@ fn describe(error: io::Error) -> Message {
 }
 
 /// Reads a regular file of at most `limit` bytes. Links must stay inside the canonical `folder`.
-fn read_inside(folder: &Path, path: &str, limit: u64) -> io::Result<Vec<u8>> {
+pub(super) fn read_inside(folder: &Path, path: &str, limit: u64) -> io::Result<Vec<u8>> {
     let path = folder.join(path).canonicalize()?;
     if !path.starts_with(folder) {
         return Err(io::Error::other(msg!("files-linked-file")));

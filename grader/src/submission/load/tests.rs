@@ -74,3 +74,72 @@ fn a_folder_of_one_exercise_is_a_submission_of_it() {
     let inside = read(&named.path().join("ex00"), &course(), &[], &[], &LoadLimits::default()).expect("read");
     assert_eq!(inside.exercises.keys().collect::<Vec<_>>(), [&id("ex00")]);
 }
+
+const STARTER: &str = "pub fn mean() { todo!() }\npub fn sum() { todo!() }\n";
+const WORK: &str = "pub fn mean() {}\nfn sum() {}\n";
+
+/// Returns the files that are reported as misplaced in ex00, whose entry file has this text.
+fn misplaced(entry: &str, files: &[(&str, &str)]) -> Vec<String> {
+    let root = TempDir::new().expect("a folder");
+    write(&root, "ex00/Cargo.toml", b"[package]\nname = \"ex00\"\n");
+    write(&root, "ex00/src/lib.rs", entry.as_bytes());
+    for (path, text) in files {
+        write(&root, path, text.as_bytes());
+    }
+    let Some((_, LoadOutcome::Received(sources))) = read_all(&root).exercises.pop_first() else {
+        panic!("ex00 was not loaded beside {files:?}");
+    };
+    let findings = sources.findings.into_iter();
+    let findings = findings.filter(|finding| finding.rule == MISPLACED_ENTRY);
+    findings.map(|finding| finding.file).collect()
+}
+
+#[test]
+fn another_version_of_a_graded_file_is_reported_wherever_it_is() {
+    for path in [
+        "lib.rs",
+        "Lib.rs",
+        "ex00/src/lib.rs",
+        "solution/src/lib.rs",
+        "final.tar.gz",
+        "src/lib (1).rs",
+        "src/Lib.rs",
+        "src/lib.rs.txt",
+        "src/src/lib.rs",
+        "src/mean.rs",
+        "src/main.rs",
+    ] {
+        assert_eq!(misplaced(STARTER, &[(&format!("ex00/{path}"), WORK)]), [path]);
+    }
+    for path in ["lib.rs", "src/lib.rs", "work/final.rs"] {
+        assert_eq!(misplaced(STARTER, &[(path, WORK)]), [format!("../{path}")]);
+    }
+    let module = [("ex00/src/a.rs", STARTER), ("ex00/src/src/a.rs", WORK)];
+    assert_eq!(misplaced("pub mod a;", &module), ["src/src/a.rs"]);
+    assert_eq!(misplaced("", &[("ex00/lib.rs", WORK)]), ["lib.rs"]);
+}
+
+#[test]
+fn copies_modules_and_unrelated_files_are_not_reported_as_misplaced() {
+    for (declaration, path, text) in [
+        ("", "ex00/lib.rs", STARTER),
+        ("", "ex00/src/main.rs", "fn main() {\n    ex00::mean();\n}\n"),
+        ("", "ex00/tests/model.rs", WORK),
+        ("", "ex00/src/bin/tool.rs", WORK),
+        ("", "ex01/src/lib.rs", WORK),
+        ("", "notes.rs", "pub fn other() {}"),
+        ("", "handout.tar.gz", ""),
+        ("mod a;", "ex00/src/a.rs", WORK),
+        ("mod r#type;", "ex00/src/type/mod.rs", WORK),
+        ("#[path = \"b.rs\"] mod a;", "ex00/src/b.rs", WORK),
+        ("include!(\"../lib.rs\");", "ex00/lib.rs", WORK),
+        (
+            "macro_rules! m { ($n:ident) => { mod $n; } } m!(a);",
+            "ex00/src/a.rs",
+            WORK,
+        ),
+    ] {
+        let found = misplaced(&format!("{STARTER}{declaration}"), &[(path, text)]);
+        assert!(found.is_empty(), "{path} after `{declaration}`: {found:?}");
+    }
+}

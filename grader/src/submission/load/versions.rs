@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{LoadError, LoadLimits, Submission, read, read_layout};
+use super::{LoadError, LoadLimits, Submission, misplaced, read, read_layout};
 use crate::locale::msg;
 use crate::model::exercise::Exercise;
 use crate::model::ids::ExerciseId;
@@ -91,6 +91,7 @@ pub fn read_versions(
         }
     }
     let count = rivals.values().map(Vec::len).max().unwrap_or(1).max(1);
+    let search = misplaced::Search::new(&layout, limits);
     let version = |age: usize| {
         let (mut submission, mut folders) = (best.clone(), Vec::new());
         for (id, kept) in &rivals {
@@ -105,7 +106,8 @@ pub fn read_versions(
             submission
                 .notes
                 .push(msg!("note-renamed-folder", exercise = id.as_str(), folder = name));
-            submission.exercises.insert((*id).clone(), outcome.clone());
+            let outcome = search.annotate(outcome.clone(), folder, &course[*id]);
+            submission.exercises.insert((*id).clone(), outcome);
             submission.folders.insert((*id).clone(), folder.name.clone());
             folders.extend((kept.len() > 1).then(|| name.to_owned()));
         }

@@ -96,15 +96,3 @@ fn loose_files_without_a_src_folder_are_loaded() {
     let sources = load(root.path()).expect("loaded");
     assert_eq!(Vec::from_iter(sources.files.keys()), ["clock.rs", "lib.rs"]);
 }
-
-#[test]
-fn a_second_entry_file_beside_src_is_reported_unless_it_is_a_copy_or_included() {
-    let reported = |entry: &[u8]| {
-        let root = tree(&[("src/lib.rs", entry), ("lib.rs", b"pub fn work() {}")]);
-        let findings = load(root.path()).expect("loaded").findings;
-        Vec::from_iter(findings.into_iter().map(|finding| (finding.rule, finding.file)))
-    };
-    assert_eq!(reported(b""), [(MISPLACED_ENTRY.to_owned(), "lib.rs".to_owned())]);
-    assert_eq!(reported(b"pub fn work() {}"), []);
-    assert_eq!(reported(b"include!(\"../lib.rs\");"), []);
-}
