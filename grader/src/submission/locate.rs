@@ -153,12 +153,16 @@ fn find(
         ..Layout::default()
     };
     for id in &graded {
-        layout.choose(id, &candidates);
+        layout.choose(id, &candidates, &known);
     }
     layout.is_single_exercise = may_select && layout.exercises.keys().eq(&named);
     if layout.is_empty {
         let example = graded.first().map_or("exNN", ExerciseId::as_str);
-        layout.notes.push(msg!("note-no-exercise", example = example));
+        let found = Vec::from_iter(layout.others.iter().map(ExerciseId::as_str)).join(", ");
+        layout.notes.push(match &*found {
+            "" => msg!("note-no-exercise", example = example),
+            found => msg!("note-other-exercises", found = found, example = example),
+        });
     }
     truncate(&mut layout.notes, MAX_LISTED);
     Ok(layout)
@@ -291,7 +295,7 @@ fn rank(folder: &Folder) -> impl Ord + use<> {
 
 impl Layout {
     /// Records the best candidates for `id`, with a note if the choice is not obvious.
-    fn choose(&mut self, id: &ExerciseId, candidates: &[&Folder]) {
+    fn choose(&mut self, id: &ExerciseId, candidates: &[&Folder], known: &[ExerciseId]) {
         let matching = candidates.iter().copied().filter(|folder| holds(folder, id));
         let Some(top) = matching.clone().map(rank).min() else {
             return;
@@ -319,6 +323,15 @@ impl Layout {
             } else if chosen.label.as_ref().is_some_and(|label| label.quality > Match::Prefix) {
                 self.notes
                     .push(msg!("note-renamed-folder", exercise = id.as_str(), folder = name));
+            }
+            if let Some(other) = identify::by_package(&chosen.path, known).filter(|other| other != id) {
+                let note = msg!(
+                    "note-other-package",
+                    exercise = id.as_str(),
+                    folder = name,
+                    other = other.as_str()
+                );
+                self.notes.push(note);
             }
         }
         self.exercises.insert(id.clone(), best);

@@ -12,6 +12,8 @@ use super::tokens::{Kind, Tokens, with_lexer};
 
 /// Maximum length of a module's path or folder, in bytes. Deeper modules are not read.
 const MAX_PATH_BYTES: usize = 1000;
+/// Names that make a private module a test item, unless the library uses it.
+const TEST_NAMES: [&str; 2] = ["test", "tests"];
 
 /// One module. Ranges and offsets are bytes of `file`.
 #[derive(Debug)]
@@ -63,17 +65,24 @@ struct Pending {
 ///
 /// A module whose file is missing, or was already read as another module, is left out.
 pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
-    with_lexer(|| {
+    let read_tree = |test_names| {
         let mut reader = Reader {
             files,
             cfg,
             test_cfg: cfg.with_test(),
+            test_names,
+            used_names: BTreeSet::new(),
             seen: BTreeSet::new(),
             pending: Vec::new(),
         };
         let root = reader.open(String::new(), entry.to_owned(), parent(entry).to_owned());
         reader.pending.extend(root);
-        std::iter::from_fn(|| reader.pending.pop().map(|module| reader.module(&module))).collect()
+        let modules = std::iter::from_fn(|| reader.pending.pop().map(|module| reader.module(&module)));
+        (Vec::from_iter(modules), reader.used_names)
+    };
+    with_lexer(|| match read_tree(TEST_NAMES.into()) {
+        (modules, used) if used.is_empty() => modules,
+        (_, used) => read_tree(&BTreeSet::from(TEST_NAMES) - &used).0,
     })
 }
 
@@ -96,6 +105,10 @@ struct Reader<'a> {
     files: &'a BTreeMap<String, String>,
     cfg: &'a Cfg,
     test_cfg: Cfg,
+    /// The names that make a private module a test item.
+    test_names: BTreeSet<&'static str>,
+    /// Those of them that begin or continue a path outside test items.
+    used_names: BTreeSet<&'static str>,
     seen: BTreeSet<String>,
     pending: Vec<Pending>,
 }
@@ -133,7 +146,13 @@ impl Reader<'_> {
             let next = item_end(tokens, keyword).max(tokens.after(at));
             if !names.iter().any(|name| self.test_cfg.disables(tokens, *name, 0)) {
                 let bytes = tokens.span(at).byte_range().start..tokens.span(next - 1).byte_range().end;
-                items.push(self.item(module, bytes, &names, first..keyword));
+                let item = self.item(module, bytes, &names, first..keyword);
+                if !(module.is_test || item.is_test || item.keyword == "mod") {
+                    let paths = (keyword..next).filter(|at| tokens.separator(at + 1));
+                    let used = paths.filter_map(|at| self.test_names.get(tokens.word(at)?));
+                    self.used_names.extend(used);
+                }
+                items.push(item);
             }
             at = next;
         }
@@ -173,7 +192,7 @@ impl Reader<'_> {
             let (inner, _) = attributes(&child.tokens, child.open.map_or(0, |open| open + 1), true);
             let is_disabled = |cfg: &Cfg| inner.iter().any(|name| cfg.disables(&child.tokens, *name, 0));
             // A public module may have this name for another reason.
-            item.is_test |= is_disabled(self.cfg) || qualifiers.is_empty() && matches!(&*item.name, "tests" | "test");
+            item.is_test |= is_disabled(self.cfg) || qualifiers.is_empty() && self.test_names.contains(&*item.name);
             item.file = child.open.is_none().then(|| child.file.clone());
             child.is_test = module.is_test || item.is_test;
             self.pending.push(child);

@@ -89,6 +89,22 @@ fn test_outside_extracted_code_is_an_error() {
 }
 
 #[test]
+fn module_named_like_tests_stays_if_the_library_uses_it() {
+    let is_kept = |user: &str| {
+        let submitted = format!("mod test {{ pub fn helper() {{}} #[test] fn own() {{}} }} {user}");
+        let text = &merged("#[cfg(test)] mod tests {}", &submitted, false).submitted["src/lib.rs"];
+        assert!(!text.contains("fn own"), "{text}");
+        text.contains("pub fn helper")
+    };
+    assert!(is_kept("fn f() { test::helper() }"));
+    assert!(is_kept("mod a { use crate::test::helper; }"));
+    assert!(!is_kept("fn f(test: u8) { \"test::helper\"; }"));
+    assert!(!is_kept(
+        "#[test] fn t() { test::helper() } mod tests { use crate::test::*; }"
+    ));
+}
+
+#[test]
 fn unchanged_tests_keep_the_lines_of_the_submission() {
     let module = "#[cfg(test)]\nmod tests {}";
     let same = merged(module, &format!("fn f() {{}}\n\n{module}\nfn g() {{}} // end"), false);

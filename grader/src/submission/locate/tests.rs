@@ -145,6 +145,33 @@ fn an_unnamed_crate_is_identified_by_the_request_or_its_package() {
 }
 
 #[test]
+fn a_package_named_after_another_exercise_is_reported() {
+    let manifest: &[u8] = b"[package]\nname = 'ex01'";
+    let files = [
+        ("ex00/src/lib.rs", CODE),
+        ("ex00/Cargo.toml", manifest),
+        ("ex01/src/lib.rs", CODE),
+        ("ex01/Cargo.toml", manifest),
+    ];
+    let layout = find(folder(&files).path(), &[]);
+    assert_eq!(chosen(&layout), ["ex00", "ex01"]);
+    assert_eq!(
+        Message::join(&layout.notes, "\n"),
+        "ex00: graded `ex00`, but its Cargo.toml names ex01; if it holds that exercise, rename the folder"
+    );
+}
+
+#[test]
+fn work_for_another_assignment_is_named() {
+    let layout = find(folder(&[("ex02/src/lib.rs", CODE)]).path(), &[]);
+    let notes = Message::join(&layout.notes, "\n");
+    assert!(
+        layout.is_empty && notes.starts_with("the submission holds ex02, but none"),
+        "{notes}"
+    );
+}
+
+#[test]
 fn unusable_uploads_are_empty_with_a_reason() {
     let files = [("ex00/src/lib.rs", CODE)];
     let (zip, mut tar) = (zip(&files), tar_gz(&files));
