@@ -371,10 +371,13 @@ pub fn compile_error(error: &CompileError) -> Vec<String> {
         "" => String::new(),
         code => format!("[{code}]"),
     };
-    vec![
-        escape::line(&format!("error{code}: {}", error.message)),
-        escape::line(&format!("at {}:{}", error.file, error.line)),
-    ]
+    let location = match (error.file.as_str(), error.line) {
+        ("", _) => None,
+        (file, 0) => Some(format!("at {file}")),
+        (file, line) => Some(format!("at {file}:{line}")),
+    };
+    let lines = std::iter::once(format!("error{code}: {}", error.message)).chain(location);
+    lines.map(|line| escape::line(&line)).collect()
 }
 
 /// Returns the escaped lines of a counterexample.
@@ -425,4 +428,23 @@ fn diff(expected: &str, actual: &str) -> Vec<String> {
 /// Formats points with their unit.
 pub fn points(points: Points) -> String {
     tr!("points", count = points)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{CompileError, compile_error};
+
+    #[test]
+    fn compile_error_gives_only_the_known_part_of_its_location() {
+        for (file, line, expected) in [("a.rs", 3, "at a.rs:3"), ("a.rs", 0, "at a.rs"), ("", 0, "")] {
+            let error = CompileError {
+                file: file.to_owned(),
+                line,
+                code: String::new(),
+                message: "m".to_owned(),
+                rendered: String::new(),
+            };
+            assert_eq!(compile_error(&error)[1..].concat(), expected);
+        }
+    }
 }
