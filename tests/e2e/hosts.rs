@@ -22,10 +22,8 @@ fn with_mounts(script: &str) -> Option<Outcome> {
         command.args(["--mount", "sh", "-ec", script]);
         command
     };
-    // In a user namespace, the program takes itself for root and wants a cache that is open to all.
-    let is_open = moulinette::host::cache::closed_to_others(cache()).is_none();
     let can_unshare = unshare("true").output().is_ok_and(|output| output.status.success());
-    if lacks("open-cache", is_open) || lacks("mount-namespace", can_unshare) {
+    if lacks("mount-namespace", can_unshare) {
         return None;
     }
     let (mut command, place) = (unshare(script), accessible_dir());
@@ -45,6 +43,15 @@ fn assert_advice(setup: &str, advice: &[&str]) {
         let text = outcome.expect(70).stdout;
         assert!(advice.iter().all(|part| text.contains(part)), "{arguments}: {text}");
     }
+}
+
+#[test]
+fn root_of_a_user_namespace_is_an_ordinary_user() {
+    let Some(outcome) = with_mounts("unshare --map-root-user $M doctor") else {
+        return;
+    };
+    let text = outcome.expect(0).stdout;
+    assert!(text.contains("separate users for jobs require root"), "{text}");
 }
 
 #[test]

@@ -10,6 +10,7 @@ mod classify;
 mod execute;
 mod group;
 mod host;
+mod identity;
 mod layers;
 mod pipes;
 mod process;
@@ -20,4 +21,5 @@ mod users;
 
 pub use child::run_if_child;
 pub use host::closed_to_others;
+pub use identity::is_root;
 pub use process::ProcessSandbox;

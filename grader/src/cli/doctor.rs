@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use nix::unistd::{AccessFlags, access, geteuid};
+use nix::unistd::{AccessFlags, access};
 use sandbox::{LayerState, Network, Sandbox, SandboxMode};
 
 use super::{CliError, Common, Exit, output, session};
@@ -61,7 +61,7 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     // A handout is used in place, unless root's jobs cannot reach it there.
     let needs_cache = course
         .handout()
-        .is_none_or(|handout| geteuid().is_root() && closed_to_others(&handout.root).is_some());
+        .is_none_or(|handout| sandbox::is_root() && closed_to_others(&handout.root).is_some());
     text += &format!("scratch     {}\n", machine.scratch.display());
     text += &format!("cores       {}\n", crate::host::scheduler::available_cpus());
     text += &match course.entries("exercises").len() {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
-use nix::unistd::{AccessFlags, access, geteuid};
+use nix::unistd::{AccessFlags, access};
 pub use sandbox::closed_to_others;
 use tempfile::NamedTempFile;
 
@@ -55,12 +55,12 @@ pub enum CacheError {
 /// Returns the cache directory, which need not exist: `given`, or this user's default.
 pub fn locate(given: Option<&Path>) -> Option<PathBuf> {
     let variable = |name| env::var_os(name).map(PathBuf::from);
-    choose(given, geteuid().is_root(), variable("XDG_CACHE_HOME"), variable("HOME"))
+    choose(given, sandbox::is_root(), variable("XDG_CACHE_HOME"), variable("HOME"))
 }
 
 /// Creates and returns the directory that [`locate`] chooses.
 pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
-    let is_root = geteuid().is_root();
+    let is_root = sandbox::is_root();
     let chosen = locate(given).ok_or(CacheError::Nowhere)?;
     let path = create(&chosen, is_root).and_then(|()| chosen.canonicalize());
     let path = path.map_err(|source| CacheError::Create { path: chosen, source })?;

@@ -1,6 +1,5 @@
 //! Describes the sandbox for scorecards, and decides which exercises it can run.
 
-use nix::unistd::geteuid;
 use sandbox::{CPU_CLOCK, Layer, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
 
 use crate::locale::msg;
@@ -65,7 +64,7 @@ pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
         layers: active_layers(sandbox),
         inactive: described.collect(),
         host_loopback: has_host_loopback(sandbox.layers()),
-        warning: warning(sandbox.layers(), mode, geteuid().is_root()),
+        warning: warning(sandbox.layers(), mode, sandbox::is_root()),
     }
 }
 

@@ -62,7 +62,7 @@ impl Workdir {
         let lock = File::create(&unnamed)?;
         lock.lock()?;
         fs::rename(&unnamed, directory.path().join(LOCK))?;
-        if geteuid().is_root() {
+        if sandbox::is_root() {
             fs::set_permissions(directory.path(), fs::Permissions::from_mode(0o711))?;
         }
         Ok(Self {
@@ -175,7 +175,7 @@ mod tests {
         let workdir = Workdir::create(parent.path()).unwrap();
         let scratch = workdir.scratch("out").unwrap();
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
-        let expected = if geteuid().is_root() { 0o711 } else { 0o700 };
+        let expected = if sandbox::is_root() { 0o711 } else { 0o700 };
         assert_eq!((mode(workdir.path()), mode(&scratch)), (expected, 0o755));
         workdir.close().unwrap();
         assert_eq!(fs::read_dir(parent.path()).unwrap().count(), 0);

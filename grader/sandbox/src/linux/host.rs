@@ -4,8 +4,7 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use nix::unistd::geteuid;
-
+use super::identity::is_root;
 use super::users::{LARGE, SMALL, UserRange, is_job_user};
 use crate::error::{SandboxError, system};
 
@@ -14,7 +13,7 @@ const NEEDED: [(&str, u32); 4] = [("CAP_CHOWN", 0), ("CAP_KILL", 5), ("CAP_SETGI
 
 /// Returns the users that jobs can run as. The error says why there are none.
 pub(super) fn users() -> Result<UserRange, String> {
-    if !geteuid().is_root() {
+    if !is_root() {
         return Err("separate users for jobs require root".to_owned());
     }
     let own = |file: &str| fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default();

@@ -12,8 +12,9 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use nix::unistd::geteuid;
+use nix::unistd::{AccessFlags, access};
 
+use super::identity;
 use super::protocol::SLOT_COUNT;
 use super::users::{self, UserRange};
 use crate::error::{SandboxError, system};
@@ -42,11 +43,9 @@ pub struct Lease {
 impl Slots {
     /// Opens the current user's slot directory. With `users`, each slot has a user ID.
     pub fn open(users: Option<UserRange>) -> Result<Self, String> {
-        let own = geteuid();
-        let directory = if own.is_root() {
-            PathBuf::from(DIRECTORY)
-        } else {
-            PathBuf::from(format!("/run/user/{own}/moulinette"))
+        let directory = match identity::host_user() {
+            0 => PathBuf::from(DIRECTORY),
+            user => PathBuf::from(format!("/run/user/{user}/moulinette")),
         };
         Self::at(directory, users)
     }
@@ -54,6 +53,11 @@ impl Slots {
     pub(super) fn at(directory: PathBuf, users: Option<UserRange>) -> Result<Self, String> {
         let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(&directory);
         created.map_err(|error| format!("cannot create `{}`: {error}", directory.display()))?;
+
+        // The root of a user namespace may see a directory that the host's root has created.
+        access(&directory, AccessFlags::W_OK | AccessFlags::X_OK)
+            .map_err(|error| format!("cannot write to `{}`: {}", directory.display(), error.desc()))?;
+
         let users = users.map(|range| (range, users::container_offset(&directory)));
         Ok(Self { directory, users })
     }
@@ -179,6 +183,19 @@ mod tests {
         };
         let [a, b, c] = directories.each_ref().map(|directory| first_user(directory.path()));
         assert!(a != b || b != c);
+    }
+
+    #[test]
+    fn a_closed_lock_directory_gives_no_slots() {
+        if crate::testing::lacks("file-permissions", !nix::unistd::geteuid().is_root()) {
+            return;
+        }
+        let directory = tempfile::tempdir().unwrap();
+        let closed = directory.path().join("locks");
+        fs::DirBuilder::new().mode(0o500).create(&closed).unwrap();
+
+        let reason = Slots::at(closed, None).unwrap_err();
+        assert!(reason.contains("cannot write to"), "{reason}");
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use fs_err as fs;
-use nix::unistd::{AccessFlags, access, geteuid};
+use nix::unistd::{AccessFlags, access};
 
 use super::{ExerciseKit, KitError, file_error};
 use crate::course::handout::{Damaged, Handout};
@@ -33,7 +33,7 @@ pub(super) fn prepare(handout: &Handout, exercise: &ExerciseId, mirror: &Path) -
         return Err(Damaged(file).into());
     }
     // Under root, jobs run as other users, who cannot enter root's home directory.
-    let is_unreachable = geteuid().is_root() && cache::closed_to_others(&kit.dependencies).is_some();
+    let is_unreachable = sandbox::is_root() && cache::closed_to_others(&kit.dependencies).is_some();
     // Zip files and CI artifacts often drop file modes.
     let lost_modes = kit.judge().exists() && access(kit.judge(), AccessFlags::X_OK).is_err();
     if !is_unreachable && !lost_modes {
