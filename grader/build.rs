@@ -15,7 +15,10 @@ mod parts;
 fn main() -> io::Result<()> {
     let manifest = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
-    println!("cargo:rustc-env=MOULINETTE_SOURCES={:016x}", own_sources(&manifest)?);
+    println!(
+        "cargo:rustc-env=MOULINETTE_SOURCES={:016x}",
+        own_sources(&manifest)?
+    );
     let runtimes = pack(
         &manifest.join("embedded/runtimes"),
         &["Cargo.toml.in", "Cargo.lock.in", "grader"],
@@ -43,11 +46,19 @@ fn pack(root: &Path, parts: &[&str], linked: bool) -> io::Result<Vec<u8>> {
     files.sort();
     let mut blob = Vec::new();
     for file in &files {
-        let name = file.strip_prefix(root).expect("below the root").to_string_lossy();
-        let is_renamed = |name: &&str| linked && (name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock"));
+        let name = file
+            .strip_prefix(root)
+            .expect("below the root")
+            .to_string_lossy();
+        let is_renamed =
+            |name: &&str| linked && (name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock"));
         let name = name.strip_suffix(".in").filter(is_renamed).unwrap_or(&name);
         for field in [name.as_bytes(), &fs::read(file)?] {
-            blob.extend(u32::try_from(field.len()).map_err(io::Error::other)?.to_le_bytes());
+            blob.extend(
+                u32::try_from(field.len())
+                    .map_err(io::Error::other)?
+                    .to_le_bytes(),
+            );
             blob.extend_from_slice(field);
         }
     }

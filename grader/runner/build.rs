@@ -35,7 +35,9 @@ fn main() -> io::Result<()> {
         .arg(&out)
         .status()?;
     if !status.success() {
-        return Err(io::Error::other(format!("cannot compile the callbacks: {status}")));
+        return Err(io::Error::other(format!(
+            "cannot compile the callbacks: {status}"
+        )));
     }
     let object = fs::read(out.join("callbacks.o"))?;
     fs::write(out.join("libcallbacks.a"), archive("callbacks.o", &object))?;
@@ -48,6 +50,9 @@ fn main() -> io::Result<()> {
 /// Returns an `ar` archive of one file, so that the host needs no `ar`. rustc adds the index.
 fn archive(name: &str, content: &[u8]) -> Vec<u8> {
     let (name, size) = (format!("{name}/"), content.len());
-    let header = format!("!<arch>\n{name:<16}{0:<12}{0:<6}{0:<6}{1:<8}{size:<10}`\n", 0, 644);
+    let header = format!(
+        "!<arch>\n{name:<16}{0:<12}{0:<6}{0:<6}{1:<8}{size:<10}`\n",
+        0, 644
+    );
     [header.as_bytes(), content, &b"\n"[..size % 2]].concat()
 }

@@ -80,7 +80,9 @@ impl Adoption {
         let (pairs, mut helpers) = crates::find(inputs, &mut summary)?;
         let (existing, mut pending) = (Existing::read(inputs.course)?, Vec::new());
         for (pair, name) in pairs.iter().zip(ids::assign(&pairs)) {
-            match Draft::new(pair, name, inputs, &mut helpers).and_then(|draft| existing.admit(draft)) {
+            match Draft::new(pair, name, inputs, &mut helpers)
+                .and_then(|draft| existing.admit(draft))
+            {
                 Ok(draft) => pending.push(draft),
                 Err(AdoptError::Input(reason)) => summary.leave_out(pair.starter.label(), reason),
                 Err(error) => return Err(error),
@@ -102,16 +104,19 @@ impl Adoption {
         let mut files = course_files();
         files.extend(self.pending.iter().flat_map(Draft::files));
         write(place.path(), &files)?;
-        let course = Course::read(place.path()).map_err(|error| AdoptError::Host(error.to_string()))?;
+        let course =
+            Course::read(place.path()).map_err(|error| AdoptError::Host(error.to_string()))?;
         Ok(Some((course, place)))
     }
 
     /// Grades the pending exercises with a `grader` of [`Self::pending_course`].
     pub async fn try_pending(&mut self, grader: &Grader) -> Result<(), AdoptError> {
-        let trials = std::mem::take(&mut self.pending).into_iter().map(|mut draft| async {
-            let trial = trial::run(grader, &mut draft).await;
-            (draft, trial)
-        });
+        let trials = std::mem::take(&mut self.pending)
+            .into_iter()
+            .map(|mut draft| async {
+                let trial = trial::run(grader, &mut draft).await;
+                (draft, trial)
+            });
         let mut trials = stream::iter(trials).buffer_unordered(scheduler::available_cpus());
         while let Some((draft, trial)) = trials.next().await {
             match trial {
@@ -120,7 +125,9 @@ impl Adoption {
                     self.files.extend(draft.files());
                     self.summary.add(&draft, counts);
                 }
-                Err(AdoptError::Input(reason)) => self.summary.leave_out(&draft.label, draft.explain(reason)),
+                Err(AdoptError::Input(reason)) => {
+                    self.summary.leave_out(&draft.label, draft.explain(reason))
+                }
                 Err(error) => return Err(error),
             }
         }

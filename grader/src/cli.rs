@@ -302,7 +302,9 @@ impl From<KitError> for CliError {
 impl From<GradeError> for CliError {
     fn from(error: GradeError) -> Self {
         match error {
-            GradeError::Load(LoadError::Extract(_) | LoadError::Read { .. }) => Self::Failed(error.to_string()),
+            GradeError::Load(LoadError::Extract(_) | LoadError::Read { .. }) => {
+                Self::Failed(error.to_string())
+            }
             GradeError::Load(LoadError::Unreadable { .. })
             | GradeError::Empty { .. }
             | GradeError::AmbiguousDueDate(_)
@@ -353,9 +355,15 @@ fn with_remedy(error: &CliError, common: &Common) -> String {
     // A linker that is missing while a kit is built makes the course look invalid.
     let remedy = match error {
         CliError::Usage(_) => None,
-        _ => advice::remedy(message, cache::locate(common.cache_dir.as_deref()).as_deref()),
+        _ => advice::remedy(
+            message,
+            cache::locate(common.cache_dir.as_deref()).as_deref(),
+        ),
     };
-    remedy.map_or_else(|| message.to_owned(), |remedy| format!("{message}\n{remedy}"))
+    remedy.map_or_else(
+        || message.to_owned(),
+        |remedy| format!("{message}\n{remedy}"),
+    )
 }
 
 /// Returns the definition of the command line.
@@ -372,7 +380,8 @@ fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
 
 /// Parses the arguments, runs the command, and returns the exit status.
 pub fn main() -> ExitCode {
-    let Cli { command, common } = Cli::from_arg_matches(&command().get_matches()).unwrap_or_else(|error| error.exit());
+    let Cli { command, common } =
+        Cli::from_arg_matches(&command().get_matches()).unwrap_or_else(|error| error.exit());
     if !command.is_untranslated() {
         locale::set_default(common.language());
     }
@@ -387,7 +396,9 @@ pub fn main() -> ExitCode {
     } else {
         // The default hook can print a backtrace, which deadlocks if memory runs out meanwhile
         // (Rust 1.95). This one does not allocate.
-        std::panic::set_hook(Box::new(|panic| drop(writeln!(std::io::stderr(), "error: {panic}"))));
+        std::panic::set_hook(Box::new(|panic| {
+            drop(writeln!(std::io::stderr(), "error: {panic}"))
+        }));
     }
     if !common.quiet {
         waiting::listen(output::progress);
@@ -420,7 +431,9 @@ pub fn main() -> ExitCode {
         Command::Kit { action } => kit::run(&action, &common),
         Command::Handout(args) => handout::run(&args, &common),
         Command::Sample { action } => sample::run(&action, &common),
-        Command::Schema { kind } => output::print(&crate::schema::schema(kind)).map(|()| Exit::Done),
+        Command::Schema { kind } => {
+            output::print(&crate::schema::schema(kind)).map(|()| Exit::Done)
+        }
         Command::Doctor => doctor::run(&common),
         Command::Completions { shell } => print_completions(shell),
     };

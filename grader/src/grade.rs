@@ -53,44 +53,65 @@ impl Grader {
     ///
     /// If the request is cancelled or its deadline passes, the scorecard has the exercises finished
     /// by then, lists the others as unfinished, and has no overall mark.
-    pub async fn grade(&self, catalog: &Arc<Catalog>, request: &Request) -> Result<Scorecard, GradeError> {
+    pub async fn grade(
+        &self,
+        catalog: &Arc<Catalog>,
+        request: &Request,
+    ) -> Result<Scorecard, GradeError> {
         let grading = self.run(catalog, request).await?;
         Ok(grading.score(catalog, &catalog.rules))
     }
 
     /// Runs the stages before scoring.
-    pub async fn run(&self, catalog: &Arc<Catalog>, request: &Request) -> Result<Grading, GradeError> {
+    pub async fn run(
+        &self,
+        catalog: &Arc<Catalog>,
+        request: &Request,
+    ) -> Result<Grading, GradeError> {
         let summary = Summary::start(&self.env, self.options.seed, request);
 
         // 1. Load: find the exercises and read their sources.
-        let Loaded { catalog, submission } = load::in_job(catalog, request, &summary.queue).await?;
+        let Loaded {
+            catalog,
+            submission,
+        } = load::in_job(catalog, request, &summary.queue).await?;
 
         let exercises = slowest_first(&catalog).into_iter().map(|package| {
             let outcome = submission.exercises.get(&package.exercise.id);
-            self.cached_or(package, outcome, request, move |sources, queue| async move {
-                // 2. Policy: refuse sources that must not be built.
-                let admitted = match self.admit(package, sources, &queue).await {
-                    Ok(admitted) => admitted,
-                    Err(refused) => return Ok(refused),
-                };
+            self.cached_or(
+                package,
+                outcome,
+                request,
+                move |sources, queue| async move {
+                    // 2. Policy: refuse sources that must not be built.
+                    let admitted = match self.admit(package, sources, &queue).await {
+                        Ok(admitted) => admitted,
+                        Err(refused) => return Ok(refused),
+                    };
 
-                // 3. Build: compile the sources and link them with the exercise's driver.
-                let context = Context::prepare(&self.env, package, &queue).await?;
-                let programs = match programs::compile(&context, admitted, &Scope::All).await? {
-                    Ok(programs) => programs,
-                    Err(rejected) => return Ok(rejected),
-                };
+                    // 3. Build: compile the sources and link them with the exercise's driver.
+                    let context = Context::prepare(&self.env, package, &queue).await?;
+                    let programs = match programs::compile(&context, admitted, &Scope::All).await? {
+                        Ok(programs) => programs,
+                        Err(rejected) => return Ok(rejected),
+                    };
 
-                // 4. Run: public checks, hidden checks and budgets.
-                run::run_checks(&context, &programs, &Scope::All, &self.options).await
-            })
+                    // 4. Run: public checks, hidden checks and budgets.
+                    run::run_checks(&context, &programs, &Scope::All, &self.options).await
+                },
+            )
         });
         let graded = try_join_all(exercises).await?;
         Ok(summary.finish(graded, &submission))
     }
 
     /// Builds `sources` and runs the checks in `scope`, without caching or scoring.
-    pub async fn check(&self, package: &Package, sources: Sources, scope: &Scope) -> Result<RunResults, RunError> {
+    pub async fn check(
+        &self,
+        package: &Package,
+        sources: Sources,
+        scope: &Scope,
+    ) -> Result<RunResults, RunError> {
         let queue = self.env.scheduler.queue();
         let admitted = match self.admit(package, sources, &queue).await {
             Ok(admitted) => admitted,
@@ -119,8 +140,8 @@ impl Grader {
             wall_ms: 0.0,
             stages_ms: BTreeMap::new(),
         });
-        let grading =
-            Summary::start(&self.env, self.options.seed, &Request::default()).finish(graded.collect(), submission);
+        let grading = Summary::start(&self.env, self.options.seed, &Request::default())
+            .finish(graded.collect(), submission);
         Scorecard {
             mark: None,
             letter: None,
@@ -130,9 +151,16 @@ impl Grader {
     }
 
     /// Applies the policy, and checks that this host can run the exercise.
-    pub async fn admit(&self, package: &Package, sources: Sources, queue: &Queue) -> Built<Admitted> {
+    pub async fn admit(
+        &self,
+        package: &Package,
+        sources: Sources,
+        queue: &Queue,
+    ) -> Built<Admitted> {
         let exercise = package.exercise.clone();
-        let admission = queue.run(Stage::Policy, move || policy::scan(sources, &exercise)).await;
+        let admission = queue
+            .run(Stage::Policy, move || policy::scan(sources, &exercise))
+            .await;
         match (admission, self.unsupported(package)) {
             (Admission::Refused(findings), _) => Err(RunResults::Refused { findings }),
             (_, Some(reason)) => Err(RunResults::Unfinished { reason }),
@@ -154,7 +182,10 @@ impl Grader {
             self.unsupported(package),
             isolation::active_layers(&self.env.sandbox)
         );
-        Key::new(sources.digest(), &[&package.key, self.env.kit.key(), &settings])
+        Key::new(
+            sources.digest(),
+            &[&package.key, self.env.kit.key(), &settings],
+        )
     }
 
     /// Returns the cached results of an exercise, or runs `stages` until the request is stopped.
@@ -189,7 +220,10 @@ impl Grader {
         };
         let key = self.cache_key(package, sources, &Scope::All);
         // `verify` caches results even if the course is broken.
-        let readable = self.cache.as_ref().filter(|_| self.is_reference_checked(package));
+        let readable = self
+            .cache
+            .as_ref()
+            .filter(|_| self.is_reference_checked(package));
         let (results, cached) = match readable.and_then(|cache| cache.get(key)) {
             Some(results) => (results, true),
             None => {
@@ -226,6 +260,11 @@ impl Grader {
 /// Orders exercises so that the short ones come last, when there is little left to overlap with.
 fn slowest_first(catalog: &Catalog) -> Vec<&Package> {
     let mut packages: Vec<_> = catalog.packages.values().collect();
-    packages.sort_by_key(|package| Reverse((package.exercise.network != Network::None, package.checks.len())));
+    packages.sort_by_key(|package| {
+        Reverse((
+            package.exercise.network != Network::None,
+            package.checks.len(),
+        ))
+    });
     packages
 }

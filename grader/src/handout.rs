@@ -18,7 +18,9 @@ use std::path::{Path, PathBuf};
 use crate::compile::context::{Context, Environment};
 use crate::compile::kit::{ExerciseKit, published};
 use crate::course::catalog::Package;
-use crate::course::handout::{Handout, MANIFEST, MANIFEST_DIGEST, Manifest, Options, PublishedExercise};
+use crate::course::handout::{
+    Handout, MANIFEST, MANIFEST_DIGEST, Manifest, Options, PublishedExercise,
+};
 use crate::course::manifest::{self, Manifest as CrateManifest};
 use crate::course::{Course, catalog, embedded, statement, translation};
 use crate::host::toolchain::{Toolchain, pinned};
@@ -49,15 +51,30 @@ const PUBLIC_SOURCES: [&str; 6] = [
 ///
 /// The exercises come from [`crate::compile::prebuilt::prebuild`]. The manifest is written last, so
 /// an interrupted handout is recognized as incomplete.
-pub fn write(root: &Path, env: &Environment, exercises: &[Context], options: Options) -> io::Result<Handout> {
+pub fn write(
+    root: &Path,
+    env: &Environment,
+    exercises: &[Context],
+    options: Options,
+) -> io::Result<Handout> {
     let (course, mut out) = (&env.course, Writer::new(root));
     // The kit holds every path crate compiled, even one that no starter uses.
-    course.path_crates().try_for_each(manifest::require_public)?;
+    course
+        .path_crates()
+        .try_for_each(manifest::require_public)?;
     out.program("bin/moulinette", &embedded::erased_program()?)?;
     let release = pinned::release(env.toolchain.version());
-    out.file("rust-toolchain.toml", format!("[toolchain]\nchannel = \"{release}\"\n"))?;
-    let languages = catalog::read_rules(course).map_err(io::Error::other)?.languages;
-    out.file("course/Cargo.lock", course.bytes("Cargo.lock").unwrap_or_default())?;
+    out.file(
+        "rust-toolchain.toml",
+        format!("[toolchain]\nchannel = \"{release}\"\n"),
+    )?;
+    let languages = catalog::read_rules(course)
+        .map_err(io::Error::other)?
+        .languages;
+    out.file(
+        "course/Cargo.lock",
+        course.bytes("Cargo.lock").unwrap_or_default(),
+    )?;
     for path in ["Cargo.toml", "rubrics/course.toml", "rubrics/concepts.toml"] {
         write_without_comments(&mut out, course, path)?;
     }
@@ -82,7 +99,10 @@ pub fn write(root: &Path, env: &Environment, exercises: &[Context], options: Opt
                 key,
                 checks,
                 omitted_tests,
-                is_judged: package.checks.iter().any(|check| check.id.kind() != CheckKind::Spec),
+                is_judged: package
+                    .checks
+                    .iter()
+                    .any(|check| check.id.kind() != CheckKind::Spec),
             },
         );
     }
@@ -105,7 +125,11 @@ pub fn write(root: &Path, env: &Environment, exercises: &[Context], options: Opt
 }
 
 /// Says what the handout needs, so its programs must have been written.
-fn write_readmes(out: &mut Writer<'_>, toolchain: &Toolchain, languages: &[Language]) -> io::Result<()> {
+fn write_readmes(
+    out: &mut Writer<'_>,
+    toolchain: &Toolchain,
+    languages: &[Language],
+) -> io::Result<()> {
     let glibc = out.glibc.to_string();
     let fill = |template: &str| {
         template
@@ -115,7 +139,10 @@ fn write_readmes(out: &mut Writer<'_>, toolchain: &Toolchain, languages: &[Langu
     };
     out.file("README.md", fill(include_str!("handout/README.md.in")))?;
     if languages.contains(&Language::French) {
-        out.file("README.fr.md", fill(include_str!("handout/README.fr.md.in")))?;
+        out.file(
+            "README.fr.md",
+            fill(include_str!("handout/README.fr.md.in")),
+        )?;
     }
     Ok(())
 }
@@ -130,7 +157,12 @@ fn write_without_comments(out: &mut Writer<'_>, course: &Course, path: &str) -> 
     out.file(&format!("course/{path}"), table.to_string())
 }
 
-fn write_sources(out: &mut Writer<'_>, course: &Course, package: &Package, languages: &[Language]) -> io::Result<()> {
+fn write_sources(
+    out: &mut Writer<'_>,
+    course: &Course,
+    package: &Package,
+    languages: &[Language],
+) -> io::Result<()> {
     let id = &package.exercise.id;
     let folder = format!("exercises/{id}");
     write_without_comments(out, course, &format!("{folder}/exercise.toml"))?;
@@ -166,7 +198,8 @@ fn add_crates(
 ) -> io::Result<()> {
     let id = &package.exercise.id;
     let starter = format!("templates/{id}");
-    let mut exported = CrateManifest::starter(course, id, &package.suite).export(course, &str::to_owned)?;
+    let mut exported =
+        CrateManifest::starter(course, id, &package.suite).export(course, &str::to_owned)?;
     let own = exported.remove_entry(&format!("{starter}/Cargo.toml"));
     // Another exercise may depend on this starter. Its own, complete manifest then wins.
     for (path, bytes) in exported {
@@ -196,13 +229,26 @@ fn write_rubric(out: &mut Writer<'_>, package: &Package, options: Options) -> io
 }
 
 /// Copies the compiled files, and describes them with paths relative to the handout.
-fn write_kit(out: &mut Writer<'_>, package: &Package, built: &ExerciseKit, options: Options) -> io::Result<()> {
+fn write_kit(
+    out: &mut Writer<'_>,
+    package: &Package,
+    built: &ExerciseKit,
+    options: Options,
+) -> io::Result<()> {
     let id = &package.exercise.id;
     let folder = PathBuf::from(format!("kit/{id}"));
     let mut built = built.clone();
     // A secret test must not be published in compiled form either.
-    let is_published = |index: usize| package.suite.tests.iter().any(|test| test.program == Some(index));
-    built.reference_tests.retain(|index, _| is_published(*index));
+    let is_published = |index: usize| {
+        package
+            .suite
+            .tests
+            .iter()
+            .any(|test| test.program == Some(index))
+    };
+    built
+        .reference_tests
+        .retain(|index, _| is_published(*index));
     let judge = built.judged.as_ref().map(|judged| &judged.judge);
     let mut programs = vec![
         (judge, folder.join("judge")),
@@ -217,7 +263,9 @@ fn write_kit(out: &mut Writer<'_>, package: &Package, built: &ExerciseKit, optio
     ];
     let shared = |path: &Path| -> PathBuf {
         let mut moves = programs.iter().chain(&trees);
-        let moved = moves.find_map(|(from, to)| Some(to.iter().chain(path.strip_prefix((*from)?).ok()?).collect()));
+        let moved = moves.find_map(|(from, to)| {
+            Some(to.iter().chain(path.strip_prefix((*from)?).ok()?).collect())
+        });
         moved.expect("every file of a kit is a program, a library or generated code")
     };
     // Exercises can have different builds of a library under one name, since each compiles its path
@@ -231,9 +279,12 @@ fn write_kit(out: &mut Writer<'_>, package: &Package, built: &ExerciseKit, optio
             to.file_stem(),
             to.extension(),
         ) {
-            (Some(other), Some(own), Some(stem), Some(extension)) if other != own => {
-                to.with_file_name(format!("{}-{own:.16}.{}", stem.display(), extension.display()))
-            }
+            (Some(other), Some(own), Some(stem), Some(extension)) if other != own => to
+                .with_file_name(format!(
+                    "{}-{own:.16}.{}",
+                    stem.display(),
+                    extension.display()
+                )),
             _ => to,
         }
     };
@@ -253,7 +304,8 @@ fn write_kit(out: &mut Writer<'_>, package: &Package, built: &ExerciseKit, optio
         } else {
             out.file(&to, bytes)?;
         }
-        kit.digests.insert(PathBuf::from(&to), out.digests[&to].clone());
+        kit.digests
+            .insert(PathBuf::from(&to), out.digests[&to].clone());
     }
     if options.public_only {
         (kit.baseline, kit.reference_runner) = (None, None);

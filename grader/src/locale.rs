@@ -125,10 +125,13 @@ fn source(language: Language) -> &'static str {
 }
 
 fn bundle(language: Language) -> &'static FluentBundle<FluentResource> {
-    static BUNDLES: [OnceLock<FluentBundle<FluentResource>>; Language::ALL.len()] = [const { OnceLock::new() }; _];
+    static BUNDLES: [OnceLock<FluentBundle<FluentResource>>; Language::ALL.len()] =
+        [const { OnceLock::new() }; _];
     BUNDLES[language as usize].get_or_init(|| {
-        let resource = FluentResource::try_new(source(language).to_owned()).map_err(|(_, errors)| errors);
-        let mut bundle = FluentBundle::new_concurrent(vec![language.code().parse().expect("the code is valid")]);
+        let resource =
+            FluentResource::try_new(source(language).to_owned()).map_err(|(_, errors)| errors);
+        let mut bundle =
+            FluentBundle::new_concurrent(vec![language.code().parse().expect("the code is valid")]);
         bundle
             .add_resource(resource.expect("the messages parse"))
             .expect("message IDs are unique");

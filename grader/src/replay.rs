@@ -70,7 +70,9 @@ pub enum NoTest {
     #[error("the test needs these lines under `[dev-dependencies]` in Cargo.toml:\n{0}")]
     Dependencies(String),
     /// The compiler rejected the test with this message.
-    #[error("the test does not compile in this crate; use the starter's Cargo.toml, with `edition = \"2024\"`\n{0}")]
+    #[error(
+        "the test does not compile in this crate; use the starter's Cargo.toml, with `edition = \"2024\"`\n{0}"
+    )]
     Rejected(String),
 }
 
@@ -97,8 +99,14 @@ impl Replay {
             Ok(programs) => programs,
             Err(rejected) => return Ok(Err(rejected)),
         };
-        let mut outcome =
-            run::replay::with_output(&context, &programs, check.id.clone(), script, &grader.options).await?;
+        let mut outcome = run::replay::with_output(
+            &context,
+            &programs,
+            check.id.clone(),
+            script,
+            &grader.options,
+        )
+        .await?;
         for call in &mut outcome.calls {
             call.output = backtrace::shorten(&call.output, &sources);
         }
@@ -123,7 +131,9 @@ impl Replay {
                 ..
             },
         ) = (&self.context, &self.outcome.record);
-        let has_test = counterexample.as_ref().is_some_and(|example| example.test.is_some());
+        let has_test = counterexample
+            .as_ref()
+            .is_some_and(|example| example.test.is_some());
         let Some(runner) = self.runner.as_ref().filter(|_| has_test) else {
             return Ok(Err(match verdict {
                 _ if id.kind() == CheckKind::Spec => match context.package.suite.test(id) {

@@ -63,7 +63,11 @@ const TEMPLATES: [Template; 10] = [
         include_str!("repository/templates/toolchain.toml.in"),
         "@RUST@",
     ),
-    ("README.md", include_str!("repository/templates/README.md.in"), ""),
+    (
+        "README.md",
+        include_str!("repository/templates/README.md.in"),
+        "",
+    ),
     (
         ".gitignore",
         "target/\n/scorecard*.json\n/.moulinette/local/\n",
@@ -91,7 +95,11 @@ const TEMPLATES: [Template; 10] = [
         include_str!("repository/templates/grade.sh"),
         "",
     ),
-    (settings::PATH, include_str!("repository/templates/settings.sh"), ""),
+    (
+        settings::PATH,
+        include_str!("repository/templates/settings.sh"),
+        "",
+    ),
 ];
 
 impl Ci {
@@ -101,17 +109,27 @@ impl Ci {
                 ".github/workflows/moulinette.yml",
                 include_str!("repository/templates/github.yml"),
             ),
-            Self::Gitlab => (".gitlab-ci.yml", include_str!("repository/templates/gitlab.yml")),
+            Self::Gitlab => (
+                ".gitlab-ci.yml",
+                include_str!("repository/templates/gitlab.yml"),
+            ),
         };
         (path, text, ".moulinette/grade.sh")
     }
 }
 
 /// Writes the missing files into `root`, except the lockfile. `rust` is a release such as `1.95.0`.
-pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Option<Ci>) -> io::Result<Summary> {
+pub fn write(
+    root: &Path,
+    course: &Course,
+    catalog: &Catalog,
+    rust: &str,
+    ci: Option<Ci>,
+) -> io::Result<Summary> {
     let mut summary = Summary::default();
     let packages = catalog.packages.iter();
-    let mut starters = BTreeMap::from_iter(packages.map(|(id, package)| (id, starter::manifest(course, package))));
+    let mut starters =
+        BTreeMap::from_iter(packages.map(|(id, package)| (id, starter::manifest(course, package))));
     let mut folders = BTreeMap::new();
     for id in catalog.packages.keys() {
         // The grader would prefer a new `exNN` to the folder with the student's work.
@@ -130,7 +148,9 @@ pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Op
     }
     for (name, bytes) in &files {
         // A crate with both `name.rs` and `name/mod.rs` does not compile.
-        let moved = name.strip_suffix(".rs").map(|stem| format!("{stem}/mod.rs"));
+        let moved = name
+            .strip_suffix(".rs")
+            .map(|stem| format!("{stem}/mod.rs"));
         if moved.is_none_or(|moved| files.contains_key(&moved) || !root.join(moved).exists()) {
             summary.create(&root.join(name), bytes)?;
         }
@@ -152,7 +172,10 @@ pub fn write(root: &Path, course: &Course, catalog: &Catalog, rust: &str, ci: Op
         }
         let (path, required) = (root.join(name), fill(required));
         summary.create(&path, fill(&translate(name, text)).as_bytes())?;
-        if !fs::read_to_string(&path).unwrap_or_default().contains(&required) {
+        if !fs::read_to_string(&path)
+            .unwrap_or_default()
+            .contains(&required)
+        {
             summary.warnings.push(format!(
                 "kept `{name}`, which lacks `{required}`; edit it, or move it away and run `init` again"
             ));
@@ -166,7 +189,9 @@ fn translate(name: &str, template: &str) -> String {
     if name == "README.md" && locale::current() == Language::French {
         return include_str!("repository/templates/README.fr.md.in").to_owned();
     }
-    let pairs = phrases(Language::English).into_iter().zip(phrases(locale::current()));
+    let pairs = phrases(Language::English)
+        .into_iter()
+        .zip(phrases(locale::current()));
     pairs.fold(template.to_owned(), |text, (english, translation)| {
         text.replace(&english, &translation)
     })
@@ -179,7 +204,11 @@ fn phrases(language: Language) -> Vec<String> {
 impl Summary {
     /// Assigns the crates in `folders` to their workspaces, and adds them to an existing manifest in
     /// `root`. Returns the `members` and the `exclude` for a new one.
-    fn join_workspace(&mut self, root: &Path, folders: BTreeMap<&ExerciseId, String>) -> io::Result<(String, String)> {
+    fn join_workspace(
+        &mut self,
+        root: &Path,
+        folders: BTreeMap<&ExerciseId, String>,
+    ) -> io::Result<(String, String)> {
         const NUMBERED: &str = "ex[0-9][0-9]";
         let separate = workspace::separate_folders(root);
         let mut members = Vec::new();
@@ -201,7 +230,10 @@ impl Summary {
                 members.push(entry);
             }
             let workspace = if is_member { String::new() } else { folder };
-            self.workspaces.entry(workspace).or_default().push(id.clone());
+            self.workspaces
+                .entry(workspace)
+                .or_default()
+                .push(id.clone());
         }
         if !separate.is_empty() {
             self.warnings.push(tr!(
@@ -219,11 +251,19 @@ impl Summary {
 
     /// Adds a folder to the list `key` of the workspace if one exists, as `cargo new` does.
     fn add_entry(&mut self, root: &Path, key: &str, name: &str) -> io::Result<()> {
-        let (path, start, quoted) = (root.join("Cargo.toml"), format!("\n{key} = ["), format!("{name:?}"));
-        match fs::read_to_string(&path).ok().filter(|text| !text.contains(&quoted)) {
-            Some(text) if text.contains(&start) => {
-                fs::write(path, text.replacen(&start, &format!("{start}{quoted}, "), 1))?
-            }
+        let (path, start, quoted) = (
+            root.join("Cargo.toml"),
+            format!("\n{key} = ["),
+            format!("{name:?}"),
+        );
+        match fs::read_to_string(&path)
+            .ok()
+            .filter(|text| !text.contains(&quoted))
+        {
+            Some(text) if text.contains(&start) => fs::write(
+                path,
+                text.replacen(&start, &format!("{start}{quoted}, "), 1),
+            )?,
             Some(_) => self
                 .warnings
                 .push(format!("add {quoted} to the `{key}` of `Cargo.toml`")),
@@ -235,10 +275,15 @@ impl Summary {
     /// Writes a file unless its name is taken, even by a dangling link.
     fn create(&mut self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         path.parent().map_or(Ok(()), fs::create_dir_all)?;
-        match fs::OpenOptions::new().write(true).create_new(true).open(path) {
+        match fs::OpenOptions::new()
+            .write(true)
+            .create_new(true)
+            .open(path)
+        {
             Ok(mut file) => {
                 // The next run would keep a truncated file as the student's work.
-                file.write_all(bytes).inspect_err(|_| drop(fs::remove_file(path)))?;
+                file.write_all(bytes)
+                    .inspect_err(|_| drop(fs::remove_file(path)))?;
                 self.written += 1;
             }
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => self.kept += 1,
@@ -255,7 +300,10 @@ mod tests {
     #[test]
     fn every_comment_of_the_templates_is_translated() {
         let mut unused = phrases(Language::English);
-        for (name, text, _) in TEMPLATES.into_iter().chain([Ci::Github, Ci::Gitlab].map(Ci::template)) {
+        for (name, text, _) in TEMPLATES
+            .into_iter()
+            .chain([Ci::Github, Ci::Gitlab].map(Ci::template))
+        {
             unused.retain(|phrase| !text.contains(phrase));
             let french = locale::with(Language::French, || translate(name, text));
             for comment in text

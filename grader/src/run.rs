@@ -82,7 +82,11 @@ pub async fn run_checks(
     public::charge_uncompiled(&context.package.suite, programs, &mut checks);
     match programs.bench.clone() {
         None => {}
-        Some(Err(message)) => checks.extend(budgets.into_iter().map(|id| record(id, Verdict::NotCompiled, &message))),
+        Some(Err(message)) => checks.extend(
+            budgets
+                .into_iter()
+                .map(|id| record(id, Verdict::NotCompiled, &message)),
+        ),
         Some(Ok(bench)) => {
             let env = options.env.clone();
             let job = move |context: &Context| measure(context, &bench, &budgets, hangs, &env);
@@ -103,13 +107,18 @@ async fn run_functional(
     options: &RunOptions,
     hangs: &mut Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let (public, hidden): (Vec<_>, Vec<_>) = ids.iter().cloned().partition(|id| id.kind() == CheckKind::Spec);
+    let (public, hidden): (Vec<_>, Vec<_>) = ids
+        .iter()
+        .cloned()
+        .partition(|id| id.kind() == CheckKind::Spec);
     let mut records = Vec::new();
     for round in public_rounds(&public, &context.package) {
         let known = *hangs;
-        let batches = round
-            .into_iter()
-            .map(|batch| check_job(context, programs, options, move |job| job.public(&batch, known)));
+        let batches = round.into_iter().map(|batch| {
+            check_job(context, programs, options, move |job| {
+                job.public(&batch, known)
+            })
+        });
         for (more, seen) in try_join_all(batches).await? {
             records.extend(more);
             if seen != known {
@@ -120,7 +129,11 @@ async fn run_functional(
     let hangs = *hangs;
     let batches = split(&hidden, context.package.exercise.network)
         .into_iter()
-        .map(|batch| check_job(context, programs, options, move |job| job.hidden(&batch, hangs)));
+        .map(|batch| {
+            check_job(context, programs, options, move |job| {
+                job.hidden(&batch, hangs)
+            })
+        });
     records.extend(try_join_all(batches).await?.into_iter().flatten());
     records.sort_by_cached_key(|record| ids.iter().position(|id| *id == record.id));
     Ok(records)
@@ -136,7 +149,10 @@ async fn run_functional(
 fn public_rounds(ids: &[CheckId], package: &Package) -> Vec<Vec<Vec<CheckId>>> {
     let is_split = package.exercise.network == Network::None
         && package.suite.tests.iter().all(|test| !test.is_secret)
-        && package.checks.iter().all(|check| check.id.kind() != CheckKind::Hidden);
+        && package
+            .checks
+            .iter()
+            .all(|check| check.id.kind() != CheckKind::Hidden);
     match ids {
         [] => Vec::new(),
         [first, rest @ ..] if is_split && ids.len() > FAIL_FAST_BATCH => {

@@ -16,7 +16,9 @@ use crate::model::exact::Exact;
 use crate::model::points::Points;
 use crate::model::result::{ExerciseResult, Session};
 use crate::model::rules::{BonusLimit, CourseRules};
-use crate::model::scorecard::{Audience, ConceptScore, ExerciseScore, Schema, Scorecard, State, Timing};
+use crate::model::scorecard::{
+    Audience, ConceptScore, ExerciseScore, Schema, Scorecard, State, Timing,
+};
 use crate::model::verdict::Verdict;
 
 mod adjust;
@@ -48,10 +50,18 @@ mod tests;
 pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Session) -> Scorecard {
     let mut results: Vec<&ExerciseResult<'_>> = results.iter().collect();
     results.sort_by_key(|result| &result.exercise.id);
-    let exercises: Vec<ExerciseScore> = results.iter().map(|result| mark(result, rules, session)).collect();
-    let incomplete = exercises.iter().any(|exercise| exercise.state == State::Unfinished);
+    let exercises: Vec<ExerciseScore> = results
+        .iter()
+        .map(|result| mark(result, rules, session))
+        .collect();
+    let incomplete = exercises
+        .iter()
+        .any(|exercise| exercise.state == State::Unfinished);
     let provisional = exercises.iter().any(|exercise| exercise.provisional);
-    let automatic_only = exercises.iter().flat_map(|it| &it.criteria).any(|it| it.awaiting);
+    let automatic_only = exercises
+        .iter()
+        .flat_map(|it| &it.criteria)
+        .any(|it| it.awaiting);
     let [mark, at_most] = means(&exercises, rules).map(|mean| rules.scale.mark(&mean));
     let pass_mark = rules.scale.threshold(rules.pass_mark);
     Scorecard {
@@ -136,7 +146,10 @@ fn mark(result: &ExerciseResult<'_>, rules: &CourseRules, session: &Session) -> 
         .and_then(|time| late::assess(rules, &score.id, &limit(&score.exact), time));
     let kept = kept_share(&rules.late, score.late.as_ref().map_or(0, |late| late.days));
     let remains = |percent: &Exact| limit(percent).times(&kept);
-    score.set_percentage(remains(&score.exact), score.exact_at_most.as_ref().map(remains));
+    score.set_percentage(
+        remains(&score.exact),
+        score.exact_at_most.as_ref().map(remains),
+    );
     score
 }
 
@@ -162,13 +175,18 @@ fn means(exercises: &[ExerciseScore], rules: &CourseRules) -> [Exact; 2] {
 /// Counts passed checks per concept, skipping unfinished exercises.
 fn concepts(exercises: &[ExerciseScore], known: &Concepts) -> BTreeMap<String, ConceptScore> {
     let mut table: BTreeMap<String, ConceptScore> = BTreeMap::new();
-    for exercise in exercises.iter().filter(|exercise| exercise.state != State::Unfinished) {
+    for exercise in exercises
+        .iter()
+        .filter(|exercise| exercise.state != State::Unfinished)
+    {
         for check in &exercise.checks {
             let asked = exercise
                 .requirements
                 .iter()
                 .filter(|requirement| check.requirements.contains(&requirement.id));
-            let about: BTreeSet<&String> = asked.flat_map(|requirement| &requirement.concepts).collect();
+            let about: BTreeSet<&String> = asked
+                .flat_map(|requirement| &requirement.concepts)
+                .collect();
             for concept in about {
                 let entry = table.entry(concept.clone()).or_insert_with(|| {
                     known

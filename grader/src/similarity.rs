@@ -22,7 +22,9 @@ use corpus::Corpus;
 #[derive(Debug, thiserror::Error)]
 pub enum SimilarityError {
     /// Python or copydetect is not installed.
-    #[error("{0}; install it with `pipx install copydetect==0.5.0`, or name a Python that has it with `--python`")]
+    #[error(
+        "{0}; install it with `pipx install copydetect==0.5.0`, or name a Python that has it with `--python`"
+    )]
     Missing(String),
     /// The host or copydetect failed.
     #[error("cannot compare the submissions: {0}")]
@@ -51,7 +53,9 @@ impl Compared {
     fn identical(&self) -> impl Iterator<Item = &[corpus::Author]> {
         let documents = self.corpus.authors.iter().enumerate();
         documents
-            .filter(|(number, authors)| authors.len() > 1 && !self.comparison.trivial.contains(number))
+            .filter(|(number, authors)| {
+                authors.len() > 1 && !self.comparison.trivial.contains(number)
+            })
             .map(|(_, authors)| authors.as_slice())
     }
 }
@@ -64,9 +68,16 @@ pub fn write_report(
     options: &Options<'_>,
     progress: impl Fn(&str),
 ) -> Result<(), SimilarityError> {
-    let scratch = tempfile::Builder::new().prefix(".similarity-").tempdir_in(&class.dir)?;
+    let scratch = tempfile::Builder::new()
+        .prefix(".similarity-")
+        .tempdir_in(&class.dir)?;
     let tool = Copydetect::locate(options.python, scratch.path())?;
-    let (corpora, unread) = corpus::collect(class, course, options.exercises, &scratch.path().join("sources"))?;
+    let (corpora, unread) = corpus::collect(
+        class,
+        course,
+        options.exercises,
+        &scratch.path().join("sources"),
+    )?;
     let report = scratch.path().join("new");
     fs::create_dir(&report)?;
     let mut results = Vec::new();
@@ -79,7 +90,10 @@ pub fn write_report(
             )?;
         }
         let compared = Compared { corpus, comparison };
-        let (pairs, identical) = (compared.comparison.pairs.len(), compared.identical().count());
+        let (pairs, identical) = (
+            compared.comparison.pairs.len(),
+            compared.identical().count(),
+        );
         progress(&format!(
             "{}: ranked pairs: {pairs}, groups of identical sources: {identical}",
             compared.corpus.exercise

@@ -17,6 +17,17 @@ pub(crate) mod tokens;
 fn is_host_fault(error: &std::io::Error) -> bool {
     use nix::libc::{EINVAL, EISDIR, ELOOP, ENAMETOOLONG, ENODEV, ENOENT, ENOTDIR, ENXIO};
     // Missing files, links, sockets and invalid names cause these.
-    let of_contents = [EINVAL, EISDIR, ELOOP, ENAMETOOLONG, ENODEV, ENOENT, ENOTDIR, ENXIO];
-    error.raw_os_error().is_some_and(|code| !of_contents.contains(&code))
+    let of_contents = [
+        EINVAL,
+        EISDIR,
+        ELOOP,
+        ENAMETOOLONG,
+        ENODEV,
+        ENOENT,
+        ENOTDIR,
+        ENXIO,
+    ];
+    error
+        .raw_os_error()
+        .is_some_and(|code| !of_contents.contains(&code))
 }

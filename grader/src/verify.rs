@@ -88,7 +88,11 @@ pub struct Selection<'a> {
 
 impl Selection<'_> {
     fn matches(&self, location: &str) -> bool {
-        self.patterns.is_empty() || self.patterns.iter().any(|pattern| location.contains(pattern))
+        self.patterns.is_empty()
+            || self
+                .patterns
+                .iter()
+                .any(|pattern| location.contains(pattern))
     }
 
     fn apply<'p>(&self, mut cases: Vec<VerifyCase<'p>>, package: &Package) -> Vec<VerifyCase<'p>> {
@@ -129,9 +133,13 @@ pub async fn exercise(
             invalid.extend(never_failed::problems(course, package, mutants));
         }
     }
-    let mutants = mutants.map_err(|found| invalid.extend(found)).unwrap_or_default();
+    let mutants = mutants
+        .map_err(|found| invalid.extend(found))
+        .unwrap_or_default();
     let samples = samples::cases(course, package, rules);
-    let samples = samples.map_err(|found| invalid.extend(found)).unwrap_or_default();
+    let samples = samples
+        .map_err(|found| invalid.extend(found))
+        .unwrap_or_default();
     let problems = invalid
         .into_iter()
         .map(|(location, message)| report(&location, message));
@@ -154,7 +162,10 @@ pub async fn exercise(
     let count = |range: &[Outcome]| {
         (
             range.len(),
-            range.iter().filter(|outcome| outcome.found.is_empty()).count(),
+            range
+                .iter()
+                .filter(|outcome| outcome.found.is_empty())
+                .count(),
         )
     };
     verification.mutants = count(&outcomes[curated.clone()]);
@@ -162,7 +173,14 @@ pub async fn exercise(
     verification.samples = count(&outcomes[samples]);
     verification.cached = outcomes.iter().filter(|outcome| outcome.cached).count();
     if has_reference && outcomes[0].found.is_empty() {
-        if one_in(selection.share, (0..selection.share).collect(), &package.key).next() == Some(0) {
+        if one_in(
+            selection.share,
+            (0..selection.share).collect(),
+            &package.key,
+        )
+        .next()
+            == Some(0)
+        {
             let differences = cargo_test::differences(grader, package).await?.into_iter();
             let problems = differences.map(|message| report(&cases[0].location, message));
             verification.problems.extend(problems);
@@ -177,9 +195,11 @@ pub async fn exercise(
             .extend(problems.map(|(location, message)| report(&location, message)));
     }
     for (case, Outcome { found, .. }) in cases.iter().zip(outcomes) {
-        verification
-            .problems
-            .extend(found.into_iter().map(|message| report(&case.location, message)));
+        verification.problems.extend(
+            found
+                .into_iter()
+                .map(|message| report(&case.location, message)),
+        );
     }
     Ok(verification)
 }
@@ -203,7 +223,12 @@ fn reference<'p>(grader: &Grader, package: &'p Package, rules: &'p CourseRules) 
         let score = score_results(package, rules, results);
         let mark = score.percentage.number();
         if mark < 100.0 && found.is_empty() {
-            let is_priced = |finding: &&Finding| score.penalties.iter().any(|penalty| penalty.kind == finding.kind);
+            let is_priced = |finding: &&Finding| {
+                score
+                    .penalties
+                    .iter()
+                    .any(|penalty| penalty.kind == finding.kind)
+            };
             let findings = score.findings.iter().filter(is_priced);
             found.push(format!(
                 "the reference gets {mark} points; it must get 100, so correct it, or the penalties in the rubric{}",
@@ -238,7 +263,9 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
                 .collect();
             // A few checks need no work, such as those of a derived trait. More passes mean that
             // the template contains a solution, or that a check cannot fail.
-            if passed.len() == checks.len() || package.is_specified() && passed.len() * 10 > checks.len() {
+            if passed.len() == checks.len()
+                || package.is_specified() && passed.len() * 10 > checks.len()
+            {
                 vec![format!(
                     "the template passes {}: {}; leave the work to the student, or strengthen the checks",
                     passed.len(),
@@ -256,7 +283,9 @@ fn template<'p>(grader: &Grader, package: &'p Package) -> Option<VerifyCase<'p>>
                 .unwrap_or_default();
             vec![format!("the template does not compile: {first}")]
         }
-        RunResults::Refused { findings } => vec![format!("the template is refused:{}", list(findings))],
+        RunResults::Refused { findings } => {
+            vec![format!("the template is refused:{}", list(findings))]
+        }
         RunResults::Missing => vec!["the template is missing".to_owned()],
         RunResults::Unfinished { reason } => vec![reason.text.clone()],
     };
@@ -305,11 +334,18 @@ fn score_results(package: &Package, rules: &CourseRules, results: &RunResults) -
 }
 
 /// Describes each verdict that differs from `wanted`. Messages begin with `rule`.
-pub(crate) fn differences(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>, rule: &str) -> Vec<String> {
+pub(crate) fn differences(
+    results: &RunResults,
+    wanted: &BTreeMap<CheckId, Verdict>,
+    rule: &str,
+) -> Vec<String> {
     let RunResults::Graded { checks, .. } = results else {
         return match results {
             RunResults::BuildFailed { errors, .. } => {
-                if wanted.values().all(|verdict| *verdict == Verdict::NotCompiled) {
+                if wanted
+                    .values()
+                    .all(|verdict| *verdict == Verdict::NotCompiled)
+                {
                     return Vec::new();
                 }
                 let first = errors
@@ -318,7 +354,9 @@ pub(crate) fn differences(results: &RunResults, wanted: &BTreeMap<CheckId, Verdi
                     .unwrap_or_default();
                 vec![format!("{rule}, but it does not compile: {first}")]
             }
-            RunResults::Refused { findings } => vec![format!("{rule}, but it is refused:{}", list(findings))],
+            RunResults::Refused { findings } => {
+                vec![format!("{rule}, but it is refused:{}", list(findings))]
+            }
             other => vec![format!("{rule}, but nothing was checked: {other:?}")],
         };
     };

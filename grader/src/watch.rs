@@ -60,8 +60,8 @@ impl Watch<'_> {
     /// Grades the exercise that was edited last, then each one that changes, until it is dropped.
     pub async fn run(&self) -> Result<Infallible, WatchError> {
         // Watch before reading, so that no save is missed.
-        let files =
-            Files::watch(self.path, self.poll).map_err(|error| WatchError::Events(self.path.to_owned(), error))?;
+        let files = Files::watch(self.path, self.poll)
+            .map_err(|error| WatchError::Events(self.path.to_owned(), error))?;
         let mut initial = self.load()?;
         if initial.exercises.is_empty() {
             initial.note_unpublished(&self.catalog.rules.unpublished);
@@ -96,7 +96,11 @@ impl Watch<'_> {
     }
 
     /// Publishes each version of the submission whose sources differ from the one before.
-    async fn load_changes(&self, mut files: Files, latest: &Sender<Submission>) -> Result<Infallible, WatchError> {
+    async fn load_changes(
+        &self,
+        mut files: Files,
+        latest: &Sender<Submission>,
+    ) -> Result<Infallible, WatchError> {
         loop {
             files
                 .changed()
@@ -122,9 +126,9 @@ impl Watch<'_> {
         loop {
             while let Some(&id) = due.front() {
                 let package = &self.catalog.packages[id];
-                let exercise = watched
-                    .entry(id)
-                    .or_insert_with(|| Watched::new(self.grader, package, initial.exercises.get(id), self.show));
+                let exercise = watched.entry(id).or_insert_with(|| {
+                    Watched::new(self.grader, package, initial.exercises.get(id), self.show)
+                });
                 (self.show)(Update::Started(id, package.checks.len()));
                 let outcome = tokio::select! {
                     biased;
@@ -150,7 +154,10 @@ impl Watch<'_> {
             }
             if due.is_empty() {
                 (self.show)(Update::Waiting);
-                latest.changed().await.expect("the sender outlives this future");
+                latest
+                    .changed()
+                    .await
+                    .expect("the sender outlives this future");
             } else {
                 (self.show)(Update::Cancelled);
             }

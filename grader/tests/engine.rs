@@ -32,7 +32,9 @@ fn run(program: impl AsRef<Path>, directory: &Path, arguments: &str, status: i32
 fn long_lines(folder: &str) -> BTreeSet<String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let entries = WalkDir::new(root.join(folder)).into_iter();
-    let entries = entries.filter_entry(|entry| entry.file_name() != "target").flatten();
+    let entries = entries
+        .filter_entry(|entry| entry.file_name() != "target")
+        .flatten();
     let mut lines = BTreeSet::new();
     for text in entries.filter_map(|entry| fs::read_to_string(entry.path()).ok()) {
         let long = text.lines().map(str::trim).filter(|line| line.len() >= 60);
@@ -50,7 +52,10 @@ fn the_course_is_embedded_only_with_its_feature() {
         let lines: Vec<_> = long_lines(folder).into_iter().collect();
         fs::write(&patterns, lines.join("\n")).expect("it can be written");
         let mut grep = Command::new("grep");
-        grep.env("LC_ALL", "C").arg("-aoFf").arg(patterns.path()).arg(PROGRAM);
+        grep.env("LC_ALL", "C")
+            .arg("-aoFf")
+            .arg(patterns.path())
+            .arg(PROGRAM);
         let output = grep.output().expect("grep runs");
         assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
         let found = String::from_utf8_lossy(&output.stdout);
@@ -68,9 +73,19 @@ fn a_missing_course_is_reported() {
         return;
     }
     assert!(run(PROGRAM, root, "--version", 0).contains("no built-in course"));
-    for command in ["list", "grade .", "verify", "handout out", "init out", "kit build"] {
+    for command in [
+        "list",
+        "grade .",
+        "verify",
+        "handout out",
+        "init out",
+        "kit build",
+    ] {
         let message = run(PROGRAM, root, command, 2);
-        assert!(message.contains("no built-in course; pass `--course DIR`"), "{message}");
+        assert!(
+            message.contains("no built-in course; pass `--course DIR`"),
+            "{message}"
+        );
     }
 }
 

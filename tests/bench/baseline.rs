@@ -50,7 +50,10 @@ impl<'a> Baseline<'a> {
         );
         workspace.remove("default-members");
         workspace.remove("exclude");
-        if let Some(dependencies) = workspace.get_mut("dependencies").and_then(Value::as_table_mut) {
+        if let Some(dependencies) = workspace
+            .get_mut("dependencies")
+            .and_then(Value::as_table_mut)
+        {
             dependencies.remove("moulinette");
         }
         let course = stage.course_copy();
@@ -62,7 +65,11 @@ impl<'a> Baseline<'a> {
             protocol.to_string().as_bytes(),
         )?;
         let manifest = package(stage, id, &checks, &versions)?.to_string();
-        Ok(Self { stage, id, manifest })
+        Ok(Self {
+            stage,
+            id,
+            manifest,
+        })
     }
 
     /// Copies the package anew and tests it.
@@ -72,7 +79,9 @@ impl<'a> Baseline<'a> {
             .tempdir_in(&self.stage.work)?;
         self.copy(fresh.path())?;
         let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-        command.args(["test", "--offline"]).current_dir(fresh.path());
+        command
+            .args(["test", "--offline"])
+            .current_dir(fresh.path());
         reset_cargo_settings(&mut command);
         command.env("CARGO_TARGET_DIR", self.target(profile));
         if profile == Profile::Tuned {
@@ -86,7 +95,9 @@ impl<'a> Baseline<'a> {
     }
 
     fn target(&self, profile: Profile) -> PathBuf {
-        self.stage.work.join(format!("target-{profile:?}").to_lowercase())
+        self.stage
+            .work
+            .join(format!("target-{profile:?}").to_lowercase())
     }
 
     /// Returns the path of the saved lockfile, which avoids resolving dependencies again.
@@ -96,7 +107,10 @@ impl<'a> Baseline<'a> {
 
     fn copy(&self, to: &Path) -> Result<()> {
         let (stage, id) = (self.stage, self.id);
-        stage.copy(&format!("tests/submissions/{id}/perfect/src"), &to.join("src"))?;
+        stage.copy(
+            &format!("tests/submissions/{id}/perfect/src"),
+            &to.join("src"),
+        )?;
         stage.copy(&format!("exercises/{id}"), &to.join("checks"))?;
         write(&to.join("checks/workload.rs"), b"")?;
         // Exercises with generated code need the reference's build script.
@@ -131,11 +145,15 @@ pub fn reset_cargo_settings(command: &mut Command) {
 
 /// Returns the protocol's manifest. It is a separate package so that it is compiled only once.
 fn protocol_manifest(id: &str, checks: &Table) -> Table {
-    let mut package = Table::from_iter([("name".to_owned(), Value::from(format!("{id}-protocol")))]);
+    let mut package =
+        Table::from_iter([("name".to_owned(), Value::from(format!("{id}-protocol")))]);
     package.insert("edition".into(), "2024".into());
     let library = Table::from_iter([
         ("name".to_owned(), Value::from(format!("{id}_protocol"))),
-        ("path".to_owned(), format!("../../exercises/{id}/protocol.rs").into()),
+        (
+            "path".to_owned(),
+            format!("../../exercises/{id}/protocol.rs").into(),
+        ),
         ("doctest".to_owned(), false.into()),
     ]);
     let mut dependencies = checks
@@ -188,7 +206,9 @@ fn package(stage: &Stage, id: &str, checks: &Table, versions: &Value) -> Result<
         needed.insert(name, wanted);
     }
     let reference = stage.manifest(&format!("reference/{id}/Cargo.toml"))?;
-    let building = reference.get("build-dependencies").and_then(Value::as_table);
+    let building = reference
+        .get("build-dependencies")
+        .and_then(Value::as_table);
     let building = building
         .into_iter()
         .flatten()
@@ -206,17 +226,26 @@ fn package(stage: &Stage, id: &str, checks: &Table, versions: &Value) -> Result<
     package.insert("autotests".into(), false.into());
     // The submission's manifest names its entry file.
     let library = stage.manifest(&format!("tests/submissions/{id}/perfect/Cargo.toml"))?;
-    let library = library.get("lib").cloned().unwrap_or_else(|| Table::new().into());
+    let library = library
+        .get("lib")
+        .cloned()
+        .unwrap_or_else(|| Table::new().into());
     Ok(Table::from_iter([
         ("lib".to_owned(), library),
         ("package".to_owned(), Value::Table(package)),
         ("workspace".to_owned(), Value::Table(Table::new())),
         ("dependencies".to_owned(), Value::Table(allowed.collect())),
         ("dev-dependencies".to_owned(), Value::Table(needed)),
-        ("build-dependencies".to_owned(), Value::Table(building.collect())),
+        (
+            "build-dependencies".to_owned(),
+            Value::Table(building.collect()),
+        ),
         (
             "test".to_owned(),
-            Value::Array(vec![test("spec", "checks/spec.rs"), test("hidden", "checks/judge.rs")]),
+            Value::Array(vec![
+                test("spec", "checks/spec.rs"),
+                test("hidden", "checks/judge.rs"),
+            ]),
         ),
     ]))
 }

@@ -27,7 +27,9 @@ struct Mutant {
 
 /// Writes one folder per student. Returns each, with whether it contains an inserted hang.
 pub fn generate(stage: &Stage, root: &Path, students: usize) -> Result<Vec<(PathBuf, bool)>> {
-    let Stage { course, exercises, .. } = stage;
+    let Stage {
+        course, exercises, ..
+    } = stage;
     let mut class: Vec<_> = (0..students)
         .map(|number| (root.join(format!("example-{number:04}")), false))
         .collect();
@@ -73,19 +75,31 @@ pub fn generate(stage: &Stage, root: &Path, students: usize) -> Result<Vec<(Path
 fn sample(course: &Course, id: &str, index: usize) -> Result<Files> {
     let mut names = course.entries(&format!("{}/{id}", samples::FOLDER));
     names.retain(|name| name != "does-not-compile");
-    let name = names.iter().cycle().nth(index).ok_or("the exercise has no samples")?;
+    let name = names
+        .iter()
+        .cycle()
+        .nth(index)
+        .ok_or("the exercise has no samples")?;
     Ok(samples::files(course, &format!("{id}/{name}"))?)
 }
 
 fn mutant(course: &Course, id: &str, index: usize) -> Result<Files> {
-    let all: Mutants = toml::from_str(&course.text(&format!("exercises/{id}/mutants.toml")).unwrap_or_default())?;
+    let all: Mutants = toml::from_str(
+        &course
+            .text(&format!("exercises/{id}/mutants.toml"))
+            .unwrap_or_default(),
+    )?;
     let mutant = &all.mutant[index % all.mutant.len()];
     edit_reference(course, id, &mutant.file, |text| {
         Some(text.replacen(&mutant.find, &mutant.replace, 1))
     })
 }
 
-fn hanging(course: &Course, (id, file, function): (&str, &str, &str), index: usize) -> Result<Files> {
+fn hanging(
+    course: &Course,
+    (id, file, function): (&str, &str, &str),
+    index: usize,
+) -> Result<Files> {
     let (_, code) = hangs::faults(function)
         .cycle()
         .nth(index / SITES.len())
@@ -93,7 +107,12 @@ fn hanging(course: &Course, (id, file, function): (&str, &str, &str), index: usi
     edit_reference(course, id, file, |text| hangs::insert(text, function, code))
 }
 
-fn edit_reference(course: &Course, id: &str, file: &str, edit: impl FnOnce(&str) -> Option<String>) -> Result<Files> {
+fn edit_reference(
+    course: &Course,
+    id: &str,
+    file: &str,
+    edit: impl FnOnce(&str) -> Option<String>,
+) -> Result<Files> {
     let mut files = course.texts(&format!("reference/{id}"));
     files.retain(|path, _| path.starts_with("src/"));
     let edited = files.get(file).and_then(|text| edit(text));

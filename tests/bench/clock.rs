@@ -105,7 +105,14 @@ pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
         split: None,
     };
     let (stdout, stderr) = (read(stdout)?, read(stderr)?);
-    Ok((used, Output { status, stdout, stderr }))
+    Ok((
+        used,
+        Output {
+            status,
+            stdout,
+            stderr,
+        },
+    ))
 }
 
 fn read(mut file: File) -> io::Result<Vec<u8>> {
@@ -131,7 +138,11 @@ fn tree_memory(first: Pid) -> f64 {
         // The state and parent follow the name, which may itself contain parentheses.
         let stat = fs::read_to_string(format!("/proc/{number}/stat")).unwrap_or_default();
         let rest = stat.rsplit_once(") ").map_or("", |(_, rest)| rest);
-        if let Some(parent) = rest.split(' ').nth(1).and_then(|parent| parent.parse().ok()) {
+        if let Some(parent) = rest
+            .split(' ')
+            .nth(1)
+            .and_then(|parent| parent.parse().ok())
+        {
             parents.insert(number, parent);
         }
     }
@@ -146,7 +157,8 @@ fn tree_memory(first: Pid) -> f64 {
         true
     };
     let ours = parents.keys().filter(descends);
-    ours.map(|number| memory(Pid::from_raw(*number), "VmRSS:")).sum()
+    ours.map(|number| memory(Pid::from_raw(*number), "VmRSS:"))
+        .sum()
 }
 
 /// Returns a field of `/proc/PID/status` in MiB, or 0 if the process has exited.

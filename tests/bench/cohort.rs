@@ -74,7 +74,8 @@ impl Cohort {
             let mut cohort = program.command(&["cohort", "--quiet", "--seed", &seed]);
             cohort.args(self.exercises.iter().flat_map(|id| ["--exercise", id]));
             let (used, _) = clock::run(cohort.arg(&input).arg("--output").arg(&output))?;
-            let [minutes, cpu_minutes] = [used.wall, used.cpu].map(|seconds| seconds / 60.0 * 1000.0 / count as f64);
+            let [minutes, cpu_minutes] =
+                [used.wall, used.cpu].map(|seconds| seconds / 60.0 * 1000.0 / count as f64);
             runs.push((used, read_results(&output, &students)?));
             comparison::print_last(program, &runs)?;
             print_table(&format!(
@@ -91,7 +92,12 @@ impl Cohort {
     }
 
     /// Runs the public tests of each student in turn, and prints the total.
-    fn compare_with_cargo(&self, workspace: &Path, students: &[PathBuf], ours: &Usage) -> Result<()> {
+    fn compare_with_cargo(
+        &self,
+        workspace: &Path,
+        students: &[PathBuf],
+        ours: &Usage,
+    ) -> Result<()> {
         let (mut total, mut not_compiled, mut hung) = (Usage::default(), 0, 0);
         for student in students {
             replace_sources(workspace, student, &self.exercises)?;
@@ -124,14 +130,22 @@ fn read_results(class: &Path, students: &[PathBuf]) -> Result<Vec<Results>> {
     let read = |student: &PathBuf| {
         let name = student.file_name().unwrap_or_default().display();
         let path = class.join(format!("scorecards/{name}.json"));
-        Results::parse(&fs::read(&path).map_err(|error| format!("cannot read `{}`: {error}", path.display()))?)
+        Results::parse(
+            &fs::read(&path)
+                .map_err(|error| format!("cannot read `{}`: {error}", path.display()))?,
+        )
     };
     students.iter().map(read).collect()
 }
 
 /// Writes a student's repository, and builds it with a correct solution, whose tests must pass.
 fn warm_up(stage: &Stage, program: &Program, workspace: &Path) -> Result<()> {
-    clock::run(program.command(&["init"]).arg(workspace).args(&stage.exercises))?;
+    clock::run(
+        program
+            .command(&["init"])
+            .arg(workspace)
+            .args(&stage.exercises),
+    )?;
     // Cargo then uses the same compiler as the graders.
     fs::remove_file(workspace.join("rust-toolchain.toml"))?;
     replace_sources(workspace, &stage.submission(), &stage.exercises)?;

@@ -39,7 +39,8 @@ struct Check {
 impl Results {
     /// Reads a JSON scorecard. Fails if it has no mark.
     pub fn parse(scorecard: &[u8]) -> Result<Self> {
-        Ok(serde_json::from_slice(scorecard).map_err(|error| format!("cannot read a scorecard: {error}"))?)
+        Ok(serde_json::from_slice(scorecard)
+            .map_err(|error| format!("cannot read a scorecard: {error}"))?)
     }
 
     pub fn has_verdict(&self, verdict: &str) -> bool {
@@ -59,7 +60,10 @@ impl Results {
 /// Prints the last of `runs`, which `program` made, and compares it with the first. Each run has the
 /// results of the same submissions, in the same order.
 pub fn print_last(program: &Program, runs: &[(Usage, Vec<Results>)]) -> Result<()> {
-    let ((ours, our_results), (used, results)) = runs.first().zip(runs.last()).ok_or("nothing was measured")?;
+    let ((ours, our_results), (used, results)) = runs
+        .first()
+        .zip(runs.last())
+        .ok_or("nothing was measured")?;
     let mean = results.iter().map(|results| results.mark).sum::<f64>() / results.len() as f64;
     let mut text = format!(
         "{}: {}, {:.0} MiB, with child processes {:.0} MiB; mean mark {mean:.2}\n",
@@ -97,7 +101,8 @@ fn differences(ours: &[Results], others: &[Results]) -> String {
             };
             shared += 1;
             if their != verdict {
-                let change = format!("{exercise} {check}: {their} here, {verdict} in the measured program");
+                let change =
+                    format!("{exercise} {check}: {their} here, {verdict} in the measured program");
                 *changes.entry(change).or_default() += 1;
             }
         }

@@ -27,7 +27,10 @@ const SUBJECTS: [(&str, Option<(&str, &str)>); 10] = [
     ("ex00/merge-forgets-local-tick", None),
     ("ex00/half-finished", None),
     ("ex00/does-not-compile", None),
-    ("ex00/perfect", Some(("pub fn merge(", "std::process::abort();"))),
+    (
+        "ex00/perfect",
+        Some(("pub fn merge(", "std::process::abort();")),
+    ),
     (
         "ex00/perfect",
         Some((
@@ -75,7 +78,10 @@ impl Campaign {
             .map(|(sample, edit)| Subject::prepare(&program, sample, *edit));
         let subjects = subjects.collect::<Result<Vec<_>>>()?;
         let faults = Fault::all()?;
-        let (next, table) = (AtomicU64::new(self.first), Mutex::new(BTreeMap::<_, Counts>::new()));
+        let (next, table) = (
+            AtomicU64::new(self.first),
+            Mutex::new(BTreeMap::<_, Counts>::new()),
+        );
         let work = || -> Result<(), String> {
             loop {
                 let number = next.fetch_add(1, Ordering::Relaxed);
@@ -84,7 +90,8 @@ impl Campaign {
                 }
                 // The stride is prime, so a short campaign meets different faults and a long one all.
                 let fault = faults[(number * 17) as usize % faults.len()];
-                let column = trial(number, fault, &subjects).map_err(|error| format!("grading {number}: {error}"))?;
+                let column = trial(number, fault, &subjects)
+                    .map_err(|error| format!("grading {number}: {error}"))?;
                 let mut table = table.lock().map_err(|error| error.to_string())?;
                 table.entry(fault).or_default()[column] += 1;
             }
@@ -125,14 +132,20 @@ fn trial(number: u64, fault: Fault, subjects: &[Subject]) -> Result<usize> {
 
 fn report(table: &BTreeMap<Fault, Counts>) -> Result<()> {
     let mut text = "| Fault | Same mark | No mark | Wrong |\n|---|--:|--:|--:|\n".to_owned();
-    let total: Counts = std::array::from_fn(|column| table.values().map(|counts| counts[column]).sum());
-    let rows = table.iter().map(|(fault, counts)| (fault.to_string(), counts));
+    let total: Counts =
+        std::array::from_fn(|column| table.values().map(|counts| counts[column]).sum());
+    let rows = table
+        .iter()
+        .map(|(fault, counts)| (fault.to_string(), counts));
     for (name, [same, none, wrong]) in rows.chain([("total".to_owned(), &total)]) {
         text += &format!("| {name} | {same} | {none} | {wrong} |\n");
     }
     print_table(&text)?;
     match total {
         [_, _, 0] => Ok(()),
-        [_, _, wrong] => Err(format!("{wrong} gradings went wrong; repeat one with `--first N --gradings 1`").into()),
+        [_, _, wrong] => Err(format!(
+            "{wrong} gradings went wrong; repeat one with `--first N --gradings 1`"
+        )
+        .into()),
     }
 }

@@ -24,7 +24,10 @@ const FAULTS: [(&str, &str); 3] = [
         "deadlock",
         "let m = std::sync::Mutex::new(0); let _a = m.lock(); let _b = m.lock();",
     ),
-    ("lost-wake-up", "tokio::sync::Notify::new().notified().await;"),
+    (
+        "lost-wake-up",
+        "tokio::sync::Notify::new().notified().await;",
+    ),
     ("loop", "while std::hint::black_box(true) {}"),
 ];
 
@@ -45,19 +48,26 @@ impl Hangs {
     pub fn run(&self) -> Result<()> {
         let stage = Stage::write(&crate::work()?, &self.exercises)?;
         let programs = self.programs.prepare(&self.exercises)?;
-        for (id, file, function) in SITES.into_iter().filter(|site| self.exercises.contains(&site.0.into())) {
+        for (id, file, function) in SITES
+            .into_iter()
+            .filter(|site| self.exercises.contains(&site.0.into()))
+        {
             let submission = tempfile::tempdir()?;
             let folder = submission.path().join(id);
             stage.copy(&format!("reference/{id}/src"), &folder.join("src"))?;
             let source = fs::read_to_string(folder.join(file))?;
-            for (fault, code) in faults(function).filter(|fault| self.faults.contains(&fault.0.into())) {
-                let edited = insert(&source, function, code).ok_or_else(|| format!("{id} has no `{function}`"))?;
+            for (fault, code) in
+                faults(function).filter(|fault| self.faults.contains(&fault.0.into()))
+            {
+                let edited = insert(&source, function, code)
+                    .ok_or_else(|| format!("{id} has no `{function}`"))?;
                 fs::write(folder.join(file), edited)?;
                 print_table(&format!("{id} {fault}\n"))?;
                 let mut runs = Vec::new();
                 for program in &programs {
                     let mut grade = program.command(&comparison::GRADE);
-                    let (used, card) = clock::run(grade.arg(submission.path()).args(["--exercise", id]))?;
+                    let (used, card) =
+                        clock::run(grade.arg(submission.path()).args(["--exercise", id]))?;
                     let results = Results::parse(&card)?;
                     if !results.has_verdict("timed_out") {
                         return Err("the inserted fault caused no timeout".into());

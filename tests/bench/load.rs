@@ -82,7 +82,10 @@ impl UnderLoad {
         let mut exercises = self.exercises.clone();
         if exercises.is_empty() {
             exercises = names(samples)?;
-            exercises.retain(|name| name.strip_prefix("ex").is_some_and(|rest| rest.parse::<u8>().is_ok()));
+            exercises.retain(|name| {
+                name.strip_prefix("ex")
+                    .is_some_and(|rest| rest.parse::<u8>().is_ok())
+            });
         }
         let mut text = format!(
             "{:<8} {:>8} {:>9} {:>8} {:>10} {:>9} {:>9}\n",
@@ -100,7 +103,11 @@ impl UnderLoad {
                 mean(&row.quiet),
                 mean(&row.loaded)
             );
-            changed.extend(row.changed.into_iter().map(|change| format!("{exercise}/{change}")));
+            changed.extend(
+                row.changed
+                    .into_iter()
+                    .map(|change| format!("{exercise}/{change}")),
+            );
         }
         print_table(&text)?;
         if changed.is_empty() {
@@ -146,7 +153,12 @@ impl UnderLoad {
 }
 
 impl Row {
-    fn compare(&mut self, sample: &str, quiet: &BTreeMap<String, String>, loaded: &BTreeMap<String, String>) {
+    fn compare(
+        &mut self,
+        sample: &str,
+        quiet: &BTreeMap<String, String>,
+        loaded: &BTreeMap<String, String>,
+    ) {
         for (check, before) in quiet {
             let now = loaded.get(check).map_or("missing", String::as_str);
             self.verdicts += 1;
@@ -172,7 +184,9 @@ fn grade(program: &Path, exercise: &str, submission: &Path) -> Result<Graded> {
         .as_array()
         .ok_or("the scorecard has no checks")?;
     let text = |check: &Value, key: &str| check[key].as_str().unwrap_or_default().to_owned();
-    let verdicts = checks.iter().map(|check| (text(check, "id"), text(check, "verdict")));
+    let verdicts = checks
+        .iter()
+        .map(|check| (text(check, "id"), text(check, "verdict")));
     Ok(Graded {
         verdicts: verdicts.collect(),
         used,

@@ -129,7 +129,10 @@ fn work() -> Result<PathBuf> {
 fn measure(speed: &Speed) -> Result<()> {
     let stage = Stage::write(&work()?, &speed.exercises)?;
     let ours = Ours::prepare(&stage, &speed.measured)?;
-    let baselines = stage.exercises.iter().map(|exercise| Baseline::write(&stage, exercise));
+    let baselines = stage
+        .exercises
+        .iter()
+        .map(|exercise| Baseline::write(&stage, exercise));
     let baselines = baselines.collect::<Result<Vec<_>>>()?;
     eprintln!("warming up: dependencies of both sides, once");
     for baseline in &baselines {
@@ -179,15 +182,19 @@ enum Task {
 
 fn tasks(exercises: usize) -> Vec<Task> {
     let each = |at| {
-        Profile::ALL.map(|profile| Task::Cargo(at, profile)).into_iter().chain([
-            Task::Functional(at),
-            Task::OneByOne(at),
-            Task::Graded(at),
-        ])
+        Profile::ALL
+            .map(|profile| Task::Cargo(at, profile))
+            .into_iter()
+            .chain([Task::Functional(at), Task::OneByOne(at), Task::Graded(at)])
     };
     (0..exercises)
         .flat_map(each)
-        .chain([Task::FunctionalTogether, Task::GradedTogether, Task::Again, Task::Help])
+        .chain([
+            Task::FunctionalTogether,
+            Task::GradedTogether,
+            Task::Again,
+            Task::Help,
+        ])
         .collect()
 }
 

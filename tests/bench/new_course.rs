@@ -59,7 +59,8 @@ impl Subject {
     /// Writes a version of the solution that has never been graded or compiled.
     fn submit(&self, version: usize) -> Result<()> {
         let solution = fs::read_to_string(self.path(&format!("course/reference/{ID}/src/lib.rs")))?;
-        let change = format!("\n/// The version.\npub fn version() -> usize {{\n    {version}\n}}\n");
+        let change =
+            format!("\n/// The version.\npub fn version() -> usize {{\n    {version}\n}}\n");
         let path = self.path(&format!("work/{ID}/src/lib.rs"));
         Ok(fs::write(path, solution + &change)?)
     }
@@ -92,7 +93,12 @@ impl Subject {
         let cargo_test = || {
             let mut cargo = Command::new("cargo");
             cargo.args(["test", "--quiet", "--target-dir", "target"]);
-            clock::run(cargo.current_dir(self.path("work")).env_remove("CARGO_INCREMENTAL")).map(|(used, _)| used)
+            clock::run(
+                cargo
+                    .current_dir(self.path("work"))
+                    .env_remove("CARGO_INCREMENTAL"),
+            )
+            .map(|(used, _)| used)
         };
         cargo_test()?;
         let (mut cargo, mut graded) = (Vec::new(), Vec::new());
@@ -101,17 +107,24 @@ impl Subject {
             cargo.push(cargo_test()?);
             graded.push(self.grade()?);
         }
-        let medians = |part: fn(&Usage) -> f64| [&cargo, &graded].map(|all| median(all.iter().map(part).collect()));
-        Ok(format!("changed submission, {label}, against `cargo test`\n")
-            + &row("wall s", medians(|used| used.wall), Some(1.0))
-            + &row("cpu s", medians(|used| used.cpu), None))
+        let medians = |part: fn(&Usage) -> f64| {
+            [&cargo, &graded].map(|all| median(all.iter().map(part).collect()))
+        };
+        Ok(
+            format!("changed submission, {label}, against `cargo test`\n")
+                + &row("wall s", medians(|used| used.wall), Some(1.0))
+                + &row("cpu s", medians(|used| used.cpu), None),
+        )
     }
 
     /// Adopts a crate whose tests are in one file of `tests/`.
     fn adopt(&self) -> Result<()> {
         let manifest = format!("[package]\nname = \"{ID}\"\nedition = \"2024\"\n\n[workspace]\n");
-        let test =
-            |n| format!("#[test]\nfn sum_to_{n}() {{\n    assert_eq!({ID}::sum({n}), {n} * ({n} + 1) / 2);\n}}\n");
+        let test = |n| {
+            format!(
+                "#[test]\nfn sum_to_{n}() {{\n    assert_eq!({ID}::sum({n}), {n} * ({n} + 1) / 2);\n}}\n"
+            )
+        };
         let tests: String = (1..=TESTS).map(test).collect();
         for (folder, body) in [("starter", "n - n"), ("solution", "(1..=n).sum()")] {
             let library = format!("pub fn sum(n: u32) -> u32 {{\n    {body}\n}}\n");
@@ -151,7 +164,9 @@ impl NewCourse {
         adopted.adopt()?;
         adopted.grade_first()?;
         let label = format!("an adopted crate with {TESTS} tests");
-        Ok(print_table(&adopted.compare_with_cargo(&label, self.runs)?)?)
+        Ok(print_table(
+            &adopted.compare_with_cargo(&label, self.runs)?,
+        )?)
     }
 }
 
@@ -159,7 +174,10 @@ impl NewCourse {
 fn row(unit: &str, [other, ours]: [f64; 2], target: Option<f64>) -> String {
     let ratio = ours / other;
     let verdict = target.map_or_else(String::new, |most| {
-        format!("  <= {most} {}", if ratio <= most { "met" } else { "NOT MET" })
+        format!(
+            "  <= {most} {}",
+            if ratio <= most { "met" } else { "NOT MET" }
+        )
     });
     format!("  {unit:<9} theirs {other:>8.3}  ours {ours:>8.3}  ratio {ratio:.3}{verdict}\n")
 }

@@ -70,7 +70,9 @@ impl<'a> Ours<'a> {
     }
 
     fn grade(&self, options: &[&str], exercise: Option<usize>) -> Result<Usage> {
-        let mut command = self.program.command(&["grade", "--quiet", "--fail-under", "99"]);
+        let mut command = self
+            .program
+            .command(&["grade", "--quiet", "--fail-under", "99"]);
         command
             .args(options)
             .arg(self.stage.submission())
@@ -106,12 +108,19 @@ impl<'a> Ours<'a> {
 
     /// `moulinette verify` of one exercise, without generated mutants.
     pub fn verify(&self, exercise: &str) -> Result<Usage> {
-        Ok(clock::run(self.program.command(&["verify", "--quiet", "--no-cache"]).arg(exercise))?.0)
+        Ok(clock::run(
+            self.program
+                .command(&["verify", "--quiet", "--no-cache"])
+                .arg(exercise),
+        )?
+        .0)
     }
 
     pub fn choose(&self, command: &mut Command, exercise: Option<usize>) {
         let exercises = &self.stage.exercises;
-        for id in exercise.map_or(exercises.as_slice(), |at| std::slice::from_ref(&exercises[at])) {
+        for id in exercise.map_or(exercises.as_slice(), |at| {
+            std::slice::from_ref(&exercises[at])
+        }) {
             command.args(["--exercise", id]);
         }
     }
@@ -178,7 +187,9 @@ impl RunChecks {
         let mut packages: Vec<&Package> = catalog.packages.values().collect();
         packages.sort_by_key(|package| std::cmp::Reverse(package.checks.len()));
         block_on(try_join_all(
-            packages.iter().map(|package| functional(&grader, package, &submission)),
+            packages
+                .iter()
+                .map(|package| functional(&grader, package, &submission)),
         ))?;
         let split = Split {
             whole: started.elapsed().as_secs_f64(),
@@ -201,13 +212,21 @@ async fn functional(grader: &Grader, package: &Package, submission: &Submission)
         .map(|check| &check.id)
         .filter(|id| id.kind() != CheckKind::Budget);
     let results = grader
-        .check(package, sources.clone(), &Scope::Only(scope.cloned().collect()))
+        .check(
+            package,
+            sources.clone(),
+            &Scope::Only(scope.cloned().collect()),
+        )
         .await?;
     match results {
-        RunResults::Graded { checks, .. } => match checks.iter().find(|check| check.verdict != Verdict::Passed) {
-            None => Ok(()),
-            Some(check) => Err(format!("{id}: {} {:?}: {}", check.id, check.verdict, check.detail).into()),
-        },
+        RunResults::Graded { checks, .. } => {
+            match checks.iter().find(|check| check.verdict != Verdict::Passed) {
+                None => Ok(()),
+                Some(check) => {
+                    Err(format!("{id}: {} {:?}: {}", check.id, check.verdict, check.detail).into())
+                }
+            }
+        }
         other => Err(format!("{id} was not graded: {other:?}").into()),
     }
 }

@@ -31,7 +31,8 @@ impl Rescore {
         let stage = Stage::write(&crate::work()?, &self.exercises)?;
         let ours = Ours::prepare(&stage, &self.measured)?;
         let scratch = tempfile::tempdir_in(&stage.work)?;
-        let [input, class, rubrics] = ["input", "class", "rubrics"].map(|name| scratch.path().join(name));
+        let [input, class, rubrics] =
+            ["input", "class", "rubrics"].map(|name| scratch.path().join(name));
 
         grade_originals(&ours, &input, &class)?;
         let graded = ours.graded(None)?.wall;
@@ -45,10 +46,20 @@ impl Rescore {
         fs::write(rubrics.join("course.toml"), rules.to_string())?;
 
         let (students, exercises) = (self.students, stage.exercises.len());
-        let mut text = format!("{students} students, {exercises} exercises; grading one takes {graded:.2} s\n");
+        let mut text = format!(
+            "{students} students, {exercises} exercises; grading one takes {graded:.2} s\n"
+        );
         for command in [&["rescore"][..], &["rescore", "--apply"]] {
-            let (used, output) = clock::run(ours.program.command(command).arg(&class).arg("--rubrics").arg(&rubrics))?;
-            if !String::from_utf8(output)?.contains(&format!("Now passing: {}.", students.div_ceil(4))) {
+            let (used, output) = clock::run(
+                ours.program
+                    .command(command)
+                    .arg(&class)
+                    .arg("--rubrics")
+                    .arg(&rubrics),
+            )?;
+            if !String::from_utf8(output)?
+                .contains(&format!("Now passing: {}.", students.div_ceil(4)))
+            {
                 return Err("the new pass mark did not affect every starter".into());
             }
             let (wall, ratio, memory) = (used.wall, used.wall / graded, used.own_memory);

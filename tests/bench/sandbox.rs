@@ -38,10 +38,13 @@ impl SandboxCost {
         };
         let sandboxes = sandboxes(&program)?;
         let cache = tempfile::tempdir_in("/tmp")?;
-        std::fs::set_permissions(cache.path(), std::os::unix::fs::PermissionsExt::from_mode(0o711))?;
+        std::fs::set_permissions(
+            cache.path(),
+            std::os::unix::fs::PermissionsExt::from_mode(0o711),
+        )?;
         // This sandbox has users but no namespaces, so its toolchain suits all of them.
-        let toolchain =
-            Toolchain::locate(OsStr::new("rustc"), cache.path())?.for_jobs(&sandboxes[1].1, cache.path())?;
+        let toolchain = Toolchain::locate(OsStr::new("rustc"), cache.path())?
+            .for_jobs(&sandboxes[1].1, cache.path())?;
         let workdir = Workdir::create(Path::new("/tmp"))?;
         std::fs::write(workdir.path().join("lib.rs"), SOURCE)?;
         let mut times: BTreeMap<(&str, usize), Vec<f64>> = BTreeMap::new();
@@ -66,7 +69,8 @@ impl SandboxCost {
                 }
             }
         }
-        let mut text = String::from("job      sandbox                          n   median      p90\n");
+        let mut text =
+            String::from("job      sandbox                          n   median      p90\n");
         for ((job, at), values) in &mut times {
             let name = sandboxes.get(*at).map_or("bare", |(name, _)| name);
             values.sort_by(f64::total_cmp);
@@ -97,7 +101,10 @@ fn sandboxes(program: &Path) -> Result<Vec<(&'static str, ProcessSandbox)>> {
     let auto = |layers: &[LayerName]| make(SandboxMode::Auto, layers);
     Ok(vec![
         ("off", make(SandboxMode::Off, &[])?),
-        ("limits, user", auto(&[Namespaces, Landlock, Seccomp, Cgroup])?),
+        (
+            "limits, user",
+            auto(&[Namespaces, Landlock, Seccomp, Cgroup])?,
+        ),
         ("+ landlock, seccomp", auto(&[Namespaces, Cgroup])?),
         ("+ namespaces", auto(&[Cgroup])?),
         ("all layers", auto(&[])?),
@@ -114,11 +121,19 @@ fn milliseconds(act: impl FnOnce() -> Result<()>) -> Result<f64> {
 fn run(sandbox: Option<&ProcessSandbox>, scratch: &Path) -> Result<()> {
     match sandbox {
         None => bare(Command::new(NOTHING).current_dir(scratch)),
-        Some(sandbox) => job(sandbox, Job::new(NOTHING, scratch, Limits::compile(), Profile::Run)),
+        Some(sandbox) => job(
+            sandbox,
+            Job::new(NOTHING, scratch, Limits::compile(), Profile::Run),
+        ),
     }
 }
 
-fn compile(sandbox: Option<&ProcessSandbox>, toolchain: &Toolchain, out: &Path, source: &Path) -> Result<()> {
+fn compile(
+    sandbox: Option<&ProcessSandbox>,
+    toolchain: &Toolchain,
+    out: &Path,
+    source: &Path,
+) -> Result<()> {
     let arguments = [
         "--edition=2024",
         "--crate-type=lib",
@@ -134,7 +149,8 @@ fn compile(sandbox: Option<&ProcessSandbox>, toolchain: &Toolchain, out: &Path, 
                 .current_dir(out),
         ),
         Some(sandbox) => {
-            let mut compiler = Job::new(toolchain.rustc(), out, Limits::compile(), Profile::Compile);
+            let mut compiler =
+                Job::new(toolchain.rustc(), out, Limits::compile(), Profile::Compile);
             compiler.args = arguments.map(Into::into).to_vec();
             compiler.args.push(source.into());
             compiler.reads = vec![toolchain.root().to_owned(), source.to_owned()];
@@ -145,7 +161,10 @@ fn compile(sandbox: Option<&ProcessSandbox>, toolchain: &Toolchain, out: &Path, 
 }
 
 fn bare(command: &mut Command) -> Result<()> {
-    let status = command.stdin(Stdio::null()).stdout(Stdio::null()).status()?;
+    let status = command
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .status()?;
     if status.success() {
         Ok(())
     } else {
@@ -158,6 +177,11 @@ fn job(sandbox: &ProcessSandbox, job: Job) -> Result<()> {
     if outcome.termination.success() {
         Ok(())
     } else {
-        Err(format!("{}: {}", outcome.termination, String::from_utf8_lossy(&outcome.stderr)).into())
+        Err(format!(
+            "{}: {}",
+            outcome.termination,
+            String::from_utf8_lossy(&outcome.stderr)
+        )
+        .into())
     }
 }

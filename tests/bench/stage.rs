@@ -21,7 +21,8 @@ pub struct Stage {
 impl Stage {
     /// Writes out the embedded course, so that edits to the checkout cannot affect a run.
     pub fn write(work: &Path, wanted: &[String]) -> Result<Self> {
-        let course = Course::embedded().with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
+        let course = Course::embedded()
+            .with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let perfect = |id: &str| {
             course
                 .below(&format!("tests/submissions/{id}/perfect"))
@@ -37,7 +38,10 @@ impl Stage {
             wanted => wanted.to_vec(),
         };
         if exercises.is_empty() || !exercises.iter().all(|id| perfect(id)) {
-            return Err("there must be a sample submission `perfect` of every exercise that is measured".into());
+            return Err(
+                "there must be a sample submission `perfect` of every exercise that is measured"
+                    .into(),
+            );
         }
         if (1..exercises.len()).any(|at| exercises[..at].contains(&exercises[at])) {
             return Err("name each exercise only once".into());
@@ -51,7 +55,10 @@ impl Stage {
             fs::remove_dir_all(stage.submission())?;
         }
         for id in &stage.exercises {
-            stage.copy(&format!("tests/submissions/{id}/perfect"), &stage.submission().join(id))?;
+            stage.copy(
+                &format!("tests/submissions/{id}/perfect"),
+                &stage.submission().join(id),
+            )?;
             stage.copy(
                 &format!("exercises/{id}"),
                 &stage.course_copy().join("exercises").join(id),
@@ -90,7 +97,11 @@ impl Stage {
             .and_then(Value::as_array)
             .map(Vec::as_slice)
             .unwrap_or_default();
-        Ok(names.iter().filter_map(Value::as_str).map(str::to_owned).collect())
+        Ok(names
+            .iter()
+            .filter_map(Value::as_str)
+            .map(str::to_owned)
+            .collect())
     }
 
     /// Writes the files below a folder of the course into a directory.

@@ -70,7 +70,12 @@ impl<'a> Figures<'a> {
                 Task::Cargo(at, Profile::Tuned),
                 &cargo,
             );
-            self.row(&mut text, "     public and hidden checks", Task::Functional(at), &cargo);
+            self.row(
+                &mut text,
+                "     public and hidden checks",
+                Task::Functional(at),
+                &cargo,
+            );
             self.row(&mut text, "     grade --no-cache", Task::Graded(at), &cargo);
         }
         let all = |round: usize| self.sequential(round);
@@ -80,7 +85,12 @@ impl<'a> Figures<'a> {
             Task::FunctionalTogether,
             &all,
         );
-        self.row(&mut text, "all, two at a time, graded", Task::GradedTogether, &all);
+        self.row(
+            &mut text,
+            "all, two at a time, graded",
+            Task::GradedTogether,
+            &all,
+        );
         self.row(&mut text, "all, from the cache", Task::Again, &all);
         self.row(&mut text, "moulinette --help", Task::Help, &all);
         self.splits(&mut text);
@@ -109,7 +119,13 @@ impl<'a> Figures<'a> {
             .collect()
     }
 
-    fn row<'b>(&self, text: &mut String, name: &str, task: Task, base: &impl Fn(usize) -> Vec<&'b Usage>) {
+    fn row<'b>(
+        &self,
+        text: &mut String,
+        name: &str,
+        task: Task,
+        base: &impl Fn(usize) -> Vec<&'b Usage>,
+    ) {
         let figure = |figure: fn(&Usage) -> f64| self.median(task, figure);
         writeln!(
             text,
@@ -128,7 +144,9 @@ impl<'a> Figures<'a> {
         text.push_str("\nPublic and hidden checks with one job slot, in ms: wall (CPU); overlapping jobs are counted separately\n");
         for (at, id) in self.exercises.iter().enumerate() {
             let part = |part: fn(&Split) -> f64| {
-                1e3 * self.median(Task::OneByOne(at), |used| used.split.as_ref().map_or(0.0, part))
+                1e3 * self.median(Task::OneByOne(at), |used| {
+                    used.split.as_ref().map_or(0.0, part)
+                })
             };
             writeln!(
                 text,
@@ -180,7 +198,9 @@ impl<'a> Figures<'a> {
                 "",
             );
             let overhead = self.median(Task::OneByOne(at), |used| {
-                used.split.as_ref().map_or(0.0, |split| split.overhead() / split.whole)
+                used.split
+                    .as_ref()
+                    .map_or(0.0, |split| split.overhead() / split.whole)
             });
             target(
                 format!("{id}: grader overhead as a share of wall time"),
@@ -221,7 +241,12 @@ impl<'a> Figures<'a> {
             "ms",
         );
         if let Some(verify) = &self.verify {
-            target(format!("verify {}", self.exercises[0]), 15.0, verify.wall, "s");
+            target(
+                format!("verify {}", self.exercises[0]),
+                15.0,
+                verify.wall,
+                "s",
+            );
         }
         targets
     }
@@ -231,11 +256,18 @@ impl<'a> Figures<'a> {
     }
 
     /// Returns the median over all rounds of a task's cost divided by the cost of `base`.
-    fn ratio<'b>(&self, task: Task, base: &impl Fn(usize) -> Vec<&'b Usage>, figure: fn(&Usage) -> f64) -> f64 {
+    fn ratio<'b>(
+        &self,
+        task: Task,
+        base: &impl Fn(usize) -> Vec<&'b Usage>,
+        figure: fn(&Usage) -> f64,
+    ) -> f64 {
         let ratios = self.used[&task].iter().enumerate();
         median(
             ratios
-                .map(|(round, used)| figure(used) / base(round).into_iter().map(figure).sum::<f64>())
+                .map(|(round, used)| {
+                    figure(used) / base(round).into_iter().map(figure).sum::<f64>()
+                })
                 .collect(),
         )
     }

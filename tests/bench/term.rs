@@ -45,7 +45,9 @@ impl Term {
             let name = format!("month-{month}");
             link(&path("original"), &path(&name))?;
             fs::write(path("roster.csv"), self.roster(month))?;
-            let mut cohort = ours.program.command(&["cohort", "--quiet", "--assignment", &name]);
+            let mut cohort = ours
+                .program
+                .command(&["cohort", "--quiet", "--assignment", &name]);
             cohort.arg("--output").arg(path(&name));
             clock::run(
                 cohort
@@ -62,7 +64,12 @@ impl Term {
 
         let (mut graded, mut combined) = (Vec::new(), Vec::new());
         for round in 0..self.runs {
-            eprintln!("round {} of {}, load {}", round + 1, self.runs, crate::busy());
+            eprintln!(
+                "round {} of {}, load {}",
+                round + 1,
+                self.runs,
+                crate::busy()
+            );
             graded.push(ours.graded(None)?.wall);
             let output = path(&format!("term-{round}"));
             combined.push(

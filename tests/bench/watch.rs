@@ -22,7 +22,13 @@ const TARGET: f64 = 1.5;
 
 /// The exercise, its sample, the file and function to edit, and a fault to put at its start.
 const CASES: [(&str, &str, &str, &str, &str); 3] = [
-    ("ex00", "merge-forgets-local-tick", "lib.rs", "fn merge(", ""),
+    (
+        "ex00",
+        "merge-forgets-local-tick",
+        "lib.rs",
+        "fn merge(",
+        "",
+    ),
     (
         "ex02",
         "commits-old-terms-by-counting",
@@ -60,12 +66,21 @@ impl Watch {
     pub fn run(&self) -> Result<()> {
         let stage = Stage::write(&crate::work()?, &CASES.map(|case| case.0.to_owned()))?;
         let program = self.measured.prepare()?;
-        let target = std::path::absolute(self.target_dir.clone().unwrap_or(stage.work.join("watch-target")))?;
+        let target = std::path::absolute(
+            self.target_dir
+                .clone()
+                .unwrap_or(stage.work.join("watch-target")),
+        )?;
         // Each side has its own repository, so that they never work at the same time.
         let scratch = tempfile::tempdir_in(&stage.work)?;
         let [tested, watched] = ["cargo", "watch"].map(|name| scratch.path().join(name));
         for repository in [&tested, &watched] {
-            clock::run(program.command(&["init"]).arg(repository).args(&stage.exercises))?;
+            clock::run(
+                program
+                    .command(&["init"])
+                    .arg(repository)
+                    .args(&stage.exercises),
+            )?;
         }
         print_table("      cargo test    watch  whole run  ratio\n")?;
         for (id, sample, file, function, fault) in CASES {
@@ -80,20 +95,27 @@ impl Watch {
             }
             let file = Path::new(id).join("src").join(file);
             let source = fs::read_to_string(tested.join(&file))?;
-            let start = source.find(function).ok_or("the sample lacks the function to edit")?;
-            let (head, body) = source.split_at(start + source[start..].find('{').ok_or("it has no body")? + 1);
+            let start = source
+                .find(function)
+                .ok_or("the sample lacks the function to edit")?;
+            let (head, body) =
+                source.split_at(start + source[start..].find('{').ok_or("it has no body")? + 1);
 
             let body = format!("{fault}{body}");
             for repository in [&tested, &watched] {
                 fs::write(repository.join(&file), format!("{head}{body}"))?;
             }
             cargo_test(&tested.join(id), &target)?;
-            let mut watcher = Watcher::start(program.command(&["watch", "--lang", "en"]).arg(&watched))?;
+            let mut watcher =
+                Watcher::start(program.command(&["watch", "--lang", "en"]).arg(&watched))?;
             watcher.wait_for("Waiting")?;
             let mut rounds = Vec::new();
             for round in 1..=self.runs {
                 // Each edit adds a line, which also moves all the code below it.
-                let edited = format!("{head}{}{body}", "\n        std::hint::black_box(1);".repeat(round));
+                let edited = format!(
+                    "{head}{}{body}",
+                    "\n        std::hint::black_box(1);".repeat(round)
+                );
                 fs::write(tested.join(&file), &edited)?;
                 let cargo = cargo_test(&tested.join(id), &target)?;
                 let saved = Instant::now();
@@ -128,7 +150,11 @@ fn cargo_test(package: &Path, target: &Path) -> Result<f64> {
         .env("RUST_BACKTRACE", "0")
         .output()?;
     if !String::from_utf8_lossy(&output.stdout).contains("test result:") {
-        return Err(format!("cargo ran no tests:\n{}", String::from_utf8_lossy(&output.stderr)).into());
+        return Err(format!(
+            "cargo ran no tests:\n{}",
+            String::from_utf8_lossy(&output.stderr)
+        )
+        .into());
     }
     Ok(started.elapsed().as_secs_f64())
 }
@@ -138,7 +164,10 @@ struct Watcher(Child, BufReader<ChildStdout>);
 
 impl Watcher {
     fn start(command: &mut Command) -> Result<Self> {
-        let mut child = command.env("COLUMNS", "200").stdout(Stdio::piped()).spawn()?;
+        let mut child = command
+            .env("COLUMNS", "200")
+            .stdout(Stdio::piped())
+            .spawn()?;
         let output = child.stdout.take().ok_or("standard output is piped")?;
         Ok(Self(child, BufReader::new(output)))
     }

@@ -26,7 +26,11 @@ impl Whole {
     pub fn run(&self) -> Result<()> {
         let stage = Stage::write(&crate::work()?, &self.exercises)?;
         let programs = self.programs.prepare(&stage.exercises)?;
-        let mut rounds = Vec::from_iter(programs.iter().map(|program| (program, Vec::new(), Vec::new())));
+        let mut rounds = Vec::from_iter(
+            programs
+                .iter()
+                .map(|program| (program, Vec::new(), Vec::new())),
+        );
         for round in 1..=self.runs {
             let mut order = Vec::from_iter(&mut rounds);
             if round % 2 == 0 {

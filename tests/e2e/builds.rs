@@ -10,7 +10,9 @@ use crate::support::{names, repository};
 
 /// Grades the reference of ex26 with `statement` at the start of each `receive`, and `items` added.
 fn grade_with(statement: &str, items: &str) -> Value {
-    grade("true", &edit_reference(statement, items), &[]).expect(0).json()
+    grade("true", &edit_reference(statement, items), &[])
+        .expect(0)
+        .json()
 }
 
 fn edit_reference(statement: &str, items: &str) -> TempDir {
@@ -18,7 +20,10 @@ fn edit_reference(statement: &str, items: &str) -> TempDir {
     let (sources, mut is_inserted) = (submission.path().join("ex26/src"), false);
     for name in names(&sources) {
         let mut text = fs::read_to_string(sources.join(&name)).expect("the file was just copied");
-        let starts = Vec::from_iter(text.rmatch_indices("pub fn receive(").map(|(start, _)| start));
+        let starts = Vec::from_iter(
+            text.rmatch_indices("pub fn receive(")
+                .map(|(start, _)| start),
+        );
         for start in starts {
             let body = start + text[start..].find('{').expect("the function has a body") + 1;
             text.insert_str(body, statement);
@@ -32,9 +37,15 @@ fn edit_reference(statement: &str, items: &str) -> TempDir {
 
 /// Returns the distinct verdicts of the checks whose IDs start with `kind`.
 fn verdicts<'a>(card: &'a Value, kind: &str) -> Vec<&'a str> {
-    let checks = card["exercises"][0]["checks"].as_array().into_iter().flatten();
-    let selected = checks.filter(|check| check["id"].as_str().is_some_and(|id| id.starts_with(kind)));
-    let mut verdicts: Vec<_> = selected.filter_map(|check| check["verdict"].as_str()).collect();
+    let checks = card["exercises"][0]["checks"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    let selected =
+        checks.filter(|check| check["id"].as_str().is_some_and(|id| id.starts_with(kind)));
+    let mut verdicts: Vec<_> = selected
+        .filter_map(|check| check["verdict"].as_str())
+        .collect();
     verdicts.sort_unstable();
     verdicts.dedup();
     verdicts
@@ -44,7 +55,11 @@ fn verdicts<'a>(card: &'a Value, kind: &str) -> Vec<&'a str> {
 fn debug_assertions_apply_to_checks_but_not_to_budgets() {
     let card = grade_with("debug_assert!(std::hint::black_box(false));", "");
     assert!(verdicts(&card, "spec/").contains(&"failed"));
-    assert!(verdicts(&card, "hidden/").iter().any(|verdict| *verdict != "passed"));
+    assert!(
+        verdicts(&card, "hidden/")
+            .iter()
+            .any(|verdict| *verdict != "passed")
+    );
     assert_eq!(verdicts(&card, "budget/"), ["passed"]);
 }
 
@@ -52,15 +67,24 @@ fn debug_assertions_apply_to_checks_but_not_to_budgets() {
 fn an_overflow_panics_without_debug_assertions() {
     let card = grade_with("let _ = std::hint::black_box(u8::MAX) + 1;", "");
     assert!(verdicts(&card, "spec/").contains(&"failed"));
-    assert!(verdicts(&card, "hidden/").iter().any(|verdict| *verdict != "passed"));
+    assert!(
+        verdicts(&card, "hidden/")
+            .iter()
+            .any(|verdict| *verdict != "passed")
+    );
 }
 
 #[test]
 fn a_manifest_turns_off_overflow_checks_in_budgets_too() {
     let submission = edit_reference("let _ = std::hint::black_box(u8::MAX) + 1;", "");
     let path = submission.path().join("ex26/Cargo.toml");
-    let manifest = fs::read_to_string(repository().join("templates/ex26/Cargo.toml")).expect("the starter has one");
-    fs::write(path, manifest + "\n[profile.test]\noverflow-checks = false\n").expect("the copy is writable");
+    let manifest = fs::read_to_string(repository().join("templates/ex26/Cargo.toml"))
+        .expect("the starter has one");
+    fs::write(
+        path,
+        manifest + "\n[profile.test]\noverflow-checks = false\n",
+    )
+    .expect("the copy is writable");
     let card = grade("true", &submission, &[]).expect(0).json();
     assert_eq!(verdicts(&card, ""), ["passed"]);
 }
@@ -74,14 +98,26 @@ fn unused_code_that_cannot_be_generated_is_accepted_as_by_cargo() {
 
 #[test]
 fn the_order_of_a_hash_set_is_the_same_in_every_grading_but_differs_between_sets() {
-    let statement = "let order = || Vec::from_iter(std::collections::HashSet::<u8>::from_iter(0..20));
+    let statement =
+        "let order = || Vec::from_iter(std::collections::HashSet::<u8>::from_iter(0..20));
         let first = order();
         assert!(first == order(), \"order {first:?}\");";
     let [first, second] = [(); 2].map(|()| {
-        let card = grade("true", &edit_reference(statement, ""), &[]).expect(0).json();
-        let checks = card["exercises"][0]["checks"].as_array().into_iter().flatten();
+        let card = grade("true", &edit_reference(statement, ""), &[])
+            .expect(0)
+            .json();
+        let checks = card["exercises"][0]["checks"]
+            .as_array()
+            .into_iter()
+            .flatten();
         let orders = checks.filter_map(|check| {
-            let order = check.to_string().split_once("order [")?.1.split_once(']')?.0.to_owned();
+            let order = check
+                .to_string()
+                .split_once("order [")?
+                .1
+                .split_once(']')?
+                .0
+                .to_owned();
             Some(format!("{} {order}", check["id"].as_str()?))
         });
         orders.collect::<Vec<_>>()

@@ -7,7 +7,9 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::schema;
-use crate::support::{Outcome, Sample, command, copy, exercises_below, finish, moulinette, scratch};
+use crate::support::{
+    Outcome, Sample, command, copy, exercises_below, finish, moulinette, scratch,
+};
 
 /// Grades a submission for instructors, as JSON.
 fn grade<A: AsRef<OsStr>>(directory: &Path, options: impl IntoIterator<Item = A>) -> Outcome {
@@ -26,7 +28,10 @@ fn split(outcome: &Outcome) -> (String, Value) {
         .as_object_mut()
         .and_then(|card| card.remove("timing"))
         .expect("a card says how long it took");
-    (serde_json::to_string_pretty(&card).expect("it was JSON"), timing)
+    (
+        serde_json::to_string_pretty(&card).expect("it was JSON"),
+        timing,
+    )
 }
 
 fn exercise<'c>(card: &'c Value, id: &str) -> &'c Value {
@@ -94,15 +99,20 @@ fn another_seed_is_on_the_card_and_changes_no_verdict() {
         )
         .json(),
     );
-    assert_eq!((usual["seed"].clone(), other["seed"].clone()), (0.into(), 99.into()));
+    assert_eq!(
+        (usual["seed"].clone(), other["seed"].clone()),
+        (0.into(), 99.into())
+    );
     let verdicts = |card: &Value| -> Vec<(Value, Value)> {
         let checks = exercise(card, "ex00")["checks"]
             .as_array()
             .expect("an exercise has checks")
             .clone();
-        let functional = checks
-            .into_iter()
-            .filter(|check| !check["id"].as_str().is_some_and(|id| id.starts_with("budget/")));
+        let functional = checks.into_iter().filter(|check| {
+            !check["id"]
+                .as_str()
+                .is_some_and(|id| id.starts_with("budget/"))
+        });
         functional
             .map(|check| (check["id"].clone(), check["verdict"].clone()))
             .collect()
@@ -174,7 +184,9 @@ fn absent_exercises_are_missing_and_unrelated_folders_are_ignored() {
         let missing = exercise(&card, &id);
         assert_eq!(missing["state"], "missing", "{id}");
         assert_eq!(missing["percentage"].as_f64(), Some(0.0), "{id}");
-        let checks = missing["checks"].as_array().expect("an exercise has checks");
+        let checks = missing["checks"]
+            .as_array()
+            .expect("an exercise has checks");
         assert!(checks.is_empty(), "{id}: {checks:?}");
     }
     assert_eq!(card["mark"].as_f64(), Some(0.0));
@@ -206,16 +218,34 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
             .clone();
         checks
             .into_iter()
-            .filter(|check| check["id"].as_str().is_some_and(|id| id.starts_with("hidden/")))
+            .filter(|check| {
+                check["id"]
+                    .as_str()
+                    .is_some_and(|id| id.starts_with("hidden/"))
+            })
             .collect()
     };
     let (student, instructor) = (card("student"), card("instructor"));
-    assert!(hidden(&instructor).iter().all(|check| check.get("points").is_some()));
-    assert!(hidden(&student).iter().all(|check| check.get("points").is_none()));
-    assert!(!hidden(&student).is_empty(), "a student sees that they exist");
+    assert!(
+        hidden(&instructor)
+            .iter()
+            .all(|check| check.get("points").is_some())
+    );
+    assert!(
+        hidden(&student)
+            .iter()
+            .all(|check| check.get("points").is_none())
+    );
+    assert!(
+        !hidden(&student).is_empty(),
+        "a student sees that they exist"
+    );
     assert_eq!(student["mark"], instructor["mark"]);
     assert_eq!(
-        schema::mismatches(&moulinette(["schema", "scorecard"]).expect(0).json(), &student),
+        schema::mismatches(
+            &moulinette(["schema", "scorecard"]).expect(0).json(),
+            &student
+        ),
         [""; 0]
     );
 }

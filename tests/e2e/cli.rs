@@ -29,14 +29,26 @@ fn filters(places: &[(&Path, &'static str)]) -> Vec<(String, &'static str)> {
                 format!("\\{character}")
             }
         };
-        path.to_string_lossy().chars().map(escape).collect::<String>()
+        path.to_string_lossy()
+            .chars()
+            .map(escape)
+            .collect::<String>()
     };
-    let mut filters: Vec<(String, &'static str)> = places.iter().map(|(path, name)| (literal(path), *name)).collect();
+    let mut filters: Vec<(String, &'static str)> = places
+        .iter()
+        .map(|(path, name)| (literal(path), *name))
+        .collect();
     filters.push((literal(cache()), "[cache]"));
     filters.push((literal(repository()), "[repository]"));
     filters.push((r"\b\d+(\.\d+)? ?(ms|s)\b".to_owned(), "[duration]"));
-    filters.push((r"rustc \d+\.\d+\.\d+\S*( \([^)]*\))?".to_owned(), "rustc [version]"));
-    filters.push((r"moulinette \d+\.\d+\.\d+".to_owned(), "moulinette [version]"));
+    filters.push((
+        r"rustc \d+\.\d+\.\d+\S*( \([^)]*\))?".to_owned(),
+        "rustc [version]",
+    ));
+    filters.push((
+        r"moulinette \d+\.\d+\.\d+".to_owned(),
+        "moulinette [version]",
+    ));
     filters.push((r"\b[0-9a-f]{16,64}\b".to_owned(), "[digest]"));
     // Adding an exercise must not change the snapshots.
     filters.push((r"ex00(, ex\d\d)+".to_owned(), "[all exercises]"));
@@ -54,7 +66,11 @@ fn snapshot(name: &str, outcome: &Outcome, places: &[(&Path, &'static str)]) {
     settings.set_omit_expression(true);
     settings.set_snapshot_path("snapshots");
     let filters = filters(places);
-    settings.set_filters(filters.iter().map(|(pattern, name)| (pattern.as_str(), *name)));
+    settings.set_filters(
+        filters
+            .iter()
+            .map(|(pattern, name)| (pattern.as_str(), *name)),
+    );
     settings.bind(|| insta::assert_snapshot!(name, text));
 }
 
@@ -72,10 +88,15 @@ fn grade<A: AsRef<OsStr>>(sample: &Sample, options: impl IntoIterator<Item = A>)
 fn small_course(exercise: &str) -> TempDir {
     let course = scratch();
     fs::create_dir_all(course.path().join("templates/fr")).expect("a folder can be made");
-    for file in ["Cargo.toml", "Cargo.lock", &format!("templates/fr/{exercise}.toml")] {
+    for file in [
+        "Cargo.toml",
+        "Cargo.lock",
+        &format!("templates/fr/{exercise}.toml"),
+    ] {
         fs::copy(repository().join(file), course.path().join(file)).expect("a file can be copied");
     }
-    let folders = ["exercises", "reference", "templates"].map(|folder| format!("{folder}/{exercise}"));
+    let folders =
+        ["exercises", "reference", "templates"].map(|folder| format!("{folder}/{exercise}"));
     let runtimes = ["grader/runner", "grader/judge"].map(str::to_owned);
     for folder in folders.iter().chain(&runtimes) {
         copy(&repository().join(folder), &course.path().join(folder));
@@ -83,7 +104,8 @@ fn small_course(exercise: &str) -> TempDir {
     fs::create_dir(course.path().join("rubrics")).expect("a folder can be made");
     for rubric in ["concepts.toml", "course.toml", &format!("{exercise}.toml")] {
         let path = Path::new("rubrics").join(rubric);
-        fs::copy(repository().join(&path), course.path().join(&path)).expect("a file can be copied");
+        fs::copy(repository().join(&path), course.path().join(&path))
+            .expect("a file can be copied");
     }
     course
 }

@@ -31,15 +31,30 @@ int clock_gettime(int clock, struct timespec *time) {
 fn a_clock_that_jumps_changes_no_verdict() {
     let right = right();
     let tools = scratch();
-    let (source, library) = (tools.path().join("jumping.c"), tools.path().join("jumping.so"));
+    let (source, library) = (
+        tools.path().join("jumping.c"),
+        tools.path().join("jumping.so"),
+    );
     fs::write(&source, JUMPING).expect("written");
     let mut compiler = Command::new("cc");
-    compiler.args(["-shared", "-fPIC", "-o"]).arg(&library).arg(&source);
-    assert!(compiler.status().expect("there is a C compiler: it links").success());
+    compiler
+        .args(["-shared", "-fPIC", "-o"])
+        .arg(&library)
+        .arg(&source);
+    assert!(
+        compiler
+            .status()
+            .expect("there is a C compiler: it links")
+            .success()
+    );
 
     let year = |card: &serde_json::Value| {
-        let date = card["timing"]["started_at"].as_str().expect("a card has a date");
-        date[..4].parse::<i32>().expect("a date begins with its year")
+        let date = card["timing"]["started_at"]
+            .as_str()
+            .expect("a card has a date");
+        date[..4]
+            .parse::<i32>()
+            .expect("a date begins with its year")
     };
     let place = accessible_dir();
     let before = finish(grading(command(), place.path())).expect(0).json();
@@ -47,5 +62,9 @@ fn a_clock_that_jumps_changes_no_verdict() {
     jumping.env("LD_PRELOAD", &library);
     let card = finish(jumping).expect(0).json();
     assert_eq!(mark_and_verdicts(&card), right);
-    assert_eq!((year(&card) - year(&before)).abs(), 10, "the date was another");
+    assert_eq!(
+        (year(&card) - year(&before)).abs(),
+        10,
+        "the date was another"
+    );
 }

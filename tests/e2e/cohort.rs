@@ -29,7 +29,8 @@ impl Site {
 
     fn write(&self, relative: &str, contents: impl AsRef<[u8]>) {
         let path = self.path(relative);
-        fs::create_dir_all(path.parent().expect("it is below the site")).expect("a folder can be made");
+        fs::create_dir_all(path.parent().expect("it is below the site"))
+            .expect("a folder can be made");
         fs::write(path, contents).expect("a file can be written");
     }
 
@@ -48,7 +49,9 @@ impl Site {
 
     fn command(&self, arguments: &str) -> Command {
         let mut command = support::command();
-        command.args(arguments.split(' ')).current_dir(self.0.path());
+        command
+            .args(arguments.split(' '))
+            .current_dir(self.0.path());
         command
     }
 
@@ -58,7 +61,8 @@ impl Site {
 
     /// Returns the named columns of each line of `grades.csv`, joined by `|`.
     fn grades(&self, class: &str, columns: &str) -> Vec<String> {
-        let mut reader = csv::Reader::from_path(self.path(class).join("grades.csv")).expect("there are grades");
+        let mut reader =
+            csv::Reader::from_path(self.path(class).join("grades.csv")).expect("there are grades");
         let select = |row: BTreeMap<String, String>| {
             Vec::from_iter(columns.split(' ').map(|column| row[column].as_str())).join("|")
         };
@@ -71,7 +75,10 @@ impl Site {
     /// Asserts that two classes have the same grades, reports and scorecards, apart from timings.
     fn assert_same(&self, classes: [&str; 2]) {
         let [first, second] = classes.map(|class| {
-            let mut files = BTreeMap::from([("grades".to_owned(), self.read(&format!("{class}/grades.csv")))]);
+            let mut files = BTreeMap::from([(
+                "grades".to_owned(),
+                self.read(&format!("{class}/grades.csv")),
+            )]);
             for name in names(&self.path(class).join("reports")) {
                 files.insert(name.clone(), self.read(&format!("{class}/reports/{name}")));
             }
@@ -91,7 +98,8 @@ impl Site {
 
 /// Returns the source of a sample of ex26.
 fn source(sample: &str) -> String {
-    fs::read_to_string(Sample::named("ex26", sample).directory().join("src/lib.rs")).expect("the sample exists")
+    fs::read_to_string(Sample::named("ex26", sample).directory().join("src/lib.rs"))
+        .expect("the sample exists")
 }
 
 /// Returns a source that is quick to grade, because it does not compile.
@@ -109,6 +117,9 @@ fn a_class_keeps_the_language_of_its_reports() {
         ("rescore class --apply --lang en", "does not compile"),
     ] {
         site.run(command).expect(0);
-        assert!(site.read("class/reports/example.html").contains(expected), "{command}");
+        assert!(
+            site.read("class/reports/example.html").contains(expected),
+            "{command}"
+        );
     }
 }

@@ -56,7 +56,10 @@ fn assert_extends(old: &Value, new: &Value, path: &str) {
         // Reading and writing JSON may change the last digit of a measurement.
         (Value::Number(old), Value::Number(new)) if old.is_f64() && new.is_f64() => {
             let [old, new] = [old, new].map(|number| number.as_f64().expect("it is a float"));
-            assert!((old - new).abs() <= old.abs() * 1e-12, "{path}: {old} became {new}");
+            assert!(
+                (old - new).abs() <= old.abs() * 1e-12,
+                "{path}: {old} became {new}"
+            );
         }
         _ => assert_eq!(old, new, "{path}"),
     }
@@ -71,7 +74,15 @@ fn a_recorded_scorecard_is_read_without_loss() {
         assert_eq!(schema::mismatches(&schema, &recorded), [""; 0]);
         let report = |format| {
             let path = path.to_str().unwrap();
-            moulinette(["report", path, "--audience", "instructor", "--format", format]).expect(0)
+            moulinette([
+                "report",
+                path,
+                "--audience",
+                "instructor",
+                "--format",
+                format,
+            ])
+            .expect(0)
         };
         assert_extends(&recorded, &report("json").json(), &version);
         assert!(report("html").stdout.contains("VectorClock::new()"));
@@ -95,6 +106,10 @@ fn a_recorded_class_is_scored_again_with_the_same_grades() {
             finish(command).expect(0);
         }
         assert_extends(&recorded, &grades(), &version);
-        assert!(site.path().join("class/reports/example-wrong.html").is_file());
+        assert!(
+            site.path()
+                .join("class/reports/example-wrong.html")
+                .is_file()
+        );
     }
 }

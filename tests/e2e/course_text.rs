@@ -14,7 +14,10 @@ fn grade(exercise: &str, edits: &[(&str, &str, &str)], extensions: bool) -> Valu
         &repository().join("reference").join(exercise).join("src"),
         &submission.path().join("src"),
     );
-    let manifest = repository().join("templates").join(exercise).join("Cargo.toml");
+    let manifest = repository()
+        .join("templates")
+        .join(exercise)
+        .join("Cargo.toml");
     fs::copy(manifest, submission.path().join("Cargo.toml")).expect("the template has a manifest");
     for (file, from, to) in edits {
         replace(&submission.path().join("src").join(file), from, to);
@@ -37,7 +40,10 @@ fn grade(exercise: &str, edits: &[(&str, &str, &str)], extensions: bool) -> Valu
         "--audience",
         "instructor",
     ]);
-    command.arg("--rubrics").arg(rubrics.path()).arg(submission.path());
+    command
+        .arg("--rubrics")
+        .arg(rubrics.path())
+        .arg(submission.path());
     finish(command).expect(0).json()["exercises"][0].take()
 }
 
@@ -49,7 +55,10 @@ fn replace(path: &Path, from: &str, to: &str) {
 
 /// Counts the checks with one of `verdicts`.
 fn count(result: &Value, verdicts: &[&str]) -> usize {
-    let checks = result["checks"].as_array().expect("the result lists checks").iter();
+    let checks = result["checks"]
+        .as_array()
+        .expect("the result lists checks")
+        .iter();
     checks
         .filter(|check| verdicts.iter().any(|verdict| check["verdict"] == *verdict))
         .count()
@@ -64,20 +73,36 @@ fn private_fields_of_ex14_cost_no_check() {
     ];
     let result = grade("ex14", &edits, true);
     // The budget may be inconclusive on a busy host.
-    assert_eq!(count(&result, &["passed", "inconclusive"]), 53, "{result:#}");
+    assert_eq!(
+        count(&result, &["passed", "inconclusive"]),
+        53,
+        "{result:#}"
+    );
 }
 
 #[test]
 fn a_private_field_stands_in_for_its_accessor() {
-    let result = grade("ex26", &[("lamport.rs", "pub fn time(", "pub fn now(")], true);
-    assert_eq!(count(&result, &["passed", "inconclusive"]), 33, "{result:#}");
+    let result = grade(
+        "ex26",
+        &[("lamport.rs", "pub fn time(", "pub fn now(")],
+        true,
+    );
+    assert_eq!(
+        count(&result, &["passed", "inconclusive"]),
+        33,
+        "{result:#}"
+    );
 }
 
 #[test]
 #[ignore = "builds the kit of ex12"]
 fn ex12_needs_only_the_printed_api_when_extensions_are_off() {
     let edits = [
-        ("lib.rs", "multi::MultiPaxos;", "multi::MultiPaxos as Other;"),
+        (
+            "lib.rs",
+            "multi::MultiPaxos;",
+            "multi::MultiPaxos as Other;",
+        ),
         ("proposer.rs", "pub fn accept(", "pub(crate) fn accept("),
     ];
     assert_eq!(count(&grade("ex12", &edits, true), &["not_compiled"]), 30);

@@ -34,8 +34,14 @@ impl Example {
     pub fn new(settings: &str, reference: Files<'_>) -> Self {
         let example = Self(scratch());
         let has_library = reference.iter().any(|(path, _)| *path == "src/lib.rs");
-        let entry = if has_library { "src/lib.rs" } else { "src/main.rs" };
-        let exercise = format!("id = 'lists'\ntitle = 'Lists'\nsummary = 'An example'\nentry = '{entry}'\n{settings}");
+        let entry = if has_library {
+            "src/lib.rs"
+        } else {
+            "src/main.rs"
+        };
+        let exercise = format!(
+            "id = 'lists'\ntitle = 'Lists'\nsummary = 'An example'\nentry = '{entry}'\n{settings}"
+        );
         let files = [
             (
                 "rubrics/course.toml",
@@ -62,7 +68,8 @@ impl Example {
     pub fn write(&self, folder: &str, files: Files<'_>) {
         for (path, text) in files {
             let path = self.path().join(folder).join(path);
-            fs::create_dir_all(path.parent().expect("it is in a folder")).expect("the folder is writable");
+            fs::create_dir_all(path.parent().expect("it is in a folder"))
+                .expect("the folder is writable");
             fs::write(path, text).expect("the file is writable");
         }
     }
@@ -91,7 +98,10 @@ pub struct Graded(pub Value);
 impl Graded {
     /// Returns the verdict and the detail of each check, by its ID without `spec/`.
     pub fn checks(&self) -> BTreeMap<&str, (&str, &str)> {
-        let checks = self.0["exercises"][0]["checks"].as_array().into_iter().flatten();
+        let checks = self.0["exercises"][0]["checks"]
+            .as_array()
+            .into_iter()
+            .flatten();
         checks
             .map(|check| {
                 let [id, verdict, detail] =

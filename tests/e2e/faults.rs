@@ -12,7 +12,9 @@ use sandbox::testing::skip;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::support::{Outcome, Sample, cache, command, command_with_cache, finish, moulinette, scratch};
+use crate::support::{
+    Outcome, Sample, cache, command, command_with_cache, finish, moulinette, scratch,
+};
 
 /// How many graders start at once.
 const GRADER_COUNT: usize = 16;
@@ -37,9 +39,14 @@ pub fn grading(mut command: Command, temporary: &Path) -> Command {
 /// Extracts the mark and verdicts for comparison. An inconclusive budget is tolerated, because the
 /// host may be busy.
 pub fn mark_and_verdicts(card: &Value) -> Value {
-    let checks = card["exercises"][0]["checks"].as_array().expect("a list").iter();
+    let checks = card["exercises"][0]["checks"]
+        .as_array()
+        .expect("a list")
+        .iter();
     let verdicts = checks.map(|check| {
-        let budget = check["id"].as_str().is_some_and(|id| id.starts_with("budget/"));
+        let budget = check["id"]
+            .as_str()
+            .is_some_and(|id| id.starts_with("budget/"));
         match check["verdict"].as_str() {
             Some("inconclusive") if budget => (check["id"].clone(), Value::from("passed")),
             _ => (check["id"].clone(), check["verdict"].clone()),
@@ -107,12 +114,21 @@ fn a_full_disk_never_lowers_a_mark() {
     let mut outcomes = Vec::new();
     for size in ["16k", "200k", "1m", "2m", "4m", "8m", "512m"] {
         let options = format!("size={size},mode=0755");
-        let disk = Mounted::new(Path::new("none"), Some("tmpfs"), MsFlags::empty(), Some(&options));
+        let disk = Mounted::new(
+            Path::new("none"),
+            Some("tmpfs"),
+            MsFlags::empty(),
+            Some(&options),
+        );
         let Some(disk) = disk else {
             return skip("mount");
         };
         let outcome = finish(grading(command(), disk.0.path()));
-        outcomes.push(assert_correct_or_no_mark(outcome, &right, &format!("a disk of {size}")));
+        outcomes.push(assert_correct_or_no_mark(
+            outcome,
+            &right,
+            &format!("a disk of {size}"),
+        ));
     }
     assert_eq!(
         (outcomes.first(), outcomes.last()),
@@ -128,8 +144,14 @@ fn a_read_only_cache_is_usable() {
         return skip("mount");
     };
     let read_only = MsFlags::MS_BIND | MsFlags::MS_REMOUNT | MsFlags::MS_RDONLY;
-    mount(None::<&Path>, bound.0.path(), None::<&str>, read_only, None::<&str>)
-        .expect("what is mounted can be made read-only");
+    mount(
+        None::<&Path>,
+        bound.0.path(),
+        None::<&str>,
+        read_only,
+        None::<&str>,
+    )
+    .expect("what is mounted can be made read-only");
     let place = accessible_dir();
     let outcome = finish(grading(command_with_cache(bound.0.path()), place.path()));
     assert!(
@@ -160,7 +182,13 @@ fn compilers(place: &Path) -> Vec<i32> {
 
 fn parent(number: i32) -> Option<i32> {
     let status = fs::read_to_string(format!("/proc/{number}/stat")).ok()?;
-    status.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()
+    status
+        .rsplit_once(')')?
+        .1
+        .split_whitespace()
+        .nth(1)?
+        .parse()
+        .ok()
 }
 
 fn start(mut command: Command) -> Child {
@@ -184,7 +212,9 @@ fn end(child: Child) -> Outcome {
 #[ignore = "grades many times"]
 fn many_graders_at_once_share_the_cores_and_agree() {
     let right = right();
-    let cores = std::thread::available_parallelism().expect("there are some").get();
+    let cores = std::thread::available_parallelism()
+        .expect("there are some")
+        .get();
     let place = accessible_dir();
     // Private slots, so that other tests cannot starve these graders.
     let slots = scratch();
@@ -207,5 +237,8 @@ fn many_graders_at_once_share_the_cores_and_agree() {
         let outcome = end(child).expect(0);
         assert_correct_or_no_mark(outcome, &right, "one of many");
     }
-    assert!((1..=cores).contains(&most), "{most} compilers at once on {cores} cores");
+    assert!(
+        (1..=cores).contains(&most),
+        "{most} compilers at once on {cores} cores"
+    );
 }

@@ -88,7 +88,8 @@ fn submission(mark: &Path) -> TempDir {
     );
     fs::write(folder.path().join("build.rs"), script).expect("written");
     let manifest = folder.path().join("Cargo.toml");
-    let text = fs::read_to_string(&manifest).expect("it has one") + "\n[build-dependencies]\nprotox = \"0.9\"\n";
+    let text = fs::read_to_string(&manifest).expect("it has one")
+        + "\n[build-dependencies]\nprotox = \"0.9\"\n";
     fs::write(manifest, text).expect("written");
     folder
 }
@@ -104,11 +105,18 @@ fn card(course: &Path, submission: &Path, without: &str) -> Value {
         "json",
         "--course",
     ]);
-    grade.arg(course).arg(submission).env("CARGO", env!("CARGO"));
+    grade
+        .arg(course)
+        .arg(submission)
+        .env("CARGO", env!("CARGO"));
     if !without.is_empty() {
         grade.args(["--sandbox-without", without]);
     }
-    let status = if without.contains("namespaces") { 70 } else { 0 };
+    let status = if without.contains("namespaces") {
+        70
+    } else {
+        0
+    };
     finish(grade).expect(status).json()
 }
 
@@ -125,15 +133,24 @@ fn generated_code_and_a_loopback_are_there_and_a_build_script_is_ignored() {
         if !without.is_empty() {
             doctor.args(["--sandbox-without", without]);
         }
-        let has_loopback = !finish(doctor).stdout.contains("network exercises cannot be graded");
+        let has_loopback = !finish(doctor)
+            .stdout
+            .contains("network exercises cannot be graded");
         // Without the layer `user`, root also needs a user namespace.
         if lacks("user-namespaces", has_loopback) {
             continue;
         }
         let card = card(course.path(), submission.path(), without);
         let checks = card["exercises"][0]["checks"].as_array().expect("a list");
-        for name in ["spec/test_generated", "spec/test_loopback", "spec/test_outside"] {
-            let check = checks.iter().find(|check| check["id"] == name).expect("it is listed");
+        for name in [
+            "spec/test_generated",
+            "spec/test_loopback",
+            "spec/test_outside",
+        ] {
+            let check = checks
+                .iter()
+                .find(|check| check["id"] == name)
+                .expect("it is listed");
             assert_eq!(check["verdict"], "passed", "without `{without}`: {check:#}");
         }
         assert!(
@@ -148,7 +165,9 @@ fn generated_code_and_a_loopback_are_there_and_a_build_script_is_ignored() {
         (&exercise["state"], &card["mark"]),
         (&"unfinished".into(), &Value::Null)
     );
-    let reason = exercise["checks"][0]["detail"].as_str().expect("it says why");
+    let reason = exercise["checks"][0]["detail"]
+        .as_str()
+        .expect("it says why");
     assert!(reason.contains("--allow-host-loopback"), "{reason}");
     assert!(!mark.exists(), "the submission's script did not run");
 }

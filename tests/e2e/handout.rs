@@ -9,7 +9,9 @@ use std::process::Command;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::support::{PROGRAM, Sample, cache, command, finish, names, reachable, repository, scratch};
+use crate::support::{
+    PROGRAM, Sample, cache, command, finish, names, reachable, repository, scratch,
+};
 use crate::watch::Watcher;
 
 mod assignments;
@@ -36,7 +38,11 @@ impl Student {
         finish(write).expect(0);
         let (handout, cache) = (home.path().join("moved handout"), home.path().join("cache"));
         fs::rename(home.path().join("written"), &handout).expect("it can be moved");
-        Self { home, handout, cache }
+        Self {
+            home,
+            handout,
+            cache,
+        }
     }
 
     fn command(&self, arguments: &[&str]) -> Command {
@@ -61,10 +67,17 @@ fn set_mode(path: &Path, mode: u32) {
 }
 
 fn verdicts(scorecard: &Value) -> Vec<String> {
-    let checks = scorecard["exercises"][0]["checks"].as_array().expect("it has checks");
+    let checks = scorecard["exercises"][0]["checks"]
+        .as_array()
+        .expect("it has checks");
     checks
         .iter()
-        .map(|check| format!("{} {} {}", check["id"], check["verdict"], check["counterexample"]))
+        .map(|check| {
+            format!(
+                "{} {} {}",
+                check["id"], check["verdict"], check["counterexample"]
+            )
+        })
         .collect()
 }
 
@@ -82,7 +95,10 @@ fn a_handout_gives_the_same_verdicts_and_leaks_nothing() {
     set_mode(&student.handout, 0o700);
     let sample = "merge-forgets-local-tick";
     let scorecard = finish(student.grade(sample)).expect(0).json();
-    assert_eq!(verdicts(&scorecard), verdicts(&Sample::named("ex00", sample).card()));
+    assert_eq!(
+        verdicts(&scorecard),
+        verdicts(&Sample::named("ex00", sample).card())
+    );
     assert!(scorecard["notes"].to_string().contains("advisory"));
     let work = student.home.path().join("ex00");
     crate::support::copy(&Sample::named("ex00", sample).directory(), &work);
@@ -104,17 +120,33 @@ fn a_handout_gives_the_same_verdicts_and_leaks_nothing() {
             .contains("student handout")
     );
     finish(student.command(&["init", "work"])).expect(0);
-    assert!(student.home.path().join("work/ex00/tests/spec.rs").is_file());
+    assert!(
+        student
+            .home
+            .path()
+            .join("work/ex00/tests/spec.rs")
+            .is_file()
+    );
     finish(student.command(&["init", "travail", "--lang", "fr"])).expect(0);
     let read = |path| fs::read_to_string(student.home.path().join(path)).unwrap();
     assert!(read("travail/ex00/STATEMENT.md").contains("**R1. Compteurs.**"));
-    assert_ne!(read("travail/ex00/src/lib.rs"), read("work/ex00/src/lib.rs"));
+    assert_ne!(
+        read("travail/ex00/src/lib.rs"),
+        read("work/ex00/src/lib.rs")
+    );
     assert!(student.handout.join("README.fr.md").is_file());
-    Watcher::piped(student.command(&["watch", "work"])).expect(&["Public tests: 0 of", "todo!()", "Waiting"]);
+    Watcher::piped(student.command(&["watch", "work"])).expect(&[
+        "Public tests: 0 of",
+        "todo!()",
+        "Waiting",
+    ]);
     let listed = finish(student.command(&["list"])).expect(0).stdout;
     assert!(listed.contains("ex09 (needs another handout)"), "{listed}");
     let error = finish(student.command(&["show", "ex01"])).expect(2).stderr;
-    assert!(error.contains("this handout has no exercise ex01"), "{error}");
+    assert!(
+        error.contains("this handout has no exercise ex01"),
+        "{error}"
+    );
     assert!(
         finish(student.command(&["verify"]))
             .expect(2)
@@ -156,12 +188,17 @@ fn the_leak_search_finds_planted_leaks() {
         plant(&repository().join(from), to);
     }
     plant(Path::new(PROGRAM), "instructor-build");
-    let mut built = walkdir::WalkDir::new(cache().join("kit")).into_iter().flatten();
+    let mut built = walkdir::WalkDir::new(cache().join("kit"))
+        .into_iter()
+        .flatten();
     let library = built.find(|entry| {
         let name = entry.file_name().to_string_lossy();
         (name.starts_with("libex00-") || name.starts_with("libjudge-")) && name.ends_with(".rlib")
     });
-    plant(library.expect("the kit has it").path(), "kit/lib/librenamed.rlib");
+    plant(
+        library.expect("the kit has it").path(),
+        "kit/lib/librenamed.rlib",
+    );
     shell(
         &student.handout,
         "strip instructor-build; gzip compressed; mv compressed.gz compressed",
@@ -180,7 +217,9 @@ fn a_public_only_archive_runs_the_public_tests() {
     assert_eq!(names(&student.handout.join("kit/ex00")), ["index.json"]);
     let scorecard = finish(student.grade("perfect")).expect(0).json();
     assert_eq!(scorecard["mark"], 100.0);
-    assert!(!scorecard.to_string().contains("hidden/") && !scorecard.to_string().contains("budget/"));
+    assert!(
+        !scorecard.to_string().contains("hidden/") && !scorecard.to_string().contains("budget/")
+    );
     assert!(scorecard["notes"].to_string().contains("public tests only"));
 }
 

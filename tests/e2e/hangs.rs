@@ -11,21 +11,32 @@ use crate::support::{command, copy, finish, repository, scratch};
 fn failures([id, file, function]: [&str; 3], fault: &str) -> Vec<Value> {
     let submission = scratch();
     let folder = submission.path().join(id).join("src");
-    copy(&repository().join("reference").join(id).join("src"), &folder);
+    copy(
+        &repository().join("reference").join(id).join("src"),
+        &folder,
+    );
     let mut source = fs::read_to_string(folder.join(file)).expect("the file exists");
     let start = source.find(function).expect("the function exists");
-    source.insert_str(start + source[start..].find('{').expect("it has a body") + 1, fault);
+    source.insert_str(
+        start + source[start..].find('{').expect("it has a body") + 1,
+        fault,
+    );
     fs::write(folder.join(file), source).expect("the copy is writable");
     let mut grade = command();
-    grade
-        .arg("grade")
-        .arg(submission.path())
-        .args(["-e", id, "--no-cache", "--audience=instructor", "--format=json"]);
+    grade.arg("grade").arg(submission.path()).args([
+        "-e",
+        id,
+        "--no-cache",
+        "--audience=instructor",
+        "--format=json",
+    ]);
     let scorecard = finish(grade).expect(0).json();
     let checks = scorecard["exercises"][0]["checks"]
         .as_array()
         .expect("a list of checks");
-    let failed = |check: &&Value| check["verdict"] != "passed" && !check["id"].to_string().contains("budget/");
+    let failed = |check: &&Value| {
+        check["verdict"] != "passed" && !check["id"].to_string().contains("budget/")
+    };
     checks.iter().filter(failed).cloned().collect()
 }
 
@@ -34,7 +45,12 @@ fn assert_hangs(site: [&str; 3], fault: &str, cause: &str) {
         failures(site, fault),
         failures(site, "assert!(std::hint::black_box(false));"),
     );
-    let ids = |checks: &[Value]| checks.iter().map(|check| check["id"].clone()).collect::<Vec<_>>();
+    let ids = |checks: &[Value]| {
+        checks
+            .iter()
+            .map(|check| check["id"].clone())
+            .collect::<Vec<_>>()
+    };
     assert_eq!(ids(&hung), ids(&panicked));
     assert!(!hung.is_empty());
     for check in hung {
@@ -53,12 +69,20 @@ fn a_mutex_locked_twice_is_a_deadlock() {
 #[ignore = "builds the kit of ex09"]
 fn a_lost_wake_up_in_tokio_is_a_deadlock() {
     let fault = "tokio::sync::Notify::new().notified().await;";
-    assert_hangs(["ex09", "registry.rs", "pub async fn compact("], fault, "deadlock: ");
+    assert_hangs(
+        ["ex09", "registry.rs", "pub async fn compact("],
+        fault,
+        "deadlock: ",
+    );
 }
 
 #[test]
 #[ignore = "waits for time limits"]
 fn an_endless_loop_fails_only_the_checks_that_reach_it() {
     let fault = "while std::hint::black_box(true) {}";
-    assert_hangs(["ex00", "clock.rs", "pub fn merge("], fault, "CPU time limit");
+    assert_hangs(
+        ["ex00", "clock.rs", "pub fn merge("],
+        fault,
+        "CPU time limit",
+    );
 }

@@ -31,7 +31,8 @@ pub fn fresh_submission(extra: &str) -> TempDir {
     );
     let entry = directory.path().join("ex26/src/lib.rs");
     let text = fs::read_to_string(&entry).expect("the reference has an entry file");
-    fs::write(&entry, format!("{text}{extra}\n// {}\n", entry.display())).expect("the copy is writable");
+    fs::write(&entry, format!("{text}{extra}\n// {}\n", entry.display()))
+        .expect("the copy is writable");
     directory
 }
 
@@ -48,7 +49,9 @@ pub fn grade(setup: &str, submission: &TempDir, options: &[&str]) -> Outcome {
 #[test]
 fn a_strict_umask_does_not_change_the_mark() {
     assert_eq!(
-        grade("umask 077", &fresh_submission(""), &[]).expect(0).json()["mark"],
+        grade("umask 077", &fresh_submission(""), &[])
+            .expect(0)
+            .json()["mark"],
         100.0
     );
 }
@@ -56,8 +59,14 @@ fn a_strict_umask_does_not_change_the_mark() {
 #[test]
 fn a_file_size_limit_of_the_host_gives_status_70_and_is_not_cached() {
     let submission = fresh_submission("");
-    assert_eq!(grade("ulimit -f 200", &submission, &[]).expect(70).stdout, "");
-    assert_eq!(grade("true", &submission, &[]).expect(0).json()["mark"], 100.0);
+    assert_eq!(
+        grade("ulimit -f 200", &submission, &[]).expect(70).stdout,
+        ""
+    );
+    assert_eq!(
+        grade("true", &submission, &[]).expect(0).json()["mark"],
+        100.0
+    );
 }
 
 #[test]
@@ -70,7 +79,11 @@ fn only_failures_without_evidence_are_retried() {
     ] {
         let outcome = grade("true", &fresh_submission(extra), &["-v"]).expect(0);
         assert_eq!(outcome.json()["mark"], 0.0);
-        assert_eq!(outcome.stderr.contains("retrying a failure"), retried, "{extra}");
+        assert_eq!(
+            outcome.stderr.contains("retrying a failure"),
+            retried,
+            "{extra}"
+        );
     }
 }
 
@@ -104,7 +117,10 @@ fn no_cache_replaces_the_stored_result() {
             .contains("stale result")
     };
     assert!(!is_stale(&[]));
-    for entry in walkdir::WalkDir::new(cache().join("results")).into_iter().flatten() {
+    for entry in walkdir::WalkDir::new(cache().join("results"))
+        .into_iter()
+        .flatten()
+    {
         if let Some(text) = read_checked(entry.path()).filter(|text| text.contains(&marker)) {
             write_checked(entry.path(), &text.replace(&marker, "stale result")).unwrap();
         }

@@ -31,14 +31,20 @@ use outcome::{Outcome, Setting};
 #[ignore = "grades many times"]
 fn hostile_submissions_are_contained_and_forge_nothing() {
     let all = std::env::var_os("HOSTILE_ISOLATION_ONLY").is_none();
-    corpus("as this machine is", &[], |case| all || depends_on_isolation(case));
+    corpus("as this machine is", &[], |case| {
+        all || depends_on_isolation(case)
+    });
 }
 
 #[test]
 #[ignore = "grades many times"]
 fn hostile_submissions_are_contained_without_namespaces() {
     let without = ["--sandbox-without", "namespaces,cgroup"];
-    corpus("without namespaces and control groups", &without, depends_on_isolation);
+    corpus(
+        "without namespaces and control groups",
+        &without,
+        depends_on_isolation,
+    );
 }
 
 fn depends_on_isolation(case: &Case) -> bool {
@@ -61,7 +67,11 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     let mut cases = case::all();
     cases.retain(wanted);
     for case in &cases {
-        let unknown: Vec<_> = case.needs.iter().filter(|need| !host::is_known(need)).collect();
+        let unknown: Vec<_> = case
+            .needs
+            .iter()
+            .filter(|need| !host::is_known(need))
+            .collect();
         assert!(
             unknown.is_empty() && !case.about.is_empty(),
             "{}: {unknown:?}",
@@ -70,7 +80,11 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     }
     // Start the slowest cases first, to shorten the whole run.
     cases.sort_by_key(|case| std::cmp::Reverse(case.within));
-    let card = warm_up(&courses.each_ref().map(tempfile::TempDir::path), place.path(), options);
+    let card = warm_up(
+        &courses.each_ref().map(tempfile::TempDir::path),
+        place.path(),
+        options,
+    );
     let setting = Setting {
         isolated: host::isolated(&card),
         courses: courses.each_ref().map(tempfile::TempDir::path),
@@ -79,7 +93,10 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     };
     let kit = outcome::kit();
     let mut wrong: Vec<String> = Vec::new();
-    println!("hostile submissions, {mode}; in force: {:?}", setting.isolated);
+    println!(
+        "hostile submissions, {mode}; in force: {:?}",
+        setting.isolated
+    );
     let grade = |case: &Case| {
         let outcome = Outcome::of(case, &setting);
         println!("{outcome}");
@@ -89,14 +106,22 @@ fn corpus(mode: &str, options: &[&str], wanted: impl Fn(&Case) -> bool) {
     let mut outcomes = each(&shared, grade);
     outcomes.extend(alone.iter().map(grade));
     for outcome in &outcomes {
-        wrong.extend(outcome.wrong.iter().map(|what| format!("{}: {what}", outcome.name)));
+        wrong.extend(
+            outcome
+                .wrong
+                .iter()
+                .map(|what| format!("{}: {what}", outcome.name)),
+        );
     }
     if options.is_empty() {
         for need in outcomes.iter().flat_map(|outcome| &outcome.open) {
             skip(&format!("isolation-of-{need}"));
         }
     }
-    let open = outcomes.iter().filter(|outcome| !outcome.open.is_empty()).count();
+    let open = outcomes
+        .iter()
+        .filter(|outcome| !outcome.open.is_empty())
+        .count();
     println!(
         "{} cases in {:.0} s: {} contained, {open} not contained here",
         outcomes.len(),
@@ -118,14 +143,23 @@ fn warm_up(courses: &[&Path; 2], place: &Path, options: &[&str]) -> Value {
     let honest = crate::support::Sample::named("ex00", "dense-vectors").directory();
     let options = [options, &["--no-cache", "--format", "json"]].concat();
     let cards = courses.map(|course| {
-        let place = place.join(if course == courses[0] { "warm" } else { "warm-measured" });
+        let place = place.join(if course == courses[0] {
+            "warm"
+        } else {
+            "warm-measured"
+        });
         fs::create_dir(&place).expect("a folder can be made");
         let run = run::grade(&honest, course, &place, &options, 1800);
         assert_eq!(run.code, Some(0), "{}", run.stderr);
         serde_json::from_str::<Value>(&run.stdout).expect("a card is JSON")
     });
-    let checks = cards[0]["exercises"][0]["checks"].as_array().expect("a list");
-    assert!(checks.iter().all(|check| check["verdict"] == "passed"), "{checks:?}");
+    let checks = cards[0]["exercises"][0]["checks"]
+        .as_array()
+        .expect("a list");
+    assert!(
+        checks.iter().all(|check| check["verdict"] == "passed"),
+        "{checks:?}"
+    );
     let [card, _] = cards;
     card
 }

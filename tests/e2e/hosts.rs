@@ -11,7 +11,9 @@ use sandbox::testing::lacks;
 
 use crate::faults::accessible_dir;
 use crate::host_faults::fresh_submission;
-use crate::support::{Outcome, PROGRAM, cache, command, command_with_cache, finish, moulinette, scratch};
+use crate::support::{
+    Outcome, PROGRAM, cache, command, command_with_cache, finish, moulinette, scratch,
+};
 
 /// Runs a shell script with mounts of its own. It has the program in `$M`, and an empty directory
 /// in `$D`. Returns `None` if this user may not mount.
@@ -22,7 +24,9 @@ fn with_mounts(script: &str) -> Option<Outcome> {
         command.args(["--mount", "sh", "-ec", script]);
         command
     };
-    let can_unshare = unshare("true").output().is_ok_and(|output| output.status.success());
+    let can_unshare = unshare("true")
+        .output()
+        .is_ok_and(|output| output.status.success());
     if lacks("mount-namespace", can_unshare) {
         return None;
     }
@@ -41,7 +45,10 @@ fn assert_advice(setup: &str, advice: &[&str]) {
             return;
         };
         let text = outcome.expect(70).stdout;
-        assert!(advice.iter().all(|part| text.contains(part)), "{arguments}: {text}");
+        assert!(
+            advice.iter().all(|part| text.contains(part)),
+            "{arguments}: {text}"
+        );
     }
 }
 
@@ -51,7 +58,10 @@ fn root_of_a_user_namespace_is_an_ordinary_user() {
         return;
     };
     let text = outcome.expect(0).stdout;
-    assert!(text.contains("separate users for jobs require root"), "{text}");
+    assert!(
+        text.contains("separate users for jobs require root"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -80,7 +90,10 @@ fn a_missing_c_start_file_is_named() {
 
 #[test]
 fn explain_finds_the_last_grading_when_the_cache_is_full() {
-    let (passing, broken) = (fresh_submission(""), fresh_submission("const WRONG: u8 = ();"));
+    let (passing, broken) = (
+        fresh_submission(""),
+        fresh_submission("const WRONG: u8 = ();"),
+    );
     let (passing, broken) = (passing.path().display(), broken.path().display());
     // The kit stays where it is; everything else in this cache is on a small disk.
     let script = format!(
@@ -97,9 +110,14 @@ fn explain_finds_the_last_grading_when_the_cache_is_full() {
         rm $D/tmp/*.json
         $M explain"
     );
-    let Some(outcome) = with_mounts(&script) else { return };
+    let Some(outcome) = with_mounts(&script) else {
+        return;
+    };
     let Outcome { stdout, stderr, .. } = outcome.expect(2);
-    assert!(stdout.contains("WRONG") && stdout.contains("is full"), "{stdout}");
+    assert!(
+        stdout.contains("WRONG") && stdout.contains("is full"),
+        "{stdout}"
+    );
     assert!(stderr.contains("cannot write to the cache"), "{stderr}");
     assert!(stderr.contains("could not be stored"), "{stderr}");
 }
@@ -138,7 +156,10 @@ impl Drop for Killed {
 /// Starts a process that locks `path` and is then suspended.
 fn suspended_holder(path: &Path) -> Killed {
     let mut flock = Command::new("flock");
-    flock.arg("--no-fork").arg(path).args(["sh", "-c", "echo; read line"]);
+    flock
+        .arg("--no-fork")
+        .arg(path)
+        .args(["sh", "-c", "echo; read line"]);
     let mut holder = Killed(
         flock
             .stdin(Stdio::piped())
@@ -163,14 +184,18 @@ fn first_wait(mut command: Command) -> Option<String> {
             .expect("the program starts"),
     );
     let lines = BufReader::new(grader.0.stderr.as_mut().expect("it is piped")).lines();
-    lines.map_while(Result::ok).find(|line| line.starts_with("waiting"))
+    lines
+        .map_while(Result::ok)
+        .find(|line| line.starts_with("waiting"))
 }
 
 /// Creates the directories of the slots that a grader started by this process would use.
 fn create_slots(directory: &Path) -> Vec<std::path::PathBuf> {
     let allowed = nix::sched::sched_getaffinity(Pid::from_raw(0)).expect("Linux has it");
     let cpus = (0..nix::sched::CpuSet::count()).filter(|cpu| allowed.is_set(*cpu) == Ok(true));
-    let slots: Vec<_> = cpus.map(|cpu| directory.join(format!("cpu{cpu}"))).collect();
+    let slots: Vec<_> = cpus
+        .map(|cpu| directory.join(format!("cpu{cpu}")))
+        .collect();
     slots
         .iter()
         .for_each(|slot| fs::create_dir(slot).expect("a folder can be made"));
@@ -193,7 +218,9 @@ fn the_slots_of_a_suspended_grader_are_used_without_waiting() {
         .iter()
         .map(|slot| suspended_holder(slot))
         .collect();
-    let stderr = finish(grading(submission.path(), slots.path())).expect(0).stderr;
+    let stderr = finish(grading(submission.path(), slots.path()))
+        .expect(0)
+        .stderr;
     assert!(!stderr.contains("waiting for other graders"), "{stderr}");
 }
 
@@ -208,7 +235,8 @@ fn a_long_wait_for_slots_is_announced() {
     held.iter().for_each(|slot| slot.lock().unwrap());
     let line = first_wait(grading(submission.path(), slots.path()));
     assert!(
-        line.as_ref().is_some_and(|line| line.contains("other graders")),
+        line.as_ref()
+            .is_some_and(|line| line.contains("other graders")),
         "{line:?}"
     );
 }
@@ -217,9 +245,15 @@ fn a_long_wait_for_slots_is_announced() {
 #[ignore = "waits for several seconds"]
 fn a_wait_for_the_kit_names_its_suspended_builder() {
     let status = moulinette(["kit", "status"]).expect(0).stdout;
-    let shared = status.lines().find_map(|line| line.strip_prefix("directory ")).unwrap();
+    let shared = status
+        .lines()
+        .find_map(|line| line.strip_prefix("directory "))
+        .unwrap();
     let cache = accessible_dir();
-    let kit = cache.path().join("kit").join(Path::new(shared).file_name().unwrap());
+    let kit = cache
+        .path()
+        .join("kit")
+        .join(Path::new(shared).file_name().unwrap());
     fs::create_dir_all(&kit).unwrap();
     let holder = suspended_holder(&kit.join("lock"));
     let mut build = command_with_cache(cache.path());

@@ -17,7 +17,8 @@ use crate::support;
 
 /// Returns the real sandbox.
 pub fn sandbox() -> ProcessSandbox {
-    ProcessSandbox::new(support::PROGRAM.into(), SandboxMode::Auto).expect("the sandbox is available")
+    ProcessSandbox::new(support::PROGRAM.into(), SandboxMode::Auto)
+        .expect("the sandbox is available")
 }
 
 /// Returns a grader for the built-in course that uses the shared kit and caches no results.
@@ -25,7 +26,9 @@ pub fn grader(sandbox: Arc<dyn Sandbox>) -> Grader {
     let course = Course::embedded();
     let cache = cache::root(Some(support::cache())).expect("the cache is usable");
     let toolchain = Toolchain::locate("rustc".as_ref(), &cache).expect("rustc is installed");
-    let toolchain = toolchain.for_jobs(&*sandbox, &cache).expect("the cache is writable");
+    let toolchain = toolchain
+        .for_jobs(&*sandbox, &cache)
+        .expect("the cache is writable");
     let env = Environment {
         kit: Kit::locate(&cache, &course, &toolchain),
         course,

@@ -11,7 +11,9 @@ use std::time::SystemTime;
 
 use crate::host_faults::after_shell;
 use crate::hostile::course;
-use crate::support::{Outcome, Sample, command_with_cache, finish, moulinette, reachable, repository, scratch};
+use crate::support::{
+    Outcome, Sample, command_with_cache, finish, moulinette, reachable, repository, scratch,
+};
 
 /// A cargo wrapper that kills cargo and the grader after a few crates, to simulate a power cut.
 const INTERRUPTING: &str = r#"#!/bin/sh
@@ -31,10 +33,13 @@ fn an_interrupted_kit_is_completed_by_two_graders_at_once() {
     let tools = scratch();
     let cargo = tools.path().join("cargo");
     fs::write(&cargo, INTERRUPTING).expect("a script can be written");
-    fs::set_permissions(&cargo, fs::Permissions::from_mode(0o755)).expect("it can be made executable");
+    fs::set_permissions(&cargo, fs::Permissions::from_mode(0o755))
+        .expect("it can be made executable");
 
     let mut interrupted = build(cache.path());
-    interrupted.env("CARGO", &cargo).env("REAL_CARGO", env!("CARGO"));
+    interrupted
+        .env("CARGO", &cargo)
+        .env("REAL_CARGO", env!("CARGO"));
     let status: ExitStatus = interrupted.output().expect("the program starts").status;
     assert_eq!(status.code(), None, "the program was killed: {status}");
     let before = compiled(cache.path());
@@ -82,7 +87,12 @@ fn a_runtime_edit_reuses_third_party_crates(cache: &Path) {
     let before = third_party();
     let mut command = build(cache);
     command.arg("--course").arg(edited.path());
-    assert!(finish(command).expect(0).stderr.contains("building the kit"));
+    assert!(
+        finish(command)
+            .expect(0)
+            .stderr
+            .contains("building the kit")
+    );
     assert_eq!(third_party(), before);
 }
 
@@ -91,7 +101,14 @@ fn damage_is_found(cache: &Path) {
     let grade = || {
         let mut command = command_with_cache(cache);
         command
-            .args(["grade", "--no-cache", "--exercise", "ex00", "--format", "json"])
+            .args([
+                "grade",
+                "--no-cache",
+                "--exercise",
+                "ex00",
+                "--format",
+                "json",
+            ])
             .arg(Sample::named("ex00", "perfect").directory())
             .env("CARGO", env!("CARGO"));
         finish(command).expect(0)
@@ -103,9 +120,15 @@ fn damage_is_found(cache: &Path) {
         .into_iter()
         .filter_map(Result::ok)
         .find(|entry| {
-            entry.file_name().to_string_lossy().starts_with("libex00_protocol")
+            entry
+                .file_name()
+                .to_string_lossy()
+                .starts_with("libex00_protocol")
                 && entry.path().to_string_lossy().contains(".lib/")
-                && entry.path().extension().is_some_and(|extension| extension == "rlib")
+                && entry
+                    .path()
+                    .extension()
+                    .is_some_and(|extension| extension == "rlib")
         });
     let protocol = protocol.expect("the kit has it").into_path();
     let made = fs::metadata(&protocol)
@@ -133,7 +156,9 @@ fn damage_is_found(cache: &Path) {
 /// Builds the kit of one exercise under a strict umask. Grading with that kit must still work.
 fn build(cache: &Path) -> Command {
     let mut command = after_shell("umask 077", cache);
-    command.args(["kit", "build", "ex00"]).env("CARGO", env!("CARGO"));
+    command
+        .args(["kit", "build", "ex00"])
+        .env("CARGO", env!("CARGO"));
     command
 }
 
@@ -142,7 +167,12 @@ fn compiled(cache: &Path) -> BTreeMap<String, SystemTime> {
     let files = walkdir::WalkDir::new(cache.join("kit"))
         .into_iter()
         .filter_map(Result::ok);
-    let libraries = files.filter(|entry| entry.path().extension().is_some_and(|extension| extension == "rlib"));
+    let libraries = files.filter(|entry| {
+        entry
+            .path()
+            .extension()
+            .is_some_and(|extension| extension == "rlib")
+    });
     libraries
         .map(|entry| {
             let made = entry
@@ -172,14 +202,22 @@ fn versions_of_a_course_live_side_by_side() {
         ]
         .map(AsRef::as_ref);
         let arguments: [&OsStr; 2] = [course.as_os_str(), perfect.as_os_str()];
-        let card = moulinette(command.into_iter().chain(arguments)).expect(0).json();
-        card["exercises"][0]["checks"].as_array().expect("there are some").len()
+        let card = moulinette(command.into_iter().chain(arguments))
+            .expect(0)
+            .json();
+        card["exercises"][0]["checks"]
+            .as_array()
+            .expect("there are some")
+            .len()
     };
     // Whichever was built last, each version uses its own judge.
     let counts: Vec<usize> = [repository(), other.path(), repository(), other.path()]
         .into_iter()
         .map(graded)
         .collect();
-    assert!(counts[0] > counts[1], "the other version has fewer checks: {counts:?}");
+    assert!(
+        counts[0] > counts[1],
+        "the other version has fewer checks: {counts:?}"
+    );
     assert_eq!(counts[..2], counts[2..]);
 }

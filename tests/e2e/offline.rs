@@ -12,7 +12,14 @@ fn grading_works_without_cargo_once_the_kit_is_built() {
     let sample = Sample::named("ex00", "half-finished");
     let mut grade = command();
     grade
-        .args(["grade", "--no-cache", "--exercise", "ex00", "--format", "json"])
+        .args([
+            "grade",
+            "--no-cache",
+            "--exercise",
+            "ex00",
+            "--format",
+            "json",
+        ])
         .arg(sample.directory())
         .env("CARGO", "/nonexistent/cargo")
         .env("CARGO_HOME", home.path())

@@ -57,7 +57,11 @@ impl Bench {
             files,
             ..Sources::default()
         };
-        let scope = if is_chosen() { Scope::All } else { Scope::Unmeasured };
+        let scope = if is_chosen() {
+            Scope::All
+        } else {
+            Scope::Unmeasured
+        };
         block_on(self.grader.check(package, sources, &scope)).expect("the harness does not fail")
     }
 
@@ -73,11 +77,16 @@ impl Bench {
 
     fn reference(&self, package: &Package) -> Files {
         let root = format!("reference/{}/", package.exercise.id);
-        let files = self.grader.env.course.below(&root).filter_map(|(path, bytes)| {
-            let path = path.strip_prefix(&root)?;
-            (path.starts_with("src/") && path.ends_with(".rs"))
-                .then(|| (path.to_owned(), String::from_utf8_lossy(bytes).into_owned()))
-        });
+        let files = self
+            .grader
+            .env
+            .course
+            .below(&root)
+            .filter_map(|(path, bytes)| {
+                let path = path.strip_prefix(&root)?;
+                (path.starts_with("src/") && path.ends_with(".rs"))
+                    .then(|| (path.to_owned(), String::from_utf8_lossy(bytes).into_owned()))
+            });
         files.collect()
     }
 
@@ -98,7 +107,13 @@ impl Bench {
             text(&format!("{folder}/judge.rs")),
         ];
         for modules in [format!("{folder}/driver"), format!("{folder}/judge")] {
-            hidden.extend(self.grader.env.course.below(&modules).map(|(path, _)| text(path)));
+            hidden.extend(
+                self.grader
+                    .env
+                    .course
+                    .below(&modules)
+                    .map(|(path, _)| text(path)),
+            );
         }
         let work = package.workload.iter().map(String::as_str);
         let (public, work) = (Mentions::of([public.as_str()]), Mentions::of(work));
@@ -132,7 +147,10 @@ struct Reduced<'l> {
 impl Reduced<'_> {
     /// Returns the IDs of the checks that did not pass.
     fn lost(&self) -> Vec<String> {
-        let lost = self.checks.iter().filter(|check| check.verdict != Verdict::Passed);
+        let lost = self
+            .checks
+            .iter()
+            .filter(|check| check.verdict != Verdict::Passed);
         lost.map(|check| check.id.to_string()).collect()
     }
 
@@ -149,7 +167,11 @@ impl Reduced<'_> {
         found
     }
 
-    fn problem(&self, check: &CheckRecord, names: &BTreeMap<String, BTreeSet<String>>) -> Option<String> {
+    fn problem(
+        &self,
+        check: &CheckRecord,
+        names: &BTreeMap<String, BTreeSet<String>>,
+    ) -> Option<String> {
         let id = check.id.to_string();
         match check.verdict {
             // An inconclusive budget is unrelated to the missing item.
@@ -158,7 +180,8 @@ impl Reduced<'_> {
                 Some(format!("{id} is not compiled and does not say why"))
             }
             Verdict::NotCompiled => {
-                let needed = self.way.names.is_empty() || self.way.names.iter().any(|name| names[&id].contains(name));
+                let needed = self.way.names.is_empty()
+                    || self.way.names.iter().any(|name| names[&id].contains(name));
                 (!needed).then(|| format!("{id} failed without using the item: {}", check.detail))
             }
             other => Some(format!("{id} is {other}: {}", check.detail)),
@@ -184,7 +207,9 @@ fn a_missing_public_item_costs_only_the_checks_that_need_it() {
         for (lack, reduced) in lacks.iter().zip(&outcomes) {
             let costs = reduced
                 .as_ref()
-                .map_or("cannot be missed alone".to_owned(), |reduced| reduced.lost().join(" "));
+                .map_or("cannot be missed alone".to_owned(), |reduced| {
+                    reduced.lost().join(" ")
+                });
             println!("{}: {costs}", lack.title);
             let found = reduced.iter().flat_map(|reduced| reduced.problems(&names));
             problems.extend(found.map(|text| format!("{}: {text}", lack.title)));
@@ -208,7 +233,10 @@ fn is_chosen() -> bool {
 /// `without` selects all.
 fn chosen(all: Vec<Lack>, checks: usize) -> Vec<Lack> {
     if let Ok(part) = env::var(CHOICE) {
-        return all.into_iter().filter(|lack| lack.title.contains(&part)).collect();
+        return all
+            .into_iter()
+            .filter(|lack| lack.title.contains(&part))
+            .collect();
     }
     let step = (all.len() * checks).div_ceil(RUNS).max(1);
     all.into_iter().step_by(step).collect()
@@ -230,12 +258,18 @@ fn a_missing_item_costs_exactly_these_checks() {
         (
             "ex00",
             "event.rs: TimestampedEvent::caused",
-            &["spec/test_caused", "hidden/caused_agrees_with_the_event_clocks"],
+            &[
+                "spec/test_caused",
+                "hidden/caused_agrees_with_the_event_clocks",
+            ],
         ),
         (
             "ex01",
             "ring.rs: ConsistentHashRing::nodes",
-            &["spec/test_membership", "hidden/nodes_lists_the_current_members"],
+            &[
+                "spec/test_membership",
+                "hidden/nodes_lists_the_current_members",
+            ],
         ),
         (
             "ex01",

@@ -15,7 +15,8 @@ fn grade_with(dependency: &str, code: &str) -> Value {
     let entry = exercise.join("src/lib.rs");
     let text = fs::read_to_string(&entry).expect("the sample has an entry file");
     fs::write(&entry, format!("{text}\n{code}\n")).expect("written");
-    let manifest = format!("[package]\nname = 'clocks'\nedition = '2024'\n[dependencies]\n{dependency}");
+    let manifest =
+        format!("[package]\nname = 'clocks'\nedition = '2024'\n[dependencies]\n{dependency}");
     fs::write(exercise.join("Cargo.toml"), manifest).expect("written");
     let directory = directory.path().to_str().expect("the path is UTF-8");
     let outcome = moulinette(["grade", directory, "--exercise", "ex00", "--format", "json"]);
@@ -40,7 +41,13 @@ fn only_violations_and_warnings_cost_points() {
             Some("processes"),
             1,
         ),
-        ("", "#[deny(warnings)] fn spare() {}", "graded", Some("dead_code"), 1),
+        (
+            "",
+            "#[deny(warnings)] fn spare() {}",
+            "graded",
+            Some("dead_code"),
+            1,
+        ),
         ("", "unsafe fn _f() {}", "refused", Some("unsafe-code"), 0),
     ] {
         let score = grade_with(dependency, code);
@@ -68,9 +75,14 @@ fn a_failed_build_names_the_manifest_line_and_the_remedy() {
         ("serde_json = { path = '../json' }", "replace this source"),
     ] {
         let error = &grade_with(dependency, "pub use serde_json::value::RawValue;")["errors"][0];
-        assert_eq!((&error["file"], &error["line"]), (&"Cargo.toml".into(), &5.into()));
+        assert_eq!(
+            (&error["file"], &error["line"]),
+            (&"Cargo.toml".into(), &5.into())
+        );
         assert!(
-            error["message"].as_str().is_some_and(|text| text.contains(remedy)),
+            error["message"]
+                .as_str()
+                .is_some_and(|text| text.contains(remedy)),
             "{error}"
         );
     }

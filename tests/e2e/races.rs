@@ -34,8 +34,16 @@ fn scheduler_separates_racy_and_correct_designs() {
         .args(["--test", "--edition=2024", LINKER_FLAG])
         .args(COMPILER_FLAGS);
     rustc.arg(format!("-Ldependency={}", kit.dependencies.display()));
-    for library in kit.allowed.iter().chain(kit.judged.iter().map(|judged| &judged.runner)) {
-        rustc.arg(format!("--extern={}={}", library.name, library.path.display()));
+    for library in kit
+        .allowed
+        .iter()
+        .chain(kit.judged.iter().map(|judged| &judged.runner))
+    {
+        rustc.arg(format!(
+            "--extern={}={}",
+            library.name,
+            library.path.display()
+        ));
     }
     rustc
         .arg(repository().join("tests/e2e/races/designs.rs"))
@@ -51,24 +59,35 @@ struct Student(tempfile::TempDir);
 impl Student {
     fn new() -> Self {
         let home = scratch();
-        copy(&repository().join("reference/ex16"), &home.path().join("ex16"));
+        copy(
+            &repository().join("reference/ex16"),
+            &home.path().join("ex16"),
+        );
         let manifest = repository().join("templates/ex16/Cargo.toml");
-        fs::copy(manifest, home.path().join("ex16/Cargo.toml")).expect("the manifest can be copied");
+        fs::copy(manifest, home.path().join("ex16/Cargo.toml"))
+            .expect("the manifest can be copied");
         Self(home)
     }
 
     /// Replaces [`LOCK`] with `code`, and returns the place of its last line.
     fn replace_lock(&self, code: &str) -> String {
-        let text = fs::read_to_string(repository().join("reference/ex16/src/service.rs")).expect("it is readable");
+        let text = fs::read_to_string(repository().join("reference/ex16/src/service.rs"))
+            .expect("it is readable");
         let (before, after) = text.split_once(LOCK).expect("the reference takes a lock");
         let before = format!("{before}{code}");
-        fs::write(self.0.path().join("ex16/src/service.rs"), format!("{before}{after}")).expect("it is writable");
+        fs::write(
+            self.0.path().join("ex16/src/service.rs"),
+            format!("{before}{after}"),
+        )
+        .expect("it is writable");
         format!("src/service.rs:{}", before.lines().count())
     }
 
     fn run(&self, arguments: &str) -> Outcome {
         let mut program = command();
-        program.args(arguments.split(' ')).current_dir(self.0.path());
+        program
+            .args(arguments.split(' '))
+            .current_dir(self.0.path());
         finish(program)
     }
 }
@@ -82,7 +101,9 @@ fn race_is_reported_with_its_line_and_replayed() {
         let emails = users.emails.clone();
         { let _unlocked = users; } users = self.users.write().await; users.emails = emails;",
     );
-    student.run("grade ex16 --format json --output card.json").expect(0);
+    student
+        .run("grade ex16 --format json --output card.json")
+        .expect(0);
     let report = student.run("report card.json").expect(0).stdout;
     let replay = format!("replay card.json --check {CHECK} ex16");
     for shown in [report, student.run(&replay).expect(1).stdout] {

@@ -23,13 +23,19 @@ impl Student {
 
     fn run(&self, arguments: &str) -> Outcome {
         let mut program = command();
-        program.args(arguments.split(' ')).current_dir(self.0.path());
+        program
+            .args(arguments.split(' '))
+            .current_dir(self.0.path());
         finish(program)
     }
 
     fn replace_bug(&self, code: &str) {
         let path = self.0.path().join("ex00/src/lib.rs");
-        fs::write(&path, fs::read_to_string(&path).expect("read").replace(BUG, code)).expect("written");
+        fs::write(
+            &path,
+            fs::read_to_string(&path).expect("read").replace(BUG, code),
+        )
+        .expect("written");
     }
 
     fn cargo_test(&self) -> Outcome {
@@ -41,7 +47,9 @@ impl Student {
             &format!("replay_{CHECK}"),
             "--target-dir",
         ]);
-        cargo.arg(cargo_target()).current_dir(self.0.path().join("ex00"));
+        cargo
+            .arg(cargo_target())
+            .current_dir(self.0.path().join("ex00"));
         finish(cargo)
     }
 }
@@ -53,7 +61,9 @@ fn a_replay_shows_prints_and_a_backtrace_without_the_seed() {
         .run("report card.json --hide-seed --format json --output public.json")
         .expect(0);
     assert!(!card.stdout.contains("987654321"));
-    student.replace_bug(r#"println!("out\x1b[2J"); eprintln!("err"); assert!(local_node.len() > 999);"#);
+    student.replace_bug(
+        r#"println!("out\x1b[2J"); eprintln!("err"); assert!(local_node.len() > 999);"#,
+    );
     for check in [CHECK, "spec/test_merge"] {
         let shown = student
             .run(&format!("replay public.json --check {check}"))
@@ -68,7 +78,10 @@ fn a_replay_shows_prints_and_a_backtrace_without_the_seed() {
         ] {
             assert!(shown.contains(part), "{part}: {shown}");
         }
-        assert!(!shown.contains('\x1b') && !shown.contains("core::"), "{shown}");
+        assert!(
+            !shown.contains('\x1b') && !shown.contains("core::"),
+            "{shown}"
+        );
     }
 }
 
@@ -101,14 +114,22 @@ fn a_replay_takes_its_texts_from_the_course() {
     let path = student.0.path().join("card.json");
     let mut card: serde_json::Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
     let checks = card["exercises"][0]["checks"].as_array_mut().unwrap();
-    let check = checks.iter_mut().find(|check| check["id"] == format!("hidden/{CHECK}"));
+    let check = checks
+        .iter_mut()
+        .find(|check| check["id"] == format!("hidden/{CHECK}"));
     let check = check.unwrap();
     check["summary"] = "edited".into();
     check["detail"] = "edited".into();
     check["counterexample"]["violation"] = "edited".into();
     fs::write(&path, card.to_string()).unwrap();
-    let shown = student.run(&format!("replay card.json --check {CHECK}")).expect(1);
-    assert!(shown.stdout.contains("takes the larger counters"), "{}", shown.stdout);
+    let shown = student
+        .run(&format!("replay card.json --check {CHECK}"))
+        .expect(1);
+    assert!(
+        shown.stdout.contains("takes the larger counters"),
+        "{}",
+        shown.stdout
+    );
     assert!(!shown.stdout.contains("edited"), "{}", shown.stdout);
 }
 
@@ -127,7 +148,8 @@ fn the_reference_sees_no_more_files_than_the_submission() {
     let path = student.0.path().join("card.json");
     let text = fs::read_to_string(&path).unwrap().replace("ex00", "ex16");
     let mut card: serde_json::Value =
-        serde_json::from_str(&text.replace(CHECK, "compile_protos_fails_on_a_missing_file")).unwrap();
+        serde_json::from_str(&text.replace(CHECK, "compile_protos_fails_on_a_missing_file"))
+            .unwrap();
     let steps = serde_json::json!([{"compile_missing": {"path": file}}]).to_string();
     for check in card["exercises"][0]["checks"].as_array_mut().unwrap() {
         if check["counterexample"].is_object() {
@@ -136,7 +158,10 @@ fn the_reference_sees_no_more_files_than_the_submission() {
     }
     fs::write(&path, card.to_string()).unwrap();
     let replay = "replay card.json --check compile_protos_fails_on_a_missing_file";
-    let unconfined = student.run(&format!("{replay} --sandbox off")).expect(0).stdout;
+    let unconfined = student
+        .run(&format!("{replay} --sandbox off"))
+        .expect(0)
+        .stdout;
     assert!(unconfined.contains("-> true"), "{unconfined}");
     student.run(replay).expect(0);
 }

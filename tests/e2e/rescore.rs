@@ -14,7 +14,9 @@ struct Desk(TempDir);
 impl Desk {
     fn run(&self, arguments: &str) -> Outcome {
         let mut command = support::command();
-        command.current_dir(self.0.path()).args(arguments.split(' '));
+        command
+            .current_dir(self.0.path())
+            .args(arguments.split(' '));
         if !arguments.starts_with("cohort") {
             // Only grading may need a compiler.
             command.env("PATH", "");
@@ -56,23 +58,44 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
     let card: Value = serde_json::from_str(&desk.read("class/scorecards/ada.json")).unwrap();
     let checks = card["exercises"][0]["checks"].as_array().unwrap().iter();
     let failed = checks.filter(|check| check["verdict"] != "passed");
-    let voids: Vec<_> = failed.map(|check| format!("{} = 'Unfair'", check["id"])).collect();
+    let voids: Vec<_> = failed
+        .map(|check| format!("{} = 'Unfair'", check["id"]))
+        .collect();
     let penalties = card["exercises"][0]["penalties"].as_array().unwrap().iter();
-    let mark = 100.0 - penalties.map(|penalty| penalty["lost"].as_f64().unwrap()).sum::<f64>();
+    let mark = 100.0
+        - penalties
+            .map(|penalty| penalty["lost"].as_f64().unwrap())
+            .sum::<f64>();
     desk.run("rubric export edited ex26").expect(0);
     desk.write(
         "edited/ex26.toml",
-        &format!("{}\n[void]\n{}", desk.read("edited/ex26.toml"), voids.join("\n")),
+        &format!(
+            "{}\n[void]\n{}",
+            desk.read("edited/ex26.toml"),
+            voids.join("\n")
+        ),
     );
-    desk.expect("rescore class --rubrics edited", 0, &format!("-> {mark:.2} (+"));
+    desk.expect(
+        "rescore class --rubrics edited",
+        0,
+        &format!("-> {mark:.2} (+"),
+    );
     desk.expect("diff old class", 0, "Changed: 0 of 1");
 
     let adjustment = "[[adjustment]]\nstudent = 'ada'\npoints = -10\nreason = 'Missed the defence'";
     desk.write("class/adjustments.toml", &adjustment.replace("ada", "adam"));
-    desk.expect("rescore class --rubrics edited --apply", 2, "did you mean `ada`");
+    desk.expect(
+        "rescore class --rubrics edited --apply",
+        2,
+        "did you mean `ada`",
+    );
     desk.write("class/adjustments.toml", adjustment);
     desk.run("rescore class --rubrics edited --apply").expect(0);
-    desk.expect("diff old/scorecards/ada.json class/scorecards/ada.json", 0, "-> voided");
+    desk.expect(
+        "diff old/scorecards/ada.json class/scorecards/ada.json",
+        0,
+        "-> voided",
+    );
 
     // Neither edit is lost when the class is graded again without `--rubrics`.
     fs::remove_dir_all(root.join("class/results")).unwrap();
@@ -80,9 +103,13 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
         "book.csv",
         "Student,ID,SIS Login ID,Section,Lab (1)\nPoints Possible,,,,100\nAda,7,ada,A,\n",
     );
-    desk.run(&format!("{COHORT} --canvas-gradebook book.csv")).expect(0);
+    desk.run(&format!("{COHORT} --canvas-gradebook book.csv"))
+        .expect(0);
     for file in ["class/grades.csv", "class/canvas-gradebook.csv"] {
-        assert!(desk.read(file).contains(&format!(",{:.2}", mark - 10.0)), "{file}");
+        assert!(
+            desk.read(file).contains(&format!(",{:.2}", mark - 10.0)),
+            "{file}"
+        );
     }
     let report = desk.read("class/reports/ada.html");
     assert!(report.contains("Missed the defence") && report.contains("Unfair"));
@@ -113,8 +140,16 @@ fn exported_rubrics_have_a_schema_and_edits_are_validated_and_kept() {
     let desk = Desk(support::scratch());
     desk.run("rubric export edited ex00").expect(0);
     let rubric = desk.read("edited/ex00.toml");
-    let schema = rubric.lines().next().unwrap().strip_prefix("#:schema ").unwrap();
-    assert_eq!(desk.read(&format!("edited/{schema}")), desk.run("schema rubric").stdout);
+    let schema = rubric
+        .lines()
+        .next()
+        .unwrap()
+        .strip_prefix("#:schema ")
+        .unwrap();
+    assert_eq!(
+        desk.read(&format!("edited/{schema}")),
+        desk.run("schema rubric").stdout
+    );
 
     desk.write(
         "edited/ex00.toml",
@@ -129,7 +164,10 @@ fn exported_rubrics_have_a_schema_and_edits_are_validated_and_kept() {
     );
     let criteria = |arguments: &str| {
         let shown = desk.run(arguments).expect(0).stdout;
-        assert_eq!(shown.contains("spec/test_merge: Unfair"), arguments.contains("edited"));
+        assert_eq!(
+            shown.contains("spec/test_merge: Unfair"),
+            arguments.contains("edited")
+        );
         let lines = shown.lines().filter(|line| !line.contains('/'));
         lines.map(str::to_owned).collect::<Vec<_>>()
     };

@@ -10,7 +10,9 @@ use moulinette::grade::Request;
 use moulinette::host::scheduler::block_on;
 use moulinette::model::points::Points;
 use moulinette::run::result_cache::ResultCache;
-use sandbox::{Job, Launcher, Layer, Outcome, ProcessSandbox, Profile, Sandbox, SandboxError, Termination};
+use sandbox::{
+    Job, Launcher, Layer, Outcome, ProcessSandbox, Profile, Sandbox, SandboxError, Termination,
+};
 use tempfile::TempDir;
 
 use crate::host_faults::{fresh_submission, grade};
@@ -57,10 +59,15 @@ impl Sandbox for FaultySandbox {
             .last()
             .and_then(|path| fs::read_to_string(path).ok())
             .unwrap_or_default();
-        let links = job.args.iter().any(|argument| argument == "--crate-type=bin");
+        let links = job
+            .args
+            .iter()
+            .any(|argument| argument == "--crate-type=bin");
         match (self.fault, job.profile) {
             _ if self.only.is_some_and(|text| !source.contains(text)) => {}
-            (Fault::CompilerFails, Profile::Compile) if self.strikes() => job.program = "/usr/bin/false".into(),
+            (Fault::CompilerFails, Profile::Compile) if self.strikes() => {
+                job.program = "/usr/bin/false".into()
+            }
             (Fault::LinkerIsMissing, Profile::Compile) if links && self.strikes() => {
                 job.args.push("-Clinker=absent".into())
             }
@@ -135,7 +142,10 @@ fn grade_with(
         ..Request::default()
     };
     let mark = block_on(grader.grade(&catalog, &request)).map(|card| card.mark);
-    assert!(sandbox.left.load(Ordering::Relaxed) < count, "{fault:?} never struck");
+    assert!(
+        sandbox.left.load(Ordering::Relaxed) < count,
+        "{fault:?} never struck"
+    );
     (
         mark.map_err(|error| error.to_string()),
         !names(results.path()).is_empty(),
@@ -191,8 +201,7 @@ fn a_compiler_that_dies_only_for_the_submission_gives_a_mark() {
 fn a_submission_that_imitates_a_host_fault_gets_its_mark() {
     let submission = fresh_submission("");
     let sources = submission.path().join("ex26/src");
-    let fault =
-        "let refusal = std::io::Error::from_raw_os_error(11); assert!(std::hint::black_box(false), \"{refusal}\");";
+    let fault = "let refusal = std::io::Error::from_raw_os_error(11); assert!(std::hint::black_box(false), \"{refusal}\");";
     for name in names(&sources) {
         let mut text = fs::read_to_string(sources.join(&name)).unwrap();
         if let Some(start) = text.find("pub fn tick(") {

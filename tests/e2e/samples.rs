@@ -10,7 +10,9 @@ use moulinette::course::samples;
 use moulinette::verify::samples::Expected;
 use serde_json::Value;
 
-use crate::support::{Sample, checkout, each, exercises_below, moulinette, names, repository, scratch};
+use crate::support::{
+    Sample, checkout, each, exercises_below, moulinette, names, repository, scratch,
+};
 
 /// The approximate number of samples graded by default.
 const GRADED: usize = 10;
@@ -44,7 +46,12 @@ fn assert_as_expected(samples: &[Sample]) {
 
 #[test]
 fn a_patch_must_be_exported_before_grading() {
-    let stored = |sample: &Sample| repository().join(format!("tests/submissions/{}/{}", sample.exercise, sample.name));
+    let stored = |sample: &Sample| {
+        repository().join(format!(
+            "tests/submissions/{}/{}",
+            sample.exercise, sample.name
+        ))
+    };
     let sample = samples()
         .into_iter()
         .find(|sample| stored(sample).join("sample.patch").exists());
@@ -58,20 +65,33 @@ fn a_patch_must_be_exported_before_grading() {
     );
 
     let out = scratch();
-    let (to, course) = (out.path().display().to_string(), repository().display().to_string());
+    let (to, course) = (
+        out.path().display().to_string(),
+        repository().display().to_string(),
+    );
     let name = format!("{}/{}", sample.exercise, sample.name);
     let outside_checkout = moulinette(["sample", "export", &to, &name]).expect(2);
     assert!(outside_checkout.stderr.contains("not part of the program"));
     let export = || moulinette(["sample", "export", &to, &name, "--course", &course]);
     export().expect(0);
-    assert_eq!(names(&out.path().join(&name)), ["Cargo.toml", "expected.toml", "src"]);
+    assert_eq!(
+        names(&out.path().join(&name)),
+        ["Cargo.toml", "expected.toml", "src"]
+    );
     assert!(export().expect(2).stderr.contains("already exists"));
 
     let exported = out.path().join(&name).display().to_string();
     let patch = fs::read_to_string(stored(&sample).join(samples::PATCH)).unwrap();
-    let base = format!("{}/{}", sample.exercise, samples::patch::base(&patch).unwrap());
+    let base = format!(
+        "{}/{}",
+        sample.exercise,
+        samples::patch::base(&patch).unwrap()
+    );
     let printed = moulinette(["sample", "diff", &base, &exported, "--course", &course]).expect(0);
-    let patched = samples::patch::apply(samples::base_files(checkout(), &base).unwrap(), &printed.stdout);
+    let patched = samples::patch::apply(
+        samples::base_files(checkout(), &base).unwrap(),
+        &printed.stdout,
+    );
     assert_eq!(patched, Ok(samples::read_crate(exported.as_ref()).unwrap()));
 }
 
@@ -93,7 +113,8 @@ fn samples() -> Vec<Sample> {
 /// value `/` selects all.
 fn chosen(all: Vec<Sample>) -> Vec<Sample> {
     if let Ok(part) = env::var("MOULINETTE_TESTS_SAMPLES") {
-        let named = |sample: &Sample| format!("{}/{}", sample.exercise, sample.name).contains(&part);
+        let named =
+            |sample: &Sample| format!("{}/{}", sample.exercise, sample.name).contains(&part);
         return all.into_iter().filter(named).collect();
     }
     // With five samples per exercise, a multiple of five would always pick the same kind.
@@ -105,7 +126,8 @@ fn chosen(all: Vec<Sample>) -> Vec<Sample> {
 /// Returns one line per difference between a sample's scorecard and its expected.toml.
 fn differences(sample: &Sample) -> String {
     let text = fs::read_to_string(sample.directory().join("expected.toml")).expect("it is there");
-    let expected: Expected = toml::from_str(&text).unwrap_or_else(|error| panic!("{sample:?}: {error}"));
+    let expected: Expected =
+        toml::from_str(&text).unwrap_or_else(|error| panic!("{sample:?}: {error}"));
     let card = sample.card();
     let exercise = card["exercises"]
         .as_array()
@@ -129,7 +151,11 @@ fn differences(sample: &Sample) -> String {
         let verdict = check["verdict"].as_str().expect("a check has a verdict");
         // A busy host can leave a budget inconclusive even after retries.
         if verdict != wanted && !(verdict == "inconclusive" && id.starts_with("budget/")) {
-            let _ = writeln!(found, "  {id} is {verdict} instead of {wanted}: {}", check["detail"]);
+            let _ = writeln!(
+                found,
+                "  {id} is {verdict} instead of {wanted}: {}",
+                check["detail"]
+            );
         }
     }
     for id in expected
@@ -139,7 +165,9 @@ fn differences(sample: &Sample) -> String {
     {
         let _ = writeln!(found, "  {id} is not a check of the exercise");
     }
-    let points = exercise["percentage"].as_f64().expect("an exercise has a mark");
+    let points = exercise["percentage"]
+        .as_f64()
+        .expect("an exercise has a mark");
     let at_most = exercise["percentage_at_most"].as_f64().unwrap_or(points);
     if at_most < expected.points.min || points > expected.points.max {
         let (min, max) = (expected.points.min, expected.points.max);
@@ -167,13 +195,21 @@ fn many_unknown_outcomes_do_not_fail_the_raft_store() {
     let folder = scratch();
     let reference = folder.path().join("ex13");
     fs::create_dir_all(reference.join("src")).expect("created");
-    let copy = |from: &str, to: &str| fs::copy(repository().join(from), reference.join(to)).expect("copied");
+    let copy = |from: &str, to: &str| {
+        fs::copy(repository().join(from), reference.join(to)).expect("copied")
+    };
     copy("templates/ex13/Cargo.toml", "Cargo.toml");
     for name in names(&repository().join("reference/ex13/src")) {
-        copy(&format!("reference/ex13/src/{name}"), &format!("src/{name}"));
+        copy(
+            &format!("reference/ex13/src/{name}"),
+            &format!("src/{name}"),
+        );
     }
     let card = moulinette(arguments.into_iter().chain([reference.as_os_str()])).json();
-    let mut checks = card["exercises"][0]["checks"].as_array().expect("a list").iter();
+    let mut checks = card["exercises"][0]["checks"]
+        .as_array()
+        .expect("a list")
+        .iter();
     let check = checks
         .find(|check| check["id"] == "hidden/concurrent_operations_are_linearizable")
         .expect("the check ran");

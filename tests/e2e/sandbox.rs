@@ -33,7 +33,9 @@ fn strict_mode_names_the_missing_layers() {
 #[test]
 fn a_layer_can_be_left_out_by_the_environment_and_doctor_shows_it() {
     let mut doctor = command();
-    doctor.arg("doctor").env("MOULINETTE_SANDBOX_WITHOUT", "seccomp,cgroup");
+    doctor
+        .arg("doctor")
+        .env("MOULINETTE_SANDBOX_WITHOUT", "seccomp,cgroup");
     let text = finish(doctor).stdout;
     for layer in ["seccomp", "cgroup"] {
         let line = text.lines().find(|line| line.trim().starts_with(layer));
@@ -56,10 +58,21 @@ fn every_report_of_a_grading_without_sandbox_warns_of_it() {
         "classroom50",
     ] {
         let mut grade = command();
-        grade.args(["grade", "--exercise", "ex00", "--sandbox", "off", "--format", format]);
+        grade.args([
+            "grade",
+            "--exercise",
+            "ex00",
+            "--sandbox",
+            "off",
+            "--format",
+            format,
+        ]);
         grade.arg(sample().directory());
         let text = finish(grade).expect(0).stdout;
-        assert!(text.contains("graded without a sandbox"), "{format}: {text}");
+        assert!(
+            text.contains("graded without a sandbox"),
+            "{format}: {text}"
+        );
     }
 }
 
@@ -80,7 +93,9 @@ fn a_card_says_which_layers_were_inactive_and_why() {
     let inactive = card["sandbox"]["inactive"].as_array().expect("a list");
     let landlock = inactive.iter().find(|layer| layer["name"] == "landlock");
     assert_eq!(landlock.expect("it is listed")["reason"], "off");
-    let warning = card["sandbox"]["warning"]["text"].as_str().expect("a warning");
+    let warning = card["sandbox"]["warning"]["text"]
+        .as_str()
+        .expect("a warning");
     assert!(warning.contains("landlock (off)"), "{warning}");
 }
 
@@ -96,11 +111,21 @@ fn without_namespaces_a_network_exercise_is_left_out_unless_the_host_loopback_is
     }
     let grade = |options: &[&str]| {
         let mut grade = command();
-        grade.args(["grade", "-e", "ex00", "-e", "ex09", "--sandbox-without", "namespaces"]);
+        grade.args([
+            "grade",
+            "-e",
+            "ex00",
+            "-e",
+            "ex09",
+            "--sandbox-without",
+            "namespaces",
+        ]);
         grade.args(options).arg(submission.path());
         finish(grade)
     };
-    let card = grade(&["--format", "json", "--allow-host-loopback"]).expect(0).json();
+    let card = grade(&["--format", "json", "--allow-host-loopback"])
+        .expect(0)
+        .json();
     assert_eq!(card["sandbox"]["host_loopback"], true);
     assert_eq!(card["exercises"][1]["state"], "graded");
     for format in [
@@ -131,7 +156,10 @@ fn doctor_fails_if_no_job_can_run() {
     let mut doctor = command();
     doctor.arg("doctor").env("TMPDIR", "/dev/null");
     let text = finish(doctor).expect(70).stdout;
-    assert!(text.contains("cannot run jobs") && !text.contains(" active"), "{text}");
+    assert!(
+        text.contains("cannot run jobs") && !text.contains(" active"),
+        "{text}"
+    );
 }
 
 /// Returns the processes whose command line names a path below a directory.
@@ -150,10 +178,21 @@ fn processes_below(directory: &Path) -> Vec<String> {
 fn a_killed_grader_leaves_no_processes_and_does_not_affect_the_next_run() {
     let before = sample().card();
     let temporary = scratch();
-    fs::set_permissions(temporary.path(), std::os::unix::fs::PermissionsExt::from_mode(0o711)).expect("it is ours");
+    fs::set_permissions(
+        temporary.path(),
+        std::os::unix::fs::PermissionsExt::from_mode(0o711),
+    )
+    .expect("it is ours");
     let grade = || {
         let mut grade = command();
-        grade.args(["grade", "--no-cache", "--exercise", "ex00", "--format", "json"]);
+        grade.args([
+            "grade",
+            "--no-cache",
+            "--exercise",
+            "ex00",
+            "--format",
+            "json",
+        ]);
         grade
             .args(["--audience", "instructor"])
             .arg(sample().directory())
@@ -172,7 +211,10 @@ fn a_killed_grader_leaves_no_processes_and_does_not_affect_the_next_run() {
         let deadline = Instant::now() + Duration::from_secs(10);
         while !processes_below(temporary.path()).is_empty() {
             let left = processes_below(temporary.path());
-            assert!(Instant::now() < deadline, "after {moment} ms these are left: {left:?}");
+            assert!(
+                Instant::now() < deadline,
+                "after {moment} ms these are left: {left:?}"
+            );
             std::thread::sleep(Duration::from_millis(20));
         }
     }
@@ -185,7 +227,9 @@ fn a_killed_grader_leaves_no_processes_and_does_not_affect_the_next_run() {
 #[test]
 fn compilers_of_submissions_see_no_judge_and_no_reference() {
     let _built = sample().card();
-    let kits = walkdir::WalkDir::new(cache().join("kit")).min_depth(2).max_depth(2);
+    let kits = walkdir::WalkDir::new(cache().join("kit"))
+        .min_depth(2)
+        .max_depth(2);
     let folders = kits
         .into_iter()
         .flatten()
@@ -194,7 +238,10 @@ fn compilers_of_submissions_see_no_judge_and_no_reference() {
     for folder in folders {
         let exercise = folder.file_name().to_string_lossy()[..4].to_owned();
         // Other tests may be building a kit, whose harness is compiled in a temporary folder.
-        for name in names(folder.path()).iter().filter(|name| !name.starts_with(".tmp")) {
+        for name in names(folder.path())
+            .iter()
+            .filter(|name| !name.starts_with(".tmp"))
+        {
             seen += 1;
             let secret = name.contains("judge") || name.starts_with(&format!("lib{exercise}-"));
             let library = [".rlib", ".so"].iter().any(|end| name.ends_with(end));

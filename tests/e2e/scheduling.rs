@@ -23,7 +23,10 @@ fn the_deadline_reports_what_was_graded_while_another_grader_holds_all_slots() {
         .map(|name| File::open(slots.path().join(name)).unwrap())
         .collect();
     held.iter().for_each(|slot| slot.lock().unwrap());
-    copy(&submission.path().join("ex26"), &submission.path().join("ex00"));
+    copy(
+        &submission.path().join("ex26"),
+        &submission.path().join("ex00"),
+    );
     let outcome = grade(&setup, &submission, &["-e", "ex00", "--deadline", "2"]).expect(70);
     let card = outcome.json();
     assert!(card["incomplete"] == true && card["mark"].is_null());
@@ -43,7 +46,9 @@ fn the_deadline_stops_a_running_check_and_leaves_no_files() {
     );
     std::fs::write(submission.path().join("ex26/src/lib.rs"), sleeping).unwrap();
     let setup = format!("export TMPDIR='{}'", temporary.path().display());
-    let card = grade(&setup, &submission, &["--deadline", "5s"]).expect(70).json();
+    let card = grade(&setup, &submission, &["--deadline", "5s"])
+        .expect(70)
+        .json();
     assert_eq!(card["exercises"][0]["state"], "unfinished");
     assert!(names(temporary.path()).is_empty());
 }
@@ -52,10 +57,17 @@ fn the_deadline_stops_a_running_check_and_leaves_no_files() {
 fn verbose_logs_each_command_and_the_scorecard_times_each_stage() {
     let outcome = grade("true", &fresh_submission(""), &["-v"]).expect(0);
     for command in ["--crate-name", "bin/runner", "judge"] {
-        assert!(outcome.stderr.contains(command), "{command}: {}", outcome.stderr);
+        assert!(
+            outcome.stderr.contains(command),
+            "{command}: {}",
+            outcome.stderr
+        );
     }
     for stage in ["load", "policy", "kit", "build", "checks"] {
-        assert!(outcome.json()["timing"]["stages_ms"][stage].is_number(), "{stage}");
+        assert!(
+            outcome.json()["timing"]["stages_ms"][stage].is_number(),
+            "{stage}"
+        );
     }
 }
 
@@ -75,19 +87,29 @@ fn errors_and_cancellation_affect_only_their_own_submission() {
         })
         .collect();
     requests[2].cancel.cancel();
-    let cards = block_on(join_all(requests.iter().map(|request| grader.grade(&catalog, request))));
+    let cards = block_on(join_all(
+        requests
+            .iter()
+            .map(|request| grader.grade(&catalog, request)),
+    ));
     let marks = cards
         .into_iter()
         .map(|card| card.ok().map(|card| card.mark.map(|mark| mark.number())));
     let marks: Vec<_> = marks.collect();
-    assert_eq!(marks, [Some(Some(100.0)), Some(Some(0.0)), Some(None), None]);
+    assert_eq!(
+        marks,
+        [Some(Some(100.0)), Some(Some(0.0)), Some(None), None]
+    );
 }
 
 #[test]
 fn completions_list_the_options() {
     for shell in ["bash", "zsh", "fish"] {
         assert!(
-            moulinette(["completions", shell]).expect(0).stdout.contains("deadline"),
+            moulinette(["completions", shell])
+                .expect(0)
+                .stdout
+                .contains("deadline"),
             "{shell}"
         );
     }

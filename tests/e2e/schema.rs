@@ -24,19 +24,24 @@ impl Reader<'_> {
         };
         for (keyword, rule) in rules {
             let bad = match keyword.as_str() {
-                "$schema" | "$defs" | "$id" | "title" | "description" | "default" | "examples" | "format" => None,
+                "$schema" | "$defs" | "$id" | "title" | "description" | "default" | "examples"
+                | "format" => None,
                 "$ref" => {
                     let target = rule
                         .as_str()
                         .and_then(|path| self.root.pointer(path.trim_start_matches('#')));
-                    self.check(target.expect("a reference leads somewhere"), value, place, found);
+                    self.check(
+                        target.expect("a reference leads somewhere"),
+                        value,
+                        place,
+                        found,
+                    );
                     None
                 }
                 "type" => (!of_type(rule, value)).then(|| format!("is no {rule}")),
                 "const" => (rule != value).then(|| format!("is not {rule}")),
-                "enum" => {
-                    (!rule.as_array().is_some_and(|all| all.contains(value))).then(|| format!("is not one of {rule}"))
-                }
+                "enum" => (!rule.as_array().is_some_and(|all| all.contains(value)))
+                    .then(|| format!("is not one of {rule}")),
                 "minimum" => number(value)
                     .is_some_and(|number| number < float(rule))
                     .then(|| format!("is below {rule}")),
@@ -51,7 +56,9 @@ impl Reader<'_> {
                     .as_array()
                     .is_some_and(|all| (all.len() as f64) < float(rule))
                     .then(|| format!("has fewer than {rule} items")),
-                "anyOf" => (self.matching(rule, value) == 0).then(|| "matches no alternative".to_owned()),
+                "anyOf" => {
+                    (self.matching(rule, value) == 0).then(|| "matches no alternative".to_owned())
+                }
                 "oneOf" => {
                     let matching = self.matching(rule, value);
                     (matching != 1).then(|| format!("matches {matching} alternatives"))
@@ -70,14 +77,22 @@ impl Reader<'_> {
                     None
                 }
                 "required" => {
-                    let names = rule.as_array().into_iter().flatten().filter_map(Value::as_str);
+                    let names = rule
+                        .as_array()
+                        .into_iter()
+                        .flatten()
+                        .filter_map(Value::as_str);
                     let missing: Vec<&str> = names
                         .filter(|name| value.is_object() && value.get(name).is_none())
                         .collect();
                     (!missing.is_empty()).then(|| format!("lacks {}", missing.join(", ")))
                 }
-                "properties" | "additionalProperties" | "patternProperties" | "propertyNames" => None,
-                other => Some(format!("the schema uses `{other}`, which this reader does not know")),
+                "properties" | "additionalProperties" | "patternProperties" | "propertyNames" => {
+                    None
+                }
+                other => Some(format!(
+                    "the schema uses `{other}`, which this reader does not know"
+                )),
             };
             found.extend(bad.map(|bad| format!("{place}: {bad}: {value}")));
         }
@@ -86,7 +101,13 @@ impl Reader<'_> {
         }
     }
 
-    fn members(&self, rules: &Map<String, Value>, members: &Map<String, Value>, place: &str, found: &mut Vec<String>) {
+    fn members(
+        &self,
+        rules: &Map<String, Value>,
+        members: &Map<String, Value>,
+        place: &str,
+        found: &mut Vec<String>,
+    ) {
         let named = rules.get("properties").and_then(Value::as_object);
         let closed = rules.get("additionalProperties") == Some(&Value::Bool(false));
         // For `patternProperties`, only the values are validated, not the keys.
@@ -114,7 +135,12 @@ impl Reader<'_> {
             self.check(schema, value, "", &mut found);
             found.is_empty()
         };
-        alternatives.as_array().into_iter().flatten().filter(matches).count()
+        alternatives
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(matches)
+            .count()
     }
 }
 

@@ -57,7 +57,10 @@ impl Grading {
             if let Some(status) = self.child.try_wait().expect("it can be waited for") {
                 break status;
             }
-            assert!(started.elapsed() < TIMEOUT, "the grader did not stop after the signal");
+            assert!(
+                started.elapsed() < TIMEOUT,
+                "the grader did not stop after the signal"
+            );
             thread::sleep(Duration::from_millis(5));
         };
         let card = fs::read_to_string(self.place.path().join("card.json"));
@@ -70,7 +73,10 @@ impl Grading {
 
 /// Builds the kits of the example student, so that signals arrive during grading.
 fn build_kits() {
-    moulinette(["kit", "build", "--quiet", "ex00", "ex01", "ex02", "ex03", "ex09"]).expect(0);
+    moulinette([
+        "kit", "build", "--quiet", "ex00", "ex01", "ex02", "ex03", "ex09",
+    ])
+    .expect(0);
 }
 
 /// Jobs run as other users, and must get to their working directories.
@@ -88,7 +94,10 @@ fn processes_in(place: &TempDir) -> Vec<String> {
         let line = String::from_utf8_lossy(&line).replace('\0', " ");
         line.contains(&place).then_some(line)
     };
-    entries.flatten().filter_map(|entry| command(entry.path())).collect()
+    entries
+        .flatten()
+        .filter_map(|entry| command(entry.path()))
+        .collect()
 }
 
 #[track_caller]
@@ -114,12 +123,18 @@ fn a_signal_stops_grading_cleanly() {
         grading.signal(signal);
         let (status, killed, card, place) = grading.end();
         nothing_is_left(&place);
-        let temporary = fs::read_dir(place.path().join("tmp")).expect("it is there").count();
+        let temporary = fs::read_dir(place.path().join("tmp"))
+            .expect("it is there")
+            .count();
         let about = format!("{signal} after {moment} ms: status {status:?}, signal {killed:?}");
         match status {
             // The signal arrived before the handler was installed.
             None => assert!(killed.is_some() && card.is_none(), "{about}"),
-            Some(0) => assert_eq!(card.expect("a card")["incomplete"], Value::Bool(false), "{about}"),
+            Some(0) => assert_eq!(
+                card.expect("a card")["incomplete"],
+                Value::Bool(false),
+                "{about}"
+            ),
             Some(70) => {
                 interrupted += 1;
                 assert_eq!(temporary, 0, "{about}");
@@ -140,7 +155,10 @@ fn a_signal_stops_grading_cleanly() {
             Some(other) => panic!("{about}: {other}"),
         }
     }
-    assert!(interrupted > 2, "only {interrupted} of the signals came in time");
+    assert!(
+        interrupted > 2,
+        "only {interrupted} of the signals came in time"
+    );
 }
 
 #[test]

@@ -114,7 +114,8 @@ pub fn checkout() -> &'static Course {
 /// Returns the cache that all tests share: `MOULINETTE_CACHE` if set, or one in [`reachable`].
 pub fn cache() -> &'static Path {
     static CACHE: LazyLock<PathBuf> = LazyLock::new(|| {
-        let path = env::var_os("MOULINETTE_CACHE").map_or_else(|| reachable().join("cache"), PathBuf::from);
+        let path = env::var_os("MOULINETTE_CACHE")
+            .map_or_else(|| reachable().join("cache"), PathBuf::from);
         fs::create_dir_all(&path).expect("the cache can be made");
         path
     });
@@ -172,7 +173,10 @@ impl Sample {
         }
         let samples = format!("{}/{}", samples::FOLDER, self.exercise);
         let version = checkout().digest(&[&samples, "reference", "templates"]);
-        let exported = reachable().join("samples").join(&version.to_hex()[..16]).join(&name);
+        let exported = reachable()
+            .join("samples")
+            .join(&version.to_hex()[..16])
+            .join(&name);
         let _guard = EXPORTING.lock().expect("no export has failed");
         if !exported.exists() {
             let staged = exported.with_extension(std::process::id().to_string());
@@ -227,7 +231,8 @@ pub fn exercises_below(folder: &str) -> Vec<String> {
 
 /// The names in a directory, in order.
 pub fn names(directory: &Path) -> Vec<String> {
-    let entries = fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
+    let entries =
+        fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
     let mut names: Vec<String> = entries
         .map(|entry| {
             entry

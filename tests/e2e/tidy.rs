@@ -56,7 +56,11 @@ fn walk() -> Vec<String> {
         .into_iter()
         .filter_entry(shown)
         .filter_map(Result::ok);
-    let relative = |path: &Path| path.strip_prefix(repository()).map(Path::to_owned).unwrap_or_default();
+    let relative = |path: &Path| {
+        path.strip_prefix(repository())
+            .map(Path::to_owned)
+            .unwrap_or_default()
+    };
     entries
         .filter(|entry| entry.file_type().is_file())
         .map(|entry| relative(entry.path()).to_string_lossy().into_owned())
@@ -65,7 +69,8 @@ fn walk() -> Vec<String> {
 
 /// Our own Rust sources, path and text.
 fn sources() -> Vec<(String, String)> {
-    let ours = |file: &String| file.ends_with(".rs") && !DATA.iter().any(|data| file.starts_with(data));
+    let ours =
+        |file: &String| file.ends_with(".rs") && !DATA.iter().any(|data| file.starts_with(data));
     let read = |file: String| {
         let text = fs::read_to_string(repository().join(&file)).expect("a source is UTF-8");
         (file, text)
@@ -151,8 +156,14 @@ fn every_exercise_has_its_folders() {
         let mutants = checkout()
             .text(&format!("exercises/{id}/mutants.toml"))
             .unwrap_or_default();
-        assert!(mutants.matches("[[mutant]]").count() >= 6, "{id} needs six mutants");
-        assert!(package.is_specified(), "every check of {id} needs a requirement");
+        assert!(
+            mutants.matches("[[mutant]]").count() >= 6,
+            "{id} needs six mutants"
+        );
+        assert!(
+            package.is_specified(),
+            "every check of {id} needs a requirement"
+        );
         assert!(checkout().has_hidden_checks(id), "{id} needs hidden checks");
         assert!(
             requirements.iter().all(|it| !it.concepts.is_empty()),
@@ -164,13 +175,22 @@ fn every_exercise_has_its_folders() {
 #[test]
 fn the_tests_of_protocols_are_enabled() {
     let is_skipped = |(file, text): &(String, String)| {
-        let Some((folder, _)) = file.split_once("/protocol").filter(|_| file.starts_with("exercises/")) else {
+        let Some((folder, _)) = file
+            .split_once("/protocol")
+            .filter(|_| file.starts_with("exercises/"))
+        else {
             return false;
         };
-        let manifest = checkout().text(&format!("{folder}/Cargo.toml")).unwrap_or_default();
+        let manifest = checkout()
+            .text(&format!("{folder}/Cargo.toml"))
+            .unwrap_or_default();
         text.contains("#[test]") && manifest.lines().any(|line| line == "test = false")
     };
-    let found: Vec<String> = sources().into_iter().filter(is_skipped).map(|(file, _)| file).collect();
+    let found: Vec<String> = sources()
+        .into_iter()
+        .filter(is_skipped)
+        .map(|(file, _)| file)
+        .collect();
     assert_none(&found, "remove `test = false` from the manifests of these");
 }
 
@@ -178,8 +198,14 @@ fn the_tests_of_protocols_are_enabled() {
 fn every_sample_is_complete() {
     for id in exercises_below("exercises") {
         let folder = repository().join(samples::FOLDER).join(&id);
-        assert!(folder.join("perfect/src").is_dir(), "{id}/perfect must not be a patch");
-        assert!(names(&folder).len() > 3, "{id} has no sample of a typical mistake");
+        assert!(
+            folder.join("perfect/src").is_dir(),
+            "{id}/perfect must not be a patch"
+        );
+        assert!(
+            names(&folder).len() > 3,
+            "{id} has no sample of a typical mistake"
+        );
         for name in names(&folder) {
             let files = samples::files(checkout(), &format!("{id}/{name}"));
             let files = files.unwrap_or_else(|error| panic!("{id}/{name}: {error}"));
@@ -198,14 +224,20 @@ fn the_solutions_of_the_variants_apply_to_their_starters() {
     ids.retain(|name| folder.join(name).is_dir());
     assert!(!ids.is_empty());
     for id in ids {
-        samples::files_in(checkout(), &id, &folder.join(&id)).unwrap_or_else(|error| panic!("{error}"));
+        samples::files_in(checkout(), &id, &folder.join(&id))
+            .unwrap_or_else(|error| panic!("{error}"));
     }
 }
 
 #[test]
 fn the_top_level_has_no_stray_entries() {
     let mut stray = files();
-    stray.retain(|file| !file.starts_with('.') && !TOP_LEVEL.split(' ').any(|name| Path::new(file).starts_with(name)));
+    stray.retain(|file| {
+        !file.starts_with('.')
+            && !TOP_LEVEL
+                .split(' ')
+                .any(|name| Path::new(file).starts_with(name))
+    });
     assert_none(&stray, "move these into an existing top-level folder");
 }
 
@@ -233,7 +265,10 @@ fn modules_import_only_lower_layers() {
 #[test]
 fn imports_are_found_in_paths_and_lists() {
     let code = r#"use crate::{a::{x, y}, b}; pub(crate) fn f() { crate::c::g("crate::d"); }"#;
-    assert_eq!(imports(code.parse().expect("it is Rust"), false), ["a", "b", "c"]);
+    assert_eq!(
+        imports(code.parse().expect("it is Rust"), false),
+        ["a", "b", "c"]
+    );
 }
 
 /// Returns the names that follow `crate::`. `in_list` is set inside `crate::{...}`.
@@ -247,7 +282,9 @@ fn imports(tokens: TokenStream, in_list: bool) -> Vec<String> {
         }
         at_root = match token {
             TokenTree::Ident(name) => name == "crate",
-            TokenTree::Punct(mark) => (at_root && mark.as_char() == ':') || (in_list && mark.as_char() == ','),
+            TokenTree::Punct(mark) => {
+                (at_root && mark.as_char() == ':') || (in_list && mark.as_char() == ',')
+            }
             _ => false,
         };
     }
@@ -272,7 +309,12 @@ fn the_grader_names_no_exercise() {
     {
         let mut search = Search { found: Vec::new() };
         search.visit_file(parsed);
-        found.extend(search.found.into_iter().map(|name| format!("{file}: {name}")));
+        found.extend(
+            search
+                .found
+                .into_iter()
+                .map(|name| format!("{file}: {name}")),
+        );
     }
     assert_none(&found, "the grader must not hard-code exercise IDs");
 }
@@ -291,7 +333,10 @@ fn test_modules(file: &str, parsed: &syn::File) -> Vec<String> {
 
 fn in_tests(attributes: &[syn::Attribute]) -> bool {
     attributes.iter().any(|attribute| {
-        attribute.path().is_ident("cfg") && attribute.parse_args::<syn::Ident>().is_ok_and(|what| what == "test")
+        attribute.path().is_ident("cfg")
+            && attribute
+                .parse_args::<syn::Ident>()
+                .is_ok_and(|what| what == "test")
     })
 }
 

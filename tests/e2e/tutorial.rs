@@ -31,7 +31,9 @@ fn run_guide(pages: &[&str]) {
                 script += &format!("{commands}echo {SEPARATOR}\n");
                 expected.push("");
             }
-            Some(("text", lines)) => *expected.last_mut().expect("output follows a command") = lines,
+            Some(("text", lines)) => {
+                *expected.last_mut().expect("output follows a command") = lines
+            }
             _ => {}
         }
     }
@@ -47,7 +49,10 @@ fn run_guide(pages: &[&str]) {
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     for (printed, expected) in output.split(SEPARATOR).zip(expected) {
         for line in expected.lines() {
-            assert!(words(printed).contains(&words(line)), "`{line}` is not in:\n{printed}");
+            assert!(
+                words(printed).contains(&words(line)),
+                "`{line}` is not in:\n{printed}"
+            );
         }
     }
 }

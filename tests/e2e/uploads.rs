@@ -19,8 +19,14 @@ fn run(directory: &Path, arguments: &str) -> Outcome {
 fn a_wrapped_and_archived_solution_with_clutter_gets_full_marks() {
     let root = scratch();
     let root = root.path();
-    copy(&Sample::named("ex00", "perfect").directory(), &root.join("up/hw/ex00"));
-    copy(&repository().join("templates/ex00"), &root.join("up/hw/ex00_old"));
+    copy(
+        &Sample::named("ex00", "perfect").directory(),
+        &root.join("up/hw/ex00"),
+    );
+    copy(
+        &repository().join("templates/ex00"),
+        &root.join("up/hw/ex00_old"),
+    );
     for folder in ["up/__MACOSX/hw/ex00", "up/hw/ex00-notes"] {
         fs::create_dir_all(root.join(folder)).unwrap();
     }
@@ -42,7 +48,11 @@ fn a_wrapped_and_archived_solution_with_clutter_gets_full_marks() {
         .json();
         assert_eq!(results["score"], 100.0);
         assert!(results["output"].as_str().unwrap().contains("hw/ex00_old"));
-        assert!(!fs::read_to_string(root.join("log")).unwrap().contains("::error"));
+        assert!(
+            !fs::read_to_string(root.join("log"))
+                .unwrap()
+                .contains("::error")
+        );
     }
 }
 
@@ -52,16 +62,27 @@ fn empty_and_corrupt_uploads_get_zero_and_the_reason() {
     fs::create_dir(root.path().join("empty")).unwrap();
     fs::write(root.path().join("hw.zip"), "text").unwrap();
     let formats = ["junit", "github", "markdown", "html", "json"];
-    let reports = formats.map(|format| format!("--report {format}={format}")).join(" ");
-    for (upload, reason) in [("empty", "no exercise was found"), ("hw.zip", "it is not a .zip")] {
-        let outcome = run(root.path(), &format!("grade {upload} -e ex00 -f gradescope {reports}")).expect(0);
+    let reports = formats
+        .map(|format| format!("--report {format}={format}"))
+        .join(" ");
+    for (upload, reason) in [
+        ("empty", "no exercise was found"),
+        ("hw.zip", "it is not a .zip"),
+    ] {
+        let outcome = run(
+            root.path(),
+            &format!("grade {upload} -e ex00 -f gradescope {reports}"),
+        )
+        .expect(0);
         assert_eq!(outcome.json()["score"], 0.0);
         assert!(outcome.stdout.contains(reason));
         for format in formats {
             let text = fs::read_to_string(root.path().join(format)).unwrap();
             assert!(text.contains(reason), "{text}");
             assert_eq!(
-                run(root.path(), &format!("report json -f {format}")).expect(0).stdout,
+                run(root.path(), &format!("report json -f {format}"))
+                    .expect(0)
+                    .stdout,
                 text
             );
         }
@@ -78,15 +99,21 @@ fn empty_and_corrupt_uploads_get_zero_and_the_reason() {
 #[test]
 fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
     let root = scratch();
-    copy(&repository().join("templates/ex00"), &root.path().join("ex00"));
+    copy(
+        &repository().join("templates/ex00"),
+        &root.path().join("ex00"),
+    );
     let summary = run(root.path(), "grade . -o card.json").expect(0).stdout;
     assert!(
         summary.lines().count() <= 15 && summary.contains("reached a todo!()"),
         "{summary}"
     );
-    let details = run(root.path(), "explain --scorecard card.json ex00 spec/test_merge")
-        .expect(0)
-        .stdout;
+    let details = run(
+        root.path(),
+        "explain --scorecard card.json ex00 spec/test_merge",
+    )
+    .expect(0)
+    .stdout;
     assert!(
         ["R2: ", "Hint: ", "Lamport clock rules (5.4.4.i)"]
             .iter()
@@ -98,6 +125,8 @@ fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
 #[test]
 #[ignore = "builds five kits"]
 fn the_summary_of_the_sample_student_fits_80_lines() {
-    let summary = run(repository(), "grade tests/submissions/student").expect(0).stdout;
+    let summary = run(repository(), "grade tests/submissions/student")
+        .expect(0)
+        .stdout;
     assert!(summary.lines().count() <= 80, "{summary}");
 }

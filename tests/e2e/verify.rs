@@ -57,7 +57,8 @@ fn both_sides_of_the_cap_are_verified() {
         fs::write(&path, change(fs::read_to_string(&path).expect("read"))).expect("written");
     };
     let problems = |cases: &str| {
-        let arguments = ["verify", "--quiet", "ex00", "--case", cases, "--course"].map(AsRef::as_ref);
+        let arguments =
+            ["verify", "--quiet", "ex00", "--case", cases, "--course"].map(AsRef::as_ref);
         let answer = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
         // The shortened course leaves some requirements and steps unused.
         let is_about_cap = |line: &&str| ["core", "mutant"].iter().any(|word| line.contains(word));
@@ -68,7 +69,9 @@ fn both_sides_of_the_cap_are_verified() {
             .collect::<Vec<_>>()
             .join("\n")
     };
-    edit("rubrics/ex00.toml", &|text| format!("critical = [\"I1\"]\n{text}"));
+    edit("rubrics/ex00.toml", &|text| {
+        format!("critical = [\"I1\"]\n{text}")
+    });
     edit("exercises/ex00/exercise.toml", &|text| {
         text + "[[invariant]]\nid = \"I1\"\ntext = \"Ticks count.\"\nchecks = [\"hidden/tick_increments_only_its_node\"]\n"
     });
@@ -89,10 +92,16 @@ fn both_sides_of_the_cap_are_verified() {
     );
     assert!(!found.contains("merge-adds"), "{found}");
     let found = problems("core");
-    assert!(found.contains("`VectorClock::get` is not a core operation"), "{found}");
+    assert!(
+        found.contains("`VectorClock::get` is not a core operation"),
+        "{found}"
+    );
 
     edit("exercises/ex00/exercise.toml", &|text| {
-        text.replace("core = [", "core = [\"VectorClock::get\", \"VectorClock::gone\",")
+        text.replace(
+            "core = [",
+            "core = [\"VectorClock::get\", \"VectorClock::gone\",",
+        )
     });
     let found = problems("core");
     assert!(
@@ -117,7 +126,9 @@ fn budgets_pass_correct_samples_in_every_run() {
     let arguments = ["verify", "--quiet", "ex26", "--budgets", "3", "--course"].map(AsRef::as_ref);
     let answer = moulinette(arguments.into_iter().chain([repository().as_os_str()])).expect(0);
     assert!(
-        answer.stdout.contains("ex26/perfect: budget/vector-growth: "),
+        answer
+            .stdout
+            .contains("ex26/perfect: budget/vector-growth: "),
         "{}",
         answer.stdout
     );

@@ -34,7 +34,10 @@ impl Watcher {
                 .map_while(Result::ok)
                 .try_for_each(|line| sender.send(line))
         });
-        let child = command.args(["--lang", "en"]).spawn().expect("the program starts");
+        let child = command
+            .args(["--lang", "en"])
+            .spawn()
+            .expect("the program starts");
         Self { child, lines }
     }
 
@@ -53,7 +56,10 @@ impl Watcher {
         let (mut seen, mut at) = (String::new(), 0);
         for text in texts {
             while !seen[at..].contains(text) {
-                assert!(!seen.contains("Waiting"), "the run ended without `{text}`:\n{seen}");
+                assert!(
+                    !seen.contains("Waiting"),
+                    "the run ended without `{text}`:\n{seen}"
+                );
                 match self.lines.recv_timeout(TIMEOUT) {
                     Ok(line) => seen += &(line + "\n"),
                     Err(error) => panic!("no `{text}` ({error}):\n{seen}"),
@@ -84,14 +90,21 @@ fn save(file: &Path, text: &str) {
 fn a_terminal_shows_what_each_save_fixed_and_broke() {
     let (work, temporary) = (scratch(), scratch());
     fs::set_permissions(&temporary, Permissions::from_mode(0o755)).unwrap();
-    copy(&Sample::named("ex02", "perfect").directory(), &work.path().join("ex02"));
+    copy(
+        &Sample::named("ex02", "perfect").directory(),
+        &work.path().join("ex02"),
+    );
     copy(
         &Sample::named("ex00", "merge-forgets-local-tick").directory(),
         &work.path().join("ex00"),
     );
     let file = work.path().join("ex00/src/lib.rs");
     // The comment keeps earlier test runs from having cached these sources.
-    let faulty = format!("{}// {}\n", fs::read_to_string(&file).unwrap(), file.display());
+    let faulty = format!(
+        "{}// {}\n",
+        fs::read_to_string(&file).unwrap(),
+        file.display()
+    );
     save(&file, &faulty);
 
     let size = Winsize {
@@ -160,7 +173,10 @@ fn a_terminal_shows_what_each_save_fixed_and_broke() {
     let mut grade = command();
     grade.args(["grade", "--exercise", "ex00"]).arg(work.path());
     let log = finish(grade).expect(0).stderr;
-    assert!(log.contains("ex00: graded"), "watch mode filled the cache: {log}");
+    assert!(
+        log.contains("ex00: graded"),
+        "watch mode filled the cache: {log}"
+    );
 }
 
 #[test]
@@ -177,7 +193,10 @@ fn a_pipe_gets_plain_lines_as_modules_come_and_go() {
 
         fs::create_dir(source.join("clock")).unwrap();
         for name in ["first", "second"] {
-            save(&source.join("clock/mod.rs"), &format!("fn f() {{ {name}() }}\n"));
+            save(
+                &source.join("clock/mod.rs"),
+                &format!("fn f() {{ {name}() }}\n"),
+            );
             seen += &watcher.expect(&["E0425", name, "Waiting"]);
         }
 

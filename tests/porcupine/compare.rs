@@ -17,7 +17,8 @@ impl porcupine_rs::Model for Store {
     }
 
     fn step(state: &Self, (call, returned): &Self::Op) -> (bool, Self) {
-        Sequential::step(state, call, returned).map_or_else(|| (false, state.clone()), |after| (true, after))
+        Sequential::step(state, call, returned)
+            .map_or_else(|| (false, state.clone()), |after| (true, after))
     }
 }
 
@@ -45,9 +46,16 @@ fn the_search_agrees_with_porcupine() {
             let expected = porcupine_accepts(&history);
             assert_eq!(is_linearizable(&history), expected, "{history:?}");
             accepted += usize::from(expected);
-            most_unknown = most_unknown.max(history.iter().filter(|entry| entry.returned_at == UNKNOWN).count());
+            most_unknown = most_unknown.max(
+                history
+                    .iter()
+                    .filter(|entry| entry.returned_at == UNKNOWN)
+                    .count(),
+            );
         }
-        println!("{length:?} operations, up to {most_unknown} unknown: both accept {accepted} of {count}");
+        println!(
+            "{length:?} operations, up to {most_unknown} unknown: both accept {accepted} of {count}"
+        );
         assert!(0 < accepted && accepted < count);
     }
 }

@@ -2,7 +2,10 @@
 //!
 //! Sources: etcd's gRPC gateway, Consul's HTTP API and RFC 9112.
 
-use ex29::{ConsulClient, ConsulError, ConsulServiceConfig, EtcdClient, EtcdError, HealthCheck, HealthStatus};
+use ex29::{
+    ConsulClient, ConsulError, ConsulServiceConfig, EtcdClient, EtcdError, HealthCheck,
+    HealthStatus,
+};
 use ex29_protocol::Answer;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use serde_json::json;
@@ -19,7 +22,10 @@ async fn etcd_history(client: &EtcdClient) -> Vec<String> {
         let value = ["", "1", "é"][random.gen_range(0..3)];
         history.push(match random.gen_range(0..10) {
             0 => format!("put {key}: {:?}", client.put(key, value).await),
-            1 | 2 => format!("leased put {key}: {:?}", client.put_with_lease(key, value, lease).await),
+            1 | 2 => format!(
+                "leased put {key}: {:?}",
+                client.put_with_lease(key, value, lease).await
+            ),
             3 => format!("get {key}: {:?}", client.get(key).await),
             4 => format!("prefix {key}: {:?}", client.get_prefix(key).await),
             5 => format!("all: {:?}", client.get_prefix("").await),
@@ -43,16 +49,24 @@ async fn the_in_memory_store_agrees_with_etcd() {
         EtcdClient::new(Vec::new()),
         EtcdClient::http(vec![etcd.address.to_string()], TIMEOUT),
     );
-    for (ours, real) in etcd_history(&ours).await.into_iter().zip(etcd_history(&real).await) {
+    for (ours, real) in etcd_history(&ours)
+        .await
+        .into_iter()
+        .zip(etcd_history(&real).await)
+    {
         assert_eq!(ours, real);
     }
     assert_eq!(
-        etcd.post("kv/range", json!({ "key": "", "range_end": "AA==" })).await,
+        etcd.post("kv/range", json!({ "key": "", "range_end": "AA==" }))
+            .await,
         Err(400)
     );
     // The statement lists this difference.
     assert_eq!(real.put_with_lease("k", "v", 0).await, Ok(()));
-    assert_eq!(ours.put_with_lease("k", "v", 0).await, Err(EtcdError::LeaseNotFound));
+    assert_eq!(
+        ours.put_with_lease("k", "v", 0).await,
+        Err(EtcdError::LeaseNotFound)
+    );
 }
 
 #[tokio::test]
@@ -112,7 +126,10 @@ async fn the_in_memory_catalog_agrees_with_consul() {
         assert!(ports("we").await.is_empty());
     }
     // The statement lists these two differences.
-    assert_eq!(ours.deregister_service("unknown").await, Err(ConsulError::NotFound));
+    assert_eq!(
+        ours.deregister_service("unknown").await,
+        Err(ConsulError::NotFound)
+    );
     assert_eq!(real.deregister_service("unknown").await, Ok(()));
     assert_eq!(ours.update_check("c", HealthStatus::Passing).await, Ok(()));
     assert_eq!(
@@ -146,7 +163,10 @@ async fn the_stand_in_frames_responses_like_etcd_and_consul() {
                 let head = format!("{request} {version}");
                 let framing = async |address| {
                     let head = http(address, &head, body, false).await.head;
-                    (head[..12].to_owned(), head.contains("transfer-encoding: chunked"))
+                    (
+                        head[..12].to_owned(),
+                        head.contains("transfer-encoding: chunked"),
+                    )
                 };
                 assert_eq!(
                     framing(stand_in.address).await,
@@ -167,9 +187,14 @@ async fn half_closing_cancels_a_request_to_etcd() {
         let mut statuses = Vec::new();
         for _ in 0..20 {
             statuses.push(
-                http(address, "POST /v3/kv/put HTTP/1.0", r#"{"key":"aw=="}"#, true)
-                    .await
-                    .status,
+                http(
+                    address,
+                    "POST /v3/kv/put HTTP/1.0",
+                    r#"{"key":"aw=="}"#,
+                    true,
+                )
+                .await
+                .status,
             );
         }
         assert!(statuses.contains(&408), "{statuses:?}");

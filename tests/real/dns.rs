@@ -19,7 +19,10 @@ async fn query(server: SocketAddr, name: &str, kind: u8) -> (bool, u8, Option<u8
     }
     question.extend([0, 0, kind, 0, 1]);
     let socket = UdpSocket::bind("127.0.0.1:0").await.expect("a free port");
-    socket.send_to(&question, server).await.expect("the query is sent");
+    socket
+        .send_to(&question, server)
+        .await
+        .expect("the query is sent");
     let mut bytes = [0; 512];
     let received = tokio::time::timeout(TIMEOUT, socket.recv(&mut bytes)).await;
     received.expect("the server answers").expect("a datagram");
@@ -35,10 +38,11 @@ async fn query(server: SocketAddr, name: &str, kind: u8) -> (bool, u8, Option<u8
 #[tokio::test]
 #[ignore = "use tests/real/run"]
 async fn the_resolver_and_the_stand_in_agree_with_dnsmasq() {
-    let mut script = "exec dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts --bind-interfaces \
+    let mut script =
+        "exec dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts --bind-interfaces \
         --listen-address=127.0.0.1 --port=$PORT --local=/test/ --host-record=host.test,10.0.0.1 \
         --cname=alias.test,host.test"
-        .to_owned();
+            .to_owned();
     let host = [10, 0, 0, 1].into();
     let mut records = ["host.test", "alias.test"]
         .map(|name| (name.to_owned(), Record::Address(host)))

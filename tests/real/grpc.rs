@@ -37,7 +37,9 @@ async fn grpcurl_calls_every_method_and_sees_the_recorded_code() {
         .unwrap();
     let address = server.local_addr().to_string();
     tokio::spawn(server.serve());
-    let call = async |method: &str, data: &str| run("grpcurl", &["-plaintext", "-d", data, &address, method]).await;
+    let call = async |method: &str, data: &str| {
+        run("grpcurl", &["-plaintext", "-d", data, &address, method]).await
+    };
 
     assert!(
         call("grpc.health.v1.Health/Check", "{}")
@@ -50,13 +52,24 @@ async fn grpcurl_calls_every_method_and_sees_the_recorded_code() {
         ("GetTask", r#"{"id":"unknown"}"#, Code::NotFound),
         ("ImportTasks", r#"{"title":"b"} {}"#, Code::InvalidArgument),
         ("ListTasks", "{}", Code::Ok),
-        ("StreamUpdates", r#"{"id":"task-1"} {"id":"unknown"}"#, Code::NotFound),
-        ("StreamUpdates", r#"{"id":"task-1","status":"COMPLETED"}"#, Code::Ok),
+        (
+            "StreamUpdates",
+            r#"{"id":"task-1"} {"id":"unknown"}"#,
+            Code::NotFound,
+        ),
+        (
+            "StreamUpdates",
+            r#"{"id":"task-1","status":"COMPLETED"}"#,
+            Code::Ok,
+        ),
         ("WatchTask", r#"{"id":"task-1"}"#, Code::Ok),
     ] {
         match call(&format!("taskservice.TaskService/{method}"), data).await {
             Ok(_) => assert_eq!(code, Code::Ok, "{method}"),
-            Err(output) => assert!(output.contains(&format!("Code: {code:?}")), "{method}: {output}"),
+            Err(output) => assert!(
+                output.contains(&format!("Code: {code:?}")),
+                "{method}: {output}"
+            ),
         }
         assert_eq!(recorded.try_recv(), Ok(code), "{method}");
     }

@@ -6,8 +6,10 @@ mod discovery;
 mod dns;
 mod grpc;
 #[allow(dead_code, reason = "the driver uses the rest")]
+#[rustfmt::skip]
 #[path = "../../exercises/ex29/driver/http.rs"]
 mod http_server;
+#[rustfmt::skip]
 #[path = "../../exercises/ex29/driver/name_server.rs"]
 mod name_server;
 mod otlp;

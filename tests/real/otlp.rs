@@ -37,7 +37,9 @@ async fn exported_spans_fit_the_schema_and_name_their_service() {
     span.add_event("paid");
     span.set_error("out of stock");
     drop(span);
-    tokio::task::spawn_blocking(move || tracer.flush()).await.unwrap();
+    tokio::task::spawn_blocking(move || tracer.flush())
+        .await
+        .unwrap();
     let parsed = run("python", &["-c", PARSE, &collector.requests()[0].body])
         .await
         .unwrap();

@@ -11,7 +11,9 @@ use crate::servers::{Server, items, run};
 /// Runs a Redis command. Returns `None` for an error reply.
 async fn command(redis: &Server, command: &str) -> Option<Value> {
     let arguments = format!("-e -2 --json -p {} {command}", redis.address.port());
-    let reply = run("redis-cli", &Vec::from_iter(arguments.split(' '))).await.ok()?;
+    let reply = run("redis-cli", &Vec::from_iter(arguments.split(' ')))
+        .await
+        .ok()?;
     Some(serde_json::from_str(&reply).expect("redis-cli prints JSON"))
 }
 
@@ -42,7 +44,10 @@ async fn random_stream_commands_agree_with_redis() {
     for round in 0..400 {
         let mut pick = || match random.gen_range(0..5) {
             0 => "abc".to_owned(),
-            age => known.iter().nth_back(age - 1).map_or("0".to_owned(), String::clone),
+            age => known
+                .iter()
+                .nth_back(age - 1)
+                .map_or("0".to_owned(), String::clone),
         };
         let (a, b) = (pick(), pick());
         let group = ["g", "h"][random.gen_range(0..2)];
@@ -58,7 +63,10 @@ async fn random_stream_commands_agree_with_redis() {
             }
             1 => (
                 format!("XGROUP CREATE s {group} {a}"),
-                streams.xgroup_create("s", group, &a).await.map(|()| json!("OK")),
+                streams
+                    .xgroup_create("s", group, &a)
+                    .await
+                    .map(|()| json!("OK")),
             ),
             2 => (
                 format!("XACK s {group} {a} {b}"),
@@ -98,7 +106,11 @@ async fn random_stream_commands_agree_with_redis() {
                 pending
             });
         assert_eq!(
-            streams.xinfo_group("s", group).await.ok().map(|info| info.pending),
+            streams
+                .xinfo_group("s", group)
+                .await
+                .ok()
+                .map(|info| info.pending),
             pending,
             "after {text}"
         );
@@ -120,12 +132,19 @@ async fn queues_agree_with_rabbitmq_except_as_stated() {
     let rabbit = Server::start(&script).await;
     let real = run(
         "python",
-        &["-c", include_str!("rabbit.py"), &rabbit.address.port().to_string()],
+        &[
+            "-c",
+            include_str!("rabbit.py"),
+            &rabbit.address.port().to_string(),
+        ],
     )
     .await;
     let real: Value = serde_json::from_str(&real.unwrap()).unwrap();
 
-    let channel = RabbitConnection::connect("").await.unwrap().create_channel();
+    let channel = RabbitConnection::connect("")
+        .await
+        .unwrap()
+        .create_channel();
     for number in 0..5 {
         channel.queue_declare("q").await.unwrap();
         channel.basic_publish("", "q", &[number]).await.unwrap();

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex09::{
-    Compare, CompareResult, CompareTarget, GetOptions, PutOptions, RegistryConfig, ServiceRegistry, Transaction, TxnOp,
-    TxnOpResponse,
+    Compare, CompareResult, CompareTarget, GetOptions, PutOptions, RegistryConfig, ServiceRegistry,
+    Transaction, TxnOp, TxnOpResponse,
 };
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
@@ -14,7 +14,9 @@ use crate::servers::{Server, items};
 
 /// Reads a 64-bit field, which the gateway writes as a string and omits if it is zero.
 fn number(value: &Value) -> u64 {
-    value.as_str().map_or(0, |text| text.parse().expect("a number"))
+    value
+        .as_str()
+        .map_or(0, |text| text.parse().expect("a number"))
 }
 
 /// Encodes an operation for etcd. The only prefix in use is `/`.
@@ -39,7 +41,10 @@ async fn random_transactions_agree_with_etcd() {
     let etcd = Server::etcd().await;
     let registry = ServiceRegistry::new(RegistryConfig::default());
     // An empty etcd is at revision 1.
-    registry.put("unread", Vec::new(), PutOptions::default()).await.unwrap();
+    registry
+        .put("unread", Vec::new(), PutOptions::default())
+        .await
+        .unwrap();
     let mut random = StdRng::seed_from_u64(0);
     for round in 0..300 {
         let latest = registry.current_revision().await;
@@ -92,13 +97,20 @@ async fn random_transactions_agree_with_etcd() {
             .unwrap();
         let real = etcd.post("kv/txn", request.clone()).await.unwrap();
         assert_eq!(ours.succeeded, real["succeeded"] == true, "{request}");
-        assert_eq!(ours.revision, number(&real["header"]["revision"]), "{request}");
+        assert_eq!(
+            ours.revision,
+            number(&real["header"]["revision"]),
+            "{request}"
+        );
         assert_eq!(ours.responses.len(), items(&real["responses"]).len());
         for (ours, real) in ours.responses.iter().zip(items(&real["responses"])) {
             match ours {
                 TxnOpResponse::Put(_) => assert!(real["response_put"].is_object()),
                 TxnOpResponse::Delete(ours) => {
-                    assert_eq!(ours.deleted as u64, number(&real["response_delete_range"]["deleted"]))
+                    assert_eq!(
+                        ours.deleted as u64,
+                        number(&real["response_delete_range"]["deleted"])
+                    )
                 }
                 TxnOpResponse::Get(ours) => {
                     let kvs = ours.kvs.iter().map(|kv| {
@@ -110,7 +122,11 @@ async fn random_transactions_agree_with_etcd() {
                             "mod_revision": kv.mod_revision.to_string(),
                         })
                     });
-                    assert_eq!(Vec::from_iter(kvs), items(&real["response_range"]["kvs"]), "{request}");
+                    assert_eq!(
+                        Vec::from_iter(kvs),
+                        items(&real["response_range"]["kvs"]),
+                        "{request}"
+                    );
                 }
             }
         }
@@ -154,10 +170,18 @@ async fn etcd_differs_as_the_statement_says() {
         put(None, true).await.unwrap().revision
     );
 
-    assert_eq!(etcd.post("lease/grant", json!({ "TTL": 1 })).await.unwrap()["TTL"], "2");
+    assert_eq!(
+        etcd.post("lease/grant", json!({ "TTL": 1 })).await.unwrap()["TTL"],
+        "2"
+    );
     let lease = registry.lease_grant(Duration::from_secs(1)).await.unwrap();
     assert_eq!(
-        registry.lease_info(lease).await.unwrap().granted_ttl.as_secs(),
+        registry
+            .lease_info(lease)
+            .await
+            .unwrap()
+            .granted_ttl
+            .as_secs(),
         config.min_lease_ttl_secs
     );
 }

@@ -42,7 +42,11 @@ impl Server {
             .spawn()
             .expect("sh starts");
         let address = addresses[0];
-        let mut server = Self { address, child, folder };
+        let mut server = Self {
+            address,
+            child,
+            folder,
+        };
         server
             .wait_until(async || TcpStream::connect(address).await.is_ok())
             .await;
@@ -99,7 +103,10 @@ impl Drop for Server {
     fn drop(&mut self) {
         if matches!(self.child.try_wait(), Ok(None)) {
             // SIGTERM lets RabbitMQ's start script stop its own children.
-            let _ = kill(Pid::from_raw(self.child.id().cast_signed()), Signal::SIGTERM);
+            let _ = kill(
+                Pid::from_raw(self.child.id().cast_signed()),
+                Signal::SIGTERM,
+            );
             let _ = self.child.wait();
         }
     }
@@ -115,18 +122,24 @@ pub struct Response {
 
 /// Sends one request. `head` is the request line and any headers, without a final line break.
 pub async fn http(address: SocketAddr, head: &str, body: &str, half_close: bool) -> Response {
-    let mut stream = TcpStream::connect(address).await.expect("the server listens");
+    let mut stream = TcpStream::connect(address)
+        .await
+        .expect("the server listens");
     let request = format!(
         "{head}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",
         body.len()
     );
-    stream.write_all(request.as_bytes()).await.expect("the request is sent");
+    stream
+        .write_all(request.as_bytes())
+        .await
+        .expect("the request is sent");
     if half_close {
         stream.shutdown().await.expect("the connection is open");
     }
     let mut text = String::new();
     let read = tokio::time::timeout(TIMEOUT, stream.read_to_string(&mut text)).await;
-    read.expect("the server answers").expect("the response is text");
+    read.expect("the server answers")
+        .expect("the response is text");
     let (head, body) = text.split_once("\r\n\r\n").expect("the response is HTTP");
     Response {
         status: head[9..12].parse().expect("a status code"),
@@ -141,7 +154,9 @@ pub async fn run(program: &str, arguments: &[&str]) -> Result<String, String> {
         .args(arguments)
         .kill_on_drop(true)
         .output();
-    let output = tokio::time::timeout(TIMEOUT, output).await.expect("the client ends");
+    let output = tokio::time::timeout(TIMEOUT, output)
+        .await
+        .expect("the client ends");
     let output = output.unwrap_or_else(|error| panic!("{program}: {error}; use tests/real/run"));
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     if output.status.success() {

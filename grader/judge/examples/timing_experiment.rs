@@ -58,7 +58,12 @@ fn lookup(size: usize) -> runner::Work {
         calls += 1;
         for lookup in 0..factor {
             let wanted = (calls * factor + lookup).wrapping_mul(0xD134_2543_DE82_EF95);
-            black_box(black_box(&ring).range(wanted..).next().or_else(|| ring.iter().next()));
+            black_box(
+                black_box(&ring)
+                    .range(wanted..)
+                    .next()
+                    .or_else(|| ring.iter().next()),
+            );
         }
         calls
     })
@@ -93,10 +98,14 @@ fn main() -> ExitCode {
         one_core: !has("--two-cores"),
         ..Settings::default()
     };
-    settings.batch = number("--batch-us").map_or(settings.batch, |us| Duration::from_micros(us.into()));
-    settings.calibration_runs =
-        number("--calibrations").map_or(settings.calibration_runs, |calibration_runs| calibration_runs as usize);
-    settings.warm_up = number("--warm-up-percent").map_or(settings.warm_up, |percent| f64::from(percent) / 100.0);
+    settings.batch =
+        number("--batch-us").map_or(settings.batch, |us| Duration::from_micros(us.into()));
+    settings.calibration_runs = number("--calibrations")
+        .map_or(settings.calibration_runs, |calibration_runs| {
+            calibration_runs as usize
+        });
+    settings.warm_up =
+        number("--warm-up-percent").map_or(settings.warm_up, |percent| f64::from(percent) / 100.0);
     settings.cold_retries = number("--warmings").unwrap_or(settings.cold_retries);
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let busy = if has("--load-all") {
@@ -106,7 +115,9 @@ fn main() -> ExitCode {
     };
     let _load = Load::new(busy, has("--wipe"));
     println!("{runs} runs each, {busy} of {cores} cores busy, {settings:?}");
-    println!("workload  factor  passed failed open   ratio p1 / p50 / p99      wall ms p50 / p99 / most");
+    println!(
+        "workload  factor  passed failed open   ratio p1 / p50 / p99      wall ms p50 / p99 / most"
+    );
     for (workload, size) in [("compare", 1000), ("lookup", 100_000)] {
         for factor in [1, 3] {
             let mut tally = Tally::default();
@@ -123,9 +134,20 @@ fn main() -> ExitCode {
 }
 
 /// Measures once, with processes of its own.
-fn grade(workload: &str, size: u64, factor: u32, settings: Settings, tally: &mut Tally) -> Result<(), BenchError> {
+fn grade(
+    workload: &str,
+    size: u64,
+    factor: u32,
+    settings: Settings,
+    tally: &mut Tally,
+) -> Result<(), BenchError> {
     let started = Instant::now();
-    let mut bench = Bench::new(&launcher(factor), &launcher(1), Timeouts::default(), settings);
+    let mut bench = Bench::new(
+        &launcher(factor),
+        &launcher(1),
+        Timeouts::default(),
+        settings,
+    );
     let bound = Bound::Time { size, limit: 2.0 };
     let (verdict, _, figures) = bench.measure(&Budget {
         id: String::new(),
@@ -194,7 +216,10 @@ impl Load {
                 let mut memory = vec![0_u64; if wipes { 16 << 20 } else { 0 }];
                 while !stop.load(Ordering::Relaxed) {
                     black_box((0..1000_u64).sum::<u64>());
-                    black_box(&mut memory).iter_mut().step_by(8).for_each(|word| *word += 1);
+                    black_box(&mut memory)
+                        .iter_mut()
+                        .step_by(8)
+                        .for_each(|word| *word += 1);
                 }
             });
         }

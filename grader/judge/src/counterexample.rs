@@ -98,8 +98,16 @@ impl Counterexample {
     /// Sets the message for a violation, and the expected value of its step if there is one.
     pub(crate) fn describe<L: Protocol>(&mut self, script: &[L::Step], violation: &Violation) {
         let step = violation.step.min(script.len().saturating_sub(1));
-        self.violation = violation.message(&script.get(step).map(ToString::to_string).unwrap_or_default());
-        let line = self.lines.get_mut(step).filter(|line| !line.actual.is_empty());
+        self.violation = violation.message(
+            &script
+                .get(step)
+                .map(ToString::to_string)
+                .unwrap_or_default(),
+        );
+        let line = self
+            .lines
+            .get_mut(step)
+            .filter(|line| !line.actual.is_empty());
         if let (Some(line), Some(expected)) = (line, violation.expected_value()) {
             line.expected = Some(sanitize(expected));
         }
@@ -164,7 +172,11 @@ impl fmt::Display for Counterexample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for line in &self.lines {
             match &line.expected {
-                Some(expected) => writeln!(f, "    {}  // expected {expected}, got {}", line.call, line.actual)?,
+                Some(expected) => writeln!(
+                    f,
+                    "    {}  // expected {expected}, got {}",
+                    line.call, line.actual
+                )?,
                 None if line.actual.is_empty() => writeln!(f, "    {}", line.call)?,
                 None => writeln!(f, "    {}  // {}", line.call, line.actual)?,
             }
@@ -179,7 +191,10 @@ mod tests {
 
     #[test]
     fn control_characters_are_escaped() {
-        assert_eq!(sanitize("a\u{1b}[31m\n\u{202e}é\0"), "a\\u{1b}[31m\\n\\u{202e}é\\u{0}");
+        assert_eq!(
+            sanitize("a\u{1b}[31m\n\u{202e}é\0"),
+            "a\\u{1b}[31m\\n\\u{202e}é\\u{0}"
+        );
         assert_eq!(sanitize(&"é".repeat(1000)).chars().count(), MAX_CHARS + 3);
     }
 }

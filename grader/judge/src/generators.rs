@@ -62,7 +62,8 @@ pub fn swarm<T: Debug + 'static>(
     length: Range<usize>,
 ) -> impl Strategy<Value = Vec<T>> {
     let sizes = 1..=operations.len();
-    subsequence(operations, sizes).prop_flat_map(move |enabled| vec(Union::new_weighted(enabled), length.clone()))
+    subsequence(operations, sizes)
+        .prop_flat_map(move |enabled| vec(Union::new_weighted(enabled), length.clone()))
 }
 
 #[cfg(test)]

@@ -44,7 +44,8 @@ impl<L: Protocol> Subject<L> for InProcess<L> {
     fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         let run = |script: &Vec<L::Step>| {
             let mut answers: Vec<Answer<L::Response>> = Vec::new();
-            let gave_up = runner::perform::<L>(self.make, script.clone(), |answer| answers.push(answer));
+            let gave_up =
+                runner::perform::<L>(self.make, script.clone(), |answer| answers.push(answer));
             Transcript {
                 answers,
                 termination: None,
@@ -57,7 +58,9 @@ impl<L: Protocol> Subject<L> for InProcess<L> {
     fn trace(&mut self, script: &[L::Step]) -> Option<Traced<L>> {
         let mut steps = Vec::new();
         trace::start();
-        runner::perform::<L>(self.make, script.to_vec(), |answer| steps.push((answer, trace::take())));
+        runner::perform::<L>(self.make, script.to_vec(), |answer| {
+            steps.push((answer, trace::take()))
+        });
         trace::stop();
         Some(steps.into_iter().unzip())
     }

@@ -81,7 +81,9 @@ pub use in_process::InProcess;
 pub use process::monitor;
 pub use process::remote::Remote;
 pub use program::{Check, main, test};
-pub use property::{Case, PropertyRunner, Search, State, Verdict, Violation, assuming, matches_reference, pairs};
+pub use property::{
+    Case, PropertyRunner, Search, State, Verdict, Violation, assuming, matches_reference, pairs,
+};
 pub use replay::{ReplayedCall, StoredScript};
 pub use subject::{Subject, Termination, Traced, Transcript};
 pub use timeouts::{Cost, Hang, Hangs, Timeouts};

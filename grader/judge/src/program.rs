@@ -51,7 +51,8 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
             timeouts,
             hangs,
         } => {
-            let mut remote = Remote::new(launcher, timeouts, hangs, Some(InProcess::new(reference)));
+            let mut remote =
+                Remote::new(launcher, timeouts, hangs, Some(InProcess::new(reference)));
             for name in &names {
                 judge(
                     checks,
@@ -70,7 +71,8 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
             timeouts,
             detailed,
         } => {
-            let mut confined = confined.map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
+            let mut confined =
+                confined.map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
             let calibration = confined.is_none().then(|| InProcess::new(reference));
             let mut remote = Remote::new(launcher, timeouts, Hangs::default(), calibration);
             let mut in_process = InProcess::new(reference);
@@ -99,9 +101,14 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
             budgets,
             timeouts,
             hangs,
-        } => crate::timing::measure(&candidate, &baseline, &budgets, timeouts, hangs, &mut |event| {
-            events.emit(event)
-        })?,
+        } => crate::timing::measure(
+            &candidate,
+            &baseline,
+            &budgets,
+            timeouts,
+            hangs,
+            &mut |event| events.emit(event),
+        )?,
     }
     events.emit(&Event::Done)
 }
@@ -113,8 +120,14 @@ fn request() -> io::Result<Request> {
 
 /// The source of a check's scripts.
 enum Task {
-    Search { seed: u64, shrinks: bool },
-    Replay { script: StoredScript, detailed: bool },
+    Search {
+        seed: u64,
+        shrinks: bool,
+    },
+    Replay {
+        script: StoredScript,
+        detailed: bool,
+    },
 }
 
 fn judge<L: Protocol>(
@@ -128,7 +141,11 @@ fn judge<L: Protocol>(
     let check = checks.iter().find(|check| check.name == name);
     let check = check.ok_or_else(|| io::Error::other(format!("there is no check `{name}`")))?;
     let (started, cpu, starts) = (Instant::now(), remote.cpu(), remote.starts());
-    let seed = if let Task::Search { seed, .. } = task { seed } else { 0 };
+    let seed = if let Task::Search { seed, .. } = task {
+        seed
+    } else {
+        0
+    };
     let mut runner = PropertyRunner::new(&mut *remote, reference, seed, name);
     match task {
         Task::Search { shrinks, .. } => runner.shrinks(shrinks),
@@ -159,9 +176,17 @@ fn judge<L: Protocol>(
 }
 
 /// Splits the verdict of the check `name` into the fields of its event. Fails for a faulty check.
-fn flatten(name: &str, verdict: Verdict) -> io::Result<(wire::Status, String, Option<Counterexample>)> {
-    let told =
-        |verdict, counterexample: Counterexample| (verdict, counterexample.violation.clone(), Some(counterexample));
+fn flatten(
+    name: &str,
+    verdict: Verdict,
+) -> io::Result<(wire::Status, String, Option<Counterexample>)> {
+    let told = |verdict, counterexample: Counterexample| {
+        (
+            verdict,
+            counterexample.violation.clone(),
+            Some(counterexample),
+        )
+    };
     Ok(match verdict {
         Verdict::Passed => (wire::Status::Passed, String::new(), None),
         Verdict::Failed(counterexample) => told(wire::Status::Failed, counterexample),
@@ -206,9 +231,14 @@ impl Events {
 /// Panics with the counterexample if a check fails.
 pub fn test<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) {
     for check in checks {
-        let (mut subject, mut reference) = (InProcess::<L>::new(reference), InProcess::<L>::new(reference));
-        let verdict = PropertyRunner::new(&mut subject, &mut reference, 0, check.name).run_check(check.run);
-        let (verdict, detail, counterexample) = flatten(check.name, verdict).unwrap_or_else(|error| panic!("{error}"));
+        let (mut subject, mut reference) = (
+            InProcess::<L>::new(reference),
+            InProcess::<L>::new(reference),
+        );
+        let verdict =
+            PropertyRunner::new(&mut subject, &mut reference, 0, check.name).run_check(check.run);
+        let (verdict, detail, counterexample) =
+            flatten(check.name, verdict).unwrap_or_else(|error| panic!("{error}"));
         assert!(
             verdict == wire::Status::Passed || detail == UNCONTROLLED,
             "{} {verdict:?}: {detail}\n{}",

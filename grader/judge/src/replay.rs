@@ -79,7 +79,9 @@ pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
         }
     };
     if !unmarked.is_empty() {
-        let index = marked.peek().map_or(usize::MAX, |(next, _)| next.saturating_sub(1));
+        let index = marked
+            .peek()
+            .map_or(usize::MAX, |(next, _)| next.saturating_sub(1));
         append(index, &format!("(earlier output omitted)\n{unmarked}"));
     }
     marked.for_each(|(index, text)| append(index, text));

@@ -16,11 +16,13 @@ pub trait Subject<L: Protocol> {
 
     /// Runs one script.
     fn run(&mut self, script: &[L::Step]) -> Transcript<L::Response> {
-        self.run_all(&[script.to_vec()]).pop().unwrap_or(Transcript {
-            answers: Vec::new(),
-            termination: Some(Termination::InvalidReply),
-            gave_up: false,
-        })
+        self.run_all(&[script.to_vec()])
+            .pop()
+            .unwrap_or(Transcript {
+                answers: Vec::new(),
+                termination: Some(Termination::InvalidReply),
+                gave_up: false,
+            })
     }
 
     /// Runs one script with [`runner::trace`] on. Returns `None` if that is not possible.

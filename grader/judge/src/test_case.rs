@@ -29,11 +29,18 @@ pub(crate) fn expression<L: Protocol>(response: &L::Response) -> Option<String> 
 }
 
 /// Returns the statements of the test, or `None` if it is too long or an argument has no literal.
-pub(crate) fn write<L: Protocol>(script: &[L::Step], assertion: &Assertion<'_>, message: &str) -> Option<String> {
+pub(crate) fn write<L: Protocol>(
+    script: &[L::Step],
+    assertion: &Assertion<'_>,
+    message: &str,
+) -> Option<String> {
     let mut calls = Vec::new();
     for step in script {
         let (name, arguments) = literal::variant(step)?;
-        calls.push((step.to_string(), format!("driver.{name}({})", arguments.join(", "))));
+        calls.push((
+            step.to_string(),
+            format!("driver.{name}({})", arguments.join(", ")),
+        ));
     }
     Some(statements(&calls, assertion, message)).filter(|body| body.len() <= MAX_BYTES)
 }
@@ -79,7 +86,9 @@ fn without_values(message: &str) -> &str {
 
 /// Returns a string literal for untrusted text. It is raw if only quotes would need escaping.
 fn quote(text: &str) -> String {
-    let is_plain = text.bytes().all(|byte| (b' '..=b'~').contains(&byte) && byte != b'#');
+    let is_plain = text
+        .bytes()
+        .all(|byte| (b' '..=b'~').contains(&byte) && byte != b'#');
     if is_plain && text.contains('"') {
         format!("r#\"{text}\"#")
     } else {

@@ -98,7 +98,9 @@ impl Hangs {
         let mut limits = full;
         if self.busy {
             let floor = (full.cpu_ms / CPU_DIVISOR).max(MIN_CPU_MS);
-            limits.cpu_ms = millis(reference.cpu * CPU_FACTOR).max(floor).min(full.cpu_ms);
+            limits.cpu_ms = millis(reference.cpu * CPU_FACTOR)
+                .max(floor)
+                .min(full.cpu_ms);
         }
         if self.idle {
             // Running time counts as waiting time too, so leave room for it.
@@ -126,7 +128,10 @@ mod tests {
     fn an_endless_loop_reduces_only_the_cpu_limit_of_cheap_work() {
         let (mut hangs, full) = (Hangs::default(), Timeouts::default());
         hangs.record(Hang::Busy, full, cost(0));
-        assert_eq!(hangs.timeouts(full, cost(0)), Timeouts { cpu_ms: 50, ..full });
+        assert_eq!(
+            hangs.timeouts(full, cost(0)),
+            Timeouts { cpu_ms: 50, ..full }
+        );
         assert_eq!(hangs.timeouts(full, cost(3)).cpu_ms, 300);
         assert_eq!(hangs.timeouts(full, cost(30)), full);
     }

@@ -45,7 +45,8 @@ const TIMES: &str = "times the reference's CPU time";
 /// Batches grow by this factor if they were timed with cold caches.
 const COLD_FACTOR: u64 = 3;
 
-const COARSE_CLOCK: &str = "not measured: this host's CPU clock is too coarse; grade on another host";
+const COARSE_CLOCK: &str =
+    "not measured: this host's CPU clock is too coarse; grade on another host";
 
 /// Measures the budgets in order and emits an event for each.
 pub(crate) fn measure(
@@ -91,7 +92,12 @@ pub struct Bench {
 
 impl Bench {
     /// Creates a bench from two command lines. The processes start on first use.
-    pub fn new(candidate: &[String], baseline: &[String], timeouts: Timeouts, settings: Settings) -> Self {
+    pub fn new(
+        candidate: &[String],
+        baseline: &[String],
+        timeouts: Timeouts,
+        settings: Settings,
+    ) -> Self {
         if settings.one_core {
             // Child processes inherit the affinity.
             affinity::stay_on_one_core();
@@ -107,8 +113,12 @@ impl Bench {
     /// Measures one budget.
     pub fn measure(&mut self, budget: &Budget) -> Result<Outcome, BenchError> {
         match &budget.bound {
-            Bound::Time { size, .. } if self.settings.coarse_clock => self.untimed(&budget.workload, &[*size]),
-            Bound::Growth { sizes, .. } if self.settings.coarse_clock => self.untimed(&budget.workload, sizes),
+            Bound::Time { size, .. } if self.settings.coarse_clock => {
+                self.untimed(&budget.workload, &[*size])
+            }
+            Bound::Growth { sizes, .. } if self.settings.coarse_clock => {
+                self.untimed(&budget.workload, sizes)
+            }
             Bound::Time { size, limit } => self.time(&budget.workload, *size, *limit),
             Bound::Growth { sizes, limit } => self.growth(&budget.workload, sizes, *limit),
             Bound::Count { size, limit, unit } => self.count(&budget.workload, *size, *limit, unit),
@@ -122,14 +132,18 @@ impl Bench {
             .iter()
             .try_for_each(|size| self.prepare_and_compare(workload, *size))
         {
-            Ok(()) | Err(BenchError::CpuLimit { .. }) => Ok((Status::Inconclusive, COARSE_CLOCK.to_owned(), None)),
+            Ok(()) | Err(BenchError::CpuLimit { .. }) => {
+                Ok((Status::Inconclusive, COARSE_CLOCK.to_owned(), None))
+            }
             Err(error) => Err(error),
         }
     }
 
     /// Sets up the workload in both processes.
     fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
-        self.baseline.prepare(workload, size).map_err(BenchError::internal)?;
+        self.baseline
+            .prepare(workload, size)
+            .map_err(BenchError::internal)?;
         self.candidate.reference = self.baseline.peak;
         self.candidate.prepare(workload, size)?;
         self.prepared = format!("the workload `{workload}` with size {size}");
@@ -155,12 +169,17 @@ impl Bench {
     }
 
     fn wrong_result(&self, violation: Violation) -> BenchError {
-        let violation = violation.rule("Code that returns wrong results is not measured. Fix the other checks first.");
+        let violation = violation
+            .rule("Code that returns wrong results is not measured. Fix the other checks first.");
         BenchError::Submission(Status::Failed, violation.message(&self.prepared))
     }
 
     /// Runs one batch in each process and checks that their results agree.
-    fn pair(&mut self, iterations: u64, baseline_first: bool) -> Result<(Batch, Batch), BenchError> {
+    fn pair(
+        &mut self,
+        iterations: u64,
+        baseline_first: bool,
+    ) -> Result<(Batch, Batch), BenchError> {
         let warm_up = self.settings.warm_up;
         let (baseline, candidate) = if baseline_first {
             let baseline = self
@@ -195,7 +214,10 @@ impl Bench {
         {
             // Whether very slow code times out depends on the host, so report it as over the limit.
             Err(BenchError::CpuLimit { cpu, iterations }) if iterations > 0 => {
-                let baseline = self.baseline.run(iterations).map_err(BenchError::internal)?;
+                let baseline = self
+                    .baseline
+                    .run(iterations)
+                    .map_err(BenchError::internal)?;
                 if cpu > baseline.cpu.mul_f64(limit) {
                     Ok((Status::Failed, over_limit_message(limit, TIMES), None))
                 } else {
@@ -219,7 +241,8 @@ impl Bench {
                 if self.candidate.age + self.settings.with_warm_up(2 * iterations) > max_age {
                     let before = self.candidate.cpu() + self.baseline.cpu();
                     self.prepare_and_compare(workload, size)?;
-                    sampling.spend((self.candidate.cpu() + self.baseline.cpu()).saturating_sub(before));
+                    sampling
+                        .spend((self.candidate.cpu() + self.baseline.cpu()).saturating_sub(before));
                 }
                 for baseline_first in [true, false] {
                     let (baseline, candidate) = self.pair(iterations, baseline_first)?;
@@ -244,8 +267,13 @@ impl Bench {
                 .get(batches.len() / 2)
                 .is_some_and(|batch| *batch < self.settings.batch / 2);
             if !(is_short || is_cold) || sampling.is_spent() {
-                costs.sort_by(|a, b| (a.submission / a.reference).total_cmp(&(b.submission / b.reference)));
-                return Ok(with_points(sampling.outcome(), costs.get(costs.len() / 2).copied()));
+                costs.sort_by(|a, b| {
+                    (a.submission / a.reference).total_cmp(&(b.submission / b.reference))
+                });
+                return Ok(with_points(
+                    sampling.outcome(),
+                    costs.get(costs.len() / 2).copied(),
+                ));
             }
             cold_retries += u32::from(is_cold);
             iterations *= if is_cold { COLD_FACTOR } else { 2 };
@@ -266,7 +294,10 @@ impl Bench {
             for run in 0..calibration_runs.max(1) {
                 let (one, other) = self.pair(iterations, run % 2 == 0)?;
                 (baseline, candidate) = (baseline.min(one.cpu), candidate.min(other.cpu));
-                if self.settings.is_settled(self.settings.length(baseline, candidate)) {
+                if self
+                    .settings
+                    .is_settled(self.settings.length(baseline, candidate))
+                {
                     break;
                 }
             }
@@ -298,7 +329,9 @@ impl Bench {
         while sampling.needs_samples() {
             let (mut points, mut effort) = (Vec::new(), Duration::ZERO);
             for ((size, iterations, process), costs) in processes.iter_mut().zip(&mut costs) {
-                if process.age + self.settings.with_warm_up(*iterations) > self.settings.max_age * *iterations {
+                if process.age + self.settings.with_warm_up(*iterations)
+                    > self.settings.max_age * *iterations
+                {
                     let before = process.cpu();
                     process.prepare(workload, *size)?;
                     process.run(1)?;
@@ -315,11 +348,17 @@ impl Bench {
             self.candidate.absorb(process);
         }
         let (outcome, mut points) = (sampling.outcome(), Vec::new());
-        for (&size, costs) in sizes.iter().zip(&costs).filter(|_| outcome.0 == Status::Failed) {
+        for (&size, costs) in sizes
+            .iter()
+            .zip(&costs)
+            .filter(|_| outcome.0 == Status::Failed)
+        {
             points.push(Point {
                 size,
                 submission: stats::range(costs).map_or(0.0, |range| range.median),
-                reference: self.reference_nanos(workload, size).map_err(BenchError::internal)?,
+                reference: self
+                    .reference_nanos(workload, size)
+                    .map_err(BenchError::internal)?,
             });
         }
         Ok(with_points(outcome, points))
@@ -359,7 +398,13 @@ impl Bench {
         }
     }
 
-    fn count(&mut self, workload: &str, size: u64, limit: f64, unit: &str) -> Result<Outcome, BenchError> {
+    fn count(
+        &mut self,
+        workload: &str,
+        size: u64,
+        limit: f64,
+        unit: &str,
+    ) -> Result<Outcome, BenchError> {
         let (reference, count) = self.run_once(workload, size)?;
         let point = Point {
             size,
@@ -369,7 +414,12 @@ impl Bench {
         Ok(with_points(counted(count as f64, limit, 1, unit), [point]))
     }
 
-    fn allocations(&mut self, workload: &str, size: u64, limit: f64) -> Result<Outcome, BenchError> {
+    fn allocations(
+        &mut self,
+        workload: &str,
+        size: u64,
+        limit: f64,
+    ) -> Result<Outcome, BenchError> {
         const CALLS: u64 = 8;
         self.prepare_and_compare(workload, size)?;
         self.pair(2, true)?;
@@ -401,7 +451,11 @@ fn nanos_each(batch: &Batch, iterations: u64) -> f64 {
 
 /// Returns the outcome of a measurement without noise.
 fn counted(value: f64, limit: f64, samples: usize, unit: &str) -> Outcome {
-    let verdict = if value <= limit { Status::Passed } else { Status::Failed };
+    let verdict = if value <= limit {
+        Status::Passed
+    } else {
+        Status::Failed
+    };
     let interval = Interval {
         median: value,
         low: value,

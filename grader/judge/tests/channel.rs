@@ -25,8 +25,14 @@ fn run_judge(request: &Request) -> Status {
         .unwrap();
     serde_json::to_writer(judge.stdin.take().unwrap(), request).unwrap();
     let output = judge.wait_with_output().unwrap();
-    assert!(output.status.success(), "a faulty runner must not make the judge fail");
-    match serde_json::Deserializer::from_slice(&output.stdout).into_iter().next() {
+    assert!(
+        output.status.success(),
+        "a faulty runner must not make the judge fail"
+    );
+    match serde_json::Deserializer::from_slice(&output.stdout)
+        .into_iter()
+        .next()
+    {
         Some(Ok(Event::Check { verdict, .. } | Event::Budget { verdict, .. })) => verdict,
         other => panic!("{other:?}"),
     }
@@ -64,20 +70,40 @@ fn measure(fault: &str) -> Status {
 #[test]
 fn valid_frames_pass_however_they_are_split() {
     for fault in ["none", "fragmented"] {
-        assert_eq!([check(fault), measure(fault)], [Status::Passed; 2], "{fault}");
+        assert_eq!(
+            [check(fault), measure(fault)],
+            [Status::Passed; 2],
+            "{fault}"
+        );
     }
 }
 
 #[test]
 fn invalid_frames_and_closed_channels_are_crashes() {
-    for fault in ["oversized", "wrong-token", "replayed", "flooded", "closed", "exits"] {
-        assert_eq!([check(fault), measure(fault)], [Status::Crashed; 2], "{fault}");
+    for fault in [
+        "oversized",
+        "wrong-token",
+        "replayed",
+        "flooded",
+        "closed",
+        "exits",
+    ] {
+        assert_eq!(
+            [check(fault), measure(fault)],
+            [Status::Crashed; 2],
+            "{fault}"
+        );
     }
 }
 
 #[test]
 fn replies_must_match_the_script() {
-    for fault in ["reordered", "wrong-script", "missing-answer", "extra-answer"] {
+    for fault in [
+        "reordered",
+        "wrong-script",
+        "missing-answer",
+        "extra-answer",
+    ] {
         assert_eq!(check(fault), Status::Crashed, "{fault}");
     }
 }
@@ -85,7 +111,11 @@ fn replies_must_match_the_script() {
 #[test]
 fn incomplete_frames_do_not_extend_the_timeout() {
     for fault in ["partial", "slow", "late"] {
-        assert_eq!([check(fault), measure(fault)], [Status::TimedOut; 2], "{fault}");
+        assert_eq!(
+            [check(fault), measure(fault)],
+            [Status::TimedOut; 2],
+            "{fault}"
+        );
     }
 }
 

@@ -73,7 +73,10 @@ fn the_reference_is_as_fast_as_itself() {
 fn three_times_the_work_takes_three_times_the_time() {
     let (verdict, detail, figures) = measure("slower", "sum", time(2.0));
     assert_eq!(verdict, Status::Failed, "{figures:?}");
-    assert_eq!(detail, "over the limit: at most 2 times the reference's CPU time");
+    assert_eq!(
+        detail,
+        "over the limit: at most 2 times the reference's CPU time"
+    );
     assert_eq!(measure("slower", "sum", time(4.5)).0, Status::Passed);
 }
 
@@ -91,7 +94,9 @@ fn quadratic_growth_exceeds_the_limit() {
         points.iter().map(|point| point.size).collect::<Vec<_>>(),
         [64, 256, 1024]
     );
-    assert!(points[0].submission < points[2].submission && points[0].reference < points[2].reference);
+    assert!(
+        points[0].submission < points[2].submission && points[0].reference < points[2].reference
+    );
     assert_eq!(
         detail,
         "over the limit: at most 1.5 for the exponent k, where time grows as size^k"
@@ -149,23 +154,39 @@ fn an_endless_growth_workload_times_out() {
         limit: 1.5,
     };
     let (verdict, detail, _) = measure("same", "endless", growth);
-    assert_eq!((verdict, detail), (Status::TimedOut, Hang::Busy.to_string()));
+    assert_eq!(
+        (verdict, detail),
+        (Status::TimedOut, Hang::Busy.to_string())
+    );
 }
 
 #[test]
 fn a_deadlocked_workload_is_reported_as_a_deadlock() {
     let (verdict, detail, _) = measure("same", "deadlocked", time(2.0));
-    assert_eq!((verdict, detail), (Status::TimedOut, Hang::Deadlock.to_string()));
+    assert_eq!(
+        (verdict, detail),
+        (Status::TimedOut, Hang::Deadlock.to_string())
+    );
 }
 
 /// Measures a time and a growth budget in this process, with benches in the given roles.
-fn measure_both(roles: [&str; 2], workload: &str, settings: Settings) -> [Result<Outcome, BenchError>; 2] {
+fn measure_both(
+    roles: [&str; 2],
+    workload: &str,
+    settings: Settings,
+) -> [Result<Outcome, BenchError>; 2] {
     let growth = Bound::Growth {
         sizes: vec![64, 256],
         limit: 1.5,
     };
     [time(2.0), growth].map(|bound| {
-        Bench::new(&launcher(roles[0]), &launcher(roles[1]), Timeouts::default(), settings).measure(&Budget {
+        Bench::new(
+            &launcher(roles[0]),
+            &launcher(roles[1]),
+            Timeouts::default(),
+            settings,
+        )
+        .measure(&Budget {
             id: "budget".to_owned(),
             workload: workload.to_owned(),
             bound,
@@ -197,7 +218,10 @@ fn a_coarse_clock_decides_nothing_but_wrong_results() {
     };
     for workload in ["sum", "pairs"] {
         for result in measure_both(["slower", "baseline"], workload, settings) {
-            assert!(matches!(result, Ok((Status::Inconclusive, _, None))), "{result:?}");
+            assert!(
+                matches!(result, Ok((Status::Inconclusive, _, None))),
+                "{result:?}"
+            );
         }
     }
     for result in measure_both(["same", "baseline"], "wrong", settings) {

@@ -39,9 +39,15 @@ fn run_judge(request: &Request) -> Output {
 /// Runs the judge and returns its events.
 fn ask(request: &Request) -> Vec<Event> {
     let output = run_judge(request);
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     let text = String::from_utf8(output.stdout).unwrap();
-    text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    text.lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
 }
 
 /// Returns the status, message and counterexample lines of one check.
@@ -77,7 +83,9 @@ fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
     };
     let line = |line: judge::Line| match line.expected {
         Some(expected) => format!("{} {} not {expected}", line.call, line.actual),
-        None => format!("{} {}", line.call, line.actual).trim_end().to_owned(),
+        None => format!("{} {}", line.call, line.actual)
+            .trim_end()
+            .to_owned(),
     };
     (
         verdict,
@@ -91,7 +99,10 @@ fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
 #[track_caller]
 fn expect(name: &str, before: &str, verdict: Status, detail: &str, counterexample: &[&str]) {
     let outcome = check(name, before);
-    let counterexample: Vec<String> = counterexample.iter().map(|line| (*line).to_owned()).collect();
+    let counterexample: Vec<String> = counterexample
+        .iter()
+        .map(|line| (*line).to_owned())
+        .collect();
     assert_eq!(outcome, (verdict, detail.to_owned(), counterexample));
 }
 
@@ -123,7 +134,11 @@ fn a_trace_is_kept_only_if_it_repeats_the_failure() {
     ]);
     assert_eq!(diagram["space_time"]["steps"][0]["events"], events);
     for fault in ["differ", "exit", "flood"] {
-        assert_eq!(run(&format!("export WHEN_TRACED={fault};")), counterexample, "{fault}");
+        assert_eq!(
+            run(&format!("export WHEN_TRACED={fault};")),
+            counterexample,
+            "{fault}"
+        );
     }
 }
 
@@ -145,7 +160,12 @@ fn replay(name: &str, part: u32, steps: &str) -> (Status, Option<String>) {
 }
 
 /// Like [`replay`], with the command that starts the reference.
-fn replay_against(reference: Option<Vec<String>>, name: &str, part: u32, steps: &str) -> (Status, Option<String>) {
+fn replay_against(
+    reference: Option<Vec<String>>,
+    name: &str,
+    part: u32,
+    steps: &str,
+) -> (Status, Option<String>) {
     let steps = steps.to_owned();
     let events = ask(&Request::Replay {
         launcher: launcher(""),
@@ -166,7 +186,10 @@ fn replay_against(reference: Option<Vec<String>>, name: &str, part: u32, steps: 
     else {
         panic!("{events:?}")
     };
-    (*verdict, counterexample.clone().and_then(|found| found.test))
+    (
+        *verdict,
+        counterexample.clone().and_then(|found| found.test),
+    )
 }
 
 #[test]
@@ -195,7 +218,10 @@ fn a_replay_uses_the_property_of_its_own_part() {
         "{determined}"
     );
     let open = replay("sums_never_fall", 1, steps).1.unwrap();
-    assert!(open.contains("assert!(!is_faulty") && !open.contains("101"), "{open}");
+    assert!(
+        open.contains("assert!(!is_faulty") && !open.contains("101"),
+        "{open}"
+    );
 }
 
 #[test]
@@ -251,7 +277,10 @@ fn a_panic_in_a_check_is_an_error() {
             timeouts: TIMEOUTS,
         });
         let stderr = String::from_utf8_lossy(&output.stderr);
-        assert!(!output.status.success() && output.stdout.is_empty(), "{output:?}");
+        assert!(
+            !output.status.success() && output.stdout.is_empty(),
+            "{output:?}"
+        );
         assert!(
             stderr.starts_with(&format!("bug in the check `{name}`: {message}")),
             "{stderr}"
@@ -275,7 +304,10 @@ fn explicit_scripts_do_not_change_the_number_of_cases() {
         hangs: Hangs::default(),
         timeouts: TIMEOUTS,
     });
-    assert!(matches!(events[0], Event::Check { runs: 260, .. }), "{events:?}");
+    assert!(
+        matches!(events[0], Event::Check { runs: 260, .. }),
+        "{events:?}"
+    );
 }
 
 #[test]
@@ -430,7 +462,13 @@ fn scripts_that_are_all_slow_take_too_long_together() {
 
 #[test]
 fn equal_requests_have_equal_answers() {
-    let outcomes = [(); 2].map(|()| [check("careless_sums", ""), check("panics", ""), check("aborts", "")]);
+    let outcomes = [(); 2].map(|()| {
+        [
+            check("careless_sums", ""),
+            check("panics", ""),
+            check("aborts", ""),
+        ]
+    });
     assert_eq!(outcomes[0], outcomes[1]);
 }
 
@@ -493,7 +531,10 @@ fn judge_error(launcher: Vec<String>, check: &str) -> String {
 
 #[test]
 fn host_failures_are_errors() {
-    assert_eq!(judge_error(launcher(""), "nothing"), "there is no check `nothing`\n");
+    assert_eq!(
+        judge_error(launcher(""), "nothing"),
+        "there is no check `nothing`\n"
+    );
     let missing = vec!["/does/not/exist".to_owned()];
     assert!(judge_error(missing, "sums").starts_with("cannot start `/does/not/exist`: "));
     let failing = ["sh", "-c", "echo 'no such sandbox' >&2; exit 125"]
@@ -520,7 +561,13 @@ fn a_program_that_dies_before_its_first_instruction_is_a_crash() {
             hangs: Hangs::default(),
             timeouts: TIMEOUTS,
         });
-        let [Event::Check { verdict, detail, .. }, Event::Done] = events.as_slice() else {
+        let [
+            Event::Check {
+                verdict, detail, ..
+            },
+            Event::Done,
+        ] = events.as_slice()
+        else {
             panic!("one check was asked for")
         };
         assert_eq!(*verdict, Status::Crashed);

@@ -235,7 +235,8 @@ mod tests {
     fn paused_time_passes_at_once() {
         let started = Instant::now();
         Runtime::new(Flavor::Paused).advance(Duration::from_secs(3600));
-        Runtime::new(Flavor::Paused).block_on(async { tokio::time::sleep(Duration::from_secs(3600)).await });
+        Runtime::new(Flavor::Paused)
+            .block_on(async { tokio::time::sleep(Duration::from_secs(3600)).await });
         assert!(started.elapsed() < Duration::from_secs(60));
     }
 
@@ -263,11 +264,16 @@ mod tests {
         let register = Arc::new(Mutex::new(0));
         let write = |value: u32| -> Operation<u32> {
             let register = Arc::clone(&register);
-            Box::new(move || Box::pin(async move { std::mem::replace(&mut *register.lock().unwrap(), value) }))
+            Box::new(move || {
+                Box::pin(async move { std::mem::replace(&mut *register.lock().unwrap(), value) })
+            })
         };
         let programs = vec![vec![write(1), write(2), write(3)], vec![write(4), write(5)]];
         let calls = Runtime::new(Flavor::MultiThread(4)).together(programs);
-        let mut times: Vec<u64> = calls.iter().flat_map(|call| [call.called, call.returned]).collect();
+        let mut times: Vec<u64> = calls
+            .iter()
+            .flat_map(|call| [call.called, call.returned])
+            .collect();
         times.sort_unstable();
         assert_eq!(times, (0..10).collect::<Vec<u64>>());
         assert!(calls.iter().all(|call| call.called < call.returned));

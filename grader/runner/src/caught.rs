@@ -95,7 +95,10 @@ mod tests {
 
     #[test]
     fn a_message_is_cut_at_a_character() {
-        assert_eq!(truncate(&"é".repeat(MAX_MESSAGE_BYTES)).len(), MAX_MESSAGE_BYTES);
+        assert_eq!(
+            truncate(&"é".repeat(MAX_MESSAGE_BYTES)).len(),
+            MAX_MESSAGE_BYTES
+        );
         assert_eq!(
             truncate(&format!("a{}", "é".repeat(MAX_MESSAGE_BYTES))).len(),
             MAX_MESSAGE_BYTES - 1
@@ -130,7 +133,10 @@ mod tests {
             let _ = std::thread::spawn(|| unavailable("no method `tock`")).join();
             7
         };
-        assert_eq!(caught(unheard), Err(Caught::Unavailable("no method `tock`".to_owned())));
+        assert_eq!(
+            caught(unheard),
+            Err(Caught::Unavailable("no method `tock`".to_owned()))
+        );
     }
 
     #[test]

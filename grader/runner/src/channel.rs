@@ -15,7 +15,10 @@ const ANSWERS: RawFd = 4;
 static TAKEN: AtomicBool = AtomicBool::new(false);
 
 /// Returns the request and reply streams. Fails if called twice.
-#[expect(unsafe_code, reason = "there is no safe way to name an inherited descriptor")]
+#[expect(
+    unsafe_code,
+    reason = "there is no safe way to name an inherited descriptor"
+)]
 pub(crate) fn open() -> io::Result<(File, File)> {
     if TAKEN.swap(true, Ordering::SeqCst) {
         return Err(io::Error::other("the channel is already open"));

@@ -123,7 +123,9 @@ pub mod macros {
 
     /// Returns the argument of a step that is a schedule.
     pub fn find_schedule(arguments: Vec<&mut dyn Any>) -> Option<&mut Schedule> {
-        arguments.into_iter().find_map(|argument| argument.downcast_mut())
+        arguments
+            .into_iter()
+            .find_map(|argument| argument.downcast_mut())
     }
 
     /// The fallback for responses other than `Raced`, whose inherent method takes precedence.

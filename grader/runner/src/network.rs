@@ -85,7 +85,11 @@ impl<N: Copy + Ord, M> Network<N, M> {
     /// Returns the messages in flight on a link that satisfy `filter`, oldest first.
     pub fn in_flight(&self, from: N, to: N, filter: fn(&M) -> bool) -> Vec<Id> {
         let matches = |it: &&Envelope<N, M>| it.from == from && it.to == to && filter(&it.message);
-        self.in_flight.iter().filter(matches).map(|it| it.id).collect()
+        self.in_flight
+            .iter()
+            .filter(matches)
+            .map(|it| it.id)
+            .collect()
     }
 
     /// Returns the oldest message in flight that is not held.
@@ -196,7 +200,8 @@ impl<N: Copy + Ord, M> Network<N, M> {
             from,
             to,
             held: false,
-            traced: trace::is_on().then(|| trace::send((self.name)(from), (self.name)(to), (self.label)(&message))),
+            traced: trace::is_on()
+                .then(|| trace::send((self.name)(from), (self.name)(to), (self.label)(&message))),
             message,
         }
     }
@@ -206,7 +211,9 @@ impl<N: Copy + Ord, M> Network<N, M> {
         match (self.in_flight.front(), self.in_flight.back()) {
             (Some(oldest), _) if oldest.id == id => Ok(0),
             (_, Some(newest)) if newest.id == id => Ok(self.in_flight.len() - 1),
-            _ => self.in_flight.binary_search_by_key(&id, |envelope| envelope.id),
+            _ => self
+                .in_flight
+                .binary_search_by_key(&id, |envelope| envelope.id),
         }
     }
 
@@ -215,8 +222,10 @@ impl<N: Copy + Ord, M> Network<N, M> {
     }
 
     fn arrive(&self, envelope: Envelope<N, M>) -> Option<Envelope<N, M>> {
-        let separates = |group: &Vec<N>| group.contains(&envelope.from) != group.contains(&envelope.to);
-        let arrives = self.is_up(envelope.to) && (self.groups.is_empty() || !self.groups.iter().any(separates));
+        let separates =
+            |group: &Vec<N>| group.contains(&envelope.from) != group.contains(&envelope.to);
+        let arrives = self.is_up(envelope.to)
+            && (self.groups.is_empty() || !self.groups.iter().any(separates));
         match envelope.traced {
             Some(traced) if arrives => trace::deliver(traced),
             Some(traced) => trace::lose(traced),
@@ -238,14 +247,20 @@ impl<N: Copy + Ord, M: Clone> Network<N, M> {
 
     /// Returns all recorded messages of a link, oldest first.
     pub fn recorded(&self, from: N, to: N) -> Vec<Id> {
-        let link = self.history.iter().filter(|it| it.from == from && it.to == to);
+        let link = self
+            .history
+            .iter()
+            .filter(|it| it.from == from && it.to == to);
         link.map(|envelope| envelope.id).collect()
     }
 
     /// Delivers a message that is in flight, or else a duplicate of a recorded one.
     pub fn redeliver(&mut self, id: Id) -> Option<Envelope<N, M>> {
         let envelope = self.remove(id).or_else(|| {
-            let index = self.history.binary_search_by_key(&id, |envelope| envelope.id).ok()?;
+            let index = self
+                .history
+                .binary_search_by_key(&id, |envelope| envelope.id)
+                .ok()?;
             Some(self.history[index].clone())
         })?;
         self.arrive(envelope)

@@ -42,6 +42,9 @@ mod tests {
     fn only_errors_of_the_system_are_recognised() {
         let error = io::Error::from_raw_os_error(11);
         assert!(is_mentioned(&format!("{error}")) && is_mentioned(&format!("{error:?}")));
-        assert!(!is_mentioned(&format!("{:?}", io::Error::other("no leader"))));
+        assert!(!is_mentioned(&format!(
+            "{:?}",
+            io::Error::other("no leader")
+        )));
     }
 }

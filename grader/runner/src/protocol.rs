@@ -107,14 +107,20 @@ macro_rules! protocol {
 /// A line `let NAME = ...` or `let mut NAME = ...` is needed if the first step that mentions `NAME`
 /// does not declare it. Other lines, such as comments, are always needed.
 pub fn default_setup(script: &[impl ToString], lines: &[&str]) -> Vec<String> {
-    select_setup(&script.iter().map(ToString::to_string).collect::<Vec<_>>(), lines)
+    select_setup(
+        &script.iter().map(ToString::to_string).collect::<Vec<_>>(),
+        lines,
+    )
 }
 
 fn select_setup(calls: &[String], lines: &[&str]) -> Vec<String> {
     let is_boundary = |c: char| !c.is_alphanumeric() && c != '_';
     let declared = |line: &str| {
         let rest = line.strip_prefix("let ")?.trim_start_matches("mut ");
-        let name = rest.split(is_boundary).next().filter(|name| !name.is_empty());
+        let name = rest
+            .split(is_boundary)
+            .next()
+            .filter(|name| !name.is_empty());
         name.map(str::to_owned)
     };
     let is_needed = |line: &&&str| {
@@ -125,7 +131,11 @@ fn select_setup(calls: &[String], lines: &[&str]) -> Vec<String> {
             first.is_some_and(|call| declared(call) != Some(name))
         })
     };
-    lines.iter().filter(is_needed).map(|line| (*line).to_owned()).collect()
+    lines
+        .iter()
+        .filter(is_needed)
+        .map(|line| (*line).to_owned())
+        .collect()
 }
 
 #[cfg(test)]
@@ -154,7 +164,10 @@ mod tests {
 
     #[test]
     fn setup_has_only_the_defaults_that_a_script_uses() {
-        assert_eq!(Script::setup(&[steps::reset(0)]), ["// limit: 10", "let c1 = new();"]);
+        assert_eq!(
+            Script::setup(&[steps::reset(0)]),
+            ["// limit: 10", "let c1 = new();"]
+        );
         let calls = ["let mut c1 = other();", "c1.merge(&c10);"];
         assert!(runner::default_setup(&calls, &["let c1 = new();", "let c = new();"]).is_empty());
     }
@@ -165,7 +178,11 @@ mod tests {
     impl Counters for Driver {
         fn add(&mut self, _: u8, amount: u64, _: String) -> Result<u64, Refusal> {
             self.0 += amount;
-            if self.0 > 10 { Err(Refusal::Full) } else { Ok(self.0) }
+            if self.0 > 10 {
+                Err(Refusal::Full)
+            } else {
+                Ok(self.0)
+            }
         }
         fn reset(&mut self, _: u8) {
             self.0 = 0;

@@ -13,7 +13,10 @@ impl Execution {
         for term in 1..=term {
             // The smaller of two draws favours short logs, which cause conflicts.
             let choices = log.len() as u64 - committed + 1;
-            let kept = committed + self.draw(term + 10, choices).min(self.draw(term + 50, choices));
+            let kept = committed
+                + self
+                    .draw(term + 10, choices)
+                    .min(self.draw(term + 50, choices));
             let added = 1 + self.draw(term + 20, 3);
             log.truncate(kept as usize);
             log.extend((kept + 1..=kept + added).map(|index| entry(index, term)));

@@ -23,7 +23,11 @@ pub fn run(runner: &Runner) -> ExitCode {
     #[cfg(feature = "tokio")]
     let _fallback = crate::aio::enter_fallback();
     let mut arguments = std::env::args().skip(1);
-    let done = match (arguments.next().as_deref(), arguments.next(), runner.scripts) {
+    let done = match (
+        arguments.next().as_deref(),
+        arguments.next(),
+        runner.scripts,
+    ) {
         (Some("scripts"), None, Some(scripts)) => scripts(),
         (Some("trace"), None, Some(scripts)) => {
             crate::trace::start();

@@ -154,7 +154,11 @@ pub(crate) type Operations<'a> = [&'a mut (dyn FnMut() + Send); 2];
 /// # Panics
 ///
 /// Propagates the first panic of an operation.
-pub fn race<T: Send>(schedule: Schedule, a: impl FnOnce() -> T + Send, b: impl FnOnce() -> T + Send) -> Raced<T> {
+pub fn race<T: Send>(
+    schedule: Schedule,
+    a: impl FnOnce() -> T + Send,
+    b: impl FnOnce() -> T + Send,
+) -> Raced<T> {
     Raced::collect(a, b, |operations| run(schedule, operations))
 }
 

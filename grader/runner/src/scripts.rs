@@ -28,7 +28,14 @@ pub trait Protocol: 'static {
         + Sync
         + 'static;
     /// The return value of a step.
-    type Response: Serialize + DeserializeOwned + Clone + std::fmt::Debug + PartialEq + Send + Sync + 'static;
+    type Response: Serialize
+        + DeserializeOwned
+        + Clone
+        + std::fmt::Debug
+        + PartialEq
+        + Send
+        + Sync
+        + 'static;
     /// The trait object that executes steps.
     type Driver: ?Sized;
 
@@ -61,13 +68,21 @@ pub type Driver<L> = fn() -> Box<<L as Protocol>::Driver>;
 /// [`polling`] gave up.
 ///
 /// A panic while creating or dropping the driver is attributed to the first or last step.
-pub fn perform<L: Protocol>(make: Driver<L>, script: Vec<L::Step>, emit: impl FnMut(Answer<L::Response>)) -> bool {
+pub fn perform<L: Protocol>(
+    make: Driver<L>,
+    script: Vec<L::Step>,
+    emit: impl FnMut(Answer<L::Response>),
+) -> bool {
     polling::begin();
     take_steps::<L>(make, script, emit);
     polling::ran_out()
 }
 
-fn take_steps<L: Protocol>(make: Driver<L>, script: Vec<L::Step>, mut emit: impl FnMut(Answer<L::Response>)) {
+fn take_steps<L: Protocol>(
+    make: Driver<L>,
+    script: Vec<L::Step>,
+    mut emit: impl FnMut(Answer<L::Response>),
+) {
     debugging::mark_step(0);
     let mut driver = match caught(make) {
         Ok(driver) => driver,

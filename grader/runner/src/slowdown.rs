@@ -8,7 +8,10 @@ pub const SLOWDOWN: &str = "MOULINETTE_SLOWDOWN";
 
 /// Sets up a workload with the slowdown that the environment asks for, if any.
 pub(crate) fn prepare(make: fn(usize) -> Work, size: usize) -> Work {
-    match std::env::var(SLOWDOWN).ok().and_then(|rate| rate.parse::<f64>().ok()) {
+    match std::env::var(SLOWDOWN)
+        .ok()
+        .and_then(|rate| rate.parse::<f64>().ok())
+    {
         Some(rate) => with_extra_calls(make(size), make(size), rate * size as f64),
         None => make(size),
     }

@@ -60,7 +60,9 @@ mod tests {
     fn every_short_list_is_sorted_like_a_slice() {
         for length in 0..=6 {
             for digits in 0..6_u32.pow(length) {
-                let mut items: Vec<_> = (0..length).map(|at| (digits / 6_u32.pow(at) % 6, at)).collect();
+                let mut items: Vec<_> = (0..length)
+                    .map(|at| (digits / 6_u32.pow(at) % 6, at))
+                    .collect();
                 let mut expected = items.clone();
                 expected.sort_by_key(|item| item.0);
                 sort_by_key(&mut items, |item| item.0);

@@ -29,7 +29,9 @@ pub const MAX_EVENTS: usize = 50_000;
 pub const MAX_CHARS: usize = 160;
 
 /// Identifies a sent message. The default value identifies none, and events about it are ignored.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
 pub struct MessageId(pub u32);
 
 /// A recorded call to the function of the same name, with its arguments.
@@ -189,7 +191,9 @@ fn recording() -> MutexGuard<'static, Recording> {
 fn record(event: Event) {
     let mut recording = recording();
     let is_repeated = match &event {
-        Event::State(node, text) => recording.states.insert(node.clone(), text.clone()).as_ref() == Some(text),
+        Event::State(node, text) => {
+            recording.states.insert(node.clone(), text.clone()).as_ref() == Some(text)
+        }
         _ => false,
     };
     if !is_repeated && recording.count < MAX_EVENTS {

@@ -125,7 +125,10 @@ pub fn send(writer: &mut (impl Write + ?Sized), message: &impl Serialize) -> io:
 
 /// Reads one frame; `None` at the end of the stream. A length over `max_bytes` is an error before
 /// anything is allocated.
-pub fn receive<T: DeserializeOwned>(reader: &mut (impl Read + ?Sized), max_bytes: u32) -> io::Result<Option<T>> {
+pub fn receive<T: DeserializeOwned>(
+    reader: &mut (impl Read + ?Sized),
+    max_bytes: u32,
+) -> io::Result<Option<T>> {
     let mut length = [0_u8; 4];
     match reader.read_exact(&mut length) {
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
@@ -133,7 +136,10 @@ pub fn receive<T: DeserializeOwned>(reader: &mut (impl Read + ?Sized), max_bytes
     }
     let length = u32::from_le_bytes(length);
     if length > max_bytes {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, "a frame is too long"));
+        return Err(io::Error::new(
+            io::ErrorKind::InvalidData,
+            "a frame is too long",
+        ));
     }
     let mut bytes = Vec::new();
     reader.take(u64::from(length)).read_to_end(&mut bytes)?;
@@ -142,7 +148,10 @@ pub fn receive<T: DeserializeOwned>(reader: &mut (impl Read + ?Sized), max_bytes
     }
     let (message, rest) = postcard::take_from_bytes(&bytes).map_err(io::Error::other)?;
     if !rest.is_empty() {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, "a frame has trailing bytes"));
+        return Err(io::Error::new(
+            io::ErrorKind::InvalidData,
+            "a frame has trailing bytes",
+        ));
     }
     Ok(Some(message))
 }

@@ -60,7 +60,9 @@ pub(crate) fn serve(table: Table) -> io::Result<()> {
                 });
                 match made {
                     Ok(Some(())) => WorkOutcome::Ready,
-                    Ok(None) => WorkOutcome::Unavailable(format!("there is no workload `{workload}`")),
+                    Ok(None) => {
+                        WorkOutcome::Unavailable(format!("there is no workload `{workload}`"))
+                    }
                     Err(caught) => caught.into(),
                 }
             }

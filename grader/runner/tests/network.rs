@@ -10,7 +10,9 @@ fn network() -> Network<u8, char> {
 }
 
 fn drain(network: &mut Network<u8, char>) -> String {
-    from_fn(|| network.deliver_next()).map(|it| it.message).collect()
+    from_fn(|| network.deliver_next())
+        .map(|it| it.message)
+        .collect()
 }
 
 #[test]
@@ -36,7 +38,8 @@ fn only_recorded_messages_can_be_duplicated() {
     let mut network = network();
     let (plain, recorded) = (network.send(0, 1, 'a'), network.send_recorded(0, 1, 'b'));
     assert_eq!(network.recorded(0, 1), [recorded]);
-    let arrived = [recorded, plain, recorded, plain].map(|id| network.redeliver(id).map(|it| it.message));
+    let arrived =
+        [recorded, plain, recorded, plain].map(|id| network.redeliver(id).map(|it| it.message));
     assert_eq!(arrived, [Some('b'), Some('a'), Some('b'), None]);
     assert!(network.peek().is_none());
 }
@@ -64,7 +67,9 @@ fn random_orders_cover_exactly_the_fifo_interleavings() {
         for (from, message) in [(0, 'a'), (0, 'b'), (1, 'x')] {
             network.send(from, 2, message);
         }
-        from_fn(|| order.deliver(&mut network)).map(|it| it.message).collect()
+        from_fn(|| order.deliver(&mut network))
+            .map(|it| it.message)
+            .collect()
     };
     let orders: BTreeSet<String> = (0..32).map(run).collect();
     assert_eq!(Vec::from_iter(orders), ["abx", "axb", "xab"]);

@@ -64,7 +64,9 @@ pub enum SandboxError {
 }
 
 /// Returns a function that wraps an I/O error in [`SandboxError::System`].
-pub(crate) fn system<E: Into<io::Error>>(action: impl Into<String>) -> impl FnOnce(E) -> SandboxError {
+pub(crate) fn system<E: Into<io::Error>>(
+    action: impl Into<String>,
+) -> impl FnOnce(E) -> SandboxError {
     let action = action.into();
     move |error| SandboxError::System {
         action,

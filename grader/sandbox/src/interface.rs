@@ -55,7 +55,11 @@ impl Launcher {
         Self::guarded(argv, None, ())
     }
 
-    pub(crate) fn guarded(argv: Vec<OsString>, uid: Option<u32>, guard: impl Debug + Send + Sync + 'static) -> Self {
+    pub(crate) fn guarded(
+        argv: Vec<OsString>,
+        uid: Option<u32>,
+        guard: impl Debug + Send + Sync + 'static,
+    ) -> Self {
         Self {
             argv,
             uid,

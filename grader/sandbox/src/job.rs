@@ -52,7 +52,12 @@ pub struct Job {
 
 impl Job {
     /// Creates a job without arguments, environment or input.
-    pub fn new(program: impl Into<PathBuf>, dir: impl Into<PathBuf>, limits: Limits, profile: Profile) -> Self {
+    pub fn new(
+        program: impl Into<PathBuf>,
+        dir: impl Into<PathBuf>,
+        limits: Limits,
+        profile: Profile,
+    ) -> Self {
         Self {
             program: program.into(),
             args: Vec::new(),

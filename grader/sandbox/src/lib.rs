@@ -14,7 +14,9 @@
 )]
 
 #[cfg(not(target_os = "linux"))]
-compile_error!("moulinette needs Linux. On Windows, build it in WSL 2; on other systems, use a Linux container.");
+compile_error!(
+    "moulinette needs Linux. On Windows, build it in WSL 2; on other systems, use a Linux container."
+);
 
 mod config;
 mod error;

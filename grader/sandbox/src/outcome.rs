@@ -65,7 +65,9 @@ impl fmt::Display for Termination {
             Self::TimedOut(Clock::Wall) => f.write_str("took too long"),
             Self::Exhausted(Resource::Memory) => f.write_str("ran out of memory"),
             Self::Exhausted(Resource::Output) => f.write_str("printed too much"),
-            Self::Exhausted(Resource::Processes) => f.write_str("started too many processes or threads"),
+            Self::Exhausted(Resource::Processes) => {
+                f.write_str("started too many processes or threads")
+            }
             Self::Exhausted(Resource::Disk) => f.write_str("wrote too large a file"),
         }
     }

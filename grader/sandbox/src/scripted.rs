@@ -16,7 +16,9 @@ pub struct ScriptedSandbox {
 
 impl ScriptedSandbox {
     /// Creates a sandbox that calls `script` for each job.
-    pub fn new(script: impl Fn(&Job) -> Result<Outcome, SandboxError> + Send + Sync + 'static) -> Self {
+    pub fn new(
+        script: impl Fn(&Job) -> Result<Outcome, SandboxError> + Send + Sync + 'static,
+    ) -> Self {
         Self {
             script: Box::new(script),
         }
@@ -37,7 +39,10 @@ impl Sandbox for ScriptedSandbox {
     fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {
         let program = OsString::from(&job.program);
         Ok(Launcher::new(
-            [program].into_iter().chain(job.args.iter().cloned()).collect(),
+            [program]
+                .into_iter()
+                .chain(job.args.iter().cloned())
+                .collect(),
         ))
     }
 

@@ -75,13 +75,18 @@ impl Cargo {
         if !self.0.contains_key(dir) {
             let mut command = MetadataCommand::new();
             // In the crate's folder, rustup would install the toolchain that the crate names.
-            command.manifest_path(dir.join("Cargo.toml")).no_deps().current_dir("/");
+            command
+                .manifest_path(dir.join("Cargo.toml"))
+                .no_deps()
+                .current_dir("/");
             command.cargo_path(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
             let metadata = command
                 .env("CARGO_TERM_COLOR", "never")
                 .exec()
                 .map_err(|error| match error {
-                    cargo_metadata::Error::CargoMetadata { stderr } if stderr.contains("Cargo.toml") => {
+                    cargo_metadata::Error::CargoMetadata { stderr }
+                        if stderr.contains("Cargo.toml") =>
+                    {
                         AdoptError::Input(format!("cargo cannot read it: {}", stderr.trim()))
                     }
                     error => AdoptError::Host(format!(
@@ -103,9 +108,16 @@ impl Cargo {
     }
 
     /// Returns the crates at or below `root`, but none below the `other` roots inside it.
-    fn search(&mut self, root: &Path, others: &[PathBuf], summary: &mut Summary) -> Result<Vec<Crate>, AdoptError> {
+    fn search(
+        &mut self,
+        root: &Path,
+        others: &[PathBuf],
+        summary: &mut Summary,
+    ) -> Result<Vec<Crate>, AdoptError> {
         let mut found: Vec<Crate> = Vec::new();
-        let is_searched = |entry: &DirEntry| entry.path().is_dir() && !others.iter().any(|other| other == entry.path());
+        let is_searched = |entry: &DirEntry| {
+            entry.path().is_dir() && !others.iter().any(|other| other == entry.path())
+        };
         for entry in walk(root, is_searched) {
             let path = entry?.into_path();
             let Ok(text) = fs::read_to_string(path.join("Cargo.toml")) else {
@@ -120,8 +132,13 @@ impl Cargo {
             }
             let folder = relative(&path, root);
             match self.describe(&dir) {
-                Ok(described) => found.push(Crate { folder, ..described }),
-                Err(AdoptError::Input(reason)) if !folder.is_empty() => summary.leave_out(&folder, reason),
+                Ok(described) => found.push(Crate {
+                    folder,
+                    ..described
+                }),
+                Err(AdoptError::Input(reason)) if !folder.is_empty() => {
+                    summary.leave_out(&folder, reason)
+                }
                 Err(error) => return Err(error),
             }
         }
@@ -130,8 +147,13 @@ impl Cargo {
 }
 
 /// Returns the exercises, and the means to copy the crates that they depend on by path.
-pub(super) fn find(inputs: &Inputs<'_>, summary: &mut Summary) -> Result<(Vec<Pair>, Helpers), AdoptError> {
-    let given = [inputs.starters, inputs.solutions].into_iter().chain(inputs.tests);
+pub(super) fn find(
+    inputs: &Inputs<'_>,
+    summary: &mut Summary,
+) -> Result<(Vec<Pair>, Helpers), AdoptError> {
+    let given = [inputs.starters, inputs.solutions]
+        .into_iter()
+        .chain(inputs.tests);
     let roots = given.map(|path| {
         let root = path.canonicalize().ok().filter(|root| root.is_dir());
         root.ok_or_else(|| AdoptError::Input(format!("`{}` is not a folder", path.display())))
@@ -146,7 +168,9 @@ pub(super) fn find(inputs: &Inputs<'_>, summary: &mut Summary) -> Result<(Vec<Pa
     // The tests may be kept in a folder of the starters or the solutions, so they exclude nothing.
     let starters = cargo.search(&roots[0], &roots[1..2], summary)?;
     let solutions = cargo.search(&roots[1], &roots[..1], summary)?;
-    let tests = roots.get(2).map(|root| cargo.search(root, &roots[..2], summary));
+    let tests = roots
+        .get(2)
+        .map(|root| cargo.search(root, &roots[..2], summary));
     let tests = tests.transpose()?.unwrap_or_default();
     for (found, root) in [(&starters, inputs.starters), (&solutions, inputs.solutions)] {
         if found.is_empty() && !summary.has_left_out() {
@@ -173,7 +197,10 @@ pub(super) fn find(inputs: &Inputs<'_>, summary: &mut Summary) -> Result<(Vec<Pa
     }
     let is_helper = |one: &Crate| depended_on.contains(&one.dir);
     let (mut pairs, mut helpers) = (Vec::new(), Helpers::new(cargo));
-    let mut unpaired: BTreeMap<_, _> = solutions.iter().map(|solution| (&solution.dir, solution)).collect();
+    let mut unpaired: BTreeMap<_, _> = solutions
+        .iter()
+        .map(|solution| (&solution.dir, solution))
+        .collect();
     let (partners, test_crates) = (
         match_crates(&starters, &solutions, is_helper),
         match_crates(&starters, &tests, is_helper),
@@ -201,7 +228,10 @@ pub(super) fn find(inputs: &Inputs<'_>, summary: &mut Summary) -> Result<(Vec<Pa
             });
         }
     }
-    for solution in unpaired.into_values().filter(|solution| !is_helper(solution)) {
+    for solution in unpaired
+        .into_values()
+        .filter(|solution| !is_helper(solution))
+    {
         summary.leave_out(
             solution.label(),
             "no starter has the same folder or package name".to_owned(),
@@ -212,7 +242,11 @@ pub(super) fn find(inputs: &Inputs<'_>, summary: &mut Summary) -> Result<(Vec<Pa
 
 /// Returns the partner in `right` of each crate of `left`. A key pairs two crates only if no other
 /// unpaired crate has it.
-fn match_crates<'r>(left: &[Crate], right: &'r [Crate], is_helper: impl Fn(&Crate) -> bool) -> Vec<Option<&'r Crate>> {
+fn match_crates<'r>(
+    left: &[Crate],
+    right: &'r [Crate],
+    is_helper: impl Fn(&Crate) -> bool,
+) -> Vec<Option<&'r Crate>> {
     let is_alone = |all: &[Crate]| all.iter().filter(|one| !is_helper(one)).count() == 1;
     let is_single_exercise = is_alone(left) && is_alone(right);
     type Key<'k> = &'k dyn Fn(&Crate) -> Option<String>;
@@ -253,9 +287,14 @@ fn is_target_folder(path: &Path, dir: &Path) -> bool {
 }
 
 /// Reads the files below `root` that a course would keep, apart from the `skipped` folders.
-pub(super) fn read_files(root: &Path, skipped: impl Fn(&Path) -> bool) -> Result<Files, AdoptError> {
+pub(super) fn read_files(
+    root: &Path,
+    skipped: impl Fn(&Path) -> bool,
+) -> Result<Files, AdoptError> {
     let mut files = Files::new();
-    for entry in walk(root, |entry| !(entry.file_type().is_dir() && skipped(entry.path()))) {
+    for entry in walk(root, |entry| {
+        !(entry.file_type().is_dir() && skipped(entry.path()))
+    }) {
         let path = entry?.into_path();
         if !path.is_file() {
             continue;
@@ -273,8 +312,14 @@ pub(super) fn read_files(root: &Path, skipped: impl Fn(&Path) -> bool) -> Result
 }
 
 /// Walks in name order through links, skipping those that dangle or form a loop.
-fn walk(root: &Path, keep: impl Fn(&DirEntry) -> bool) -> impl Iterator<Item = io::Result<DirEntry>> {
-    let entries = WalkDir::new(root).follow_links(true).sort_by_file_name().into_iter();
+fn walk(
+    root: &Path,
+    keep: impl Fn(&DirEntry) -> bool,
+) -> impl Iterator<Item = io::Result<DirEntry>> {
+    let entries = WalkDir::new(root)
+        .follow_links(true)
+        .sort_by_file_name()
+        .into_iter();
     let is_broken = |error: &walkdir::Error| {
         error
             .io_error()
@@ -289,7 +334,10 @@ fn walk(root: &Path, keep: impl Fn(&DirEntry) -> bool) -> impl Iterator<Item = i
 }
 
 fn relative(path: &Path, root: &Path) -> String {
-    path.strip_prefix(root).unwrap_or(path).to_string_lossy().into_owned()
+    path.strip_prefix(root)
+        .unwrap_or(path)
+        .to_string_lossy()
+        .into_owned()
 }
 
 /// Gives each crate that exercises depend on by path one folder in `crates/`.
@@ -317,7 +365,9 @@ impl Helpers {
 
     /// Returns whether the crate in `dir` is replaced by a starter with other sources.
     pub fn is_unsolved(&self, dir: &Path) -> bool {
-        self.starters.get(dir).is_some_and(|(_, is_solved)| !is_solved)
+        self.starters
+            .get(dir)
+            .is_some_and(|(_, is_solved)| !is_solved)
     }
 
     /// Returns the crate to use for the one in `dir`, and its folder in `crates/`.

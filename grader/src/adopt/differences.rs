@@ -9,7 +9,9 @@ use crate::submission::modules;
 use crate::submission::tokens::{Tokens, with_lexer};
 
 /// The keywords that precede the name of an item.
-const DEFINITIONS: [&str; 8] = ["const", "enum", "fn", "mod", "static", "struct", "trait", "type"];
+const DEFINITIONS: [&str; 8] = [
+    "const", "enum", "fn", "mod", "static", "struct", "trait", "type",
+];
 
 /// How the tests of a solution differ from those of its starter.
 pub(super) struct Differences {
@@ -24,11 +26,17 @@ pub(super) struct Differences {
 impl Differences {
     /// Compares the files of the starter, `template`, with those of `solution`, `reference`.
     pub fn find(solution: &Crate, template: &Files, reference: &Files) -> Self {
-        let (shown, graded) = (Items::read(solution, template), Items::read(solution, reference));
-        let test_files = reference.iter().filter(|(path, _)| path.starts_with("tests/"));
-        let is_changed = |(path, bytes): (&String, &Vec<u8>)| template.get(path).is_some_and(|own| own != bytes);
-        let changes_tests =
-            test_files.clone().any(is_changed) || !shown.tests.is_empty() && shown.tests != graded.tests;
+        let (shown, graded) = (
+            Items::read(solution, template),
+            Items::read(solution, reference),
+        );
+        let test_files = reference
+            .iter()
+            .filter(|(path, _)| path.starts_with("tests/"));
+        let is_changed =
+            |(path, bytes): (&String, &Vec<u8>)| template.get(path).is_some_and(|own| own != bytes);
+        let changes_tests = test_files.clone().any(is_changed)
+            || !shown.tests.is_empty() && shown.tests != graded.tests;
 
         // Comments and the README count, since they may ask for an item by name.
         let public = template.iter().chain(test_files);
@@ -64,7 +72,10 @@ impl Items {
     fn read(of: &Crate, files: &Files) -> Self {
         let texts = rust_texts(files);
         let mut items = Self::default();
-        for module in of.roots().flat_map(|root| modules::read(&texts, &root, &host_cfg())) {
+        for module in of
+            .roots()
+            .flat_map(|root| modules::read(&texts, &root, &host_cfg()))
+        {
             for item in &module.items {
                 let text = &texts[&module.file][item.bytes.clone()];
                 match (module.is_test || item.is_test, item.keyword == "mod") {
@@ -89,13 +100,21 @@ pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
 
 /// Returns the options of a debug build without features.
 pub(super) fn host_cfg() -> Cfg {
-    Cfg::new(&format!("{}-unknown-linux-gnu", std::env::consts::ARCH), &[], true)
+    Cfg::new(
+        &format!("{}-unknown-linux-gnu", std::env::consts::ARCH),
+        &[],
+        true,
+    )
 }
 
 /// Returns the identifiers and keywords of `code`, in order.
 fn words(code: &str) -> Vec<String> {
     with_lexer(|| {
         let tokens = Tokens::read(code);
-        Vec::from_iter((0..tokens.len()).filter_map(|at| tokens.word(at)).map(str::to_owned))
+        Vec::from_iter(
+            (0..tokens.len())
+                .filter_map(|at| tokens.word(at))
+                .map(str::to_owned),
+        )
     })
 }

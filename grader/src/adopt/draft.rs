@@ -37,10 +37,18 @@ pub(super) struct Draft {
 
 impl Draft {
     /// Reads the crates of `pair` and the helpers that they need.
-    pub fn new(pair: &Pair, name: Name, inputs: &Inputs<'_>, helpers: &mut Helpers) -> Result<Self, AdoptError> {
-        let Pair { starter, solution, .. } = pair;
+    pub fn new(
+        pair: &Pair,
+        name: Name,
+        inputs: &Inputs<'_>,
+        helpers: &mut Helpers,
+    ) -> Result<Self, AdoptError> {
+        let Pair {
+            starter, solution, ..
+        } = pair;
         let (mut template, mut reference) = (starter.files()?, solution.files()?);
-        let (mut template_manifest, mut reference_manifest) = (Manifest::read(starter)?, Manifest::read(solution)?);
+        let (mut template_manifest, mut reference_manifest) =
+            (Manifest::read(starter)?, Manifest::read(solution)?);
         let mut kinds = Vec::new();
         if let Some(root) = inputs.tests {
             kinds.push("integration");
@@ -84,11 +92,20 @@ impl Draft {
             settings: Settings::guess(solution, &reference, &template, inputs.include_ignored),
             copies: Files::new(),
             helpers: BTreeSet::new(),
-            unused_tests: Vec::from_iter(template.keys().filter(|path| is_test_file(path)).cloned()),
-            shows_unit_tests: template.iter().any(|(path, bytes)| has_unit_tests(path, bytes)),
+            unused_tests: Vec::from_iter(
+                template.keys().filter(|path| is_test_file(path)).cloned(),
+            ),
+            shows_unit_tests: template
+                .iter()
+                .any(|(path, bytes)| has_unit_tests(path, bytes)),
             differences,
             unsolved: Vec::new(),
-            title: starter.label().rsplit('/').next().unwrap_or_default().to_owned(),
+            title: starter
+                .label()
+                .rsplit('/')
+                .next()
+                .unwrap_or_default()
+                .to_owned(),
             summary: description.unwrap_or("Make the tests pass").to_owned(),
             entry: entry(solution)?,
             name,
@@ -122,7 +139,12 @@ impl Draft {
         helpers: &mut Helpers,
     ) -> Result<(), AdoptError> {
         let text = manifest.render(|path| {
-            let missing = |_| AdoptError::Input(format!("its dependency `{}` does not exist", path.display()));
+            let missing = |_| {
+                AdoptError::Input(format!(
+                    "its dependency `{}` does not exist",
+                    path.display()
+                ))
+            };
             let dir = path.canonicalize().map_err(missing)?;
             if dir == source.dir {
                 return Ok(".".to_owned());
@@ -135,7 +157,13 @@ impl Draft {
                 // The tests of a helper are never built.
                 let mut manifest = Manifest::read(&helper)?;
                 manifest.table.remove("dev-dependencies");
-                self.copy(&format!("crates/{name}"), &helper, helper.files()?, manifest, helpers)?;
+                self.copy(
+                    &format!("crates/{name}"),
+                    &helper,
+                    helper.files()?,
+                    manifest,
+                    helpers,
+                )?;
             }
             Ok(format!("../../crates/{name}"))
         })?;
@@ -184,7 +212,11 @@ impl Draft {
     /// Returns the starter's README, or a short text, followed by the table of points.
     fn statement(&self) -> String {
         let readme = format!("templates/{}/README.md", self.name.id);
-        let text = match self.copies.iter().find(|(path, _)| path.eq_ignore_ascii_case(&readme)) {
+        let text = match self
+            .copies
+            .iter()
+            .find(|(path, _)| path.eq_ignore_ascii_case(&readme))
+        {
             // The space keeps such a line from being read as a placeholder.
             Some((_, bytes)) => String::from_utf8_lossy(bytes).replace("\n{{", "\n {{"),
             None => format!(
@@ -199,11 +231,14 @@ impl Draft {
     /// Adds a likely cause to the `reason` for leaving the exercise out.
     pub fn explain(&self, mut reason: String) -> String {
         if let Some(name) = self.unsolved.first() {
-            reason +=
-                &format!("\nit was built with the starter of `{name}`, since students get the sources of path crates");
+            reason += &format!(
+                "\nit was built with the starter of `{name}`, since students get the sources of path crates"
+            );
         }
         if let Some(path) = self.unused_tests.first() {
-            reason += &format!("\nonly the starter has `{path}`; to grade its tests, give the starters to `--tests`");
+            reason += &format!(
+                "\nonly the starter has `{path}`; to grade its tests, give the starters to `--tests`"
+            );
         }
         reason
     }
@@ -220,13 +255,20 @@ fn has_unit_tests(path: &str, bytes: &[u8]) -> bool {
 
 /// Returns the root file of the library, or else of the first program.
 fn entry(of: &Crate) -> Result<String, AdoptError> {
-    if of.package.targets.iter().any(|target| target.is_proc_macro()) {
+    if of
+        .package
+        .targets
+        .iter()
+        .any(|target| target.is_proc_macro())
+    {
         return Err(AdoptError::Input(
             "it is a procedural macro, which would run inside the compiler".to_owned(),
         ));
     }
     let entry = of.roots().next();
-    let entry = entry.ok_or_else(|| AdoptError::Input("it has neither a Rust library nor a program".to_owned()))?;
+    let entry = entry.ok_or_else(|| {
+        AdoptError::Input("it has neither a Rust library nor a program".to_owned())
+    })?;
     if entry.starts_with("src/") {
         Ok(entry)
     } else {

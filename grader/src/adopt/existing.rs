@@ -22,8 +22,10 @@ impl<'a> Existing<'a> {
     pub fn read(root: Option<&'a Path>) -> Result<Self, AdoptError> {
         let mut exercises = BTreeMap::new();
         if let Some(root) = root {
-            let course = Course::read(root).map_err(|error| AdoptError::Input(error.to_string()))?;
-            let catalog = Catalog::read(&course, &[]).map_err(|error| AdoptError::Input(error.to_string()))?;
+            let course =
+                Course::read(root).map_err(|error| AdoptError::Input(error.to_string()))?;
+            let catalog = Catalog::read(&course, &[])
+                .map_err(|error| AdoptError::Input(error.to_string()))?;
             exercises = catalog.exercises();
         }
         Ok(Self { root, exercises })

@@ -15,9 +15,12 @@ pub(super) struct Name {
 
 /// Names each pair after its starter.
 pub(super) fn assign(pairs: &[Pair]) -> Vec<Name> {
-    let starters = pairs
-        .iter()
-        .map(|pair| (pair.starter.package.name.as_str(), pair.starter.folder.as_str()));
+    let starters = pairs.iter().map(|pair| {
+        (
+            pair.starter.package.name.as_str(),
+            pair.starter.folder.as_str(),
+        )
+    });
     names(&starters.collect::<Vec<_>>())
 }
 
@@ -27,11 +30,16 @@ fn names(starters: &[(&str, &str)]) -> Vec<Name> {
     let name = |&(package, folder): &(&str, &str)| {
         let tails = folder.rmatch_indices('/').map(|(at, _)| &folder[at + 1..]);
         let is_unique = |tail: &&str| {
-            let ends_so = |(_, other): &&(&str, &str)| format!("/{other}").ends_with(&format!("/{tail}"));
+            let ends_so =
+                |(_, other): &&(&str, &str)| format!("/{other}").ends_with(&format!("/{tail}"));
             starters.iter().filter(ends_so).count() == 1
         };
         let tail = tails.into_iter().find(is_unique).unwrap_or(folder);
-        let has_own_package = starters.iter().filter(|(other, _)| *other == package).count() == 1;
+        let has_own_package = starters
+            .iter()
+            .filter(|(other, _)| *other == package)
+            .count()
+            == 1;
         let is_respelled = tail.replace('-', "_") == package.replace('-', "_");
         let stem = slug(if has_own_package && !is_respelled || tail.is_empty() {
             package
@@ -40,7 +48,9 @@ fn names(starters: &[(&str, &str)]) -> Vec<Name> {
         });
         let plain = [stem.clone(), slug(tail), format!("ex-{stem}")];
         // Only the end is kept, because paths differ there.
-        let short = &stem[stem.len().saturating_sub(MAX_EXERCISE_CHARS - "ex--9999".len())..];
+        let short = &stem[stem
+            .len()
+            .saturating_sub(MAX_EXERCISE_CHARS - "ex--9999".len())..];
         let numbered = (1..).map(|number| format!("ex-{short}-{number}"));
         let mut ids = plain
             .into_iter()
@@ -58,7 +68,10 @@ fn names(starters: &[(&str, &str)]) -> Vec<Name> {
 fn slug(text: &str) -> String {
     let ascii = deunicode::deunicode(text);
     let words = ascii.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-    words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-")
+    words
+        .filter(|word| !word.is_empty())
+        .collect::<Vec<_>>()
+        .join("-")
 }
 
 #[cfg(test)]

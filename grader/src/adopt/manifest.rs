@@ -28,13 +28,20 @@ impl Manifest {
         let anchor = |base: &Path, path: &str| base.join(path).to_string_lossy().into_owned();
         let shared = |path: &str| anchor(&of.workspace, path);
         manifest::inherit(&mut table, &root, |path| anchor(&of.dir, path), shared);
-        table.extend(root.get("patch").map(|patch| ("patch".to_owned(), patch.clone())));
+        table.extend(
+            root.get("patch")
+                .map(|patch| ("patch".to_owned(), patch.clone())),
+        );
         dependencies(&mut table).for_each(|(_, entry)| move_path(entry, shared));
         let profiles = profiles(&root, &of.package.name);
         if !profiles.is_empty() {
             table.insert("profile".to_owned(), profiles.into());
         }
-        Ok(Self { text, original, table })
+        Ok(Self {
+            text,
+            original,
+            table,
+        })
     }
 
     /// Sets the name of the package.
@@ -46,9 +53,15 @@ impl Manifest {
 
     /// Adds the dev-dependencies of `other` that this manifest lacks, so that its tests compile.
     pub fn add_dev_dependencies(&mut self, other: &Self) {
-        let wanted = other.table.get("dev-dependencies").and_then(Value::as_table);
+        let wanted = other
+            .table
+            .get("dev-dependencies")
+            .and_then(Value::as_table);
         for (name, entry) in wanted.into_iter().flatten() {
-            let own = self.table.entry("dev-dependencies").or_insert(Table::new().into());
+            let own = self
+                .table
+                .entry("dev-dependencies")
+                .or_insert(Table::new().into());
             if let Some(own) = own.as_table_mut() {
                 own.entry(name).or_insert(entry.clone());
             }
@@ -90,7 +103,9 @@ fn profiles(root: &Table, name: &str) -> Table {
         .cloned()
         .unwrap_or_default();
     profiles.retain(|_, profile| {
-        let Value::Table(profile) = profile else { return false };
+        let Value::Table(profile) = profile else {
+            return false;
+        };
         if let Some(Value::Table(mut overrides)) = profile.remove("package") {
             if let Some(Value::Table(own)) = overrides.remove(name) {
                 profile.extend(own);

@@ -42,7 +42,11 @@ impl Settings {
         let mut settings = Self {
             ignored,
             network: code.has(&["TcpListener", "UdpSocket"]),
-            generated: solution.package.targets.iter().any(|target| target.is_custom_build()),
+            generated: solution
+                .package
+                .targets
+                .iter()
+                .any(|target| target.is_custom_build()),
             ..Self::default()
         };
         settings.limits.cpu_ms = CPU_MS[0];
@@ -64,7 +68,10 @@ impl Settings {
         for (path, bytes) in reference {
             let is_copied = path.starts_with("tests/") || template.get(path) == Some(bytes);
             if !is_copied && !path.ends_with(".rs") && !path.starts_with("Cargo.") {
-                let ends = path.match_indices('/').map(|(at, _)| at).chain([path.len()]);
+                let ends = path
+                    .match_indices('/')
+                    .map(|(at, _)| at)
+                    .chain([path.len()]);
                 let mut parts = ends.map(|end| &path[..end]).filter(|part| *part != "src");
                 settings
                     .data
@@ -83,10 +90,14 @@ impl Settings {
 
     /// Allows what the policy objects to in `results`.
     pub fn allow_findings(&mut self, results: &RunResults) {
-        let (RunResults::Graded { findings, .. } | RunResults::Refused { findings }) = results else {
+        let (RunResults::Graded { findings, .. } | RunResults::Refused { findings }) = results
+        else {
             return;
         };
-        for finding in findings.iter().filter(|finding| finding.kind == FindingKind::Policy) {
+        for finding in findings
+            .iter()
+            .filter(|finding| finding.kind == FindingKind::Policy)
+        {
             let mut modules = Module::NAMED.iter().map(|(name, _)| *name);
             match modules.find(|name| finding.message.text.starts_with(&format!("`{name}"))) {
                 _ if finding.rule == rules::UNSAFE.id => self.allow("unsafe"),
@@ -99,7 +110,10 @@ impl Settings {
 
     /// Allows unsafe code if the compiler's `errors` object to it.
     pub fn allow_unsafe_for(&mut self, errors: &str) {
-        if errors.contains("unsafe-code") || errors.contains("`unsafe`") || errors.contains("unsafe code") {
+        if errors.contains("unsafe-code")
+            || errors.contains("`unsafe`")
+            || errors.contains("unsafe code")
+        {
             self.allow("unsafe");
         }
     }
@@ -127,7 +141,9 @@ impl Settings {
             }
         }
         // Each permission weakens the sandbox, so it is tried only if nothing else is left.
-        if *self == before && code.has(&["127.0.0.1", "localhost", "LOCALHOST", "[::1]", "TcpStream"]) {
+        if *self == before
+            && code.has(&["127.0.0.1", "localhost", "LOCALHOST", "[::1]", "TcpStream"])
+        {
             self.network = true;
         }
         if *self == before && code.has(&["Command::"]) {
@@ -141,7 +157,10 @@ impl Settings {
 
     /// Leaves room for solutions that are slower than the one that passed `checks`.
     pub fn add_margin(&mut self, checks: &[CheckRecord]) {
-        if checks.iter().any(|check| check.cpu_ms * CPU_MARGIN > CPU_MS[0] as f64) {
+        if checks
+            .iter()
+            .any(|check| check.cpu_ms * CPU_MARGIN > CPU_MS[0] as f64)
+        {
             self.limits.cpu_ms = CPU_MS[1];
         }
     }
@@ -157,7 +176,12 @@ impl Settings {
             ),
             ("", "network", self.network, "loopback".into()),
             ("", "generated", self.generated, true.into()),
-            ("tests", "kinds", !self.kinds.is_empty(), self.kinds.clone().into()),
+            (
+                "tests",
+                "kinds",
+                !self.kinds.is_empty(),
+                self.kinds.clone().into(),
+            ),
             ("tests", "ignored", self.ignored, true.into()),
             (
                 "tests",
@@ -167,9 +191,11 @@ impl Settings {
             ),
         ];
         let keys = keys.into_iter().filter(|(_, _, is_set, _)| *is_set);
-        let [own, default] =
-            [self.limits, ProcessLimits::default()].map(|limits| Table::try_from(limits).unwrap_or_default());
-        let limits = own.into_iter().filter(|(key, value)| default.get(key) != Some(value));
+        let [own, default] = [self.limits, ProcessLimits::default()]
+            .map(|limits| Table::try_from(limits).unwrap_or_default());
+        let limits = own
+            .into_iter()
+            .filter(|(key, value)| default.get(key) != Some(value));
         keys.map(|(table, key, _, value)| (table, key.to_owned(), value))
             .chain(limits.map(|(key, value)| ("limits", key, value)))
             .collect()
@@ -190,13 +216,16 @@ impl Settings {
 
     /// Describes each setting that not every adopted exercise has.
     pub fn describe(&self) -> Vec<String> {
-        let mut lines = Vec::from_iter(self.waives_policy.then(|| "no `policy` penalty".to_owned()));
+        let mut lines =
+            Vec::from_iter(self.waives_policy.then(|| "no `policy` penalty".to_owned()));
         for (table, key, value) in self.keys() {
             let dot = if table.is_empty() { "" } else { "." };
             match (key.as_str(), &value) {
                 ("cpu_ms", _) if self.limits.cpu_ms == CPU_MS[0] => {}
                 ("ignored" | "kinds", _) => {}
-                ("allows", Value::Array(names)) => lines.extend(names.iter().map(|name| format!("allows = [{name}]"))),
+                ("allows", Value::Array(names)) => {
+                    lines.extend(names.iter().map(|name| format!("allows = [{name}]")))
+                }
                 _ => lines.push(format!("{table}{dot}{key} = {value}")),
             }
         }
@@ -210,7 +239,9 @@ struct Code(String);
 impl Code {
     fn of(files: &Files) -> Self {
         let rust = files.iter().filter(|(path, _)| path.ends_with(".rs"));
-        let texts: Vec<_> = rust.map(|(_, bytes)| String::from_utf8_lossy(bytes)).collect();
+        let texts: Vec<_> = rust
+            .map(|(_, bytes)| String::from_utf8_lossy(bytes))
+            .collect();
         let lines = texts.iter().flat_map(|text| text.lines());
         Self(Vec::from_iter(lines.filter(|line| !line.trim_start().starts_with("// "))).join("\n"))
     }
@@ -222,8 +253,9 @@ impl Code {
     /// Returns whether the last name of `path` seems to be part of a path in a string.
     fn names(&self, path: &str) -> bool {
         let name = path.rsplit('/').next().unwrap_or(path);
-        let is_whole =
-            |at: usize| self.0[..at].ends_with(['"', '/']) && self.0[at + name.len()..].starts_with(['"', '/']);
+        let is_whole = |at: usize| {
+            self.0[..at].ends_with(['"', '/']) && self.0[at + name.len()..].starts_with(['"', '/'])
+        };
         self.0.match_indices(name).any(|(at, _)| is_whole(at))
     }
 }

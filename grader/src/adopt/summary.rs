@@ -78,14 +78,18 @@ impl Summary {
         self.ignored += counts.ignored;
         self.helpers.extend(draft.helpers.iter().cloned());
         for setting in draft.settings.describe() {
-            self.settings.entry(setting).or_default().insert(id.to_string());
+            self.settings
+                .entry(setting)
+                .or_default()
+                .insert(id.to_string());
         }
     }
 }
 
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let list = |names: &BTreeSet<String>| Vec::from_iter(names.iter().map(String::as_str)).join(", ");
+        let list =
+            |names: &BTreeSet<String>| Vec::from_iter(names.iter().map(String::as_str)).join(", ");
         let (starters, solutions) = (
             count(self.found.0, "starter crate"),
             count(self.found.1, "solution crate"),
@@ -101,7 +105,11 @@ impl fmt::Display for Summary {
             writeln!(f, "  {id}: {line}")?;
         }
         if !self.helpers.is_empty() {
-            writeln!(f, "path crates, whose sources students get: {}", list(&self.helpers))?;
+            writeln!(
+                f,
+                "path crates, whose sources students get: {}",
+                list(&self.helpers)
+            )?;
         }
         if self.ignored > 0 {
             writeln!(

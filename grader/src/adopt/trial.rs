@@ -57,7 +57,9 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
     let unlisted = Package::unlisted(&course, &id).map_err(invalid)?;
     let listing = listing::list(grader, &unlisted).await?;
     course.insert(Listing::path(&id), listing.clone());
-    draft.copies.insert(Listing::path(&id), listing.into_bytes());
+    draft
+        .copies
+        .insert(Listing::path(&id), listing.into_bytes());
     let catalog = Catalog::read(&course, std::slice::from_ref(&id)).map_err(invalid)?;
     let package = &catalog.packages[&id];
 
@@ -68,11 +70,15 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
     )?;
     draft.settings.allow_findings(&solution);
     let checks = match &solution {
-        RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => checks,
+        RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
+            checks
+        }
         _ => {
             draft.settings.widen(&solution, &draft.copies);
             let problems = grade::reference_problems(solution).join("\n");
-            return Err(AdoptError::Input(format!("the solution fails:\n{problems}")));
+            return Err(AdoptError::Input(format!(
+                "the solution fails:\n{problems}"
+            )));
         }
     };
 
@@ -83,15 +89,29 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
     )?;
     draft.settings.allow_findings(&starter);
     let starter_passes = match starter {
-        RunResults::Graded { checks, .. } => Some(checks.iter().filter(|check| check.verdict.earns()).count()),
+        RunResults::Graded { checks, .. } => {
+            Some(checks.iter().filter(|check| check.verdict.earns()).count())
+        }
         RunResults::BuildFailed { .. } => None,
         refused => {
             let problems = grade::reference_problems(refused).join("\n");
-            return Err(AdoptError::Input(format!("the starter cannot be graded:\n{problems}")));
+            return Err(AdoptError::Input(format!(
+                "the starter cannot be graded:\n{problems}"
+            )));
         }
     };
-    let tests = package.suite.tests.iter().filter(|test| test.program.is_some()).count();
-    let listed = package.suite.listing.programs.iter().map(|program| program.tests.len());
+    let tests = package
+        .suite
+        .tests
+        .iter()
+        .filter(|test| test.program.is_some())
+        .count();
+    let listed = package
+        .suite
+        .listing
+        .programs
+        .iter()
+        .map(|program| program.tests.len());
     let ignored = listed.sum::<usize>() - tests;
     if starter_passes == Some(checks.len()) {
         let cause = match (tests, ignored) {
@@ -102,7 +122,9 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
             (_, 0) => "it passes all the tests",
             _ => "it passes all the tests without `#[ignore]`; try `--include-ignored`",
         };
-        return Err(AdoptError::Input(format!("the starter would get full marks: {cause}")));
+        return Err(AdoptError::Input(format!(
+            "the starter would get full marks: {cause}"
+        )));
     }
     draft.settings.add_margin(checks);
     let programs = package.suite.tests.iter().filter_map(|test| test.program);
@@ -138,18 +160,27 @@ fn invalid(Invalid(problems): Invalid) -> AdoptError {
 
 /// Turns an error that the exercise's own files caused into a reason for leaving it out.
 fn blame(error: AdoptError) -> AdoptError {
-    let AdoptError::Run(cause) = &error else { return error };
+    let AdoptError::Run(cause) = &error else {
+        return error;
+    };
     let log = match cause {
         RunError::Reference { problems, .. } => &problems.join("\n"),
         RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. })) => text,
         RunError::Kit(kit) | RunError::Prepare(PrepareError::Kit(kit)) => match kit {
-            KitError::Exercise { log, .. } | KitError::Build { log, .. } if is_fault_of_crate(log) => log,
+            KitError::Exercise { log, .. } | KitError::Build { log, .. }
+                if is_fault_of_crate(log) =>
+            {
+                log
+            }
             _ => return error,
         },
         _ => return error,
     };
     // Cargo's progress comes first.
-    let start = log.find("\nerror").filter(|_| !log.starts_with("error")).unwrap_or(0);
+    let start = log
+        .find("\nerror")
+        .filter(|_| !log.starts_with("error"))
+        .unwrap_or(0);
     AdoptError::Input(format!(
         "the solution or its tests cannot be built:\n{}",
         log[start..].trim()
@@ -176,11 +207,16 @@ fn is_fault_of_crate(log: &str) -> bool {
         "requires rustc",
     ];
     let is_git = log.contains("/git/db/") && !log.contains("registry `");
-    (is_git || OF_CRATE.iter().any(|text| log.contains(text))) && !OF_HOST.iter().any(|text| log.contains(text))
+    (is_git || OF_CRATE.iter().any(|text| log.contains(text)))
+        && !OF_HOST.iter().any(|text| log.contains(text))
 }
 
 fn shorten(reason: &str) -> String {
     let mut lines = reason.lines().filter(|line| !line.trim().is_empty());
     let shown = Vec::from_iter(lines.by_ref().take(MAX_LINES)).join("\n");
-    if lines.next().is_some() { shown + "\n..." } else { shown }
+    if lines.next().is_some() {
+        shown + "\n..."
+    } else {
+        shown
+    }
 }

@@ -20,8 +20,17 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
     let mut text = String::new();
     for (id, package) in &catalog.packages {
         let exercise = &package.exercise;
-        let count = |kind| package.checks.iter().filter(|check| check.id.kind() == kind).count();
-        let tests = package.checks.iter().filter_map(|check| package.suite.test(&check.id));
+        let count = |kind| {
+            package
+                .checks
+                .iter()
+                .filter(|check| check.id.kind() == kind)
+                .count()
+        };
+        let tests = package
+            .checks
+            .iter()
+            .filter_map(|check| package.suite.test(&check.id));
         let secret = tests.filter(|test| test.is_secret).count();
         let counts = tr!(
             "list-counts",
@@ -56,7 +65,9 @@ fn topics(exercise: &Exercise, known: &Concepts) -> Option<String> {
         .flat_map(|requirement| &requirement.concepts)
     {
         let name = match known.get(code).zip(code.rsplit_once('.')) {
-            Some((concept, (topic, _))) => format!("{} ({topic})", concept.topic.get(locale::current())),
+            Some((concept, (topic, _))) => {
+                format!("{} ({topic})", concept.topic.get(locale::current()))
+            }
             None => code.clone(),
         };
         if !names.contains(&name) {
@@ -78,10 +89,18 @@ fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
         {
             continue;
         }
-        let ids: Vec<&str> = assignment.exercises.iter().map(ExerciseId::as_str).collect();
+        let ids: Vec<&str> = assignment
+            .exercises
+            .iter()
+            .map(ExerciseId::as_str)
+            .collect();
         text += &format!(
             "\n{}",
-            tr!("assignment", name = assignment.name, exercises = ids.join(" "))
+            tr!(
+                "assignment",
+                name = assignment.name,
+                exercises = ids.join(" ")
+            )
         );
         for (label, date) in [
             ("assignment-release", assignment.release),
@@ -108,9 +127,15 @@ fn permissions(course: &Course, exercise: &Exercise) -> String {
     };
     let crates = manifest::allowed(course, exercise);
     let crates = crates.keys().map(String::as_str).collect();
-    let modules = Module::NAMED.iter().filter(|(_, module)| exercise.may_use(*module));
+    let modules = Module::NAMED
+        .iter()
+        .filter(|(_, module)| exercise.may_use(*module));
     let modules = modules.map(|(name, _)| *name).collect();
-    tr!("permissions", crates = listed(crates), modules = listed(modules))
+    tr!(
+        "permissions",
+        crates = listed(crates),
+        modules = listed(modules)
+    )
 }
 
 /// Shows the named exercises, or those of the selected assignment.
@@ -151,10 +176,13 @@ fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
         tr!("checks-heading")
     } + "\n");
     for requirement in &package.exercise.requirements {
-        let concepts = requirement.concepts.iter().map(|code| match known.get(code) {
-            Some(concept) => format!("{} {code}", concept.title.get(locale::current())),
-            None => code.clone(),
-        });
+        let concepts = requirement
+            .concepts
+            .iter()
+            .map(|code| match known.get(code) {
+                Some(concept) => format!("{} {code}", concept.title.get(locale::current())),
+                None => code.clone(),
+            });
         text += &match concepts.collect::<Vec<_>>().join(", ").as_str() {
             "" => format!("\n{}\n", requirement.id),
             concepts => format!("\n{} ({concepts})\n", requirement.id),

@@ -10,7 +10,8 @@ use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::cohort::{
-    self, Class, CohortError, Completion, Concern, Input, Partition, Platform, RosterFiles, Settings, Upload,
+    self, Class, CohortError, Completion, Concern, Input, Partition, Platform, RosterFiles,
+    Settings, Upload,
 };
 use crate::course::Course;
 use crate::course::catalog::Catalog;
@@ -103,7 +104,9 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         &exercises,
     )?;
     let roster = match &input {
-        Some(input) if roster.is_none() && update.class.manifest.roster.is_none() => input.roster()?,
+        Some(input) if roster.is_none() && update.class.manifest.roster.is_none() => {
+            input.roster()?
+        }
         _ => roster,
     };
     let mut grader = args.engine.grader(course.clone(), seed, common)?;
@@ -116,13 +119,16 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     if update.existing().is_none() {
         update.class.manifest.language = common.language();
     }
-    let download = input.map(|input| update.class.copy_in(&input, &catalog)).transpose();
+    let download = input
+        .map(|input| update.class.copy_in(&input, &catalog))
+        .transpose();
     update
         .class
         .manifest
         .take_in(download.map_err(CohortError::Host)?, roster);
     update.class.discard_results(&args.regrade)?;
-    args.update.prepare(&mut update, &course, &catalog, common)?;
+    args.update
+        .prepare(&mut update, &course, &catalog, common)?;
     update.save()?;
     if let Some(path) = cohort::write_suggestions(&mut update, files).map_err(CohortError::Host)? {
         let path = path.display();
@@ -132,17 +138,24 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         );
     }
     if let Some(difference) = difference {
-        output::warn(&format!("{difference} changed, so the class is graded again"), common);
+        output::warn(
+            &format!("{difference} changed, so the class is graded again"),
+            common,
+        );
     }
 
     if let Some(part) = args.partition {
         // Parts may share the directory: from here on they write only their own results.
         let class = update.into_class();
         let uploads = unfinished(&class, Some(part), common);
-        let graded = args.engine.grade(&class, &uploads, &mut grader, &catalog, common);
+        let graded = args
+            .engine
+            .grade(&class, &uploads, &mut grader, &catalog, common);
         stop_if_interrupted(common)?;
         graded.and_then(|()| engine::require_marks(&class, &uploads))?;
-        output::print(&format!("part {part} is graded; `moulinette merge` writes the grades"))?;
+        output::print(&format!(
+            "part {part} is graded; `moulinette merge` writes the grades"
+        ))?;
         return Ok(Exit::Done);
     }
     let uploads = unfinished(&update.class, None, common);
@@ -151,8 +164,18 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         .grade(&update.class, &uploads, &mut grader, &catalog, common);
     stop_if_interrupted(common)?;
     // The marks that exist are written even if the engine failed.
-    let gaps = graded.and(update::finish(&mut update, &catalog, "cohort", &exports, common))?;
-    update::require_no_gaps(gaps, &update.class, "fix the cause and run the same command again")
+    let gaps = graded.and(update::finish(
+        &mut update,
+        &catalog,
+        "cohort",
+        &exports,
+        common,
+    ))?;
+    update::require_no_gaps(
+        gaps,
+        &update.class,
+        "fix the cause and run the same command again",
+    )
 }
 
 /// Runs `moulinette merge`.
@@ -162,13 +185,20 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
     let exports = args.exports.open()?;
     let mut update = args.update.begin(&args.output, common)?;
     // Parts that name no assignment leave the class its own.
-    let assignment = parts.iter().find_map(|part| part.manifest.assignment.clone());
+    let assignment = parts
+        .iter()
+        .find_map(|part| part.manifest.assignment.clone());
     let assignment = assignment.or_else(|| update.class.manifest.assignment.clone());
     update.merge(&parts)?;
     let (course, catalog) = update::catalog(&update, &parts, assignment, common)?;
-    args.update.prepare(&mut update, &course, &catalog, common)?;
+    args.update
+        .prepare(&mut update, &course, &catalog, common)?;
     let gaps = update::finish(&mut update, &catalog, "merge", &exports, common)?;
-    update::require_no_gaps(gaps, &update.class, "grade the missing parts and merge again")
+    update::require_no_gaps(
+        gaps,
+        &update.class,
+        "grade the missing parts and merge again",
+    )
 }
 
 /// Returns the uploads that have no final results.
@@ -178,7 +208,10 @@ fn unfinished<'a>(class: &'a Class, part: Option<Partition>, common: &Common) ->
     uploads.retain(|upload| {
         let completion = class.completion(upload);
         if completion == Completion::Damaged {
-            let message = format!("the results of `{}` cannot be read, so it is graded again", upload.name);
+            let message = format!(
+                "the results of `{}` cannot be read, so it is graded again",
+                upload.name
+            );
             output::warn(&message, common);
         }
         completion < Completion::Final
@@ -188,23 +221,35 @@ fn unfinished<'a>(class: &'a Class, part: Option<Partition>, common: &Common) ->
 
 fn stop_if_interrupted(common: &Common) -> Result<(), CliError> {
     if signals::received().is_some() {
-        output::warn("finished work is kept; run the same command to continue", common);
+        output::warn(
+            "finished work is kept; run the same command to continue",
+            common,
+        );
         return Err(CliError::Failed("interrupted".to_owned()));
     }
     Ok(())
 }
 
 /// A class keeps its assignment and its exercises, even if more have been released since.
-fn select(args: &CohortArgs, earlier: Option<&Class>, course: &Course, common: &Common) -> Result<Catalog, CliError> {
-    if let Some(earlier) =
-        earlier.filter(|class| common.assignment.is_none() || common.assignment == class.manifest.assignment)
-    {
+fn select(
+    args: &CohortArgs,
+    earlier: Option<&Class>,
+    course: &Course,
+    common: &Common,
+) -> Result<Catalog, CliError> {
+    if let Some(earlier) = earlier.filter(|class| {
+        common.assignment.is_none() || common.assignment == class.manifest.assignment
+    }) {
         let common = Common {
             assignment: earlier.manifest.assignment.clone(),
             ..common.clone()
         };
         let named = Some(args.exercises.clone()).filter(|named| !named.is_empty());
-        return selection::catalog(course, &named.unwrap_or_else(|| earlier.exercises()), &common);
+        return selection::catalog(
+            course,
+            &named.unwrap_or_else(|| earlier.exercises()),
+            &common,
+        );
     }
     let mut catalog = selection::catalog(course, &args.exercises, common)?;
     if args.exercises.is_empty() {
@@ -214,10 +259,14 @@ fn select(args: &CohortArgs, earlier: Option<&Class>, course: &Course, common: &
 }
 
 fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CohortError> {
-    match args.seed.or(earlier.map(|class| class.manifest.settings.seed)) {
+    match args
+        .seed
+        .or(earlier.map(|class| class.manifest.settings.seed))
+    {
         Some(seed) => Ok(seed),
         None if args.partition.is_some() => Err(CohortError::Input(
-            "all parts need the same seed; give each the same private number with `--seed`".to_owned(),
+            "all parts need the same seed; give each the same private number with `--seed`"
+                .to_owned(),
         )),
         None => Ok(cohort::random_seed()?),
     }
@@ -230,7 +279,10 @@ fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) 
         .or(args.roster.as_ref().map(|_| class.manifest.platform));
     RosterFiles {
         roster: args.roster.as_deref(),
-        worksheet: args.exports.worksheet().filter(|_| described == Some(Platform::Moodle)),
+        worksheet: args
+            .exports
+            .worksheet()
+            .filter(|_| described == Some(Platform::Moodle)),
         time_zone: args.time_zone.as_deref(),
     }
 }

@@ -38,7 +38,10 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
         text += &format!("            too old: the course needs {OLDEST}; run `rustup update`\n");
     }
     if machine.toolchain.rustc() != machine.toolchain.trusted_rustc() {
-        text += &format!("            for jobs: {}\n", machine.toolchain.rustc().display());
+        text += &format!(
+            "            for jobs: {}\n",
+            machine.toolchain.rustc().display()
+        );
     }
     let cargo = match course.handout() {
         Some(_) => Ok("not needed for grading".to_owned()),
@@ -51,7 +54,10 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     let linker = machine.toolchain.linker();
     text += &match linker {
         Some(path) => format!("linker      {}\n", path.display()),
-        None => "linker      missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)\n".to_owned(),
+        None => {
+            "linker      missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)\n"
+                .to_owned()
+        }
     };
     text += &format!("cache       {}\n", machine.cache.display());
     let cache_fault = find_cache_fault(&machine.cache, kit.directory().is_dir());
@@ -88,7 +94,8 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     text += &match &test {
         Ok(()) => "self-test   compiled, linked and ran a program in the sandbox\n".to_owned(),
         Err(error) => {
-            let remedy = advice::remedy(&error.to_string(), Some(&machine.cache)).unwrap_or_default();
+            let remedy =
+                advice::remedy(&error.to_string(), Some(&machine.cache)).unwrap_or_default();
             format!("self-test   failed: {error}\n{remedy}")
         }
     };
@@ -123,7 +130,9 @@ fn describe_sandbox(sandbox: &dyn Sandbox, is_confirmed: bool) -> String {
     let mut text = "sandbox\n".to_owned();
     for layer in sandbox.layers() {
         let state = match &layer.state {
-            LayerState::Active if !is_confirmed => "available, but the test build failed".to_owned(),
+            LayerState::Active if !is_confirmed => {
+                "available, but the test build failed".to_owned()
+            }
             state => state.to_string(),
         };
         text += &format!("  {:<20} {state}\n", layer.name);

@@ -69,7 +69,10 @@ impl ExportArgs {
     }
 }
 
-fn read<T>(path: Option<&Path>, parse: impl Fn(&[u8]) -> Result<T, String>) -> Result<Option<T>, CliError> {
+fn read<T>(
+    path: Option<&Path>,
+    parse: impl Fn(&[u8]) -> Result<T, String>,
+) -> Result<Option<T>, CliError> {
     let parsed = path.map(|path| {
         let bytes = fs_err::read(path).map_err(|error| error.to_string())?;
         parse(&bytes).map_err(|problem| format!("cannot fill in `{}`: {problem}", path.display()))
@@ -88,25 +91,35 @@ impl Exports {
         common: &Common,
     ) -> Result<(), CliError> {
         let warn = |file: &str, message: &str| output::warn(&format!("{file}: {message}"), common);
-        let failed = |file: &str, error: io::Error| CliError::Failed(format!("cannot export {file}: {error}"));
+        let failed = |file: &str, error: io::Error| {
+            CliError::Failed(format!("cannot export {file}: {error}"))
+        };
         let write = |file: &str, bytes: &[u8]| {
             let kept = export::write(dir, file, bytes).map_err(|error| failed(file, error))?;
-            kept.iter().for_each(|message| output::warn(message, common));
+            kept.iter()
+                .for_each(|message| output::warn(message, common));
             Ok::<_, CliError>(())
         };
         let skip = |file: &str| {
             if dir.join(file).exists() {
-                warn(file, "left from an earlier run; repeat its option to update it");
+                warn(
+                    file,
+                    "left from an earlier run; repeat its option to update it",
+                );
             }
         };
         for (file, filled) in [
             (
                 WORKSHEET,
-                self.worksheet.as_ref().map(|sheet| sheet.fill(rows, &self.allowed)),
+                self.worksheet
+                    .as_ref()
+                    .map(|sheet| sheet.fill(rows, &self.allowed)),
             ),
             (
                 GRADEBOOK,
-                self.gradebook.as_ref().map(|sheet| sheet.fill(rows, &self.allowed)),
+                self.gradebook
+                    .as_ref()
+                    .map(|sheet| sheet.fill(rows, &self.allowed)),
             ),
         ] {
             let Some(filled) = filled.transpose().map_err(|error| failed(file, error))? else {
@@ -114,9 +127,15 @@ impl Exports {
                 continue;
             };
             write(file, &filled.csv)?;
-            filled.warnings.iter().for_each(|warning| warn(file, warning));
+            filled
+                .warnings
+                .iter()
+                .for_each(|warning| warn(file, warning));
             let grades = report::count(filled.grades, "grade");
-            output::print(&format!("Wrote {} with {grades}.", dir.join(file).display()))?;
+            output::print(&format!(
+                "Wrote {} with {grades}.",
+                dir.join(file).display()
+            ))?;
             filled.advice.into_iter().try_for_each(output::print)?;
         }
         if let Some(worksheet) = &self.worksheet {

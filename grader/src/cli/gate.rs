@@ -50,7 +50,10 @@ fn parse_threshold(text: &str) -> Result<Threshold, &'static str> {
     if text == "pass-mark" {
         return Ok(Threshold::PassMark);
     }
-    let number = text.parse().ok().filter(|number| (0.0..=100.0).contains(number));
+    let number = text
+        .parse()
+        .ok()
+        .filter(|number| (0.0..=100.0).contains(number));
     number
         .map(Threshold::Percentage)
         .ok_or("give a number from 0 to 100, or `pass-mark`")
@@ -59,20 +62,30 @@ fn parse_threshold(text: &str) -> Result<Threshold, &'static str> {
 fn read_baseline(path: PathBuf) -> Result<Baseline, String> {
     let remedy = "give a file written by `moulinette grade --output`";
     let mut bytes = Vec::new();
-    let metadata = fs_err::File::open(&path).and_then(|mut file| file.read_to_end(&mut bytes).and(file.metadata()));
+    let metadata = fs_err::File::open(&path)
+        .and_then(|mut file| file.read_to_end(&mut bytes).and(file.metadata()));
     let file = FileId::from(metadata.map_err(|error| format!("{error}; {remedy}"))?);
-    let card = serde_json::from_slice(&bytes).map_err(|error| format!("not a scorecard ({error}); {remedy}"))?;
+    let card = serde_json::from_slice(&bytes)
+        .map_err(|error| format!("not a scorecard ({error}); {remedy}"))?;
     Ok(Baseline { path, file, card })
 }
 
 impl GateArgs {
     /// Applies the gates. An incomplete grading has no mark, so none apply to it.
-    pub(super) fn apply(&self, card: &Scorecard, catalog: &Catalog, common: &Common) -> Vec<GateResult> {
+    pub(super) fn apply(
+        &self,
+        card: &Scorecard,
+        catalog: &Catalog,
+        common: &Common,
+    ) -> Vec<GateResult> {
         if card.incomplete {
             return Vec::new();
         }
         let baseline = self.baseline.as_ref().map(|baseline| &*baseline.card);
-        if let Some(seed) = baseline.map(|baseline| baseline.seed).filter(|seed| *seed != card.seed) {
+        if let Some(seed) = baseline
+            .map(|baseline| baseline.seed)
+            .filter(|seed| *seed != card.seed)
+        {
             output::warn(
                 &format!("the baseline ran other test cases; pass `--seed {seed}` to repeat them"),
                 common,
@@ -83,7 +96,8 @@ impl GateArgs {
             Threshold::PassMark => catalog.rules.pass_mark.number(),
         };
         let results = [
-            self.fail_under.map(|least| gates::fail_under(card, percentage(least))),
+            self.fail_under
+                .map(|least| gates::fail_under(card, percentage(least))),
             self.fail_under_each
                 .map(|least| gates::fail_under_each(card, percentage(least))),
             self.fail_on_critical
@@ -100,7 +114,11 @@ impl Baseline {
         if card.incomplete || card.unmet_gates().is_some() {
             return Some("this grading did not succeed".to_owned());
         }
-        let known = self.card.exercises.iter().filter(|exercise| exercise.passed() > 0);
+        let known = self
+            .card
+            .exercises
+            .iter()
+            .filter(|exercise| exercise.passed() > 0);
         let left_out: Vec<&str> = known
             .filter(|exercise| card.exercise(&exercise.id).is_none())
             .map(|exercise| exercise.id.as_str())
@@ -133,7 +151,11 @@ mod tests {
 
     #[test]
     fn an_undecided_gate_exits_as_a_failure_of_the_grader() {
-        let outcomes = [None, Some(GateOutcome::Failed), Some(GateOutcome::Undecided)];
+        let outcomes = [
+            None,
+            Some(GateOutcome::Failed),
+            Some(GateOutcome::Undecided),
+        ];
         assert_eq!(outcomes.map(|unmet| exit_for(unmet).code()), [0, 1, 70]);
     }
 }

@@ -50,7 +50,10 @@ pub struct GradeArgs {
 }
 
 fn duration(text: &str) -> Result<Duration, String> {
-    let parsed = text.parse().map(SignedDuration::from_secs).or_else(|_| text.parse());
+    let parsed = text
+        .parse()
+        .map(SignedDuration::from_secs)
+        .or_else(|_| text.parse());
     let positive = parsed.ok().filter(SignedDuration::is_positive);
     positive
         .map(SignedDuration::unsigned_abs)
@@ -58,8 +61,9 @@ fn duration(text: &str) -> Result<Duration, String> {
 }
 
 fn timestamp(text: &str) -> Result<Timestamp, String> {
-    text.parse()
-        .map_err(|_| "give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`".to_owned())
+    text.parse().map_err(|_| {
+        "give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`".to_owned()
+    })
 }
 
 /// Grades a submission, prints the report, and returns the exit status.
@@ -74,18 +78,29 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         // reason.
         reject_empty: args.output.is_terminal_only(),
         cancel: signals::token(),
-        deadline: args.deadline.and_then(|limit| Instant::now().checked_add(limit)),
+        deadline: args
+            .deadline
+            .and_then(|limit| Instant::now().checked_add(limit)),
     };
     let course = session::course(common)?;
     let catalog = Arc::new(selection::catalog(&course, &args.exercises, common)?);
     let mut reports = args.output.open(Some(&args.dir), common)?;
     let baseline = args.gate.baseline.as_ref();
-    let mut new_baselines = baseline.map_or(Ok(Vec::new()), |baseline| reports.withhold(baseline))?;
+    let mut new_baselines =
+        baseline.map_or(Ok(Vec::new()), |baseline| reports.withhold(baseline))?;
     let machine = session::Machine::new(common, args.sandbox.into())?;
     if args.sandbox == SandboxArg::Off {
-        output::warn("the sandbox is off: the submission runs with your rights", common);
+        output::warn(
+            "the sandbox is off: the submission runs with your rights",
+            common,
+        );
     }
-    if args.submitted_at.is_some() && catalog.packages.keys().all(|id| catalog.rules.due(id).is_none()) {
+    if args.submitted_at.is_some()
+        && catalog
+            .packages
+            .keys()
+            .all(|id| catalog.rules.due(id).is_none())
+    {
         output::warn(
             "`--submitted-at` has no effect, because `rubrics/course.toml` sets no due date",
             common,
@@ -109,10 +124,15 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         .filter(|exercise| exercise.state == State::Unfinished);
     let unfinished: Vec<ExerciseId> = left.map(|exercise| exercise.id.clone()).collect();
     let (card, unredacted) = (args.output.redact(card.clone()), card);
-    let last_is_baseline =
-        baseline.is_some_and(|baseline| last_card::path(common).is_ok_and(|path| baseline.file.is_at(&path)));
-    let kept = baseline.and_then(|baseline| Some((baseline.path.display(), baseline.reason_to_keep(&card)?)));
-    if let Some((path, reason)) = kept.as_ref().filter(|_| last_is_baseline || !new_baselines.is_empty()) {
+    let last_is_baseline = baseline.is_some_and(|baseline| {
+        last_card::path(common).is_ok_and(|path| baseline.file.is_at(&path))
+    });
+    let kept = baseline
+        .and_then(|baseline| Some((baseline.path.display(), baseline.reason_to_keep(&card)?)));
+    if let Some((path, reason)) = kept
+        .as_ref()
+        .filter(|_| last_is_baseline || !new_baselines.is_empty())
+    {
         output::note(&format!("kept the baseline `{path}` unchanged: {reason}"));
         new_baselines.clear();
     }
@@ -132,7 +152,9 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         )));
     }
     if !is_shown_twice {
-        unmet_gates(&card).iter().for_each(|line| output::complain(line));
+        unmet_gates(&card)
+            .iter()
+            .for_each(|line| output::complain(line));
     }
     Ok(gate::exit(&card))
 }

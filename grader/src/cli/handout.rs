@@ -73,7 +73,12 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         report::require_whole(args.max_score)?;
     }
     let dir = args.dir.display();
-    if args.dir.exists() && !args.dir.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
+    if args.dir.exists()
+        && !args
+            .dir
+            .read_dir()
+            .is_ok_and(|mut entries| entries.next().is_none())
+    {
         return Err(CliError::Usage(format!(
             "`{dir}` is not an empty directory; choose a new one, so that no other files are published"
         )));
@@ -90,14 +95,18 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     };
     let staging = args.gradescope.then(|| tempfile::tempdir_in(&args.dir));
     let staging = staging.transpose().map_err(failed)?;
-    let root = staging.as_ref().map_or(args.dir.as_path(), |staging| staging.path());
+    let root = staging
+        .as_ref()
+        .map_or(args.dir.as_path(), |staging| staging.path());
     let handout = handout::write(root, &env, &exercises, options).map_err(failed)?;
     // Load the result as a student would, so that the instructor sees any error first.
     Catalog::read(&Course::from_handout(handout.clone().into())?, &[])?;
     let ids: Vec<_> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     if args.gradescope {
         // 32 bits, so that any JSON reader gets the exact seed from a scorecard.
-        let seed = args.seed.unwrap_or_else(|| RandomState::new().hash_one(0) >> 32);
+        let seed = args
+            .seed
+            .unwrap_or_else(|| RandomState::new().hash_one(0) >> 32);
         let settings = gradescope::Settings {
             assignment: common.assignment.as_deref(),
             seed,
@@ -120,10 +129,23 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     ))?;
     if let Some(path) = &args.archive {
         let checksum = archive::write(&handout, path).map_err(failed)?;
-        output::print(&format!("wrote `{}` and `{}`", path.display(), checksum.display()))?;
-        if let Some(url) = args.classroom50.as_ref().map(|url| url.replace(ARCHITECTURE, ARCH)) {
+        output::print(&format!(
+            "wrote `{}` and `{}`",
+            path.display(),
+            checksum.display()
+        ))?;
+        if let Some(url) = args
+            .classroom50
+            .as_ref()
+            .map(|url| url.replace(ARCHITECTURE, ARCH))
+        {
             let mut options = vec![format!("--lang={}", common.language())];
-            options.extend(common.assignment.iter().map(|name| format!("--assignment={name}")));
+            options.extend(
+                common
+                    .assignment
+                    .iter()
+                    .map(|name| format!("--assignment={name}")),
+            );
             options.extend(args.max_score.map(|points| format!("--max-score={points}")));
             let script = classroom50::write(&handout, path, &url, options).map_err(failed)?;
             output::print(&format!(
@@ -147,7 +169,8 @@ fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalo
     }
     if !args.exercises.is_empty() || args.gradescope || args.classroom50.is_some() {
         return Err(CliError::Usage(
-            "`--exercise`, `--gradescope` and `--classroom50` take one assignment at most".to_owned(),
+            "`--exercise`, `--gradescope` and `--classroom50` take one assignment at most"
+                .to_owned(),
         ));
     }
     let with = |assignment| Common {
@@ -156,7 +179,11 @@ fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalo
     };
     let mut exercises = Vec::new();
     for name in &args.assignments {
-        exercises.extend(selection::exercises(course, &[], &with(Some(name.clone())))?);
+        exercises.extend(selection::exercises(
+            course,
+            &[],
+            &with(Some(name.clone())),
+        )?);
     }
     exercises.sort();
     exercises.dedup();

@@ -62,7 +62,11 @@ pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usiz
             let about = about.map(ToString::to_string).unwrap_or_default();
             let lines = textwrap::wrap(&about, width.saturating_sub(INDENT).max(20));
             let about = lines.join(&format!("\n{:INDENT$}", ""));
-            let _ = writeln!(template, "  {literal}{name:0$}{literal:#}{about}", INDENT - 2);
+            let _ = writeln!(
+                template,
+                "  {literal}{name:0$}{literal:#}{about}",
+                INDENT - 2
+            );
         }
     }
     let _ = write!(template, "\n{header}Options:{header:#}\n{{options}}");
@@ -82,7 +86,9 @@ mod tests {
     #[test]
     fn every_visible_command_has_one_role() {
         let program = Cli::command();
-        let visible = program.get_subcommands().filter(|command| !command.is_hide_set());
+        let visible = program
+            .get_subcommands()
+            .filter(|command| !command.is_hide_set());
         let mut visible: Vec<&str> = visible.map(Command::get_name).collect();
         let mut grouped = ROLES.map(|(_, names)| names).concat();
         visible.sort_unstable();
@@ -103,6 +109,10 @@ mod tests {
                 );
             }
         }
-        assert!(program.try_get_matches_from(["moulinette", "kit", "status"]).is_ok());
+        assert!(
+            program
+                .try_get_matches_from(["moulinette", "kit", "status"])
+                .is_ok()
+        );
     }
 }

@@ -59,11 +59,17 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
         };
     }
     let dir = args.dir.display();
-    Ok(text + &format!("`moulinette history {dir} N` shows a state's changes, and `--restore N` returns to it."))
+    Ok(text
+        + &format!(
+            "`moulinette history {dir} N` shows a state's changes, and `--restore N` returns to it."
+        ))
 }
 
 fn heading(revision: &Revision) -> String {
-    let time = revision.time.to_zoned(TimeZone::system()).strftime("%Y-%m-%d %H:%M %Z");
+    let time = revision
+        .time
+        .to_zoned(TimeZone::system())
+        .strftime("%Y-%m-%d %H:%M %Z");
     format!(
         "{:>3}  {time}  {}: {}",
         revision.number, revision.command, revision.summary
@@ -76,7 +82,9 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
             "a state has its own rubrics; leave out `--rubrics`, and rescore afterwards".to_owned(),
         ));
     }
-    let mut update = Update::restore(&args.dir, number, || update::warn_of_wait(&args.dir, common))?;
+    let mut update = Update::restore(&args.dir, number, || {
+        update::warn_of_wait(&args.dir, common)
+    })?;
     update.confirmed = args.confirm;
     let assignment = update.class.manifest.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;

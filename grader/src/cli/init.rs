@@ -59,7 +59,8 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         selection::retain_released(&mut catalog, jiff::Timestamp::now(), common)?;
     }
     let stored = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
-    if args.ci.is_some() && args.handout_url.is_none() && !settings::is_set(&stored, "HANDOUT_URL") {
+    if args.ci.is_some() && args.handout_url.is_none() && !settings::is_set(&stored, "HANDOUT_URL")
+    {
         return Err(CliError::Usage(
             "`--ci` needs `--handout-url URL`, the address where the instructor publishes the handout archive"
                 .to_owned(),
@@ -67,7 +68,14 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     }
     let dir = args.dir.display();
     let failed = |error| CliError::Failed(format!("cannot write the repository: {error}"));
-    let summary = repository::write(&args.dir, &course, &catalog, &rust_release(&course), args.ci).map_err(failed)?;
+    let summary = repository::write(
+        &args.dir,
+        &course,
+        &catalog,
+        &rust_release(&course),
+        args.ci,
+    )
+    .map_err(failed)?;
     update_settings(args, common).map_err(failed)?;
     for warning in &summary.warnings {
         output::warn(warning, common);
@@ -99,7 +107,10 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
             exercises = ids.join(", "),
             dir = dir
         ),
-        tr!("init-next", command = format!("moulinette grade {dir}{selection}")),
+        tr!(
+            "init-next",
+            command = format!("moulinette grade {dir}{selection}")
+        ),
     ))?;
     Ok(Exit::Done)
 }
@@ -119,7 +130,11 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
     if let Some(name) = &common.assignment {
         text = settings::set(&text, "ASSIGNMENT", name);
     }
-    if text == stored { Ok(()) } else { fs::write(path, text) }
+    if text == stored {
+        Ok(())
+    } else {
+        fs::write(path, text)
+    }
 }
 
 /// Returns the Rust release to pin: the handout's, the installed stable one, or the oldest
@@ -130,7 +145,15 @@ fn rust_release(course: &Course) -> String {
         .map(|handout| handout.manifest.toolchain.clone())
         .or_else(|| {
             let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
-            String::from_utf8(rustc.arg("-vV").env("RUSTUP_AUTO_INSTALL", "0").output().ok()?.stdout).ok()
+            String::from_utf8(
+                rustc
+                    .arg("-vV")
+                    .env("RUSTUP_AUTO_INSTALL", "0")
+                    .output()
+                    .ok()?
+                    .stdout,
+            )
+            .ok()
         });
     let release = version.as_deref().map(pinned::release);
     let stable = release.filter(|release| !release.is_empty() && !release.contains('-'));

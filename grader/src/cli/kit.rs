@@ -65,10 +65,15 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
         }
         KitAction::Status => {
             let kit = machine()?.kit(&course);
-            let directory = course.handout().map_or(kit.directory(), |handout| &handout.root);
+            let directory = course
+                .handout()
+                .map_or(kit.directory(), |handout| &handout.root);
             let mut text = format!("kit {}\ndirectory {}\n", kit.key(), directory.display());
             for id in selection::catalog(&course, &[], common)?.packages.keys() {
-                text += &format!("{id}  {}\n", kit.find(&course, id).map_or("not built", |_| "complete"));
+                text += &format!(
+                    "{id}  {}\n",
+                    kit.find(&course, id).map_or("not built", |_| "complete")
+                );
             }
             text
         }
@@ -95,8 +100,13 @@ pub(super) fn build(
     catalog: &Catalog,
     common: &Common,
 ) -> Result<(Arc<Environment>, Vec<Context>), CliError> {
-    let grader =
-        Machine::new(common, SandboxMode::Auto)?.into_grader(course, common, None, RunOptions::default(), false);
+    let grader = Machine::new(common, SandboxMode::Auto)?.into_grader(
+        course,
+        common,
+        None,
+        RunOptions::default(),
+        false,
+    );
     for (id, package) in catalog
         .packages
         .iter()
@@ -118,7 +128,12 @@ pub(super) fn build(
 }
 
 /// Removes unused files from the cache, and returns the text to print.
-fn prune(args: &PruneArgs, machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<String> {
+fn prune(
+    args: &PruneArgs,
+    machine: &Machine,
+    course: &Course,
+    catalog: &Catalog,
+) -> io::Result<String> {
     let kit = machine.kit(course);
     // Wait for running builds, whose intermediate files would count as unused.
     let directories = kit.directories().into_iter().filter(|_| !args.dry_run);
@@ -131,11 +146,18 @@ fn prune(args: &PruneArgs, machine: &Machine, course: &Course, catalog: &Catalog
         .iter()
         .flat_map(|(id, package)| [exercise_key(course, id), package.key.clone()]);
     let mut unused = kit.unused(&keys.collect::<Vec<_>>());
-    let mirrors = WalkDir::new(machine.cache.join("toolchain")).min_depth(1).max_depth(1);
-    let mirrors = mirrors.into_iter().flatten().map(walkdir::DirEntry::into_path);
-    unused.extend(mirrors.filter(|path| path.is_dir() && !machine.toolchain.rustc().starts_with(path)));
-    let results =
-        ResultCache::new(&machine.cache, false).older_than(Duration::from_hours(24 * u64::from(args.keep_days)));
+    let mirrors = WalkDir::new(machine.cache.join("toolchain"))
+        .min_depth(1)
+        .max_depth(1);
+    let mirrors = mirrors
+        .into_iter()
+        .flatten()
+        .map(walkdir::DirEntry::into_path);
+    unused.extend(
+        mirrors.filter(|path| path.is_dir() && !machine.toolchain.rustc().starts_with(path)),
+    );
+    let results = ResultCache::new(&machine.cache, false)
+        .older_than(Duration::from_hours(24 * u64::from(args.keep_days)));
     let mut text = String::new();
     for path in unused.iter().chain(&results) {
         if args.dry_run {
@@ -146,7 +168,11 @@ fn prune(args: &PruneArgs, machine: &Machine, course: &Course, catalog: &Catalog
             fs::remove_file(path)?;
         }
     }
-    let verb = if args.dry_run { "would remove" } else { "removed" };
+    let verb = if args.dry_run {
+        "would remove"
+    } else {
+        "removed"
+    };
     Ok(format!(
         "{text}{verb} {} unused kit entries and {} cached results",
         unused.len(),

@@ -15,7 +15,9 @@ use crate::report::{self, Format, Options};
 
 /// Stores `card` in place of the previous one. A failure does not affect grading.
 pub(super) fn save(card: &Scorecard, common: &Common) {
-    let Ok([usual, spare]) = places(common) else { return };
+    let Ok([usual, spare]) = places(common) else {
+        return;
+    };
     let json = report::render(card, Format::Json, &Options::default());
     let _ = fs::remove_file(&spare);
     let Err(error) = cache::write_atomically(&usual, json.as_bytes()) else {
@@ -41,7 +43,9 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
 pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
     let [usual, spare] = places(common)?;
     // Any user can create a file with that name.
-    if fs::symlink_metadata(&spare).is_ok_and(|file| file.is_file() && file.uid() == geteuid().as_raw()) {
+    if fs::symlink_metadata(&spare)
+        .is_ok_and(|file| file.is_file() && file.uid() == geteuid().as_raw())
+    {
         return Ok(spare);
     }
     match fs::metadata(&usual) {
@@ -61,10 +65,16 @@ pub(super) fn path(common: &Common) -> Result<PathBuf, CliError> {
 
 /// Returns the usual place and the spare one. Users who share a cache each have their own.
 fn places(common: &Common) -> Result<[PathBuf; 2], CliError> {
-    let root = cache::root(common.cache_dir.as_deref()).map_err(|error| CliError::Failed(error.to_string()))?;
-    let (user, digest) = (geteuid(), blake3::hash(root.as_os_str().as_encoded_bytes()).to_hex());
+    let root = cache::root(common.cache_dir.as_deref())
+        .map_err(|error| CliError::Failed(error.to_string()))?;
+    let (user, digest) = (
+        geteuid(),
+        blake3::hash(root.as_os_str().as_encoded_bytes()).to_hex(),
+    );
     Ok([
         root.join(format!("last-scorecard-{user}.json")),
-        env::temp_dir().join(format!("moulinette.last-scorecard-{user}-{digest:.16}.json")),
+        env::temp_dir().join(format!(
+            "moulinette.last-scorecard-{user}-{digest:.16}.json"
+        )),
     ])
 }

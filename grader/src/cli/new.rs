@@ -68,7 +68,11 @@ impl From<AdoptError> for CliError {
 /// Writes the new files. Writes nothing if any of them exists.
 pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError> {
     let (root, id, settings) = match action {
-        NewAction::Course { dir, exercise, crates } => {
+        NewAction::Course {
+            dir,
+            exercise,
+            crates,
+        } => {
             if let (Some(starters), Some(solutions)) = (&crates.starters, &crates.solutions) {
                 let inputs = Inputs {
                     starters,
@@ -85,12 +89,18 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             let root = common.course.clone().or_else(enclosing_course);
             let message = "no course was found; pass `--course DIR`, or start one with `moulinette new course DIR`";
             let root = root.filter(|root| is_course(root));
-            (root.ok_or_else(|| CliError::Usage(message.to_owned()))?, id, None)
+            (
+                root.ok_or_else(|| CliError::Usage(message.to_owned()))?,
+                id,
+                None,
+            )
         }
     };
     let settings = settings.map(|(path, text)| (path.to_owned(), text.to_owned()));
     let files = settings.into_iter().chain(skeleton::exercise(id));
-    let files: Files = files.map(|(path, text)| (path, text.into_bytes())).collect();
+    let files: Files = files
+        .map(|(path, text)| (path, text.into_bytes()))
+        .collect();
     write(&root, &files)?;
     let report: String = files.keys().map(|name| format!("wrote {name}\n")).collect();
     output::print(&format!(
@@ -104,11 +114,21 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
 fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliError> {
     // Checked first, because the trials can take minutes.
     if inputs.course.is_none() {
-        let names = ["exercises", "reference", "templates", "rubrics", "crates", "Cargo.toml"];
+        let names = [
+            "exercises",
+            "reference",
+            "templates",
+            "rubrics",
+            "crates",
+            "Cargo.toml",
+        ];
         refuse_existing(root, names)?;
     }
     if root.exists() && !root.is_dir() {
-        return Err(CliError::Usage(format!("`{}` is not a folder", root.display())));
+        return Err(CliError::Usage(format!(
+            "`{}` is not a folder",
+            root.display()
+        )));
     }
     let mut adoption = Adoption::start(inputs)?;
     while let Some((course, _folder)) = adoption.pending_course()? {
@@ -133,7 +153,10 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     Ok(Exit::Done)
 }
 
-fn refuse_existing<'a>(root: &Path, names: impl IntoIterator<Item = &'a str>) -> Result<(), CliError> {
+fn refuse_existing<'a>(
+    root: &Path,
+    names: impl IntoIterator<Item = &'a str>,
+) -> Result<(), CliError> {
     let mut paths = names.into_iter().map(|name| root.join(name));
     paths
         .find(|path| path.symlink_metadata().is_ok())
@@ -154,7 +177,10 @@ fn write(root: &Path, files: &Files) -> Result<(), CliError> {
 /// because they may run inside a submission.
 pub(super) fn enclosing_course() -> Option<PathBuf> {
     let current = std::env::current_dir().ok()?;
-    current.ancestors().find(|root| is_course(root)).map(Path::to_owned)
+    current
+        .ancestors()
+        .find(|root| is_course(root))
+        .map(Path::to_owned)
 }
 
 fn is_course(root: &Path) -> bool {

@@ -16,9 +16,9 @@ pub(super) fn print(text: &str) -> Result<(), CliError> {
     let mut out = io::stdout().lock();
     let newline = if text.ends_with('\n') { "" } else { "\n" };
     match write!(out, "{text}{newline}").and_then(|()| out.flush()) {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
-            Err(CliError::Failed(format!("cannot write to standard output: {error}")))
-        }
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(CliError::Failed(format!(
+            "cannot write to standard output: {error}"
+        ))),
         _ => Ok(()),
     }
 }
@@ -27,7 +27,11 @@ pub(super) fn print(text: &str) -> Result<(), CliError> {
 pub(super) fn complain(message: &str) {
     let mut err = io::stderr().lock();
     // Course diagnostics already start with "error".
-    let prefix = if message.starts_with("error") { "" } else { "error: " };
+    let prefix = if message.starts_with("error") {
+        ""
+    } else {
+        "error: "
+    };
     let _ = writeln!(err, "{prefix}{}", sanitize(message.trim_end()));
 }
 
@@ -41,7 +45,11 @@ pub(super) fn warn(message: &str, common: &Common) {
 
 /// Prints a note to standard error, even with `--quiet`.
 pub(super) fn note(message: &str) {
-    let _ = writeln!(io::stderr().lock(), "note: {}", sanitize(message.trim_end()));
+    let _ = writeln!(
+        io::stderr().lock(),
+        "note: {}",
+        sanitize(message.trim_end())
+    );
 }
 
 /// Prints a line of progress to standard error, ignoring write failures.
@@ -54,7 +62,10 @@ pub(super) fn colours(common: &Common) -> bool {
     match common.color {
         Color::Always => true,
         Color::Never => false,
-        Color::Auto => io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty()),
+        Color::Auto => {
+            io::stdout().is_terminal()
+                && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty())
+        }
     }
 }
 
@@ -116,11 +127,15 @@ impl Destination {
                 io::ErrorKind::NotFound => "its folder does not exist",
                 _ => &reason,
             };
-            CliError::Usage(format!("cannot write `{path}`: {reason}; give another `{option}`"))
+            CliError::Usage(format!(
+                "cannot write `{path}`: {reason}; give another `{option}`"
+            ))
         };
         let sink = match fs::metadata(path) {
             Ok(known) if known.is_dir() => return Err(refused(io::ErrorKind::IsADirectory.into())),
-            Ok(known) if !known.is_file() => Sink::Stream(File::options().write(true).open(path).map_err(refused)?),
+            Ok(known) if !known.is_file() => {
+                Sink::Stream(File::options().write(true).open(path).map_err(refused)?)
+            }
             Ok(_) => {
                 File::options().append(true).open(path).map_err(refused)?;
                 Sink::File(path.canonicalize().map_err(refused)?)
@@ -183,7 +198,9 @@ fn resolve(path: &Path) -> io::Result<PathBuf> {
 
 /// Creates a temporary file next to `path`, with the default permissions of a new file.
 fn temporary_beside(path: &Path) -> io::Result<NamedTempFile> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
+    let folder = path
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty());
     let readable = fs::Permissions::from_mode(0o666);
     tempfile::Builder::new()
         .prefix(".moulinette-")

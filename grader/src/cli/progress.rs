@@ -36,14 +36,23 @@ pub(super) struct Lines;
 impl Observer for Lines {
     fn on(&self, event: Event) {
         let (exercise, text) = match event {
-            Event::KitStarted { exercise, packages } => (exercise, tr!("kit-started", count = packages)),
-            Event::KitDamaged { exercise, file } => (exercise, tr!("kit-damaged", file = file.display())),
-            Event::KitFinished { exercise } => (exercise, tr!("kit-ready")),
-            Event::Graded { exercise, cached: true } => (exercise, tr!("graded-from-cache")),
-            Event::Graded { exercise, .. } => (exercise, tr!("graded")),
-            Event::Verified { exercise, done, total } if done % STRIDE == 0 => {
-                (exercise, format!("{done} of {total} cases run"))
+            Event::KitStarted { exercise, packages } => {
+                (exercise, tr!("kit-started", count = packages))
             }
+            Event::KitDamaged { exercise, file } => {
+                (exercise, tr!("kit-damaged", file = file.display()))
+            }
+            Event::KitFinished { exercise } => (exercise, tr!("kit-ready")),
+            Event::Graded {
+                exercise,
+                cached: true,
+            } => (exercise, tr!("graded-from-cache")),
+            Event::Graded { exercise, .. } => (exercise, tr!("graded")),
+            Event::Verified {
+                exercise,
+                done,
+                total,
+            } if done % STRIDE == 0 => (exercise, format!("{done} of {total} cases run")),
             Event::KitCompiled { .. } | Event::Entered { .. } | Event::Verified { .. } => return,
         };
         // A closed standard error must not stop grading.
@@ -63,7 +72,10 @@ struct Bars {
 
 impl Bars {
     fn bar(&self, exercise: &ExerciseId) -> ProgressBar {
-        let mut open = self.open.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        let mut open = self
+            .open
+            .lock()
+            .unwrap_or_else(std::sync::PoisonError::into_inner);
         open.entry(exercise.clone())
             .or_insert_with(|| {
                 let bar = self.all.add(ProgressBar::new_spinner());
@@ -76,7 +88,10 @@ impl Bars {
 
     /// Removes the exercise's bar. A later event creates a new one.
     fn close(&self, exercise: &ExerciseId) {
-        let mut open = self.open.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        let mut open = self
+            .open
+            .lock()
+            .unwrap_or_else(std::sync::PoisonError::into_inner);
         if let Some(bar) = open.remove(exercise) {
             bar.finish_and_clear();
         }
@@ -89,7 +104,9 @@ impl Observer for Bars {
             Event::KitStarted { exercise, packages } => {
                 let bar = self.bar(&exercise);
                 bar.set_length(packages as u64);
-                if let Ok(style) = ProgressStyle::with_template("{prefix} kit {wide_bar} {pos}/{len} {msg}") {
+                if let Ok(style) =
+                    ProgressStyle::with_template("{prefix} kit {wide_bar} {pos}/{len} {msg}")
+                {
                     bar.set_style(style);
                 }
             }
@@ -106,9 +123,16 @@ impl Observer for Bars {
                 bar.set_style(ProgressStyle::default_spinner());
                 bar.set_message(tr!("kit-ready"));
             }
-            Event::Entered { exercise, stage } => self.bar(&exercise).set_message(tr!(&format!("stage-{stage}"))),
-            Event::Verified { exercise, done, total } => {
-                self.bar(&exercise).set_message(format!("{done} of {total} cases run"));
+            Event::Entered { exercise, stage } => self
+                .bar(&exercise)
+                .set_message(tr!(&format!("stage-{stage}"))),
+            Event::Verified {
+                exercise,
+                done,
+                total,
+            } => {
+                self.bar(&exercise)
+                    .set_message(format!("{done} of {total} cases run"));
                 if done == total {
                     self.close(&exercise);
                 }

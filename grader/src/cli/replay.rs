@@ -61,7 +61,12 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
     let mut package = catalog.packages[&exercise.id].clone();
     // Anyone may have edited the scorecard, so its texts are not shown.
-    let Some(check) = package.checks.iter().find(|known| known.id == stored.id).cloned() else {
+    let Some(check) = package
+        .checks
+        .iter()
+        .find(|known| known.id == stored.id)
+        .cloned()
+    else {
         return Err(CliError::Usage(format!(
             "this course or handout has no check `{}` in {}; use the one that wrote the scorecard",
             stored.id, exercise.id
@@ -77,7 +82,10 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         has_script: script.is_some(),
     };
     if package.key != exercise.digests.checks {
-        output::warn("the scorecard comes from another version of the exercise", common);
+        output::warn(
+            "the scorecard comes from another version of the exercise",
+            common,
+        );
     }
     let (loaded, folder) = match class.zip(card_path) {
         Some((class, path)) => (read_graded(&class, path, &exercise.id)?, PathBuf::new()),
@@ -110,18 +118,23 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         shrink: true,
         ..RunOptions::default()
     };
-    let grader = session::Machine::new(common, args.sandbox.into())?.into_grader(course, common, None, options, false);
+    let grader = session::Machine::new(common, args.sandbox.into())?
+        .into_grader(course, common, None, options, false);
     let replay = match loaded {
-        LoadOutcome::Received(sources) => {
-            session::run_interruptible(&grader, Replay::run(&grader, &package, sources, &check, script))??
-        }
+        LoadOutcome::Received(sources) => session::run_interruptible(
+            &grader,
+            Replay::run(&grader, &package, sources, &check, script),
+        )??,
         LoadOutcome::Malformed(findings) => Err(RunResults::Refused { findings }),
     };
     let options = for_stdout(Options::default(), common);
     let replay = match replay {
         Ok(replay) => replay,
         Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason.text)),
-        Err(rejected) => return output::print(&report::replay::rejected(&rejected, &options)).map(|()| Exit::Below),
+        Err(rejected) => {
+            return output::print(&report::replay::rejected(&rejected, &options))
+                .map(|()| Exit::Below);
+        }
     };
     output::print(&report::replay::render(
         &exercise.id,
@@ -156,16 +169,22 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     }
 }
 
-fn find_check<'c>(card: &'c Scorecard, args: &ReplayArgs) -> Result<(&'c ExerciseScore, &'c CheckScore), CliError> {
+fn find_check<'c>(
+    card: &'c Scorecard,
+    args: &ReplayArgs,
+) -> Result<(&'c ExerciseScore, &'c CheckScore), CliError> {
     let exercises = match &args.exercise {
-        Some(id) => vec![
-            card.exercise(id)
-                .ok_or_else(|| CliError::Usage(format!("the scorecard does not include {id}; grade it first")))?,
-        ],
+        Some(id) => vec![card.exercise(id).ok_or_else(|| {
+            CliError::Usage(format!(
+                "the scorecard does not include {id}; grade it first"
+            ))
+        })?],
         None => card.exercises.iter().collect(),
     };
-    let mut found = report::find_checks(&exercises, &args.check).map_err(|error| CliError::Usage(error.to_string()))?;
-    let has_failed = |(_, check): &(_, &CheckScore)| !matches!(check.verdict, Verdict::Passed | Verdict::NotRun);
+    let mut found = report::find_checks(&exercises, &args.check)
+        .map_err(|error| CliError::Usage(error.to_string()))?;
+    let has_failed =
+        |(_, check): &(_, &CheckScore)| !matches!(check.verdict, Verdict::Passed | Verdict::NotRun);
     if found.iter().any(has_failed) {
         found.retain(has_failed);
     }
@@ -196,9 +215,14 @@ fn class_of(card: &Path) -> Option<PathBuf> {
 fn read_graded(dir: &Path, card: &Path, id: &ExerciseId) -> Result<LoadOutcome, CliError> {
     let class = Class::open(dir)?;
     let mut students = class.manifest.students.iter();
-    let student = students.find(|student| card.file_stem().is_some_and(|stem| stem == student.id.as_str()));
+    let student = students.find(|student| {
+        card.file_stem()
+            .is_some_and(|stem| stem == student.id.as_str())
+    });
     let upload = student.and_then(|student| student.upload.as_ref());
-    let submission = upload.map(|upload| class.submission(&upload.key)).transpose()?;
+    let submission = upload
+        .map(|upload| class.submission(&upload.key))
+        .transpose()?;
     submission
         .and_then(|mut submission| submission.exercises.remove(id))
         .ok_or_else(|| {
@@ -210,7 +234,11 @@ fn read_graded(dir: &Path, card: &Path, id: &ExerciseId) -> Result<LoadOutcome, 
 }
 
 /// Returns the sources of an exercise and the path of its crate.
-fn read_exercise(dir: &Path, catalog: &Catalog, id: &ExerciseId) -> Result<(LoadOutcome, PathBuf), CliError> {
+fn read_exercise(
+    dir: &Path,
+    catalog: &Catalog,
+    id: &ExerciseId,
+) -> Result<(LoadOutcome, PathBuf), CliError> {
     let wanted = std::slice::from_ref(id);
     let mut submission = load::read(
         dir,
@@ -226,14 +254,18 @@ fn read_exercise(dir: &Path, catalog: &Catalog, id: &ExerciseId) -> Result<(Load
             dir.display()
         ))
     })?;
-    Ok((loaded, dir.join(submission.folders.remove(id).unwrap_or_default())))
+    Ok((
+        loaded,
+        dir.join(submission.folders.remove(id).unwrap_or_default()),
+    ))
 }
 
 /// Writes a test and its support module, and returns the test's path. A different test of the same
 /// name is kept, since it may have been edited.
 fn save(test: WrittenTest, tests: &Path) -> io::Result<PathBuf> {
     let (mut name, mut number) = (format!("{}.rs", test.name), 1);
-    let holds_test = |path: &Path| path.is_file() && fs::read(path).is_ok_and(|old| old == test.text.as_bytes());
+    let holds_test =
+        |path: &Path| path.is_file() && fs::read(path).is_ok_and(|old| old == test.text.as_bytes());
     while tests.join(&name).exists() && !holds_test(&tests.join(&name)) {
         number += 1;
         name = format!("{}_{number}.rs", test.name);

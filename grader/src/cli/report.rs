@@ -73,15 +73,23 @@ fn parse_report(text: &str) -> Result<(Format, PathBuf), String> {
     let parts = text.split_once('=').filter(|(_, file)| !file.is_empty());
     let (format, file) = parts.ok_or("expected a format and a file, as in `junit=report.xml`")?;
     let format = Format::from_str(format, false).map_err(|_| {
-        let values = Format::value_variants().iter().filter_map(Format::to_possible_value);
+        let values = Format::value_variants()
+            .iter()
+            .filter_map(Format::to_possible_value);
         let names: Vec<String> = values.map(|value| value.get_name().to_owned()).collect();
-        format!("unknown format `{format}`; expected one of {}", names.join(", "))
+        format!(
+            "unknown format `{format}`; expected one of {}",
+            names.join(", ")
+        )
     })?;
     Ok((format, file.into()))
 }
 
 pub(super) fn parse_max_score(text: &str) -> Result<Points, &'static str> {
-    let points = text.parse().ok().and_then(|number| Points::new(number).ok());
+    let points = text
+        .parse()
+        .ok()
+        .and_then(|number| Points::new(number).ok());
     points
         .filter(|points| *points > Points::ZERO)
         .ok_or("expected a positive number with at most two decimals")
@@ -107,7 +115,9 @@ fn classroom50_submission(common: &Common) -> Submission {
     });
     if !missing.is_empty() {
         let names = missing.join(", ");
-        let message = format!("the result has placeholders for {names}, which Classroom 50 sets for an autograder");
+        let message = format!(
+            "the result has placeholders for {names}, which Classroom 50 sets for an autograder"
+        );
         output::warn(&message, common);
     }
     submission
@@ -132,9 +142,19 @@ impl OutputArgs {
     }
 
     /// Checks that all files can be written, so that a mistake is found before grading starts.
-    pub(super) fn open(&self, submission: Option<&Path>, common: &Common) -> Result<Reports, CliError> {
-        let scorecard = self.output.iter().map(|path| (Format::Json, path, "--output"));
-        let reports = self.reports.iter().map(|(format, path)| (*format, path, "--report"));
+    pub(super) fn open(
+        &self,
+        submission: Option<&Path>,
+        common: &Common,
+    ) -> Result<Reports, CliError> {
+        let scorecard = self
+            .output
+            .iter()
+            .map(|path| (Format::Json, path, "--output"));
+        let reports = self
+            .reports
+            .iter()
+            .map(|(format, path)| (*format, path, "--report"));
         let mut files: Vec<(Format, Destination)> = Vec::new();
         for (format, path, option) in scorecard.chain(reports) {
             let destination = Destination::open(path, option)?;
@@ -151,7 +171,11 @@ impl OutputArgs {
             max_score: self.max_score,
             ..Options::default()
         };
-        if self.format == Format::Classroom50 || files.iter().any(|(format, _)| *format == Format::Classroom50) {
+        if self.format == Format::Classroom50
+            || files
+                .iter()
+                .any(|(format, _)| *format == Format::Classroom50)
+        {
             require_whole(self.max_score)?;
             options.submission = classroom50_submission(common);
         }
@@ -175,7 +199,9 @@ pub(super) struct Reports {
 impl Reports {
     /// Takes out the destinations that would replace `baseline`, for the caller to write or drop.
     pub(super) fn withhold(&mut self, baseline: &Baseline) -> Result<Vec<Destination>, CliError> {
-        let same = self.files.extract_if(.., |(_, file)| file.holds(baseline.file));
+        let same = self
+            .files
+            .extract_if(.., |(_, file)| file.holds(baseline.file));
         same.map(|(format, file)| match format {
             Format::Json => Ok(file),
             _ => Err(CliError::Usage(format!(
@@ -206,7 +232,10 @@ impl Reports {
             };
             report::render(card, format, options)
         };
-        let mut result = output::print(&render(self.format, &for_stdout(self.options.clone(), common)));
+        let mut result = output::print(&render(
+            self.format,
+            &for_stdout(self.options.clone(), common),
+        ));
         for (format, destination) in self.files {
             result = result.and(destination.save(&render(format, &self.options)));
         }
@@ -222,7 +251,10 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
         card.before_due.iter_mut().for_each(|card| card.seed = 0);
     }
     card.before_due.take_if(|card| {
-        let until = card.withheld_until.as_ref().and_then(|time| time.parse().ok());
+        let until = card
+            .withheld_until
+            .as_ref()
+            .and_then(|time| time.parse().ok());
         until.is_some_and(|until: jiff::Timestamp| until < jiff::Timestamp::now())
     });
     if args.output.audience == AudienceArg::Instructor && card.audience == Audience::Student {
@@ -249,7 +281,9 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
 pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError> {
     let mut subjects: Vec<&String> = args.subjects.iter().collect();
     let file = args.scorecard.as_deref().or_else(|| {
-        let at = subjects.iter().position(|subject| subject.ends_with(".json"))?;
+        let at = subjects
+            .iter()
+            .position(|subject| subject.ends_with(".json"))?;
         Some(Path::new(subjects.remove(at)))
     });
     let card = read_scorecard(file, common)?;
@@ -257,7 +291,10 @@ pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliEr
     for subject in subjects {
         // Most check names are valid exercise IDs too.
         let is_repeated = match subject.trim_end_matches('/').parse::<ExerciseId>() {
-            Ok(id) if id.number().is_some() || (exercise.is_none() && card.exercise(&id).is_some()) => {
+            Ok(id)
+                if id.number().is_some()
+                    || (exercise.is_none() && card.exercise(&id).is_some()) =>
+            {
                 exercise.replace(id).is_some()
             }
             _ => subject.ends_with(".json") || check.replace(subject.as_str()).is_some(),
@@ -272,19 +309,29 @@ pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliEr
         card_file: file.map(|path| path.display().to_string()),
         ..Options::default()
     };
-    let text = report::explain(&card, exercise.as_ref(), check, &for_stdout(options, common));
+    let text = report::explain(
+        &card,
+        exercise.as_ref(),
+        check,
+        &for_stdout(options, common),
+    );
     output::print(&text.map_err(|error| CliError::Usage(error.to_string()))?)?;
     Ok(Exit::Done)
 }
 
 pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
-    let path = given.map_or_else(|| super::last_card::find(common), |path| Ok(path.to_owned()))?;
+    let path = given.map_or_else(
+        || super::last_card::find(common),
+        |path| Ok(path.to_owned()),
+    )?;
     let bytes = fs_err::read(&path).map_err(|error| {
-        CliError::Usage(if given.is_none() && error.kind() == io::ErrorKind::NotFound {
-            "nothing has been graded yet; run `moulinette grade DIR` first".to_owned()
-        } else {
-            error.to_string()
-        })
+        CliError::Usage(
+            if given.is_none() && error.kind() == io::ErrorKind::NotFound {
+                "nothing has been graded yet; run `moulinette grade DIR` first".to_owned()
+            } else {
+                error.to_string()
+            },
+        )
     })?;
     serde_json::from_slice(&bytes).map_err(|error| {
         CliError::Usage(format!(
@@ -307,7 +354,11 @@ fn path_in_repository(directory: &Path) -> Option<String> {
     let mut roots = ["GITHUB_WORKSPACE", "CI_PROJECT_DIR"]
         .into_iter()
         .filter_map(env::var_os);
-    let root = PathBuf::from(roots.find(|root| !root.is_empty()).unwrap_or_else(|| ".".into()));
+    let root = PathBuf::from(
+        roots
+            .find(|root| !root.is_empty())
+            .unwrap_or_else(|| ".".into()),
+    );
     let directory = directory.canonicalize().ok()?;
     Some(
         directory

@@ -36,7 +36,8 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     };
     let assignment = update.class.manifest.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
-    args.update.prepare(&mut update, &course, &catalog, common)?;
+    args.update
+        .prepare(&mut update, &course, &catalog, common)?;
     let gaps = if args.apply {
         update::finish(&mut update, &catalog, "rescore", &exports, common)?
     } else {
@@ -50,7 +51,9 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
 
 fn recorded_marks(dir: &Path) -> Result<BTreeMap<String, Marks>, CliError> {
     let marks = Class::open(dir)?.manifest.marks.into_iter();
-    Ok(marks.map(|(id, outcome)| (id.to_string(), outcome.marks)).collect())
+    Ok(marks
+        .map(|(id, outcome)| (id.to_string(), outcome.marks))
+        .collect())
 }
 
 /// Prints the differences between two scorecards or two classes.
@@ -63,7 +66,10 @@ pub(super) fn compare(old: &Path, new: &Path, common: &Common) -> Result<Exit, C
             "`{other}` is not a directory; give two scorecards or two class directories"
         )));
     } else {
-        let (old, new) = (read_scorecard(Some(old), common)?, read_scorecard(Some(new), common)?);
+        let (old, new) = (
+            read_scorecard(Some(old), common)?,
+            read_scorecard(Some(new), common)?,
+        );
         // If only one is redacted, its hidden criteria must not show up as differences.
         let old = old.for_audience(new.audience);
         diff::scorecards(&old, &new.for_audience(old.audience))

@@ -44,10 +44,14 @@ pub(super) fn run(action: &RubricAction, common: &Common) -> Result<Exit, CliErr
             })?
         }
         RubricAction::Show(named) => {
-            let Catalog { packages, rules } = selection::catalog(&session::course(common)?, &named.ids(), common)?;
+            let Catalog { packages, rules } =
+                selection::catalog(&session::course(common)?, &named.ids(), common)?;
             let tables = packages.iter().map(|(id, package)| {
                 let (title, weight) = (package.exercise.title.base(), rules.weight(id).number());
-                format!("{id} {title} (weight {weight})\n{}", describe(&package.rubric))
+                format!(
+                    "{id} {title} (weight {weight})\n{}",
+                    describe(&package.rubric)
+                )
             });
             format!(
                 "{}\n{}",
@@ -80,11 +84,17 @@ fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Strin
         for name in names {
             let path = dir.join(format!("{name}.toml"));
             if path.exists() {
-                output::warn(&format!("kept `{}`, which already exists", path.display()), common);
+                output::warn(
+                    &format!("kept `{}`, which already exists", path.display()),
+                    common,
+                );
                 continue;
             }
-            let text = course.text(&format!("rubrics/{name}.toml")).unwrap_or_default();
-            fs_err::write(path, format!("{hint}{}", text.trim_start_matches(&hint))).map_err(failed)?;
+            let text = course
+                .text(&format!("rubrics/{name}.toml"))
+                .unwrap_or_default();
+            fs_err::write(path, format!("{hint}{}", text.trim_start_matches(&hint)))
+                .map_err(failed)?;
             written += 1;
         }
     }
@@ -138,7 +148,10 @@ fn describe(rubric: &Rubric) -> String {
         ("missing_docs", penalties.missing_docs),
         ("policy", penalties.policy),
     ] {
-        text += &format!("  Penalty for {name}: {} each, at most {}\n", penalty.each, penalty.cap);
+        text += &format!(
+            "  Penalty for {name}: {} each, at most {}\n",
+            penalty.each, penalty.cap
+        );
     }
     text
 }

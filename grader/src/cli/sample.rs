@@ -32,10 +32,13 @@ pub enum SampleAction {
 /// Runs `moulinette sample`.
 pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliError> {
     match action {
-        SampleAction::Export { dir, samples } => export(&course_with_samples(common)?, dir, samples)?,
+        SampleAction::Export { dir, samples } => {
+            export(&course_with_samples(common)?, dir, samples)?
+        }
         SampleAction::Diff { base, edited } => {
             reject_patch(edited)?;
-            let original = samples::base_files(&course_with_samples(common)?, base).map_err(usage)?;
+            let original =
+                samples::base_files(&course_with_samples(common)?, base).map_err(usage)?;
             let edited = samples::read_crate(edited).map_err(usage)?;
             let name = base.split_once('/').unwrap_or_default().1;
             output::print(&samples::diff(name, &original, &edited))?;
@@ -49,7 +52,8 @@ pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliErr
 pub(super) fn course_with_samples(common: &Common) -> Result<Course, CliError> {
     let course = session::course(common)?;
     let current = std::env::current_dir().unwrap_or_default();
-    let is_checkout = |root: &&Path| root.join(samples::FOLDER).is_dir() && root.join("exercises").is_dir();
+    let is_checkout =
+        |root: &&Path| root.join(samples::FOLDER).is_dir() && root.join("exercises").is_dir();
     match common
         .course
         .as_deref()
@@ -81,14 +85,21 @@ fn export(course: &Course, directory: &Path, wanted: &[String]) -> Result<(), Cl
         names.extend(samples.iter().map(|name| format!("{exercise}/{name}")));
     }
     let selects = |wanted: &String, name: &String| Path::new(name).starts_with(wanted);
-    if let Some(unknown) = wanted.iter().find(|one| !names.iter().any(|name| selects(one, name))) {
+    if let Some(unknown) = wanted
+        .iter()
+        .find(|one| !names.iter().any(|name| selects(one, name)))
+    {
         return Err(usage(format!(
             "there is no sample `{unknown}` in `{}`",
             samples::FOLDER
         )));
     }
     names.retain(|name| wanted.is_empty() || wanted.iter().any(|one| selects(one, name)));
-    if let Some(taken) = names.iter().map(|name| directory.join(name)).find(|path| path.exists()) {
+    if let Some(taken) = names
+        .iter()
+        .map(|name| directory.join(name))
+        .find(|path| path.exists())
+    {
         return Err(usage(format!(
             "`{}` already exists; remove it or choose another directory",
             taken.display()
@@ -96,7 +107,8 @@ fn export(course: &Course, directory: &Path, wanted: &[String]) -> Result<(), Cl
     }
     for name in &names {
         let folder = directory.join(name);
-        samples::export(course, name, &folder).map_err(|error| CliError::Failed(error.to_string()))?;
+        samples::export(course, name, &folder)
+            .map_err(|error| CliError::Failed(error.to_string()))?;
         output::print(&folder.display().to_string())?;
     }
     Ok(())

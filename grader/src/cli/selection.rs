@@ -38,10 +38,18 @@ impl Named {
 }
 
 /// Combines the exercises named on the command line with `--assignment`. Empty means all.
-pub(super) fn exercises(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Vec<ExerciseId>, CliError> {
+pub(super) fn exercises(
+    course: &Course,
+    named: &[ExerciseId],
+    common: &Common,
+) -> Result<Vec<ExerciseId>, CliError> {
     let known = course.entries("exercises");
     let is_unknown = |id: &&ExerciseId| !known.iter().any(|name| name == id.as_str());
-    let unknown: Vec<&str> = named.iter().filter(is_unknown).map(ExerciseId::as_str).collect();
+    let unknown: Vec<&str> = named
+        .iter()
+        .filter(is_unknown)
+        .map(ExerciseId::as_str)
+        .collect();
     if !unknown.is_empty() {
         let source = if course.handout().is_some() {
             "this handout"
@@ -59,7 +67,11 @@ pub(super) fn exercises(course: &Course, named: &[ExerciseId], common: &Common) 
     };
     let rules = read_rules(course)?;
     let file = course.label("rubrics/course.toml");
-    let Some(assignment) = rules.assignments.iter().find(|assignment| assignment.name == *name) else {
+    let Some(assignment) = rules
+        .assignments
+        .iter()
+        .find(|assignment| assignment.name == *name)
+    else {
         let names: Vec<&str> = rules
             .assignments
             .iter()
@@ -97,13 +109,20 @@ pub(super) fn exercises(course: &Course, named: &[ExerciseId], common: &Common) 
 }
 
 /// Reads the selected exercises as they are graded.
-pub(super) fn catalog(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Catalog, CliError> {
+pub(super) fn catalog(
+    course: &Course,
+    named: &[ExerciseId],
+    common: &Common,
+) -> Result<Catalog, CliError> {
     let wanted = exercises(course, named, common)?;
     let mut catalog = match Catalog::read(course, &wanted) {
         Ok(catalog) => catalog,
         Err(_) => Catalog::read(&with_listings(course, &wanted, common)?.0, &wanted)?,
     };
-    catalog.rules.selected_assignment.clone_from(&common.assignment);
+    catalog
+        .rules
+        .selected_assignment
+        .clone_from(&common.assignment);
     Ok(catalog)
 }
 
@@ -115,7 +134,10 @@ pub(super) fn with_listings(
     common: &Common,
 ) -> Result<(Course, Vec<ExerciseId>), CliError> {
     let (mut course, mut stale) = (course.clone(), listing::stale(course, wanted));
-    let ids = stale.iter().map(|package| package.exercise.id.clone()).collect();
+    let ids = stale
+        .iter()
+        .map(|package| package.exercise.id.clone())
+        .collect();
     if !stale.is_empty() {
         // Kept lists need no sandbox, which takes time to probe.
         let (cache, toolchain) = session::cache_and_toolchain(common)?;
@@ -128,14 +150,19 @@ pub(super) fn with_listings(
     }
     if !stale.is_empty() {
         let machine = session::Machine::new(common, SandboxMode::Auto)?;
-        let grader = machine.into_grader(course.clone(), common, None, RunOptions::default(), false);
+        let grader =
+            machine.into_grader(course.clone(), common, None, RunOptions::default(), false);
         session::run_interruptible(&grader, listing::complete(&grader, &mut course, &stale))??;
     }
     Ok((course, ids))
 }
 
 /// Removes the exercises that are not released at `time`, unless an assignment was selected.
-pub(super) fn retain_released(catalog: &mut Catalog, time: Timestamp, common: &Common) -> Result<(), CliError> {
+pub(super) fn retain_released(
+    catalog: &mut Catalog,
+    time: Timestamp,
+    common: &Common,
+) -> Result<(), CliError> {
     if common.assignment.is_none()
         && let Some(note) = catalog
             .retain_released(time)

@@ -29,7 +29,11 @@ impl From<Damaged> for CliError {
 pub(super) fn handout_root() -> Option<PathBuf> {
     let program = env::current_exe().unwrap_or_default();
     let root = program.ancestors().nth(2).unwrap_or(&program);
-    let has_manifest = || [MANIFEST, MANIFEST_DIGEST].iter().any(|name| root.join(name).exists());
+    let has_manifest = || {
+        [MANIFEST, MANIFEST_DIGEST]
+            .iter()
+            .any(|name| root.join(name).exists())
+    };
     (embedded::is_erased() || (!embedded::is_present() && has_manifest())).then(|| root.to_owned())
 }
 
@@ -37,7 +41,12 @@ pub(super) fn handout_root() -> Option<PathBuf> {
 fn handout(common: &Common) -> Result<Option<Arc<Handout>>, Damaged> {
     static HANDOUT: LazyLock<Option<Result<Arc<Handout>, Damaged>>> =
         LazyLock::new(|| handout_root().map(|root| Handout::open(&root).map(Arc::new)));
-    common.course.is_none().then(|| HANDOUT.clone()).flatten().transpose()
+    common
+        .course
+        .is_none()
+        .then(|| HANDOUT.clone())
+        .flatten()
+        .transpose()
 }
 
 /// Returns whether there is a course: `--course`, the built-in one or that of a handout.
@@ -55,7 +64,9 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
         ));
     }
     let course = match &common.course {
-        Some(directory) => Course::read(directory).map_err(|error| CliError::Usage(error.to_string()))?,
+        Some(directory) => {
+            Course::read(directory).map_err(|error| CliError::Usage(error.to_string()))?
+        }
         None => handout(common)?.map_or_else(|| Ok(Course::embedded()), Course::from_handout)?,
     };
     match &common.rubrics {
@@ -79,7 +90,12 @@ pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain
         Some(handout) => {
             handout.verify(&cache)?;
             let library = handout.root.join("kit/lib").join(harness::LIBRARY);
-            pinned::locate(&handout.manifest.toolchain, &library, rustc.as_deref(), &cache)
+            pinned::locate(
+                &handout.manifest.toolchain,
+                &library,
+                rustc.as_deref(),
+                &cache,
+            )
         }
         None => Toolchain::locate(rustc.as_deref().unwrap_or("rustc".as_ref()), &cache),
     };
@@ -108,14 +124,20 @@ impl Machine {
             )));
         }
         let (cache, toolchain) = cache_and_toolchain(common)?;
-        let executable = env::current_exe()
-            .map_err(|error| CliError::Failed(format!("cannot find this program's own file: {error}")))?;
+        let executable = env::current_exe().map_err(|error| {
+            CliError::Failed(format!("cannot find this program's own file: {error}"))
+        })?;
         let without = common.sandbox_without.iter().copied().collect();
-        let mut sandbox = ProcessSandbox::without(executable, mode, &without).map_err(|error| failed(&error))?;
+        let mut sandbox =
+            ProcessSandbox::without(executable, mode, &without).map_err(|error| failed(&error))?;
         if common.allow_host_loopback {
-            sandbox.allow_host_loopback().map_err(|error| failed(&error))?;
+            sandbox
+                .allow_host_loopback()
+                .map_err(|error| failed(&error))?;
         }
-        let toolchain = toolchain.for_jobs(&sandbox, &cache).map_err(|error| failed(&error))?;
+        let toolchain = toolchain
+            .for_jobs(&sandbox, &cache)
+            .map_err(|error| failed(&error))?;
         Ok(Self {
             mode,
             cache,
@@ -169,6 +191,10 @@ pub(super) fn run<T>(grader: &Grader, work: impl Future<Output = T>) -> T {
 }
 
 /// Like [`run`], but abandons `work` on SIGINT or SIGTERM.
-pub(super) fn run_interruptible<T>(grader: &Grader, work: impl Future<Output = T>) -> Result<T, CliError> {
-    run(grader, signals::token().run_until_cancelled(work)).ok_or_else(|| CliError::Failed("interrupted".to_owned()))
+pub(super) fn run_interruptible<T>(
+    grader: &Grader,
+    work: impl Future<Output = T>,
+) -> Result<T, CliError> {
+    run(grader, signals::token().run_until_cancelled(work))
+        .ok_or_else(|| CliError::Failed("interrupted".to_owned()))
 }

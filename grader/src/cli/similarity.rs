@@ -36,7 +36,9 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     let wanted = selection::exercises(&course, &args.exercises, common)?;
     if let Some(id) = wanted.iter().find(|id| !exercises.contains(id)) {
         let dir = args.dir.display();
-        return Err(CliError::Usage(format!("{id} was not graded in `{dir}`; leave it out")));
+        return Err(CliError::Usage(format!(
+            "{id} was not graded in `{dir}`; leave it out"
+        )));
     }
     exercises.retain(|id| wanted.is_empty() || wanted.contains(id));
     let options = Options {

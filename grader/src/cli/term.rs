@@ -61,9 +61,16 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         update::count_grades(&totals.rows),
         args.output.display()
     )))?;
-    let statement =
-        |student: &Student, _: &[&Student]| fs_err::read_to_string(args.output.join(student.statement_path()));
-    let exported = exports.write(&args.output, &totals.rows, &term.rules.time_zone, &statement, common);
+    let statement = |student: &Student, _: &[&Student]| {
+        fs_err::read_to_string(args.output.join(student.statement_path()))
+    };
+    let exported = exports.write(
+        &args.output,
+        &totals.rows,
+        &term.rules.time_zone,
+        &statement,
+        common,
+    );
     output::print(&update::attention(&totals.attention))?;
     exported.map(|()| Exit::Done)
 }

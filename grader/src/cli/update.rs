@@ -91,13 +91,17 @@ pub(super) fn finish(
     exports: &Exports,
     common: &Common,
 ) -> Result<usize, CliError> {
-    let announce = |text: &str| output::print(text).map_err(|error| io::Error::other(error.message().to_owned()));
+    let announce = |text: &str| {
+        output::print(text).map_err(|error| io::Error::other(error.message().to_owned()))
+    };
     let published = update.finish(catalog, command, announce)?;
     output::print(&sanitize(&summary(published.class, &published.rows)))?;
     let (class, rules) = (published.class, &catalog.rules);
     let zone = class.manifest.roster.as_ref().and_then(Roster::time_zone);
     let zone = zone.as_ref().unwrap_or(&rules.time_zone);
-    let report = |student: &Student, readers: &[&Student]| class.render_stored_report(student, readers, rules);
+    let report = |student: &Student, readers: &[&Student]| {
+        class.render_stored_report(student, readers, rules)
+    };
     let exported = exports.write(&class.dir, &published.rows, zone, &report, common);
     output::print(&attention(&published.attention))?;
     exported.map(|()| published.rows.iter().filter(|row| row.has_gap()).count())
@@ -134,7 +138,10 @@ fn summary(class: &Class, rows: &[Row<'_>]) -> String {
 pub(super) fn count_grades(rows: &[Row<'_>]) -> String {
     // An upload that is nobody's has a line, but is not a student.
     let rows: Vec<_> = rows.iter().filter(|row| !row.student.unmatched).collect();
-    let marks: Vec<f64> = rows.iter().filter_map(|row| Some(row.mark?.number())).collect();
+    let marks: Vec<f64> = rows
+        .iter()
+        .filter_map(|row| Some(row.mark?.number()))
+        .collect();
     let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());
     if !marks.is_empty() {
         let passed = rows.iter().filter(|row| row.passed == Some(true)).count();
@@ -154,15 +161,20 @@ pub(super) fn attention(attention: &AttentionList<'_>) -> String {
 
 /// Lists the entries, each after a line break.
 pub(super) fn list(attention: &AttentionList<'_>) -> String {
-    let label = |student: &&Student| match student.name.is_empty() || student.name == student.id.as_str() {
-        true => student.id.to_string(),
-        false => format!("{} ({})", student.id, student.name),
-    };
+    let label =
+        |student: &&Student| match student.name.is_empty() || student.name == student.id.as_str() {
+            true => student.id.to_string(),
+            false => format!("{} ({})", student.id, student.name),
+        };
     let mut text = String::new();
     for (item, students) in attention {
         let names = escape::line(&Vec::from_iter(students.iter().map(label)).join(", "));
         let separator = if students.is_empty() { "" } else { "\n    " };
-        text += &format!("\n  {}: {names}{separator}{}", item.concern, escape::line(&item.text));
+        text += &format!(
+            "\n  {}: {names}{separator}{}",
+            item.concern,
+            escape::line(&item.text)
+        );
     }
     text
 }

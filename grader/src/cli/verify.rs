@@ -73,7 +73,13 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     }
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
     let machine = session::Machine::new(common, SandboxMode::Auto)?;
-    let grader = machine.into_grader(course, common, args.jobs, RunOptions::default(), args.no_cache);
+    let grader = machine.into_grader(
+        course,
+        common,
+        args.jobs,
+        RunOptions::default(),
+        args.no_cache,
+    );
     let share = usize::from(args.one_in);
     if share > 1 {
         output::print(&format!(
@@ -85,14 +91,19 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         patterns: &args.patterns,
     };
     if args.slowdown || args.budgets.is_some() {
-        return session::run_interruptible(&grader, check_budgets(&grader, &catalog, args.budgets))?;
+        return session::run_interruptible(
+            &grader,
+            check_budgets(&grader, &catalog, args.budgets),
+        )?;
     }
     let mut valid = true;
     let (mut all_tests, mut all_mutants) = (0, 0);
     for (id, package) in &catalog.packages {
         if let Some(seeds) = args.seeds {
-            let report =
-                session::run_interruptible(&grader, verify::seeds::run(&grader, package, seeds.into(), args.races))??;
+            let report = session::run_interruptible(
+                &grader,
+                verify::seeds::run(&grader, package, seeds.into(), args.races),
+            )??;
             valid &= report.problems.is_empty();
             output::print(&format!("{id}: {report}"))?;
             continue;
@@ -107,8 +118,10 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
             output::print(&format!("{id}: {report}"))?;
             continue;
         }
-        let verification =
-            session::run_interruptible(&grader, verify::exercise(&grader, package, &catalog.rules, cases))??;
+        let verification = session::run_interruptible(
+            &grader,
+            verify::exercise(&grader, package, &catalog.rules, cases),
+        )??;
         let ((mutants, caught), (samples, right)) = (verification.mutants, verification.samples);
         let tests = verification.tests;
         (all_tests, all_mutants) = (all_tests + tests, all_mutants + mutants);
@@ -127,7 +140,10 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
                 mutants,
                 format!("{caught}/{mutants} mutants caught, {tests} with a proven test, "),
             ),
-            (cap_cases, format!("{capped}/{cap_cases} rightly capped or not, ")),
+            (
+                cap_cases,
+                format!("{capped}/{cap_cases} rightly capped or not, "),
+            ),
             (samples, format!("{right}/{samples} samples as expected, ")),
         ];
         let counts: String = counts
@@ -137,7 +153,9 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
             .collect();
         let listed = package.suite.listing.programs.iter();
         let ignored = match listed.map(|listed| listed.ignored.len()).sum::<usize>() {
-            count if count > 0 && !package.exercise.tests.ignored => format!("; {count} ignored tests are not graded"),
+            count if count > 0 && !package.exercise.tests.ignored => {
+                format!("; {count} ignored tests are not graded")
+            }
             _ => String::new(),
         };
         let checks = match package.checks.len() {
@@ -153,8 +171,9 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         }
         valid &= verification.problems.is_empty();
         if args.mutants {
-            let generated = session::run_interruptible(&grader, verify::generated::run(&grader, package))?
-                .map_err(|error| CliError::Failed(error.to_string()))?;
+            let generated =
+                session::run_interruptible(&grader, verify::generated::run(&grader, package))?
+                    .map_err(|error| CliError::Failed(error.to_string()))?;
             valid &= generated.is_enough();
             output::print(&generated.to_string())?;
         }
@@ -195,7 +214,11 @@ fn save_listing(course: &Course, id: &ExerciseId, common: &Common) -> Result<(),
 
 /// Measures the budgets `runs` times, or else on slowed references. The steps of a slowdown run
 /// one after another, so several exercises are needed to keep the job slots busy.
-async fn check_budgets(grader: &Grader, catalog: &Catalog, runs: Option<u16>) -> Result<Exit, CliError> {
+async fn check_budgets(
+    grader: &Grader,
+    catalog: &Catalog,
+    runs: Option<u16>,
+) -> Result<Exit, CliError> {
     let checks = catalog.packages.values().map(|package| async move {
         Ok::<_, CliError>(match runs {
             Some(runs) => {

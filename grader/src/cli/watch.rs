@@ -74,13 +74,21 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     }
     let status = Status::new(common);
     if !common.quiet {
-        Arc::get_mut(&mut grader.env).expect("no job has started").observer = Box::new(status.clone());
+        Arc::get_mut(&mut grader.env)
+            .expect("no job has started")
+            .observer = Box::new(status.clone());
     }
 
-    let (log, stop, write_error) = (RefCell::new(Log::default()), signals::token(), OnceCell::new());
+    let (log, stop, write_error) = (
+        RefCell::new(Log::default()),
+        signals::token(),
+        OnceCell::new(),
+    );
     let show = |update: Update<'_>| {
         match update {
-            Update::Finished(_, card) => super::last_card::save(&card.clone().for_audience(Audience::Student), common),
+            Update::Finished(_, card) => {
+                super::last_card::save(&card.clone().for_audience(Audience::Student), common)
+            }
             Update::Failed(error) => status.0.suspend(|| output::complain(error)),
             _ => {}
         }
@@ -111,9 +119,9 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     match (ended, write_error.get()) {
         (Some(Err(WatchError::Grade(error))), _) => Err(error.into()),
         (Some(Err(error)), _) => Err(CliError::Failed(error.to_string())),
-        (_, Some(error)) if error.kind() != io::ErrorKind::BrokenPipe => {
-            Err(CliError::Failed(format!("cannot write to standard output: {error}")))
-        }
+        (_, Some(error)) if error.kind() != io::ErrorKind::BrokenPipe => Err(CliError::Failed(
+            format!("cannot write to standard output: {error}"),
+        )),
         _ => Ok(Exit::Done),
     }
 }
@@ -121,7 +129,10 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
 /// Removes the hidden checks whose results are withheld, and exercises that have no other points.
 fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Common) {
     let now = jiff::Timestamp::now();
-    if packages.keys().any(|id| rules.withheld_until(id, now).is_some()) {
+    if packages
+        .keys()
+        .any(|id| rules.withheld_until(id, now).is_some())
+    {
         output::warn(&tr!("withheld-watch"), common);
     }
     packages.retain(|id, package| {

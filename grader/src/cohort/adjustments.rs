@@ -49,7 +49,10 @@ pub(super) fn bind(class: &mut Class, scale: Scale) -> Result<(), CohortError> {
         let Some(adjustments) = decisions.adjustments.get(id) else {
             continue;
         };
-        for adjustment in adjustments.iter().filter(|adjustment| adjustment.attempt.is_none()) {
+        for adjustment in adjustments
+            .iter()
+            .filter(|adjustment| adjustment.attempt.is_none())
+        {
             let name = name(id, adjustment);
             let upload = manifest.adjusted_uploads.get(&name).map(String::as_str);
             bound.extend(
@@ -65,9 +68,18 @@ pub(super) fn bind(class: &mut Class, scale: Scale) -> Result<(), CohortError> {
 
 /// Returns the key of the upload that a new judgement is about, or `None` if that cannot be read.
 pub(super) fn judged_upload<'a>(manifest: &'a Manifest, student: &'a Student) -> Option<&'a str> {
-    let recorded = manifest.marks.get(&student.id).map(|outcome| outcome.upload.as_str());
-    let last = student.upload.as_ref().map_or(NO_UPLOAD, |upload| &upload.key);
-    recorded.into_iter().chain([last]).find(|key| !key.is_empty())
+    let recorded = manifest
+        .marks
+        .get(&student.id)
+        .map(|outcome| outcome.upload.as_str());
+    let last = student
+        .upload
+        .as_ref()
+        .map_or(NO_UPLOAD, |upload| &upload.key);
+    recorded
+        .into_iter()
+        .chain([last])
+        .find(|key| !key.is_empty())
 }
 
 /// Returns the adjustments that apply to the student's upload with this `key`, and reports those
@@ -124,7 +136,11 @@ pub(super) fn select(
 }
 
 /// Returns whether two uploads have the same sources for `exercise`, or else for all exercises.
-pub(super) fn is_same_work(class: &Class, exercise: Option<&ExerciseId>, keys: [&str; 2]) -> Result<bool, CohortError> {
+pub(super) fn is_same_work(
+    class: &Class,
+    exercise: Option<&ExerciseId>,
+    keys: [&str; 2],
+) -> Result<bool, CohortError> {
     let digests = |key: &str| -> Result<Vec<_>, CohortError> {
         if key == NO_UPLOAD {
             return Ok(Vec::new());

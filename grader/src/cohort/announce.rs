@@ -11,7 +11,11 @@ use crate::report::{count, escape};
 
 /// Describes the step from the recorded marks of `manifest` to `new`. Only the summary and the
 /// details of the result are set.
-pub(super) fn describe(manifest: &Manifest, new: &BTreeMap<StudentId, Outcome>, changes: &[Change]) -> Revision {
+pub(super) fn describe(
+    manifest: &Manifest,
+    new: &BTreeMap<StudentId, Outcome>,
+    changes: &[Change],
+) -> Revision {
     let old = &manifest.marks;
     let [before, after] = [old, new].map(|outcomes| {
         let marks = |id| outcomes.get(id).map(|outcome| outcome.marks.clone());
@@ -22,8 +26,14 @@ pub(super) fn describe(manifest: &Manifest, new: &BTreeMap<StudentId, Outcome>, 
     let mut reasons = BTreeMap::new();
     for student in &manifest.students {
         let id = student.id.as_str();
-        if let Some(outcome) = new.get(&student.id).filter(|_| before.get(id) != after.get(id)) {
-            reasons.insert(id.to_owned(), explain(student, old.get(&student.id), outcome, changes));
+        if let Some(outcome) = new
+            .get(&student.id)
+            .filter(|_| before.get(id) != after.get(id))
+        {
+            reasons.insert(
+                id.to_owned(),
+                explain(student, old.get(&student.id), outcome, changes),
+            );
         }
     }
     for id in old.keys().filter(|id| !new.contains_key(*id)) {
@@ -60,7 +70,8 @@ pub(super) fn list<'a>(changes: impl IntoIterator<Item = &'a Change>) -> String 
 }
 
 fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[Change]) -> String {
-    let was_awaiting = old.is_some_and(|old| old.status == Status::Awaiting && old.attempt == new.attempt);
+    let was_awaiting =
+        old.is_some_and(|old| old.status == Status::Awaiting && old.attempt == new.attempt);
     if new.status.has_mark() && (new.attempt.is_none() || was_awaiting) {
         return "marked by hand".to_owned();
     }
@@ -78,7 +89,9 @@ fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[C
         } else {
             format!("attempt {attempt} counts")
         });
-    } else if old.results != new.results || (old.status == Status::Provisional && changes.is_empty()) {
+    } else if old.results != new.results
+        || (old.status == Status::Provisional && changes.is_empty())
+    {
         reasons.push("graded again".to_owned());
     }
     if old.days_late != new.days_late {

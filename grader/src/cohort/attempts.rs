@@ -37,7 +37,9 @@ pub(super) fn date(
             if from_lms.contains(&student.id) && known.is_some() && known < *time {
                 continue;
             }
-            if let Some(time) = time.filter(|time| describes(*time, student, at, uploads, corrects_times)) {
+            if let Some(time) =
+                time.filter(|time| describes(*time, student, at, uploads, corrects_times))
+            {
                 let upload = &mut uploads[student.attempts[at].upload];
                 upload.roster_times.insert(student.id.clone(), time);
             }
@@ -47,7 +49,11 @@ pub(super) fn date(
             .iter()
             .map(|attempt| time_of(student, attempt, uploads))
             .collect();
-        if let Some(time) = given.iter().flatten().find(|time| !times.contains(&Some(**time))) {
+        if let Some(time) = given
+            .iter()
+            .flatten()
+            .find(|time| !times.contains(&Some(**time)))
+        {
             let text = format!(
                 "the roster gives the time {time}, but the class has no upload from then; grade a download that \
                  has it, or give the roster without a download to correct the last upload's time"
@@ -84,13 +90,17 @@ pub(super) fn order(a: &Attempt, b: &Attempt, uploads: &[Upload]) -> Ordering {
     let is_canvas = [first, second]
         .iter()
         .all(|upload| upload.found.platform == Platform::Canvas);
-    let is_comparable = is_canvas || (&first.name, first.download) == (&second.name, second.download);
+    let is_comparable =
+        is_canvas || (&first.name, first.download) == (&second.name, second.download);
     let by_number = match (first.found.sequence, second.found.sequence) {
         (a, b) if is_comparable && a.min(b) > 0 => a.cmp(&b),
         _ => Ordering::Equal,
     };
     let by_arrival = first.download.cmp(&second.download);
-    by_time.unwrap_or(Ordering::Equal).then(by_number).then(by_arrival)
+    by_time
+        .unwrap_or(Ordering::Equal)
+        .then(by_number)
+        .then(by_arrival)
 }
 
 fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
@@ -107,7 +117,13 @@ fn time_of(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Option<T
 }
 
 /// Returns whether the roster's `time` is that of the student's attempt at position `at`.
-fn describes(time: Timestamp, student: &Student, at: usize, uploads: &[Upload], corrects_times: bool) -> bool {
+fn describes(
+    time: Timestamp,
+    student: &Student,
+    at: usize,
+    uploads: &[Upload],
+    corrects_times: bool,
+) -> bool {
     let attempt = &student.attempts[at];
     let upload = &uploads[attempt.upload];
     let is_replaced = student
@@ -115,18 +131,23 @@ fn describes(time: Timestamp, student: &Student, at: usize, uploads: &[Upload], 
         .iter()
         .map(|other| &uploads[other.upload])
         .any(|other| {
-            let is_successor = other.name == upload.name || (other.is_current && !upload.is_current);
-            let is_late_version = other.name == upload.name && other.found.late && !upload.found.late;
-            (other.download > upload.download && is_successor) || (other.download == upload.download && is_late_version)
+            let is_successor =
+                other.name == upload.name || (other.is_current && !upload.is_current);
+            let is_late_version =
+                other.name == upload.name && other.found.late && !upload.found.late;
+            (other.download > upload.download && is_successor)
+                || (other.download == upload.download && is_late_version)
         });
     if is_replaced {
         return false;
     }
     // An outdated roster must not move a time. For a new upload, it is still the best estimate.
     let is_taken = student.attempts.iter().any(|other| {
-        uploads[other.upload].download != upload.download && time_of(student, other, uploads) == Some(time)
+        uploads[other.upload].download != upload.download
+            && time_of(student, other, uploads) == Some(time)
     });
-    time_of(student, attempt, uploads).is_none() || (!is_taken && (upload.is_current || corrects_times))
+    time_of(student, attempt, uploads).is_none()
+        || (!is_taken && (upload.is_current || corrects_times))
 }
 
 /// Adds an attempt for each earlier upload that the roster shows to be handed in once more.
@@ -139,13 +160,25 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
                 .attempts
                 .iter()
                 .map(|other| &uploads[other.upload])
-                .any(|other| other.name == upload.name && other.download > upload.download && !other.is_current);
+                .any(|other| {
+                    other.name == upload.name
+                        && other.download > upload.download
+                        && !other.is_current
+                });
             let is_newest = |time: Timestamp| {
-                let mut later = student.attempts.iter().filter(|other| other.upload > attempt.upload);
+                let mut later = student
+                    .attempts
+                    .iter()
+                    .filter(|other| other.upload > attempt.upload);
                 time_of(student, attempt, uploads) < Some(time)
-                    && later.all(|other| time_of(student, other, uploads).is_some_and(|other| other < time))
+                    && later.all(|other| {
+                        time_of(student, other, uploads).is_some_and(|other| other < time)
+                    })
             };
-            if upload.is_current && has_successor && roster_time(student, attempt).is_some_and(is_newest) {
+            if upload.is_current
+                && has_successor
+                && roster_time(student, attempt).is_some_and(is_newest)
+            {
                 copies.insert(attempt.upload, 0);
             }
         }

@@ -45,14 +45,21 @@ impl Change {
             || self.key.contains(".sections.");
         // The program and the compiler change on their own, and the language changes no mark.
         let is_chosen = self.source != CLASS || self.key == "assignment";
-        is_chosen && ((is_decision && self.new.is_none()) || superseded.contains(&(self.setting(), self.new.clone())))
+        is_chosen
+            && ((is_decision && self.new.is_none())
+                || superseded.contains(&(self.setting(), self.new.clone())))
     }
 
     /// Returns whether this is a setting of `student` or of their team.
     pub fn concerns(&self, student: &Student) -> bool {
         let names = [student.id.as_str(), &format!("team {}", student.team)];
-        let is_about = |name: &&str| self.key.strip_prefix(name).is_some_and(|rest| rest.starts_with(' '));
-        [ROSTER, ADJUSTMENTS, HAND_MARKS].contains(&self.source.as_str()) && names.iter().any(is_about)
+        let is_about = |name: &&str| {
+            self.key
+                .strip_prefix(name)
+                .is_some_and(|rest| rest.starts_with(' '))
+        };
+        [ROSTER, ADJUSTMENTS, HAND_MARKS].contains(&self.source.as_str())
+            && names.iter().any(is_about)
     }
 }
 
@@ -81,7 +88,11 @@ pub(super) fn between(old: &Manifest, new: &Manifest) -> Vec<Change> {
         let lines = manifest.roster.iter().flat_map(|roster| &roster.lines);
         BTreeMap::from_iter(lines.map(|line| (&line.student.id, line.upload.as_str())))
     });
-    let old_students: BTreeMap<_, _> = old.students.iter().map(|student| (&student.id, student)).collect();
+    let old_students: BTreeMap<_, _> = old
+        .students
+        .iter()
+        .map(|student| (&student.id, student))
+        .collect();
     for student in &new.students {
         let Some(earlier) = old_students.get(&student.id) else {
             continue;
@@ -125,20 +136,33 @@ pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &Manifest) -> V
     if old == new || name == "concepts.toml" {
         return Vec::new();
     }
-    let is_graded = |id: &str| class.settings.exercises.keys().any(|graded| graded.as_str() == id);
+    let is_graded = |id: &str| {
+        class
+            .settings
+            .exercises
+            .keys()
+            .any(|graded| graded.as_str() == id)
+    };
     let [old, new] = [old, new].map(|text| {
         let mut table: Table = text.parse().unwrap_or_default();
         if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
             assignments.retain(|assignment| {
                 let exercises = assignment.get("exercises").and_then(Value::as_array);
-                exercises.into_iter().flatten().filter_map(Value::as_str).any(is_graded)
+                exercises
+                    .into_iter()
+                    .flatten()
+                    .filter_map(Value::as_str)
+                    .any(is_graded)
             });
         }
         let mut values = Values::new();
         flatten("", &table, &mut values);
         values.retain(|key, _| {
-            let exercise = key.strip_prefix("weights.").or(key.strip_prefix("late.exercises."));
-            let is_for_term = key.starts_with("term.") || (key.starts_with("assignment.") && key.ends_with(".weight"));
+            let exercise = key
+                .strip_prefix("weights.")
+                .or(key.strip_prefix("late.exercises."));
+            let is_for_term = key.starts_with("term.")
+                || (key.starts_with("assignment.") && key.ends_with(".weight"));
             exercise.is_none_or(is_graded) && !is_for_term
         });
         values
@@ -149,8 +173,14 @@ pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &Manifest) -> V
 /// Lists the adjustments that keep their numbers although the scale changes, a line for each.
 pub(super) fn unconverted_adjustments(old: &Manifest, new: &Manifest) -> Vec<String> {
     let scales = [old, new].map(|manifest| {
-        let table: Table = manifest.rubrics.text("course.toml").parse().unwrap_or_default();
-        table.get("scale").map_or_else(|| Scale::default().to_string(), show)
+        let table: Table = manifest
+            .rubrics
+            .text("course.toml")
+            .parse()
+            .unwrap_or_default();
+        table
+            .get("scale")
+            .map_or_else(|| Scale::default().to_string(), show)
     });
     let [from, to] = &scales;
     if from == to {
@@ -159,7 +189,8 @@ pub(super) fn unconverted_adjustments(old: &Manifest, new: &Manifest) -> Vec<Str
     let [before, after] = [old, new].map(|manifest| adjustment_values(&manifest.adjustments));
     let line = |(key, effect): (&String, &String)| {
         let number = effect.split(',').next()?;
-        let is_scaled = matches!(number.split_once(' '), Some(("mark" | "points", value)) if value != "0");
+        let is_scaled =
+            matches!(number.split_once(' '), Some(("mark" | "points", value)) if value != "0");
         let is_kept = before.get(key)?.split(',').next() == Some(number);
         (is_scaled && is_kept).then(|| format!("  {key}: {number}, out of {from} -> out of {to}"))
     };
@@ -184,7 +215,9 @@ fn flatten(prefix: &str, table: &Table, values: &mut Values) {
             Value::Table(table) => flatten(&format!("{prefix}{key}."), table, values),
             Value::Array(items) if items.iter().all(Value::is_table) => {
                 for (index, table) in items.iter().filter_map(Value::as_table).enumerate() {
-                    let name = ["id", "name", "letter"].iter().find_map(|key| table.get(*key));
+                    let name = ["id", "name", "letter"]
+                        .iter()
+                        .find_map(|key| table.get(*key));
                     let name = name.map_or_else(|| index.to_string(), show);
                     flatten(&format!("{prefix}{key}.{name}."), table, values);
                 }
@@ -200,7 +233,10 @@ fn show(value: &Value) -> String {
         Value::String(text) => text.clone(),
         Value::Float(number) => number.to_string(),
         Value::Datetime(date) => date.to_string(),
-        Value::Array(items) => format!("[{}]", items.iter().map(show).collect::<Vec<_>>().join(", ")),
+        Value::Array(items) => format!(
+            "[{}]",
+            items.iter().map(show).collect::<Vec<_>>().join(", ")
+        ),
         value => value.to_string(),
     }
 }
@@ -208,11 +244,19 @@ fn show(value: &Value) -> String {
 fn class_values(manifest: &Manifest) -> Values {
     let settings = &manifest.settings;
     let mut values = Values::from([
-        ("language of reports".to_owned(), format!("{:?}", manifest.language)),
+        (
+            "language of reports".to_owned(),
+            format!("{:?}", manifest.language),
+        ),
         ("compiler".to_owned(), settings.toolchain.clone()),
         ("version of moulinette".to_owned(), settings.grader.clone()),
     ]);
-    values.extend(manifest.assignment.clone().map(|name| ("assignment".to_owned(), name)));
+    values.extend(
+        manifest
+            .assignment
+            .clone()
+            .map(|name| ("assignment".to_owned(), name)),
+    );
     let checks = settings.exercises.iter();
     values.extend(checks.map(|(id, digest)| (format!("checks of {id}"), digest.clone())));
     values
@@ -225,7 +269,11 @@ fn adjustment_values(text: &str) -> Values {
         for table in tables.as_array().into_iter().flatten() {
             let field = |key| table.get(key).map(show);
             let team = field("team").map(|team| format!("team {team}"));
-            let words = [field("student").or(team), field("exercise"), Some(kind.clone())];
+            let words = [
+                field("student").or(team),
+                field("exercise"),
+                Some(kind.clone()),
+            ];
             let mut key = words.into_iter().flatten().collect::<Vec<_>>().join(" ");
             // Each has a key of its own, so that dropping one of several is noticed.
             let count = counts.entry(key.clone()).or_insert(0);
@@ -233,7 +281,8 @@ fn adjustment_values(text: &str) -> Values {
             if *count > 1 {
                 key += &format!(" {count}");
             }
-            let effect = ["mark", "points", "attempt", "rule"].map(|key| Some(format!("{key} {}", field(key)?)));
+            let effect = ["mark", "points", "attempt", "rule"]
+                .map(|key| Some(format!("{key} {}", field(key)?)));
             let effect = effect
                 .into_iter()
                 .flatten()
@@ -245,7 +294,10 @@ fn adjustment_values(text: &str) -> Values {
 }
 
 fn upload_names<'a>(manifest: &'a Manifest, student: &Student) -> BTreeSet<&'a str> {
-    let uploads = student.attempts.iter().map(|attempt| &manifest.uploads[attempt.upload]);
+    let uploads = student
+        .attempts
+        .iter()
+        .map(|attempt| &manifest.uploads[attempt.upload]);
     uploads.map(|upload| upload.name.as_str()).collect()
 }
 
@@ -256,8 +308,14 @@ fn roster_values(student: &Student, upload: &str) -> Values {
         ("team", student.team.clone()),
         ("section", student.section.clone()),
         ("upload", upload.to_owned()),
-        ("extension_days", days.map(|days| days.to_string()).unwrap_or_default()),
-        ("due", student.due.map(|due| due.to_string()).unwrap_or_default()),
+        (
+            "extension_days",
+            days.map(|days| days.to_string()).unwrap_or_default(),
+        ),
+        (
+            "due",
+            student.due.map(|due| due.to_string()).unwrap_or_default(),
+        ),
     ];
     let values = values.into_iter().filter(|(_, value)| !value.is_empty());
     values
@@ -272,7 +330,10 @@ mod tests {
     #[test]
     fn rubrics_are_compared_by_meaning() {
         let mut class = Manifest::default();
-        class.settings.exercises.insert("ex00".parse().unwrap(), String::new());
+        class
+            .settings
+            .exercises
+            .insert("ex00".parse().unwrap(), String::new());
         let old = "pass_mark = 50\nweights = { ex00 = 2, ex01 = 2 }\nlate.due = '2027-01-31'
             letter = [{ letter = 'A', from = 90 }, { letter = 'F', from = 0 }]
             assignment = [{ name = 'other', exercises = ['ex01'], due = 2027-01-01 }]";

@@ -65,7 +65,10 @@ impl Class {
     /// Like [`Class::open`], but a directory that never held a class is not an error.
     pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
         let path = dir.join(MANIFEST);
-        let remedy = format!("`moulinette history {}` lists the states to restore", dir.display());
+        let remedy = format!(
+            "`moulinette history {}` lists the states to restore",
+            dir.display()
+        );
         if !path.exists() {
             return match state_numbers(dir)?.is_empty() {
                 true => Ok(None),
@@ -127,7 +130,8 @@ impl Class {
     /// Fails if the results exist and cannot be read.
     pub fn record(&self, upload: &Upload) -> Result<Option<Record>, CohortError> {
         let dir = self.dir.display();
-        let remedy = format!("no grade was changed, and `moulinette cohort --output {dir}` grades it again");
+        let remedy =
+            format!("no grade was changed, and `moulinette cohort --output {dir}` grades it again");
         self.read("results", &self.results_key(upload), &remedy)
     }
 
@@ -174,7 +178,10 @@ impl Class {
     }
 
     /// Reads the submitted Rust files: text by path, for each exercise.
-    pub fn sources(&self, upload: &Upload) -> Option<BTreeMap<ExerciseId, BTreeMap<String, String>>> {
+    pub fn sources(
+        &self,
+        upload: &Upload,
+    ) -> Option<BTreeMap<ExerciseId, BTreeMap<String, String>>> {
         let files = |(id, outcome)| match outcome {
             LoadOutcome::Received(sources) => Some((id, sources.files)),
             LoadOutcome::Malformed(_) => None,
@@ -223,7 +230,11 @@ pub(super) fn read_manifest(path: &Path, remedy: &str) -> Result<Option<Manifest
 
 fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
     let (format, key) = (Format::V2, key.to_owned());
-    Ok(serde_json::to_vec(&Stored { format, key, contents })?)
+    Ok(serde_json::to_vec(&Stored {
+        format,
+        key,
+        contents,
+    })?)
 }
 
 fn file_of(folder: &str, key: &str) -> String {
@@ -238,7 +249,10 @@ pub fn state_numbers(dir: &Path) -> io::Result<Vec<u32>> {
     if folder.is_dir() {
         for entry in fs_err::read_dir(folder)? {
             let name = entry?.file_name().to_string_lossy().into_owned();
-            numbers.extend(name.strip_suffix(".json").and_then(|stem| stem.parse::<u32>().ok()));
+            numbers.extend(
+                name.strip_suffix(".json")
+                    .and_then(|stem| stem.parse::<u32>().ok()),
+            );
         }
     }
     numbers.sort_unstable();

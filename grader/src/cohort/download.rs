@@ -8,7 +8,9 @@ use std::io::{self, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::roster::Line;
-use super::{Class, CohortError, Found, Input, Manifest, Platform, Roster, Student, StudentId, Upload};
+use super::{
+    Class, CohortError, Found, Input, Manifest, Platform, Roster, Student, StudentId, Upload,
+};
 use super::{attempts, matching};
 use crate::course::catalog::Catalog;
 use crate::host::signals;
@@ -76,8 +78,9 @@ impl Manifest {
         // A worksheet may be newer than its download. Reading it in another zone is a correction.
         let is_correction = corrects_times || zone(self) != earlier_zone;
         let lines = self.roster.iter().flat_map(|roster| &roster.lines);
-        let from_lms =
-            lines.filter(|line| !is_correction && line.moodle.is_some() && line.student.submitted_at.is_none());
+        let from_lms = lines.filter(|line| {
+            !is_correction && line.moodle.is_some() && line.student.submitted_at.is_none()
+        });
         let from_lms = from_lms.map(|line| line.student.id.clone()).collect();
         let number = self.next_download();
         if let Some(download) = download {
@@ -85,9 +88,21 @@ impl Manifest {
             self.ignored = download.ignored;
         }
         let mut students = matching::students(&self.uploads, self.roster.as_ref());
-        attempts::date(&mut students, &mut self.uploads, number, corrects_times, &from_lms);
-        let removed: BTreeSet<_> = self.removed.iter().map(|student| student.id.clone()).collect();
-        (self.removed, self.students) = students.into_iter().partition(|student| removed.contains(&student.id));
+        attempts::date(
+            &mut students,
+            &mut self.uploads,
+            number,
+            corrects_times,
+            &from_lms,
+        );
+        let removed: BTreeSet<_> = self
+            .removed
+            .iter()
+            .map(|student| student.id.clone())
+            .collect();
+        (self.removed, self.students) = students
+            .into_iter()
+            .partition(|student| removed.contains(&student.id));
         self.select_attempts();
     }
 
@@ -109,8 +124,10 @@ impl Manifest {
             }
         }
         for id in reinstate {
-            self.students
-                .extend(self.removed.extract_if(.., |student| student.id.as_str() == id));
+            self.students.extend(
+                self.removed
+                    .extract_if(.., |student| student.id.as_str() == id),
+            );
             self.position(id, "--reinstate")?;
         }
         for students in [&mut self.students, &mut self.removed] {
@@ -122,13 +139,18 @@ impl Manifest {
     /// Returns the roster without the lines that only earlier ones had.
     pub fn latest_roster(&self) -> Option<Roster> {
         let mut roster = self.roster.clone()?;
-        roster.lines.retain(|line| !self.unlisted.contains(&line.student.id));
+        roster
+            .lines
+            .retain(|line| !self.unlisted.contains(&line.student.id));
         Some(roster)
     }
 
     /// Finds the student whom `option` names.
     pub(super) fn position(&self, id: &str, option: &str) -> Result<usize, CohortError> {
-        let position = self.students.iter().position(|student| student.id.as_str() == id);
+        let position = self
+            .students
+            .iter()
+            .position(|student| student.id.as_str() == id);
         position.ok_or_else(|| {
             CohortError::Input(format!(
                 "the class has no student `{id}`; give `{option}` an `id` from grades.csv"
@@ -138,7 +160,12 @@ impl Manifest {
 
     /// Returns the number for the uploads that arrive next.
     pub(super) fn next_download(&self) -> u32 {
-        self.uploads.iter().map(|upload| upload.download).max().unwrap_or(0) + 1
+        self.uploads
+            .iter()
+            .map(|upload| upload.download)
+            .max()
+            .unwrap_or(0)
+            + 1
     }
 
     fn add_uploads(&mut self, uploads: Vec<Upload>, number: u32) {
@@ -146,7 +173,9 @@ impl Manifest {
         let names: BTreeSet<&String> = uploads.iter().map(|upload| &upload.name).collect();
         self.uploads
             .retain(|old| old.error.is_none() || !names.contains(&old.name));
-        self.uploads.iter_mut().for_each(|old| old.is_current = false);
+        self.uploads
+            .iter_mut()
+            .for_each(|old| old.is_current = false);
         for upload in uploads {
             if upload.found.platform != Platform::Folders {
                 self.platform = upload.found.platform;
@@ -165,9 +194,18 @@ impl Manifest {
 
     /// Replaces the roster, but keeps the lines of students whom the new one lacks.
     fn add_roster(&mut self, mut roster: Roster) {
-        let listed: BTreeSet<StudentId> = roster.lines.iter().map(|line| line.student.id.clone()).collect();
-        let mut missing = self.roster.take().map(|earlier| earlier.lines).unwrap_or_default();
-        let known: BTreeSet<StudentId> = missing.iter().map(|line| line.student.id.clone()).collect();
+        let listed: BTreeSet<StudentId> = roster
+            .lines
+            .iter()
+            .map(|line| line.student.id.clone())
+            .collect();
+        let mut missing = self
+            .roster
+            .take()
+            .map(|earlier| earlier.lines)
+            .unwrap_or_default();
+        let known: BTreeSet<StudentId> =
+            missing.iter().map(|line| line.student.id.clone()).collect();
         missing.retain(|line| !listed.contains(&line.student.id));
         if !missing.is_empty() {
             let mut matched = matching::students(&self.uploads, Some(&roster));
@@ -178,7 +216,9 @@ impl Manifest {
                 };
                 for upload in &mut self.uploads {
                     let time = upload.roster_times.remove(&line.student.id);
-                    upload.roster_times.extend(time.map(|time| (heir.clone(), time)));
+                    upload
+                        .roster_times
+                        .extend(time.map(|time| (heir.clone(), time)));
                 }
                 false
             });
@@ -190,9 +230,19 @@ impl Manifest {
 
     /// Returns the new ID of the student of `line`: that of a newcomer who has the same email
     /// address or LMS number, or who gets all the uploads that were this student's alone.
-    fn find_heir(&self, line: &Line, matched: &[Student], known: &BTreeSet<StudentId>) -> Option<StudentId> {
+    fn find_heir(
+        &self,
+        line: &Line,
+        matched: &[Student],
+        known: &BTreeSet<StudentId>,
+    ) -> Option<StudentId> {
         let old = &line.student;
-        let holds = |student: &Student, upload| student.attempts.iter().any(|attempt| attempt.upload == upload);
+        let holds = |student: &Student, upload| {
+            student
+                .attempts
+                .iter()
+                .any(|attempt| attempt.upload == upload)
+        };
         let everyone = || self.students.iter().chain(&self.removed);
         let attempts = everyone().find(|student| student.id == old.id);
         let attempts = attempts.map_or(&[][..], |student| &student.attempts);
@@ -201,7 +251,8 @@ impl Manifest {
         let mut newcomers = matched.iter().filter(|new| !known.contains(&new.id));
         let heir = newcomers.find(|new| {
             let mut uploads = attempts.iter().map(|attempt| attempt.upload);
-            let inherits = !attempts.is_empty() && uploads.all(|upload| holds(new, upload) && is_alone(upload));
+            let inherits = !attempts.is_empty()
+                && uploads.all(|upload| holds(new, upload) && is_alone(upload));
             inherits
                 || same(&old.email, &new.email)
                 || (old.lms_platform == new.lms_platform && same(&old.lms_id, &new.lms_id))

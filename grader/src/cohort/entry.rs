@@ -8,7 +8,9 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::hand_marks::HandSheet;
-use super::{Attention, Class, CohortError, Concern, Outcome, Record, Student, adjustments, attempts};
+use super::{
+    Attention, Class, CohortError, Concern, Outcome, Record, Student, adjustments, attempts,
+};
 use crate::course::catalog::Catalog;
 use crate::grade::Grading;
 use crate::model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
@@ -30,7 +32,9 @@ const MAX_THREADS: usize = 8;
 const STUDENTS_PER_THREAD: usize = 16;
 
 /// The grading status of a student.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display,
+)]
 #[serde(rename_all = "lowercase")]
 #[display(rename_all = "lowercase")]
 pub enum Status {
@@ -139,30 +143,49 @@ impl<'a> Marker<'a> {
     }
 
     /// Like [`Self::mark`], but the first `free_days` days late cost nothing.
-    pub fn mark_with_free_days<'s>(&self, student: &'s Student, free_days: u32) -> Result<Entry<'s>, CohortError> {
+    pub fn mark_with_free_days<'s>(
+        &self,
+        student: &'s Student,
+        free_days: u32,
+    ) -> Result<Entry<'s>, CohortError> {
         if let Some(reason) = self.decisions.excused.get(student.id.as_str()) {
-            return Ok(Entry::unmarked(student, Status::Excused, format!("excused: {reason}")));
+            return Ok(Entry::unmarked(
+                student,
+                Status::Excused,
+                format!("excused: {reason}"),
+            ));
         }
         let rules = self.rules_of(student, free_days);
         self.add_hand_marks(self.mark_automatically(student, &rules)?, &rules)
     }
 
     /// Selects the attempt that counts, and scores it without hand marks.
-    fn mark_automatically<'s>(&self, student: &'s Student, rules: &CourseRules) -> Result<Entry<'s>, CohortError> {
+    fn mark_automatically<'s>(
+        &self,
+        student: &'s Student,
+        rules: &CourseRules,
+    ) -> Result<Entry<'s>, CohortError> {
         let (choice, count) = (self.choice(student), student.attempts.len());
         let candidates = match choice {
             Choice::Attempt(number) => vec![number - 1],
-            Choice::Rule(AttemptRule::Latest) => attempts::latest(&student.attempts, &self.class.manifest.uploads),
+            Choice::Rule(AttemptRule::Latest) => {
+                attempts::latest(&student.attempts, &self.class.manifest.uploads)
+            }
             Choice::Rule(AttemptRule::Best) => (0..count).collect(),
         };
-        let entries = candidates.iter().map(|&at| self.mark_attempt(student, at, rules));
+        let entries = candidates
+            .iter()
+            .map(|&at| self.mark_attempt(student, at, rules));
         let mut entries = entries.collect::<Result<Vec<_>, _>>()?;
         // Until all candidates have a mark, nobody knows which of them counts.
         if let Some(at) = entries.iter().rposition(|entry| entry.card.is_none()) {
             return Ok(entries.swap_remove(at));
         }
         let marks = |entry: &Entry<'_>| (entry.row.mark, entry.row.mark_at_most);
-        if choice == Choice::Rule(AttemptRule::Latest) && entries.iter().any(|entry| marks(entry) != marks(&entries[0]))
+        if choice == Choice::Rule(AttemptRule::Latest)
+            && entries
+                .iter()
+                .any(|entry| marks(entry) != marks(&entries[0]))
         {
             return Ok(Entry::unmarked(
                 student,
@@ -170,30 +193,46 @@ impl<'a> Marker<'a> {
                 self.describe_conflict(student, &entries),
             ));
         }
-        let ceiling = entries.iter().filter_map(|entry| entry.row.mark_at_most).max();
+        let ceiling = entries
+            .iter()
+            .filter_map(|entry| entry.row.mark_at_most)
+            .max();
         let Some(mut entry) = entries.into_iter().max_by_key(|entry| entry.row.mark) else {
-            return Ok(match student.upload.as_ref().and_then(|upload| upload.error.clone()) {
-                Some(reason) => Entry::unmarked(student, Status::Failed, reason),
-                None => Entry::unmarked(student, Status::Absent, "no upload".to_owned()),
-            });
+            return Ok(
+                match student
+                    .upload
+                    .as_ref()
+                    .and_then(|upload| upload.error.clone())
+                {
+                    Some(reason) => Entry::unmarked(student, Status::Failed, reason),
+                    None => Entry::unmarked(student, Status::Absent, "no upload".to_owned()),
+                },
+            );
         };
         if ceiling > entry.row.mark_at_most.or(entry.row.mark) {
             entry.row.status = Status::Provisional;
             entry.row.mark_at_most = ceiling;
             entry.row.reason =
-                "a check of another attempt was inconclusive, and that attempt may be the best".to_owned();
+                "a check of another attempt was inconclusive, and that attempt may be the best"
+                    .to_owned();
         }
         Ok(entry)
     }
 
-    fn mark_attempt<'s>(&self, student: &'s Student, at: usize, rules: &CourseRules) -> Result<Entry<'s>, CohortError> {
+    fn mark_attempt<'s>(
+        &self,
+        student: &'s Student,
+        at: usize,
+        rules: &CourseRules,
+    ) -> Result<Entry<'s>, CohortError> {
         let attempt = &student.attempts[at];
         let upload = &self.class.manifest.uploads[attempt.upload];
         let record = self.class.record(upload)?;
         let failure = record.as_ref().and_then(Record::failure);
         let mut entry = match (record, failure) {
             (Some(Record::Graded(grading)), None) => {
-                let (applied, attention) = adjustments::select(self.class, &self.decisions, student, &upload.key)?;
+                let (applied, attention) =
+                    adjustments::select(self.class, &self.decisions, student, &upload.key)?;
                 let card = self.score(rules, attempt.submitted_at, *grading, None, &applied);
                 let mut entry = Entry::marked(student, card);
                 entry.row.attention = attention;
@@ -211,7 +250,10 @@ impl<'a> Marker<'a> {
         let mut rules = self.catalog.rules.clone();
         for id in self.catalog.packages.keys() {
             let due = student.due_date(&self.catalog.rules, id);
-            rules.late.exercises.extend(due.map(|due| (id.clone(), due)));
+            rules
+                .late
+                .exercises
+                .extend(due.map(|due| (id.clone(), due)));
         }
         rules.late.free_days = free_days;
         rules
@@ -263,11 +305,16 @@ pub(super) fn stream<'a, S: Sync, T: Send, E>(
     map: impl Fn(&'a S) -> T + Sync,
     consume: impl FnMut(T) -> Result<(), E>,
 ) -> Result<(), E> {
-    let wanted = students.len().div_ceil(STUDENTS_PER_THREAD).min(MAX_THREADS);
+    let wanted = students
+        .len()
+        .div_ceil(STUDENTS_PER_THREAD)
+        .min(MAX_THREADS);
     if wanted <= 1 {
         return students.iter().map(map).try_for_each(consume);
     }
-    let threads = thread::available_parallelism().map_or(1, usize::from).min(wanted);
+    let threads = thread::available_parallelism()
+        .map_or(1, usize::from)
+        .min(wanted);
     thread::scope(|scope| {
         let spawn = |first| {
             let (sender, receiver) = mpsc::sync_channel(1);
@@ -289,10 +336,15 @@ impl Record {
     pub fn failure(&self) -> Option<String> {
         match self {
             Self::Failed(reason) => Some(reason.clone()),
-            Self::Graded(grading) => grading.exercises.iter().find_map(|(id, run)| match &run.results {
-                RunResults::Unfinished { reason } => Some(format!("{id}: {reason}")),
-                _ => None,
-            }),
+            Self::Graded(grading) => {
+                grading
+                    .exercises
+                    .iter()
+                    .find_map(|(id, run)| match &run.results {
+                        RunResults::Unfinished { reason } => Some(format!("{id}: {reason}")),
+                        _ => None,
+                    })
+            }
         }
     }
 }
@@ -326,7 +378,10 @@ impl<'a> Row<'a> {
 impl<'a> Entry<'a> {
     /// Returns the mark in the form that the class records.
     pub fn outcome(&self, class: &Class) -> Outcome {
-        let attempt = self.row.attempt.map(|number| &self.row.student.attempts[number - 1]);
+        let attempt = self
+            .row
+            .attempt
+            .map(|number| &self.row.student.attempts[number - 1]);
         let upload = attempt.map(|attempt| &class.manifest.uploads[attempt.upload]);
         let mut marks = self
             .row
@@ -342,7 +397,9 @@ impl<'a> Entry<'a> {
             attempt: self.row.attempt,
             attempts: self.row.student.attempts.len(),
             upload: upload.map(|upload| upload.key.clone()).unwrap_or_default(),
-            results: upload.map(|upload| class.results_key(upload)).unwrap_or_default(),
+            results: upload
+                .map(|upload| class.results_key(upload))
+                .unwrap_or_default(),
             days_late: self.row.days_late,
             adjustments: self.card.as_ref().map_or(0, |card| card.adjustments.len()),
         }
@@ -354,10 +411,15 @@ impl<'a> Entry<'a> {
     }
 
     fn marked(student: &'a Student, card: Scorecard) -> Self {
-        let (status, reason) = if card.exercises.iter().all(|exercise| exercise.state == State::Missing) {
+        let (status, reason) = if card
+            .exercises
+            .iter()
+            .all(|exercise| exercise.state == State::Missing)
+        {
             let notes = Some(Message::join(&card.notes, "; ")).filter(|notes| !notes.is_empty());
             let reason = notes.unwrap_or_else(|| {
-                "the upload has none of the exercises; check that it is for this assignment".to_owned()
+                "the upload has none of the exercises; check that it is for this assignment"
+                    .to_owned()
             });
             (Status::Empty, reason)
         } else if card.provisional {
@@ -367,9 +429,12 @@ impl<'a> Entry<'a> {
             (Status::Graded, String::new())
         };
         let exercises = card.exercises.iter();
-        let submitted =
-            exercises.filter(|exercise| exercise.state != State::Missing || exercise.percentage > Points::ZERO);
-        let late = submitted.clone().filter_map(|exercise| exercise.late.as_ref());
+        let submitted = exercises.filter(|exercise| {
+            exercise.state != State::Missing || exercise.percentage > Points::ZERO
+        });
+        let late = submitted
+            .clone()
+            .filter_map(|exercise| exercise.late.as_ref());
         let row = Row {
             scale: card.scale,
             pass_mark: card.pass_mark,
@@ -383,6 +448,9 @@ impl<'a> Entry<'a> {
                 .collect(),
             ..Row::unmarked(student, status, reason)
         };
-        Self { row, card: Some(card) }
+        Self {
+            row,
+            card: Some(card),
+        }
     }
 }

@@ -38,11 +38,16 @@ pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<V
     let mut csv = writer();
     let first = "id name email team status mark mark_at_most letter passed".split(' ');
     let last = "submitted_at days_late attempt attempts upload attention notes".split(' ');
-    csv.write_record(first.chain(exercises.iter().map(ExerciseId::as_str)).chain(last))?;
+    csv.write_record(
+        first
+            .chain(exercises.iter().map(ExerciseId::as_str))
+            .chain(last),
+    )?;
     let number = |points: &Points| format!("{:.2}", points.number());
     for row in rows {
         let student = row.student;
-        let counted = Some(student).filter(|_| ![Status::Absent, Status::Conflict].contains(&row.status));
+        let counted =
+            Some(student).filter(|_| ![Status::Absent, Status::Conflict].contains(&row.status));
         let mut cells = vec![
             Some(student.id.to_string()),
             Some(student.name.clone()),
@@ -59,13 +64,21 @@ pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<V
             counted
                 .and_then(|student| student.submitted_at)
                 .map(|time| time.to_string()),
-            row.mark.and(student.submitted_at).map(|_| row.days_late.to_string()),
+            row.mark
+                .and(student.submitted_at)
+                .map(|_| row.days_late.to_string()),
             row.attempt.map(|number| number.to_string()),
             Some(student.attempts.len().to_string()),
-            counted.and_then(|student| student.upload.as_ref()).map(Upload::label),
+            counted
+                .and_then(|student| student.upload.as_ref())
+                .map(Upload::label),
         ]);
         cells.extend(attention_cells(row).map(Some));
-        csv.write_record(cells.into_iter().map(|cell| safe_cell(&cell.unwrap_or_default())))?;
+        csv.write_record(
+            cells
+                .into_iter()
+                .map(|cell| safe_cell(&cell.unwrap_or_default())),
+        )?;
     }
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
 }

@@ -56,7 +56,11 @@ impl HandSheet {
     pub fn of(class: &Class, catalog: &Catalog) -> Result<Self, CohortError> {
         let mut criteria = Vec::new();
         for (exercise, package) in &catalog.packages {
-            let manual = package.rubric.criteria().iter().filter(|criterion| criterion.manual);
+            let manual = package
+                .rubric
+                .criteria()
+                .iter()
+                .filter(|criterion| criterion.manual);
             criteria.extend(manual.map(|criterion| Manual {
                 exercise: exercise.clone(),
                 id: criterion.id.clone(),
@@ -65,7 +69,8 @@ impl HandSheet {
         }
         let manifest = &class.manifest;
         let students = Vec::from_iter(manifest.students.iter().chain(&manifest.removed));
-        sheet::parse(&manifest.hand_marks, criteria, &students).map_err(|problems| invalid(class, &problems))
+        sheet::parse(&manifest.hand_marks, criteria, &students)
+            .map_err(|problems| invalid(class, &problems))
     }
 
     /// Returns whether any criterion is marked by hand.
@@ -96,14 +101,18 @@ impl HandSheet {
                     .attempts
                     .get(number - 1)
                     .map(|it| &manifest.uploads[it.upload].key),
-                None => manifest.hand_marked_uploads.get(&name(owner, criterion, points)),
+                None => manifest
+                    .hand_marked_uploads
+                    .get(&name(owner, criterion, points)),
             };
             let applies = match made_for {
                 Some(made_for) => is_same_work(class, Some(&criterion.exercise), [made_for, key])?,
                 None => line.attempt.is_none(),
             };
             if applies {
-                if line.attempt.is_none() && has_similar_attempts(class, student, &criterion.exercise, key)? {
+                if line.attempt.is_none()
+                    && has_similar_attempts(class, student, &criterion.exercise, key)?
+                {
                     let text = format!(
                         "several attempts have the same Rust sources, but their other files may differ; check that \
                          row {} of {HAND_MARKS} is for the one that counts, and copy its `attempt` from grades.csv",
@@ -134,7 +143,9 @@ impl HandSheet {
     /// Returns the student's own row and that of the team, as far as they exist.
     fn lines_of(&self, student: &Student) -> impl Iterator<Item = (&String, &Line)> {
         let owners = [Some(student.id.to_string()), sheet::team_key(student)];
-        owners.into_iter().filter_map(|owner| self.lines.get_key_value(&owner?))
+        owners
+            .into_iter()
+            .filter_map(|owner| self.lines.get_key_value(&owner?))
     }
 }
 
@@ -146,7 +157,8 @@ impl Update {
             && let Some(bytes) = storage::read(&self.class.dir.join(HAND_MARKS))?
         {
             let problem = ["it is not UTF-8 text; save it as \"CSV UTF-8\"".to_owned()];
-            self.class.manifest.hand_marks = String::from_utf8(bytes).map_err(|_| invalid(&self.class, &problem))?;
+            self.class.manifest.hand_marks =
+                String::from_utf8(bytes).map_err(|_| invalid(&self.class, &problem))?;
         }
         let sheet = HandSheet::of(&self.class, catalog)?;
         let (manifest, mut bound) = (&mut self.class.manifest, BTreeMap::new());
@@ -154,9 +166,14 @@ impl Update {
         let mut students = Vec::from_iter(manifest.students.iter().chain(&manifest.removed));
         students.sort_by_key(|student| student.attempts.is_empty());
         for student in students {
-            for (owner, line) in sheet.lines_of(student).filter(|(_, line)| line.attempt.is_none()) {
+            for (owner, line) in sheet
+                .lines_of(student)
+                .filter(|(_, line)| line.attempt.is_none())
+            {
                 let cells = sheet.criteria.iter().zip(&line.cells);
-                for name in cells.filter_map(|(criterion, cell)| Some(name(owner, criterion, cell.0?))) {
+                for name in
+                    cells.filter_map(|(criterion, cell)| Some(name(owner, criterion, cell.0?)))
+                {
                     let known = manifest.hand_marked_uploads.get(&name).map(String::as_str);
                     if let Some(key) = known.or(judged_upload(manifest, student)) {
                         bound.entry(name).or_insert_with(|| key.to_owned());
@@ -166,7 +183,9 @@ impl Update {
         }
         manifest.hand_marked_uploads = bound;
         for heading in sheet.unused {
-            let text = format!("the column `{heading}` of {HAND_MARKS} is not a criterion with `manual = true`");
+            let text = format!(
+                "the column `{heading}` of {HAND_MARKS} is not a criterion with `manual = true`"
+            );
             self.note(Concern::Ignored, text);
         }
         Ok(())
@@ -175,15 +194,26 @@ impl Update {
     /// Adds the rows and columns that the sheet lacks. No cell of the instructor's changes.
     pub(super) fn extend_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
         let sheet = HandSheet::of(&self.class, catalog)?;
-        let (text, students) = (&self.class.manifest.hand_marks, &self.class.manifest.students);
+        let (text, students) = (
+            &self.class.manifest.hand_marks,
+            &self.class.manifest.students,
+        );
         let written = storage::read(&self.class.dir.join(HAND_MARKS))?;
-        if written.as_ref().is_some_and(|written| written != text.as_bytes()) {
-            let mut note = format!("{HAND_MARKS} was saved during this run; `moulinette rescore --apply` applies it");
+        if written
+            .as_ref()
+            .is_some_and(|written| written != text.as_bytes())
+        {
+            let mut note = format!(
+                "{HAND_MARKS} was saved during this run; `moulinette rescore --apply` applies it"
+            );
             if self.restored.is_some() {
                 let extended = sheet::extend(text, &sheet, students)?;
                 let kept = ledger::write_export(&self.class.dir, RESTORED, extended.as_bytes())?;
-                kept.into_iter().for_each(|kept| self.note(Concern::Kept, kept));
-                note = format!("the next run applies {HAND_MARKS} again, unless you replace it with {RESTORED}");
+                kept.into_iter()
+                    .for_each(|kept| self.note(Concern::Kept, kept));
+                note = format!(
+                    "the next run applies {HAND_MARKS} again, unless you replace it with {RESTORED}"
+                );
             }
             self.note(Concern::Ignored, note);
         } else if sheet.has_criteria() {
@@ -206,9 +236,14 @@ fn has_similar_attempts(
     key: &str,
 ) -> Result<bool, CohortError> {
     let mut count = 0;
-    for attempt in student.attempts.iter().filter(|_| student.attempts.len() > 1) {
+    for attempt in student
+        .attempts
+        .iter()
+        .filter(|_| student.attempts.len() > 1)
+    {
         let other = &class.manifest.uploads[attempt.upload].key;
-        count += usize::from(!other.is_empty() && is_same_work(class, Some(exercise), [other, key])?);
+        count +=
+            usize::from(!other.is_empty() && is_same_work(class, Some(exercise), [other, key])?);
     }
     Ok(count > 1)
 }

@@ -21,16 +21,32 @@ impl Class {
     }
 
     /// Renders the report on the counted upload of `students`: one student, or a team with one mark.
-    pub(super) fn render_report(&self, card: &Scorecard, students: &[&Student], rules: &CourseRules) -> String {
+    pub(super) fn render_report(
+        &self,
+        card: &Scorecard,
+        students: &[&Student],
+        rules: &CourseRules,
+    ) -> String {
         let first = students.first();
-        let exercises: Vec<&str> = card.exercises.iter().map(|exercise| exercise.id.as_str()).collect();
+        let exercises: Vec<&str> = card
+            .exercises
+            .iter()
+            .map(|exercise| exercise.id.as_str())
+            .collect();
         let upload = first.and_then(|student| student.upload.as_ref());
         let time = first.and_then(|student| student.submitted_at);
         let heading = Heading {
             students: students.iter().map(|student| student.label()).collect(),
-            assignment: card.assignment.clone().unwrap_or_else(|| exercises.join(", ")),
+            assignment: card
+                .assignment
+                .clone()
+                .unwrap_or_else(|| exercises.join(", ")),
             upload: upload.map(Upload::label).unwrap_or_default(),
-            submitted_at: time.map(|time| time.to_zoned(rules.time_zone.clone()).strftime("%F %R %:z").to_string()),
+            submitted_at: time.map(|time| {
+                time.to_zoned(rules.time_zone.clone())
+                    .strftime("%F %R %:z")
+                    .to_string()
+            }),
         };
         let options = Options {
             heading: Some(heading),

@@ -64,7 +64,9 @@ impl Update {
         if written.as_deref().unwrap_or_default() != text {
             if written.is_some() {
                 let copy = storage::keep_copy(dir, ADJUSTMENTS)?;
-                note = Some(format!("{ADJUSTMENTS} was restored; your file is now `{copy}`"));
+                note = Some(format!(
+                    "{ADJUSTMENTS} was restored; your file is now `{copy}`"
+                ));
             }
             self.class.write(ADJUSTMENTS, text)?;
         }

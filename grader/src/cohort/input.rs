@@ -121,8 +121,12 @@ impl Input {
         exercises: &[ExerciseId],
         output: &Path,
     ) -> Result<Self, CohortError> {
-        let invalid =
-            |reason: &str| CohortError::Input(format!("cannot read a class from `{}`: {reason}", path.display()));
+        let invalid = |reason: &str| {
+            CohortError::Input(format!(
+                "cannot read a class from `{}`: {reason}",
+                path.display()
+            ))
+        };
         fs_err::File::open(path).map_err(|error| CohortError::Input(error.to_string()))?;
         let unreadable = |error| match error {
             ArchiveError::Host(error) => CohortError::Host(error),
@@ -160,7 +164,8 @@ impl Input {
                 "it looks like one submission; use `moulinette grade`, or insist with `--from folders`",
             ));
         }
-        let scores = classroom50::read_scores(&tree).filter(|_| platform.is_none_or(|it| it == Platform::Classroom50));
+        let scores = classroom50::read_scores(&tree)
+            .filter(|_| platform.is_none_or(|it| it == Platform::Classroom50));
         let platform = platform.or(scores.is_some().then_some(Platform::Classroom50));
         let platform = platform.unwrap_or_else(|| detect(&entries));
         let mut uploads = BTreeMap::new();
@@ -204,7 +209,10 @@ impl Input {
         }
         Ok(Self {
             platform,
-            uploads: uploads.into_values().map(|found| Found { platform, ..found }).collect(),
+            uploads: uploads
+                .into_values()
+                .map(|found| Found { platform, ..found })
+                .collect(),
             ignored,
             scores,
             tree,
@@ -220,7 +228,9 @@ impl Input {
     pub fn roster(&self) -> Result<Option<Roster>, CohortError> {
         let parse = |text: &String| Roster::parse(text.as_bytes(), &TimeZone::UTC);
         let roster = self.scores.as_ref().map(parse).transpose();
-        roster.map_err(|reason| CohortError::Input(format!("invalid {}: {reason}", classroom50::SCORES)))
+        roster.map_err(|reason| {
+            CohortError::Input(format!("invalid {}: {reason}", classroom50::SCORES))
+        })
     }
 
     /// Loads the attempts in one upload, oldest first. There is at least one.
@@ -253,7 +263,7 @@ impl Input {
     ) -> io::Result<Result<load::Versions, String>> {
         if found.parts.is_empty() {
             return Ok(Err(
-                "the download has no files for this upload; look at it in the LMS".to_owned()
+                "the download has no files for this upload; look at it in the LMS".to_owned(),
             ));
         }
         let (path, _scratch) = match self.tree.stage(&found.parts) {

@@ -39,7 +39,10 @@ impl Ledger {
     }
 
     fn read_file(path: &Path) -> Self {
-        storage::read_json(path, "").ok().flatten().unwrap_or_default()
+        storage::read_json(path, "")
+            .ok()
+            .flatten()
+            .unwrap_or_default()
     }
 
     /// Returns whether moulinette wrote the file, which now has this digest.
@@ -58,10 +61,15 @@ impl Ledger {
 pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<String>> {
     let mut ledger = Ledger::read_file(&dir.join(EXPORTS));
     let old = storage::read(&dir.join(file))?;
-    let is_theirs = old.is_some_and(|old| old != bytes && !ledger.is_ours(file, &storage::digest(&old)));
-    let copy = is_theirs.then(|| storage::keep_copy(dir, file)).transpose()?;
+    let is_theirs =
+        old.is_some_and(|old| old != bytes && !ledger.is_ours(file, &storage::digest(&old)));
+    let copy = is_theirs
+        .then(|| storage::keep_copy(dir, file))
+        .transpose()?;
     storage::write(&dir.join(file), bytes)?;
-    ledger.files.insert(file.to_owned(), Some(storage::digest(bytes)));
+    ledger
+        .files
+        .insert(file.to_owned(), Some(storage::digest(bytes)));
     storage::write(&dir.join(EXPORTS), &serde_json::to_vec(&ledger)?)?;
     Ok(copy.map(|copy| describe_copy(file, &copy)))
 }
@@ -74,11 +82,20 @@ pub(super) fn describe_copy(file: &str, copy: &str) -> String {
 impl Writer {
     /// Prepares to write the `planned` files. Of those in the way that are not ours, it keeps a
     /// copy unless `is_current` says that their contents stay.
-    pub fn begin(dir: &Path, planned: BTreeSet<String>, is_current: impl Fn(&str, &[u8]) -> bool) -> io::Result<Self> {
+    pub fn begin(
+        dir: &Path,
+        planned: BTreeSet<String>,
+        is_current: impl Fn(&str, &[u8]) -> bool,
+    ) -> io::Result<Self> {
         let earlier = Ledger::read(dir);
         // The ledger may come from another machine.
         let is_inside = |file: &&String| file.split('/').all(|part| !["", ".."].contains(&part));
-        let files: BTreeSet<&String> = earlier.files.keys().filter(is_inside).chain(&planned).collect();
+        let files: BTreeSet<&String> = earlier
+            .files
+            .keys()
+            .filter(is_inside)
+            .chain(&planned)
+            .collect();
         let (mut found, mut kept) = (BTreeMap::new(), Vec::new());
         for &file in &files {
             if let Some(bytes) = storage::read(&dir.join(file))? {
@@ -123,15 +140,29 @@ impl Writer {
 
     /// Removes the earlier outputs that were not written again, and those that a kill cut short.
     pub fn finish(self) -> io::Result<()> {
-        let written = self.written.into_inner().unwrap_or_else(PoisonError::into_inner);
-        for file in self.found.keys().filter(|file| !written.files.contains_key(*file)) {
+        let written = self
+            .written
+            .into_inner()
+            .unwrap_or_else(PoisonError::into_inner);
+        for file in self
+            .found
+            .keys()
+            .filter(|file| !written.files.contains_key(*file))
+        {
             storage::remove(&self.dir.join(file))?;
         }
-        let folders = written.files.keys().filter_map(|file| Path::new(file).parent());
+        let folders = written
+            .files
+            .keys()
+            .filter_map(|file| Path::new(file).parent());
         for folder in folders.collect::<BTreeSet<_>>() {
             for entry in fs::read_dir(self.dir.join(folder))? {
                 let entry = entry?;
-                if entry.file_name().to_string_lossy().starts_with(storage::TEMPORARY) {
+                if entry
+                    .file_name()
+                    .to_string_lossy()
+                    .starts_with(storage::TEMPORARY)
+                {
                     storage::remove(&entry.path())?;
                 }
             }
@@ -152,6 +183,9 @@ mod tests {
         assert_eq!(write(b"second"), None);
         fs::write(dir.path().join("sheet.csv"), "edited").unwrap();
         assert!(write(b"third").is_some());
-        assert_eq!(fs::read(dir.path().join("kept/1/sheet.csv")).unwrap(), b"edited");
+        assert_eq!(
+            fs::read(dir.path().join("kept/1/sheet.csv")).unwrap(),
+            b"edited"
+        );
     }
 }

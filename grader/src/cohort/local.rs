@@ -57,7 +57,10 @@ impl FromStr for Partition {
 impl Partition {
     /// Goes by the upload's digest, so that a late upload moves no other to a different part.
     pub fn contains(self, upload: &Upload) -> bool {
-        let hash = upload.key.get(..8).and_then(|hex| u32::from_str_radix(hex, 16).ok());
+        let hash = upload
+            .key
+            .get(..8)
+            .and_then(|hex| u32::from_str_radix(hex, 16).ok());
         hash.unwrap_or(0) % self.count + 1 == self.index
     }
 }
@@ -106,11 +109,19 @@ impl Class {
                     "`{id}` has no upload to grade again; leave out `--regrade {id}`"
                 )));
             }
-            uploads.extend(attempts.iter().map(|attempt| manifest.uploads[attempt.upload].clone()));
+            uploads.extend(
+                attempts
+                    .iter()
+                    .map(|attempt| manifest.uploads[attempt.upload].clone()),
+            );
         }
         for upload in uploads {
             while self.completion(&upload) != Completion::Missing || !self.is_regraded(&upload) {
-                *self.manifest.regrades.entry(upload.key.clone()).or_default() += 1;
+                *self
+                    .manifest
+                    .regrades
+                    .entry(upload.key.clone())
+                    .or_default() += 1;
             }
         }
         Ok(())
@@ -177,7 +188,10 @@ impl Class {
             exercises: self.exercises(),
             ..Request::default()
         };
-        match AssertUnwindSafe(grader.run(catalog, &request)).catch_unwind().await {
+        match AssertUnwindSafe(grader.run(catalog, &request))
+            .catch_unwind()
+            .await
+        {
             Ok(Ok(grading)) => Record::Graded(Box::new(grading)),
             Ok(Err(error)) => Record::Failed(error.to_string()),
             Err(_) => Record::Failed(super::PANICKED.to_owned()),

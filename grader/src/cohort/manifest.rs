@@ -117,7 +117,10 @@ impl Manifest {
     /// Sets each student's `upload` and `submitted_at` to those of the attempt that counts.
     pub(super) fn select_attempts(&mut self) {
         for student in self.students.iter_mut().chain(&mut self.removed) {
-            let recorded = self.marks.get(&student.id).and_then(|outcome| outcome.attempt);
+            let recorded = self
+                .marks
+                .get(&student.id)
+                .and_then(|outcome| outcome.attempt);
             let counted = recorded.and_then(|number| student.attempts.get(number.checked_sub(1)?));
             if let Some(attempt) = counted.or(student.attempts.last()) {
                 student.upload = Some(self.uploads[attempt.upload].clone());
@@ -137,7 +140,11 @@ impl Settings {
             exercises: packages
                 .map(|(id, package)| (id.clone(), package.key.clone()))
                 .collect(),
-            grader: format!("{:.16}-{}", env!("MOULINETTE_SOURCES"), grader.env.kit.key()),
+            grader: format!(
+                "{:.16}-{}",
+                env!("MOULINETTE_SOURCES"),
+                grader.env.kit.key()
+            ),
             toolchain: toolchain.unwrap_or_default().to_owned(),
         }
     }
@@ -155,7 +162,10 @@ impl Settings {
         } else if let Some(id) = changed {
             Some(format!("the course version (the checks of {id})"))
         } else if self.toolchain != other.toolchain {
-            Some(format!("the compiler ({} and {})", self.toolchain, other.toolchain))
+            Some(format!(
+                "the compiler ({} and {})",
+                self.toolchain, other.toolchain
+            ))
         } else {
             (self.grader != other.grader).then(|| "the version of moulinette".to_owned())
         }

@@ -39,7 +39,10 @@ struct Authorship<'a> {
 /// `uploads` are in order of arrival. Appending to them changes nobody's ID.
 pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Student> {
     let lines = roster.map_or(&[][..], |roster| &roster.lines);
-    let candidates: Vec<_> = lines.iter().map(|line| Candidate::new(&line.student)).collect();
+    let candidates: Vec<_> = lines
+        .iter()
+        .map(|line| Candidate::new(&line.student))
+        .collect();
     let authorships = authorships(uploads, &candidates);
     let mut students: Vec<Student> = lines.iter().map(Line::to_student).collect();
 
@@ -49,7 +52,10 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     let mut others = Others::new(&students);
     for authorship in &authorships {
         let upload = &uploads[authorship.upload];
-        let owners = own.iter().filter(|own| own.contains(&authorship.upload)).count();
+        let owners = own
+            .iter()
+            .filter(|own| own.contains(&authorship.upload))
+            .count();
         let mut possible = authorship.decision.lines.iter();
         let has_it = |at: &usize| {
             students[*at]
@@ -70,7 +76,9 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
                 .suggestion
                 .extend(own.iter().map(|at| uploads[*at].name.clone()));
         }
-        student.attention.extend(check_status(line, student, uploads));
+        student
+            .attention
+            .extend(check_status(line, student, uploads));
     }
     students.extend(others.students);
     for student in &mut students {
@@ -93,7 +101,10 @@ type LinesFound = Result<Vec<usize>, (Doubt, Vec<usize>)>;
 ///
 /// A student has several lines only if they stand for a team's upload.
 pub(super) fn find_lines(students: &[&Student], lines: &[Line]) -> Vec<LinesFound> {
-    let candidates: Vec<_> = lines.iter().map(|line| Candidate::new(&line.student)).collect();
+    let candidates: Vec<_> = lines
+        .iter()
+        .map(|line| Candidate::new(&line.student))
+        .collect();
     let claims = students.iter().map(|student| {
         let found = student.upload.as_ref().map(|upload| &upload.found);
         match found.map(|found| (found.platform, &found.authors[..])) {
@@ -114,8 +125,11 @@ fn authorships<'a>(uploads: &'a [Upload], candidates: &[Candidate<'_>]) -> Vec<A
     for (index, upload) in uploads.iter().enumerate() {
         authors.extend(upload.found.authors.iter().map(|author| (index, author)));
     }
-    let claim = |(index, author): &(usize, &'a Author)| Claim::Author(uploads[*index].found.platform, author);
-    let decisions = decision::decide_all(&authors.iter().map(claim).collect::<Vec<_>>(), candidates);
+    let claim = |(index, author): &(usize, &'a Author)| {
+        Claim::Author(uploads[*index].found.platform, author)
+    };
+    let decisions =
+        decision::decide_all(&authors.iter().map(claim).collect::<Vec<_>>(), candidates);
     let authorship = |((upload, author), decision)| Authorship {
         upload,
         author,
@@ -139,8 +153,9 @@ fn assign(
     for authorship in authorships {
         let (index, decision) = (authorship.upload, &authorship.decision);
         let found = &uploads[index].found;
-        let is_overruled =
-            decision.outcome == Ok(Basis::Name) && confirmed.contains(&index) && found.authors.len() == 1;
+        let is_overruled = decision.outcome == Ok(Basis::Name)
+            && confirmed.contains(&index)
+            && found.authors.len() == 1;
         for &at in &decision.lines {
             if decision.outcome.is_err() || is_overruled || !lines[at].upload.is_empty() {
                 continue;
@@ -161,8 +176,11 @@ fn assign(
 fn named_uploads(line: &Line, uploads: &[Upload], student: &mut Student) -> BTreeSet<usize> {
     let find = |name: &str| -> BTreeSet<usize> {
         // The name may have been copied from `grades.csv`.
-        let is_named = |upload: &Upload| upload.name.trim() == name || safe_cell(&upload.name).trim() == name;
-        (0..uploads.len()).filter(|at| is_named(&uploads[*at])).collect()
+        let is_named =
+            |upload: &Upload| upload.name.trim() == name || safe_cell(&upload.name).trim() == name;
+        (0..uploads.len())
+            .filter(|at| is_named(&uploads[*at]))
+            .collect()
     };
     if line.upload.is_empty() || line.upload == NO_UPLOAD {
         return BTreeSet::new();
@@ -172,8 +190,11 @@ fn named_uploads(line: &Line, uploads: &[Upload], student: &mut Student) -> BTre
         for name in line.upload.split('|').map(str::trim) {
             let found = find(name);
             if found.is_empty() {
-                let text = format!("there is no upload `{name}`; correct the roster's `upload` column");
-                student.attention.push(Attention::new(Concern::Roster, text));
+                let text =
+                    format!("there is no upload `{name}`; correct the roster's `upload` column");
+                student
+                    .attention
+                    .push(Attention::new(Concern::Roster, text));
             }
             all.extend(found);
         }
@@ -186,13 +207,21 @@ fn complete(student: &mut Student, author: &Author, platform: Platform) {
     let is_blind = author.name == "Participant";
     if platform == Platform::Moodle && student.name.is_empty() && !is_blind {
         let text = "matched by the number alone, which could be a Moodle group's; add `name` to the roster to confirm";
-        student.attention.push(Attention::new(Concern::Roster, text));
+        student
+            .attention
+            .push(Attention::new(Concern::Roster, text));
     }
     // A folder's name is an identifier, and Canvas's may be a group's.
-    if student.name.is_empty() && matches!(platform, Platform::Moodle | Platform::Gradescope) && !is_blind {
+    if student.name.is_empty()
+        && matches!(platform, Platform::Moodle | Platform::Gradescope)
+        && !is_blind
+    {
         student.name.clone_from(&author.name);
     }
-    if platform == Platform::Gradescope && !author.lms_id.is_empty() && !student.identifiers.contains(&author.lms_id) {
+    if platform == Platform::Gradescope
+        && !author.lms_id.is_empty()
+        && !student.identifiers.contains(&author.lms_id)
+    {
         student.identifiers.push(author.lms_id.clone());
     }
     if student.email.is_empty() {
@@ -207,7 +236,12 @@ fn complete(student: &mut Student, author: &Author, platform: Platform) {
 }
 
 /// Gives each student their `own` uploads and those of their team, and members the team's time.
-fn share_within_teams(lines: &[Line], candidates: &[Candidate<'_>], own: &[BTreeSet<usize>], students: &mut [Student]) {
+fn share_within_teams(
+    lines: &[Line],
+    candidates: &[Candidate<'_>],
+    own: &[BTreeSet<usize>],
+    students: &mut [Student],
+) {
     let mut teams: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (at, line) in lines.iter().enumerate() {
         teams.entry(&line.student.team).or_default().push(at);
@@ -215,11 +249,18 @@ fn share_within_teams(lines: &[Line], candidates: &[Candidate<'_>], own: &[BTree
     }
     for (team, members) in teams.into_iter().filter(|(team, _)| !team.is_empty()) {
         let uploads: BTreeSet<usize> = members.iter().flat_map(|at| &own[*at]).copied().collect();
-        let time = members.iter().filter_map(|at| students[*at].submitted_at).max();
+        let time = members
+            .iter()
+            .filter_map(|at| students[*at].submitted_at)
+            .max();
         // If members upload separately, each upload has the time of its author.
-        let is_split = members.iter().any(|at| !own[*at].is_empty() && own[*at] != uploads);
+        let is_split = members
+            .iter()
+            .any(|at| !own[*at].is_empty() && own[*at] != uploads);
         let attempt = |&upload: &usize| {
-            let authors = members.iter().filter(|at| is_split && own[**at].contains(&upload));
+            let authors = members
+                .iter()
+                .filter(|at| is_split && own[**at].contains(&upload));
             Attempt {
                 submitted_at: authors.filter_map(|at| students[*at].submitted_at).max(),
                 ..Attempt::of(upload)
@@ -236,19 +277,28 @@ fn share_within_teams(lines: &[Line], candidates: &[Candidate<'_>], own: &[BTree
                     "`{team}` is not taken as a team, so its uploads are not shared; if it is one, rename it or \
                      fill in the roster's `upload` column"
                 );
-                student.attention.push(Attention::new(Concern::Roster, text));
+                student
+                    .attention
+                    .push(Attention::new(Concern::Roster, text));
             }
         }
     }
 }
 
 /// Tells the possible owners of an upload about it, and returns the entry for the upload itself.
-fn suggest(upload: &Upload, authorship: &Authorship<'_>, lines: &[Line], students: &mut [Student]) -> Attention {
+fn suggest(
+    upload: &Upload,
+    authorship: &Authorship<'_>,
+    lines: &[Line],
+    students: &mut [Student],
+) -> Attention {
     let (name, decision) = (&upload.name, &authorship.decision);
     let mut possible = decision.lines.clone();
     possible.retain(|at| lines[*at].upload != NO_UPLOAD);
     if possible.is_empty() {
-        let text = format!("`{name}` fits nobody on the roster; to assign it, name it in the roster's `upload` column");
+        let text = format!(
+            "`{name}` fits nobody on the roster; to assign it, name it in the roster's `upload` column"
+        );
         return Attention::new(Concern::Unmatched, text);
     }
     let reason = match decision.outcome {
@@ -284,7 +334,10 @@ fn check_status(line: &Line, student: &Student, uploads: &[Upload]) -> Option<At
         .iter()
         .map(|attempt| uploads[attempt.upload].found.platform);
     let is_from_moodle = platforms.next_back() == Some(Platform::Moodle);
-    let is_doubtful = student.attention.iter().any(|item| item.concern == Concern::Doubtful);
+    let is_doubtful = student
+        .attention
+        .iter()
+        .any(|item| item.concern == Concern::Doubtful);
     let is_absent = student.attempts.is_empty() && !is_doubtful && line.upload.is_empty();
     let (concern, text) = match line.moodle.as_ref()?.stage {
         Stage::Draft if is_from_moodle || student.attempts.is_empty() => (
@@ -336,7 +389,9 @@ impl Others {
             Platform::Gradescope if !author.email.is_empty() => {
                 ["", "", &author.email.to_lowercase()].map(str::to_owned)
             }
-            Platform::Gradescope if author.lms_id.is_empty() => [&author.name, "", &upload.name].map(str::to_owned),
+            Platform::Gradescope if author.lms_id.is_empty() => {
+                [&author.name, "", &upload.name].map(str::to_owned)
+            }
             _ => [&author.name, &author.lms_id, ""].map(str::to_owned),
         };
         let at = *self
@@ -349,7 +404,8 @@ impl Others {
                 unmatched: attention.is_some(),
                 ..author.to_student(platform)
             };
-            let is_similar = |other: &&Student| other.id.as_str().eq_ignore_ascii_case(&author.name);
+            let is_similar =
+                |other: &&Student| other.id.as_str().eq_ignore_ascii_case(&author.name);
             if let Some(other) = self
                 .students
                 .iter()
@@ -360,7 +416,9 @@ impl Others {
                     "`{}` may be more work of {}; if so, name both uploads in a roster's `upload` column",
                     upload.name, other.id
                 );
-                student.attention.push(Attention::new(Concern::Doubtful, text));
+                student
+                    .attention
+                    .push(Attention::new(Concern::Doubtful, text));
             }
             self.students.push(student);
         }

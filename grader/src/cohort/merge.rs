@@ -48,7 +48,11 @@ impl Update {
     }
 
     /// Puts the rubrics of `parts` into `course`, where it has no replacement yet.
-    pub(super) fn apply_rubrics_of_parts(&self, course: &mut Course, parts: &[Class]) -> Result<(), CohortError> {
+    pub(super) fn apply_rubrics_of_parts(
+        &self,
+        course: &mut Course,
+        parts: &[Class],
+    ) -> Result<(), CohortError> {
         let Some((first, others)) = parts.split_first() else {
             return Ok(());
         };
@@ -56,7 +60,12 @@ impl Update {
             let files = first.manifest.rubrics.files();
             let undecided = files.filter(|(name, _)| !course.has_replaced_rubric(name));
             let differences = undecided.flat_map(|(name, text)| {
-                changes::in_rubric(name, text, other.manifest.rubrics.text(name), &first.manifest)
+                changes::in_rubric(
+                    name,
+                    text,
+                    other.manifest.rubrics.text(name),
+                    &first.manifest,
+                )
             });
             let differences: Vec<_> = differences.collect();
             if !differences.is_empty() {
@@ -70,14 +79,22 @@ impl Update {
         }
         first.manifest.rubrics.apply_own(course, &first.dir);
         // Where the parts only followed a course, the class's own files come first.
-        self.class.manifest.rubrics.apply_own(course, &self.class.dir);
+        self.class
+            .manifest
+            .rubrics
+            .apply_own(course, &self.class.dir);
         first.manifest.rubrics.apply_all(course, &first.dir);
         Ok(())
     }
 
     fn copy_results(&mut self, part: &Class) -> Result<(), CohortError> {
         let class = &self.class;
-        for upload in part.manifest.uploads.iter().filter(|upload| upload.error.is_none()) {
+        for upload in part
+            .manifest
+            .uploads
+            .iter()
+            .filter(|upload| upload.error.is_none())
+        {
             class.store_submission_as(&upload.key, &part.submission(&upload.key)?)?;
             if part.results_key(upload) == class.results_key(upload)
                 && let Some(record) = part.record(upload)?
@@ -134,12 +151,14 @@ fn current(manifest: &Manifest) -> impl Iterator<Item = &Upload> {
 
 fn difference(ours: &Manifest, theirs: &Manifest) -> Option<String> {
     let upload = || {
-        let lacks = |manifest, upload: &Upload| !current(manifest).any(|other| other.is_same(upload));
+        let lacks =
+            |manifest, upload: &Upload| !current(manifest).any(|other| other.is_same(upload));
         let mut uploads = current(ours).chain(current(theirs));
         uploads.find(|upload| lacks(ours, upload) || lacks(theirs, upload))
     };
     let line = || {
-        let [ours, theirs] = [ours, theirs].map(|part| part.latest_roster().unwrap_or_default().lines);
+        let [ours, theirs] =
+            [ours, theirs].map(|part| part.latest_roster().unwrap_or_default().lines);
         let mut lines = ours.iter().chain(&theirs);
         let changed = lines.find(|line| !ours.contains(line) || !theirs.contains(line));
         changed.map(|line| format!("the roster line of {}", line.student.id))

@@ -59,7 +59,9 @@ impl Sequence {
         Self {
             fixture: Fixture::new(),
             model: Model::new(has_roster),
-            random: blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof(),
+            random: blake3::Hasher::new()
+                .update(&seed.to_le_bytes())
+                .finalize_xof(),
             has_roster,
             lms: BTreeMap::new(),
             clock: 0,
@@ -189,14 +191,18 @@ impl Sequence {
     fn run(&mut self, command: &Command, fuse: Option<usize>, tally: &mut Tally) -> bool {
         self.log.push(format!("{command:?}, killed after {fuse:?}"));
         let expected = self.model.apply(command);
-        let (before, revision) = (self.fixture.read("class/class.json"), self.fixture.revision());
+        let (before, revision) = (
+            self.fixture.read("class/class.json"),
+            self.fixture.revision(),
+        );
         let verdicts = expected.as_ref().map(Model::verdicts).unwrap_or_default();
         let (result, announced) = self.fixture.run(command, &verdicts, fuse);
         let is_killed = matches!(&result, Err(CohortError::Host(error)) if error.to_string().ends_with("killed"));
         let is_saved = self.fixture.read("class/class.json") != before;
         let Some(next) = expected else {
             assert!(
-                is_killed || matches!(&result, Err(CohortError::Input(text)) if text.contains("--confirm")),
+                is_killed
+                    || matches!(&result, Err(CohortError::Input(text)) if text.contains("--confirm")),
                 "{result:?}"
             );
             assert!(!is_saved, "a refused command changed the class");
@@ -235,19 +241,31 @@ impl Sequence {
     fn check_files(&self) {
         let shown = self.fixture.grades();
         let agrees = |marks: &Marks| shown == model::describe(marks);
-        assert!(self.shown.iter().any(agrees), "{shown:?} is none of {:?}", self.shown);
-        assert_eq!(self.fixture.read(OWN_FILE).is_empty(), self.model.history.is_empty());
+        assert!(
+            self.shown.iter().any(agrees),
+            "{shown:?} is none of {:?}",
+            self.shown
+        );
+        assert_eq!(
+            self.fixture.read(OWN_FILE).is_empty(),
+            self.model.history.is_empty()
+        );
     }
 
     /// Empties or deletes the results of a student, which must change no grade.
     fn damage(&mut self, tally: &mut Tally) {
         let mut marked = self.model.marks.iter().filter(|(_, mark)| mark.is_some());
-        let Some((&student, _)) = marked.next() else { return };
+        let Some((&student, _)) = marked.next() else {
+            return;
+        };
         let deletes = self.below(2) == 0;
-        self.log
-            .push(format!("damage the results of {student}, deleting: {deletes}"));
+        self.log.push(format!(
+            "damage the results of {student}, deleting: {deletes}"
+        ));
         self.fixture.damage(student, deletes);
-        let (result, _) = self.fixture.run(&Command::named("rescore"), &BTreeMap::new(), None);
+        let (result, _) = self
+            .fixture
+            .run(&Command::named("rescore"), &BTreeMap::new(), None);
         assert!(matches!(result, Err(CohortError::Stored(_))), "{result:?}");
         self.check_files();
         self.fixture.check_reports(&self.model.marks);
@@ -265,14 +283,19 @@ impl Sequence {
             {
                 self.run(&command, None, tally);
             }
-            let is_settled =
-                !self.model.is_unfinished && self.shown.len() == 1 && self.model.file == self.model.state.decisions;
+            let is_settled = !self.model.is_unfinished
+                && self.shown.len() == 1
+                && self.model.file == self.model.state.decisions;
             if is_settled && self.below(25) == 0 {
                 self.damage(tally);
             }
         }
         for (number, (_, marks)) in &self.model.history {
-            assert_eq!(self.fixture.recorded(*number), model::describe(marks), "state {number}");
+            assert_eq!(
+                self.fixture.recorded(*number),
+                model::describe(marks),
+                "state {number}"
+            );
         }
     }
 }
@@ -295,5 +318,8 @@ fn random_sequences_lose_and_misplace_no_grade() {
         *tally.entry("sequences").or_default() += 1;
     }
     eprintln!("{tally:?}");
-    assert!(tally["sequences"] < 60 || tally.len() == 9, "a kind of step never ran");
+    assert!(
+        tally["sequences"] < 60 || tally.len() == 9,
+        "a kind of step never ran"
+    );
 }

@@ -23,7 +23,10 @@ pub const GRADE: &[&str] = &["Grade", "Note"];
 pub const MAXIMUM: &[&str] = &["Maximum grade", "Note maximale"];
 pub const WORKFLOW: &[&str] = &["Marking workflow state", "Statut du flux d'évaluation"];
 pub const EDITABLE: &[&str] = &["Grade can be changed", "La note peut être modifiée"];
-pub const SUBMITTED_AT: &[&str] = &["Last modified (submission)", "Dernière modification (travail remis)"];
+pub const SUBMITTED_AT: &[&str] = &[
+    "Last modified (submission)",
+    "Dernière modification (travail remis)",
+];
 pub const GRADED_AT: &[&str] = &["Last modified (grade)", "Dernière modification (note)"];
 /// Further headings of Moodle, which have no bearing on marks.
 pub const OTHERS: &[&str] = &[
@@ -94,7 +97,10 @@ impl Status {
                     (Stage::Submitted, &["submitted", "remis"][..]),
                     (Stage::Draft, &["draft", "brouillon"]),
                     (Stage::Reopened, &["reopened", "rouvert", "réouvert"]),
-                    (Stage::Missing, &["no submission", "pas de travail", "aucun travail"]),
+                    (
+                        Stage::Missing,
+                        &["no submission", "pas de travail", "aucun travail"],
+                    ),
                 ];
                 let stage = stages.into_iter().find(|(_, starts)| starts_with(starts));
                 status.stage = stage.map(|(stage, _)| stage).unwrap_or_default();
@@ -104,7 +110,10 @@ impl Status {
                     .split_once(':')
                     .and_then(|(_, date)| time::parse(date.trim(), zone));
                 status.extension = Some(end.ok_or_else(|| unreadable(part))?);
-            } else if let Some(delay) = words.strip_suffix(" late").or(words.strip_prefix("en retard de ")) {
+            } else if let Some(delay) = words
+                .strip_suffix(" late")
+                .or(words.strip_prefix("en retard de "))
+            {
                 status.late = Some(parse_delay(delay).ok_or_else(|| unreadable(part))?);
             }
         }
@@ -179,8 +188,14 @@ mod tests {
             ("4 mins 2 secs late", 242, 243),
             ("En retard de 4 min 2 s", 242, 243),
         ] {
-            let late = parse(&format!("Submitted for grading - {text} -  - ")).late.unwrap();
-            assert_eq!((late.0.as_secs(), late.1.as_secs()), (least, greatest), "{text}");
+            let late = parse(&format!("Submitted for grading - {text} -  - "))
+                .late
+                .unwrap();
+            assert_eq!(
+                (late.0.as_secs(), late.1.as_secs()),
+                (least, greatest),
+                "{text}"
+            );
         }
     }
 
@@ -190,8 +205,18 @@ mod tests {
             "Submitted for grading - 1 hour late - Extension granted until: Friday, 5 March 2027, 6:00\u{202f}PM -  - ",
             "Remis pour évaluation - Prolongation accordée jusqu’au\u{a0}: vendredi 5 mars 2027, 18:00 -  - ",
         ] {
-            assert_eq!(parse(text).extension, "2027-03-05T18:00Z".parse().ok(), "{text}");
+            assert_eq!(
+                parse(text).extension,
+                "2027-03-05T18:00Z".parse().ok(),
+                "{text}"
+            );
         }
-        assert!(Status::parse("Submitted - Extension granted until: 5/3/27", &TimeZone::UTC).is_err());
+        assert!(
+            Status::parse(
+                "Submitted - Extension granted until: 5/3/27",
+                &TimeZone::UTC
+            )
+            .is_err()
+        );
     }
 }

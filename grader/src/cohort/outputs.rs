@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 use super::entry::{Entry, Marker, stream};
 use super::ledger::{Writer, describe_copy};
 use super::rubrics::APPLIED_RUBRICS;
-use super::{Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, grades, page, review};
+use super::{
+    Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, grades, page,
+    review,
+};
 use crate::course::catalog::Catalog;
 use crate::report::class::ClassPage;
 
@@ -45,14 +48,22 @@ pub(super) fn publish<'a>(
     let kept = writer.kept.iter();
     let kept = kept.map(|(file, copy)| describe_copy(file, copy));
     let kept = kept.map(|text| Attention::new(Concern::Kept, text));
-    let attention = review::list(&marker, &rows, &Vec::from_iter(notes.iter().cloned().chain(kept)));
+    let attention = review::list(
+        &marker,
+        &rows,
+        &Vec::from_iter(notes.iter().cloned().chain(kept)),
+    );
     writer.write(GRADES, &grades::render(&rows, &class.exercises())?)?;
     writer.write(PAGE, page::render(class, overview, &attention)?.as_bytes())?;
     for (name, text) in class.manifest.rubrics.files() {
         writer.write(&format!("{APPLIED_RUBRICS}/{name}"), text.as_bytes())?;
     }
     writer.finish()?;
-    Ok(Published { class, rows, attention })
+    Ok(Published {
+        class,
+        rows,
+        attention,
+    })
 }
 
 impl Student {
@@ -92,7 +103,11 @@ fn begin(class: &Class) -> Result<Writer, CohortError> {
     Ok(Writer::begin(&class.dir, planned, is_current)?)
 }
 
-fn write_student<'a>(marker: &Marker<'_>, writer: &Writer, student: &'a Student) -> Result<Entry<'a>, CohortError> {
+fn write_student<'a>(
+    marker: &Marker<'_>,
+    writer: &Writer,
+    student: &'a Student,
+) -> Result<Entry<'a>, CohortError> {
     let class = marker.class;
     let mut entry = marker.mark(student)?;
     review::review(marker, &mut entry);

@@ -41,7 +41,11 @@ pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) 
 }
 
 /// Returns the text of `index.html`.
-pub(super) fn render(class: &Class, mut page: ClassPage, attention: &AttentionList<'_>) -> io::Result<String> {
+pub(super) fn render(
+    class: &Class,
+    mut page: ClassPage,
+    attention: &AttentionList<'_>,
+) -> io::Result<String> {
     // The link always has a target, so that comparing need not score the class again.
     let similarity = format!("{SIMILARITY_FOLDER}/index.html");
     if !class.dir.join(&similarity).exists() {
@@ -49,10 +53,20 @@ pub(super) fn render(class: &Class, mut page: ClassPage, attention: &AttentionLi
             nav { a href="../index.html" { "Class results" } }
             p { "The submissions have not been compared. Run " code { "moulinette similarity DIR" } " on the class directory." }
         };
-        class.write(&similarity, layout::document("Similarity", &hint).as_bytes())?;
+        class.write(
+            &similarity,
+            layout::document("Similarity", &hint).as_bytes(),
+        )?;
     }
     page.attention = list_attention(attention);
-    let exercises = Vec::from_iter(class.manifest.settings.exercises.keys().map(|id| id.as_str()));
+    let exercises = Vec::from_iter(
+        class
+            .manifest
+            .settings
+            .exercises
+            .keys()
+            .map(|id| id.as_str()),
+    );
     page.assignment = class
         .manifest
         .assignment
@@ -65,7 +79,10 @@ pub(super) fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attent
     let items = attention.iter().map(|(item, students)| class::Attention {
         kind: item.concern.to_string(),
         text: item.text.clone(),
-        students: students.iter().map(|student| student.id.to_string()).collect(),
+        students: students
+            .iter()
+            .map(|student| student.id.to_string())
+            .collect(),
     });
     items.collect()
 }

@@ -10,7 +10,9 @@ use crate::report::escape;
 pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result<(), CohortError> {
     let (mut lines, mut is_renumbered) = (Vec::new(), false);
     for old in everyone(saved).filter(|old| !old.attempts.is_empty()) {
-        let Some(now) = everyone(new).find(|now| now.id == old.id && is_same_person(old, now) == Some(false)) else {
+        let Some(now) =
+            everyone(new).find(|now| now.id == old.id && is_same_person(old, now) == Some(false))
+        else {
             continue;
         };
         is_renumbered |= everyone(new).any(|other| is_same_person(old, other) == Some(true));
@@ -49,5 +51,7 @@ pub(super) fn is_same_person(a: &Student, b: &Student) -> Option<bool> {
 }
 
 fn describe(student: &Student) -> String {
-    format!("{} {}", student.name, student.email).trim().to_owned()
+    format!("{} {}", student.name, student.email)
+        .trim()
+        .to_owned()
 }

@@ -38,10 +38,17 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
         found.extend(review_choice(marker, student, number));
         found.extend(review_time(marker, student, number));
     }
-    found.extend(review_section(marker, student).filter(|_| entry.row.attempt.is_some() && !student.unmatched));
-    let shown = entry.card.as_ref().and_then(|card| card.before_due.as_ref());
+    found.extend(
+        review_section(marker, student)
+            .filter(|_| entry.row.attempt.is_some() && !student.unmatched),
+    );
+    let shown = entry
+        .card
+        .as_ref()
+        .and_then(|card| card.before_due.as_ref());
     if let Some(time) = shown.and_then(|card| card.withheld_until.as_ref()) {
-        let text = format!("the report leaves out hidden checks; run `rescore --apply` after {time}");
+        let text =
+            format!("the report leaves out hidden checks; run `rescore --apply` after {time}");
         found.push(Attention::new(Concern::Withheld, text));
     }
     if manifest.unlisted.contains(&student.id) {
@@ -54,7 +61,11 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
 }
 
 /// Groups the entries of `rows`, and adds those about the whole class and the `notes` on this run.
-pub(super) fn list<'a>(marker: &Marker<'_>, rows: &[Row<'a>], notes: &[Attention]) -> AttentionList<'a> {
+pub(super) fn list<'a>(
+    marker: &Marker<'_>,
+    rows: &[Row<'a>],
+    notes: &[Attention],
+) -> AttentionList<'a> {
     let (manifest, mut ignored) = (&marker.class.manifest, Vec::new());
     if !manifest.ignored.is_empty() {
         ignored.push(format!(
@@ -63,12 +74,19 @@ pub(super) fn list<'a>(marker: &Marker<'_>, rows: &[Row<'a>], notes: &[Attention
         ));
     }
     let mut students = manifest.students.iter();
-    if !has_due_date(marker) && students.any(|student| student.extension_days > 0 || student.due.is_some()) {
+    if !has_due_date(marker)
+        && students.any(|student| student.extension_days > 0 || student.due.is_some())
+    {
         ignored.push("extensions have no effect, because course.toml sets no due date".to_owned());
     }
     for student in &manifest.removed {
-        let is_listed = manifest.roster.is_some() && !student.unmatched && !manifest.unlisted.contains(&student.id);
-        let mut uploads = student.attempts.iter().map(|attempt| &manifest.uploads[attempt.upload]);
+        let is_listed = manifest.roster.is_some()
+            && !student.unmatched
+            && !manifest.unlisted.contains(&student.id);
+        let mut uploads = student
+            .attempts
+            .iter()
+            .map(|attempt| &manifest.uploads[attempt.upload]);
         if is_listed || uploads.any(|upload| upload.is_current) {
             let id = &student.id;
             ignored.push(format!(
@@ -76,7 +94,9 @@ pub(super) fn list<'a>(marker: &Marker<'_>, rows: &[Row<'a>], notes: &[Attention
             ));
         }
     }
-    let ignored = ignored.into_iter().map(|text| Attention::new(Concern::Ignored, text));
+    let ignored = ignored
+        .into_iter()
+        .map(|text| Attention::new(Concern::Ignored, text));
     let warnings = manifest.roster.iter().flat_map(|roster| &roster.warnings);
     let general = ignored.chain(warnings.map(|text| Attention::new(Concern::Roster, text)));
     let mut list: AttentionList<'a> = general
@@ -100,13 +120,16 @@ pub(super) fn list<'a>(marker: &Marker<'_>, rows: &[Row<'a>], notes: &[Attention
 fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     let (id, mut findings) = (&exercise.id, exercise.findings.iter());
     if exercise.state == State::Refused {
-        let reason = findings.next().map_or("", |finding| finding.message.text.as_str());
+        let reason = findings
+            .next()
+            .map_or("", |finding| finding.message.text.as_str());
         return Some(Attention::new(
             Concern::Refused,
             format!("{id} was not compiled: {reason}"),
         ));
     }
-    let finding = findings.find(|finding| finding.rule == MISPLACED_ENTRY && exercise.percentage < Points::FULL)?;
+    let finding = findings
+        .find(|finding| finding.rule == MISPLACED_ENTRY && exercise.percentage < Points::FULL)?;
     Some(Attention::new(
         Concern::Ignored,
         format!("{id}: {}", finding.message.text),
@@ -172,9 +195,13 @@ fn review_time(marker: &Marker<'_>, student: &Student, number: usize) -> Option<
         other.download < upload.download && other.key != upload.key
     });
     let text = match attempt.submitted_at {
-        None if upload.found.late => "late according to the LMS, but nothing is deducted without `submitted_at`",
+        None if upload.found.late => {
+            "late according to the LMS, but nothing is deducted without `submitted_at`"
+        }
         _ if !has_due_date(marker) => return None,
-        None => "no submission time, so the work counts as on time; give `submitted_at` in a roster",
+        None => {
+            "no submission time, so the work counts as on time; give `submitted_at` in a roster"
+        }
         time if earlier.any(|other| other.submitted_at == time) => {
             "the attempt that counts has the time of an earlier one; give a roster with its own time"
         }
@@ -187,17 +214,23 @@ fn review_time(marker: &Marker<'_>, student: &Student, number: usize) -> Option<
 fn review_section(marker: &Marker<'_>, student: &Student) -> Option<Attention> {
     let (packages, rules) = (&marker.catalog.packages, &marker.catalog.rules);
     let mut assignments = packages.keys().filter_map(|id| rules.due_assignment(id));
-    let assignment = assignments.find(|it| !it.sections.is_empty() && it.section_due(&student.section).is_none())?;
+    let assignment = assignments
+        .find(|it| !it.sections.is_empty() && it.section_due(&student.section).is_none())?;
     let problem = match student.section.as_str() {
         "" => "no `section` in the roster".to_owned(),
         section => format!("the section `{section}` is not in course.toml"),
     };
     let known = Vec::from_iter(assignment.sections.keys().map(String::as_str)).join("`, `");
-    let text = format!("{problem}, so the assignment's own due date applies; its `sections` are `{known}`");
+    let text = format!(
+        "{problem}, so the assignment's own due date applies; its `sections` are `{known}`"
+    );
     Some(Attention::new(Concern::Roster, text))
 }
 
 fn has_due_date(marker: &Marker<'_>) -> bool {
     let catalog = marker.catalog;
-    catalog.packages.keys().any(|id| catalog.rules.due(id).is_some())
+    catalog
+        .packages
+        .keys()
+        .any(|id| catalog.rules.due(id).is_some())
 }

@@ -48,20 +48,31 @@ impl Roster {
     /// Reads a CSV file. Times without an offset are in `zone`.
     fn read(path: &Path, zone: &TimeZone) -> Result<Self, CohortError> {
         let bytes = fs_err::read(path).map_err(|error| CohortError::Input(error.to_string()))?;
-        Self::parse(&bytes, zone)
-            .map_err(|reason| CohortError::Input(format!("invalid roster `{}`: {reason}", path.display())))
+        Self::parse(&bytes, zone).map_err(|reason| {
+            CohortError::Input(format!("invalid roster `{}`: {reason}", path.display()))
+        })
     }
 
     pub(super) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, String> {
         let sheet = Sheet::parse(bytes)?;
-        let lines: Vec<Line> = parse_lines(&sheet, zone)?.into_iter().map(|(_, line)| line).collect();
+        let lines: Vec<Line> = parse_lines(&sheet, zone)?
+            .into_iter()
+            .map(|(_, line)| line)
+            .collect();
         if lines.is_empty() {
-            return Err("it lists nobody; write a line of headings, then one line per student".to_owned());
+            return Err(
+                "it lists nobody; write a line of headings, then one line per student".to_owned(),
+            );
         }
         let columns = Columns::of(&sheet)?;
         let mut warnings = Vec::from_iter(columns.warning(&sheet));
-        let mut statuses = sheet.lines.iter().map(|line| columns.cell(line, Column::MoodleStatus));
-        let is_unknown = |text: &&str| Status::parse(text, zone).is_ok_and(|status| status.stage == Stage::Unknown);
+        let mut statuses = sheet
+            .lines
+            .iter()
+            .map(|line| columns.cell(line, Column::MoodleStatus));
+        let is_unknown = |text: &&str| {
+            Status::parse(text, zone).is_ok_and(|status| status.stage == Stage::Unknown)
+        };
         if let Some(text) = statuses.find(|text| !text.is_empty() && is_unknown(text)) {
             warnings.push(format!(
                 "the status `{text}` is unknown, so drafts and extensions may go unnoticed; check them in Moodle"
@@ -94,7 +105,8 @@ pub(super) fn parse_lines(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<(usize, 
     for (index, cells) in sheet.lines.iter().enumerate() {
         // Canvas has extra heading lines, such as "Points Possible".
         let is_heading = columns.platform == Platform::Canvas && cells[1].trim().is_empty();
-        let is_staff = ["teacher", "hta", "ta"].contains(&columns.cell(cells, Column::Role).to_lowercase().as_str());
+        let is_staff = ["teacher", "hta", "ta"]
+            .contains(&columns.cell(cells, Column::Role).to_lowercase().as_str());
         if is_heading || is_staff || cells.iter().all(|cell| ["", "-"].contains(&cell.trim())) {
             continue;
         }
@@ -136,7 +148,11 @@ fn parse_line(columns: &Columns, cells: &[String], zone: &TimeZone) -> Result<Li
     .into_iter()
     .find(|id| !id.is_empty())
     .ok_or("no identity; fill in a column headed `id`, `lms_id`, `email` or `name`")?;
-    let mut identifiers = [columns.cells(cells, Column::Id), columns.cells(cells, Column::OtherId)].concat();
+    let mut identifiers = [
+        columns.cells(cells, Column::Id),
+        columns.cells(cells, Column::OtherId),
+    ]
+    .concat();
     let (lms_id, lms_platform) = match (columns.platform, lms_id) {
         (Platform::Classroom50, "") => (username, Platform::Classroom50),
         // The instructor has added the numbers of another platform.

@@ -44,12 +44,19 @@ impl Rubrics {
             });
             Some((name, File { text, replaces }))
         };
-        Self(names.map(|stem| format!("{stem}.toml")).filter_map(file).collect())
+        Self(
+            names
+                .map(|stem| format!("{stem}.toml"))
+                .filter_map(file)
+                .collect(),
+        )
     }
 
     /// Returns the names and texts of all files.
     pub(super) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.iter().map(|(name, file)| (name.as_str(), file.text.as_str()))
+        self.0
+            .iter()
+            .map(|(name, file)| (name.as_str(), file.text.as_str()))
     }
 
     /// Returns the text of a file, which is empty if there is none.
@@ -77,7 +84,9 @@ impl Rubrics {
     /// Names the class's own files whose counterpart in `course` has changed, to no effect.
     pub(super) fn outdated(&self, course: &Course) -> Vec<&str> {
         let is_outdated = |name: &str, file: &File| {
-            let differs = |digest: &String| *digest != storage::digest(course.original_rubric(name).as_bytes());
+            let differs = |digest: &String| {
+                *digest != storage::digest(course.original_rubric(name).as_bytes())
+            };
             file.replaces.as_ref().is_some_and(differs)
         };
         let files = self.0.iter().filter(|(name, file)| is_outdated(name, file));

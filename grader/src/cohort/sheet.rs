@@ -16,7 +16,8 @@ pub(super) struct Sheet {
 impl Sheet {
     /// Reads UTF-8 text with commas, semicolons or tabs. The error gives the problem and its remedy.
     pub fn parse(bytes: &[u8]) -> Result<Self, String> {
-        let text = str::from_utf8(bytes).map_err(|_| "it is not UTF-8 text; save it as \"CSV UTF-8\"")?;
+        let text =
+            str::from_utf8(bytes).map_err(|_| "it is not UTF-8 text; save it as \"CSV UTF-8\"")?;
         Self::read(text, |extra| extra.trim().is_empty())
     }
 
@@ -45,7 +46,9 @@ impl Sheet {
             .flexible(true)
             .from_reader(text.as_bytes())
             .into_records();
-        let header = records.next().ok_or("it is empty; it needs a line of headings")?;
+        let header = records
+            .next()
+            .ok_or("it is empty; it needs a line of headings")?;
         let header = header.map_err(|error| error.to_string())?;
         let mut sheet = Self {
             header: header.iter().map(str::to_owned).collect(),
@@ -57,7 +60,11 @@ impl Sheet {
         for record in records {
             let record = record.map_err(|error| error.to_string())?;
             let number = record.position().map_or(0, csv::Position::line);
-            if record.iter().skip(header.len()).any(|cell| !is_ignored(cell)) {
+            if record
+                .iter()
+                .skip(header.len())
+                .any(|cell| !is_ignored(cell))
+            {
                 return Err(format!(
                     "line {number}: more cells than headings; put quotes around cells that contain the separator"
                 ));
@@ -72,7 +79,9 @@ impl Sheet {
 
     /// Returns the first column that has one of these titles.
     pub fn column(&self, titles: &[&str]) -> Option<usize> {
-        self.header.iter().position(|title| is_one_of(title, titles))
+        self.header
+            .iter()
+            .position(|title| is_one_of(title, titles))
     }
 
     /// Returns the cell of `line` under one of these titles, or an empty text.
@@ -82,7 +91,9 @@ impl Sheet {
 
     /// Appends an empty column, and returns its index.
     pub fn add_column(&mut self, title: &str) -> usize {
-        self.lines.iter_mut().for_each(|line| line.push(String::new()));
+        self.lines
+            .iter_mut()
+            .for_each(|line| line.push(String::new()));
         self.header.push(title.to_owned());
         self.header.len() - 1
     }
@@ -97,7 +108,9 @@ impl Sheet {
     /// Writes the table in its original dialect.
     pub fn render(&self) -> io::Result<Vec<u8>> {
         let start = Vec::from(if self.has_bom { "\u{feff}" } else { "" });
-        let mut csv = csv::WriterBuilder::new().delimiter(self.delimiter).from_writer(start);
+        let mut csv = csv::WriterBuilder::new()
+            .delimiter(self.delimiter)
+            .from_writer(start);
         for line in [&self.header].into_iter().chain(&self.lines) {
             csv.write_record(line)?;
         }

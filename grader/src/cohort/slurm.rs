@@ -59,12 +59,20 @@ impl Slurm<'_> {
         if signals::received().is_some()
             && let Err(error) = run(Command::new("scancel").args(selection(&name)))
         {
-            (self.notify)(&format!("the tasks named {name} may still be running: {error}"));
+            (self.notify)(&format!(
+                "the tasks named {name} may still be running: {error}"
+            ));
         }
         result
     }
 
-    fn resubmit(&self, class: &Class, uploads: &[&Upload], dir: &Path, name: &str) -> io::Result<()> {
+    fn resubmit(
+        &self,
+        class: &Class,
+        uploads: &[&Upload],
+        dir: &Path,
+        name: &str,
+    ) -> io::Result<()> {
         let mut missing = uploads.to_vec();
         if is_queued(name)? {
             (self.notify)("waiting for the Slurm tasks of an earlier run");
@@ -88,12 +96,22 @@ impl Slurm<'_> {
             ));
             self.follow(class, uploads, name)?;
             missing.retain(|upload| class.completion(upload) < Completion::Provisional);
-            fruitless = if missing.len() < count { 0 } else { fruitless + 1 };
+            fruitless = if missing.len() < count {
+                0
+            } else {
+                fruitless + 1
+            };
         }
         Ok(())
     }
 
-    fn submit(&self, class: &Class, uploads: &[&Upload], dir: &Path, name: &str) -> io::Result<String> {
+    fn submit(
+        &self,
+        class: &Class,
+        uploads: &[&Upload],
+        dir: &Path,
+        name: &str,
+    ) -> io::Result<String> {
         let count = self.tasks.min(uploads.len());
         let share = |task| {
             uploads
@@ -108,9 +126,21 @@ impl Slurm<'_> {
         class.write(SCRIPT, SCRIPT_TEXT.as_bytes())?;
         let mut sbatch = Command::new("sbatch");
         // A requeued task would wait two minutes and lose its log. Login nodes have low limits.
-        sbatch.args(["--no-requeue", "--propagate=NONE", "--export=ALL", "--output=%A_%a.log"]);
-        sbatch.arg(format!("--cpus-per-task={}", self.cpus)).args(self.options);
-        sbatch.args(["--parsable", "--job-name", name, &format!("--array=0-{}", count - 1)]);
+        sbatch.args([
+            "--no-requeue",
+            "--propagate=NONE",
+            "--export=ALL",
+            "--output=%A_%a.log",
+        ]);
+        sbatch
+            .arg(format!("--cpus-per-task={}", self.cpus))
+            .args(self.options);
+        sbatch.args([
+            "--parsable",
+            "--job-name",
+            name,
+            &format!("--array=0-{}", count - 1),
+        ]);
         run(sbatch
             .arg("--chdir")
             .arg(dir.join("slurm"))
@@ -123,7 +153,9 @@ impl Slurm<'_> {
         let (started, mut answered) = (Instant::now(), Instant::now());
         loop {
             // Long jobs are polled less often, to spare a shared controller.
-            signals::sleep((started.elapsed() / 20).clamp(Duration::from_secs(1), Duration::from_secs(30)))?;
+            signals::sleep(
+                (started.elapsed() / 20).clamp(Duration::from_secs(1), Duration::from_secs(30)),
+            )?;
             let queued = is_queued(name);
             let stored = uploads
                 .iter()
@@ -156,13 +188,18 @@ impl Class {
 
 /// Returns the options that select this user's jobs called `name`.
 fn selection(name: &str) -> [String; 2] {
-    [format!("--user={}", nix::unistd::getuid()), format!("--name={name}")]
+    [
+        format!("--user={}", nix::unistd::getuid()),
+        format!("--name={name}"),
+    ]
 }
 
 fn is_queued(name: &str) -> io::Result<bool> {
     let mut squeue = Command::new("squeue");
     // A user's default filters would hide tasks or list finished ones.
-    for (variable, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"SQUEUE_")) {
+    for (variable, _) in
+        std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"SQUEUE_"))
+    {
         squeue.env_remove(variable);
     }
     Ok(!run(squeue

@@ -33,7 +33,9 @@ pub(super) fn replace(path: &Path, bytes: &[u8], is_synced: bool) -> io::Result<
     let write = || {
         let folder = path.parent().unwrap_or(Path::new("."));
         create_folder(folder)?;
-        let mut file = tempfile::Builder::new().prefix(TEMPORARY).tempfile_in(folder)?;
+        let mut file = tempfile::Builder::new()
+            .prefix(TEMPORARY)
+            .tempfile_in(folder)?;
         file.write_all(bytes)?;
         if is_synced {
             file.as_file().sync_all()?;
@@ -41,9 +43,18 @@ pub(super) fn replace(path: &Path, bytes: &[u8], is_synced: bool) -> io::Result<
         #[cfg(test)]
         super::model_test::count_operation()?;
         file.persist(path)?;
-        if is_synced { sync_folder(folder) } else { Ok(()) }
+        if is_synced {
+            sync_folder(folder)
+        } else {
+            Ok(())
+        }
     };
-    write().map_err(|error| io::Error::new(error.kind(), format!("cannot write `{}`: {error}", path.display())))
+    write().map_err(|error| {
+        io::Error::new(
+            error.kind(),
+            format!("cannot write `{}`: {error}", path.display()),
+        )
+    })
 }
 
 /// Removes a file, if it exists.
@@ -78,13 +89,18 @@ pub(super) fn read(path: &Path) -> io::Result<Option<Vec<u8>>> {
 }
 
 /// Reads a JSON file that has a [`Format`]. `remedy` says what to do if it is damaged.
-pub(super) fn read_json<T: DeserializeOwned>(path: &Path, remedy: &str) -> Result<Option<T>, CohortError> {
+pub(super) fn read_json<T: DeserializeOwned>(
+    path: &Path,
+    remedy: &str,
+) -> Result<Option<T>, CohortError> {
     #[derive(Deserialize)]
     struct Header {
         format: Option<String>,
     }
 
-    let Some(bytes) = read(path).map_err(|error| CohortError::Stored(format!("{error}; {remedy}")))? else {
+    let Some(bytes) =
+        read(path).map_err(|error| CohortError::Stored(format!("{error}; {remedy}")))?
+    else {
         return Ok(None);
     };
     serde_json::from_slice(&bytes).map(Some).map_err(|error| {
@@ -109,7 +125,9 @@ fn create_folder(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());
     }
-    let parent = folder.parent().filter(|parent| !parent.as_os_str().is_empty());
+    let parent = folder
+        .parent()
+        .filter(|parent| !parent.as_os_str().is_empty());
     parent.map_or(Ok(()), create_folder)?;
     fs::create_dir_all(folder)?;
     sync_folder(parent.unwrap_or(Path::new(".")))
@@ -118,7 +136,14 @@ fn create_folder(folder: &Path) -> io::Result<()> {
 /// Makes new names durable. Some network file systems cannot sync a folder.
 fn sync_folder(folder: &Path) -> io::Result<()> {
     match std::fs::File::open(folder)?.sync_all() {
-        Err(error) if matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported) => Ok(()),
+        Err(error)
+            if matches!(
+                error.kind(),
+                io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported
+            ) =>
+        {
+            Ok(())
+        }
         result => result,
     }
 }

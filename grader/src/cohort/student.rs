@@ -13,7 +13,18 @@ use crate::model::rules::CourseRules;
 const MAX_ID_BYTES: usize = 120;
 
 /// A student's key in a class. It is safe as a file name and as part of a URL.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+#[derive(
+    Debug,
+    Clone,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    derive_more::Display,
+)]
 #[serde(from = "String")]
 pub struct StudentId(String);
 

@@ -68,8 +68,16 @@ impl Term {
         let mut assignments = assignments.collect::<Result<Vec<_>, _>>()?;
         let (rules, mut notes) = settings::resolve(&assignments, edited)?;
         assignments.sort_by_cached_key(|graded| {
-            let position = rules.assignments.iter().position(|known| known.name == graded.name);
-            (graded.due().is_none(), graded.due(), position, graded.name.clone())
+            let position = rules
+                .assignments
+                .iter()
+                .position(|known| known.name == graded.name);
+            (
+                graded.due().is_none(),
+                graded.due(),
+                position,
+                graded.name.clone(),
+            )
         });
         for graded in &mut assignments {
             notes.extend(graded.review()?);
@@ -81,7 +89,10 @@ impl Term {
         let people = people::join(&manifests, &mut notes);
         Ok(Self {
             rules,
-            language: manifests.last().map(|last| last.language).unwrap_or_default(),
+            language: manifests
+                .last()
+                .map(|last| last.language)
+                .unwrap_or_default(),
             assignments,
             people,
             notes,
@@ -112,7 +123,11 @@ impl Term {
         let mut totals = Totals {
             rows: Vec::new(),
             statements: Vec::new(),
-            attention: self.notes.iter().map(|note| (note.clone(), Vec::new())).collect(),
+            attention: self
+                .notes
+                .iter()
+                .map(|note| (note.clone(), Vec::new()))
+                .collect(),
         };
         entry::stream(
             &self.people,
@@ -120,7 +135,11 @@ impl Term {
             |result| {
                 let (row, statement) = result?;
                 for item in &row.attention {
-                    totals.attention.entry(item.clone()).or_default().push(row.student);
+                    totals
+                        .attention
+                        .entry(item.clone())
+                        .or_default()
+                        .push(row.student);
                 }
                 totals.rows.push(row);
                 totals.statements.push(statement);
@@ -139,7 +158,11 @@ impl Term {
         let mut entries: Vec<TermEntry> = Vec::new();
         for (graded, place) in self.assignments.iter().zip(&person.places) {
             let mut notes = Vec::new();
-            let mut entry = graded.entry(*place, self.rules.assignment_weight(&graded.name), &mut notes);
+            let mut entry = graded.entry(
+                *place,
+                self.rules.assignment_weight(&graded.name),
+                &mut notes,
+            );
             if person.is_doubtful && place.is_none() {
                 entry.work = Work::Pending;
             } else {
@@ -149,7 +172,11 @@ impl Term {
         }
         // Pending work may need free days that later work would take.
         let is_pending = entries.iter().any(|entry| entry.work == Work::Pending);
-        let mut left = if is_pending { 0 } else { self.rules.term.free_late_days };
+        let mut left = if is_pending {
+            0
+        } else {
+            self.rules.term.free_late_days
+        };
         let mut order = Vec::from_iter(0..entries.len());
         order.sort_by_key(|at| entries[*at].due_order());
         for at in order {
@@ -164,11 +191,18 @@ impl Term {
         Ok((self.row(person, &statement, attention), statement))
     }
 
-    fn row<'a>(&self, person: &'a Person, statement: &Statement, attention: Vec<Attention>) -> Row<'a> {
+    fn row<'a>(
+        &self,
+        person: &'a Person,
+        statement: &Statement,
+        attention: Vec<Attention>,
+    ) -> Row<'a> {
         let (status, reason) = match statement.total {
             Some(_) => (Status::Graded, String::new()),
             None if statement.is_pending() => {
-                let pending = attention.iter().filter(|item| item.concern == Concern::Pending);
+                let pending = attention
+                    .iter()
+                    .filter(|item| item.concern == Concern::Pending);
                 (
                     Status::Pending,
                     Vec::from_iter(pending.map(|item| item.text.as_str())).join("; "),
@@ -179,7 +213,9 @@ impl Term {
         let pass_mark = self.rules.scale.threshold(self.rules.pass_mark);
         Row {
             mark: statement.total,
-            letter: statement.total.map(|total| self.rules.letter(total).to_owned()),
+            letter: statement
+                .total
+                .map(|total| self.rules.letter(total).to_owned()),
             passed: statement.total.map(|total| total >= pass_mark),
             scale: self.rules.scale,
             pass_mark,

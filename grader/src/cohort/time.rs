@@ -4,7 +4,8 @@ use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
-const FRENCH_MONTHS: &str = "janvier février mars avril mai juin juillet août septembre octobre novembre décembre";
+const FRENCH_MONTHS: &str =
+    "janvier février mars avril mai juin juillet août septembre octobre novembre décembre";
 
 /// Parses RFC 3339, allowing a space before the offset.
 pub(super) fn parse_instant(text: &str) -> Option<Timestamp> {
@@ -58,7 +59,11 @@ mod tests {
             "Saturday, December 5, 2026, 9:00 PM",
             "samedi 5 décembre 2026, 21:00",
         ] {
-            assert_eq!(parse(text, &zone), Some("2026-12-05T20:00Z".parse().unwrap()), "{text}");
+            assert_eq!(
+                parse(text, &zone),
+                Some("2026-12-05T20:00Z".parse().unwrap()),
+                "{text}"
+            );
         }
         assert_eq!(parse("05/12/2026 21:00", &zone), None);
     }

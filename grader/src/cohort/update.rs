@@ -16,7 +16,8 @@ use super::class::{MANIFEST, state_numbers};
 use super::entry::{Marker, stream};
 use super::rubrics::APPLIED_RUBRICS;
 use super::{
-    Attention, Class, CohortError, Concern, Manifest, Outcome, Published, Revision, Settings, Status, StudentId,
+    Attention, Class, CohortError, Concern, Manifest, Outcome, Published, Revision, Settings,
+    Status, StudentId,
 };
 use super::{announce, history, outputs, renumbering, storage};
 use crate::course::Course;
@@ -90,7 +91,11 @@ impl Update {
     /// Returns `course` with the rubrics that apply. For each file, the first of these counts: one
     /// from `--rubrics`, an edit in `applied-rubrics/`, that of the `parts` being merged, the
     /// class's own, and the course's.
-    pub fn apply_rubrics(&self, mut course: Course, parts: &[Class]) -> Result<Course, CohortError> {
+    pub fn apply_rubrics(
+        &self,
+        mut course: Course,
+        parts: &[Class],
+    ) -> Result<Course, CohortError> {
         let (dir, rubrics) = (&self.class.dir, &self.class.manifest.rubrics);
         if self.restored.is_some() {
             rubrics.apply_all(&mut course, dir);
@@ -138,30 +143,41 @@ impl Update {
         let exercises = self.class.exercises();
         let Class { dir, manifest } = &mut self.class;
         let mut packages = catalog.packages.iter();
-        if let Some((id, _)) = packages.find(|(id, package)| manifest.settings.exercises.get(*id) != Some(&package.key))
+        if let Some((id, _)) = packages
+            .find(|(id, package)| manifest.settings.exercises.get(*id) != Some(&package.key))
         {
             return Err(CohortError::Input(format!(
                 "the class was graded with other checks for {id}; use the same program, `--course` and \
                  `extensions` setting, or grade again with `moulinette cohort`"
             )));
         }
-        let mut attempts = manifest.students.iter().flat_map(|student| &student.attempts);
+        let mut attempts = manifest
+            .students
+            .iter()
+            .flat_map(|student| &student.attempts);
         if attempts.any(|attempt| attempt.submitted_at.is_some()) {
             let clear = exercises
                 .iter()
                 .try_for_each(|id| catalog.rules.require_one_due_date(id));
             clear.map_err(|error| CohortError::Input(format!("{error} of `moulinette cohort`")))?;
         }
-        manifest.assignment.clone_from(&catalog.rules.selected_assignment);
+        manifest
+            .assignment
+            .clone_from(&catalog.rules.selected_assignment);
         manifest.rubrics = manifest.rubrics.succeed(course, &exercises);
         for name in manifest.rubrics.outdated(course) {
-            let text = format!("the course's {name} has changed, but the class keeps its own; `--rubrics` replaces it");
+            let text = format!(
+                "the course's {name} has changed, but the class keeps its own; `--rubrics` replaces it"
+            );
             self.notes.push(Attention::new(Concern::Ignored, text));
         }
         if self.restored.is_none() {
             let bytes = storage::read(&dir.join(ADJUSTMENTS))?.unwrap_or_default();
-            manifest.adjustments = String::from_utf8(bytes)
-                .map_err(|_| CohortError::Input(format!("{ADJUSTMENTS} is not UTF-8; save it in that encoding")))?;
+            manifest.adjustments = String::from_utf8(bytes).map_err(|_| {
+                CohortError::Input(format!(
+                    "{ADJUSTMENTS} is not UTF-8; save it in that encoding"
+                ))
+            })?;
         }
         adjustments::bind(&mut self.class, catalog.rules.scale)?;
         self.read_hand_marks(catalog)?;
@@ -198,9 +214,14 @@ impl Update {
     /// Finds the changed settings, and remembers the values that they replace.
     fn compare(&mut self, course: &Course) {
         let manifest = &mut self.class.manifest;
-        let changes = self.saved.as_ref().map(|saved| changes::between(saved, manifest));
+        let changes = self
+            .saved
+            .as_ref()
+            .map(|saved| changes::between(saved, manifest));
         let changes = changes.unwrap_or_default();
-        let undone = changes.iter().filter(|change| change.undoes(&manifest.superseded));
+        let undone = changes
+            .iter()
+            .filter(|change| change.undoes(&manifest.superseded));
         self.undone = undone.cloned().collect();
         let saved = self.saved.iter().filter(|_| self.restored.is_none());
         self.unconverted = saved
@@ -209,11 +230,22 @@ impl Update {
         // A class's own rubric is an applied change too, even on the first run.
         let mut replaced = changes.clone();
         for (name, text) in manifest.rubrics.files() {
-            if self.saved.as_ref().is_none_or(|saved| saved.rubrics.text(name) != text) {
-                replaced.extend(changes::in_rubric(name, &course.original_rubric(name), text, manifest));
+            if self
+                .saved
+                .as_ref()
+                .is_none_or(|saved| saved.rubrics.text(name) != text)
+            {
+                replaced.extend(changes::in_rubric(
+                    name,
+                    &course.original_rubric(name),
+                    text,
+                    manifest,
+                ));
             }
         }
-        let replaced = replaced.into_iter().map(|change| (change.setting(), change.old));
+        let replaced = replaced
+            .into_iter()
+            .map(|change| (change.setting(), change.old));
         manifest.superseded.extend(replaced);
         self.changes = [manifest.unannounced.clone().unwrap_or_default(), changes].concat();
     }
@@ -250,7 +282,9 @@ impl Update {
             text += &format!("\n{unconverted}");
         }
         let students = self.class.manifest.students.iter();
-        let gaps = Vec::from_iter(students.filter(|student| marks[&student.id].status.is_gap_for(student)));
+        let gaps = Vec::from_iter(
+            students.filter(|student| marks[&student.id].status.is_gap_for(student)),
+        );
         if !gaps.is_empty() {
             text += "\nNeeds attention:";
         }
@@ -309,12 +343,19 @@ impl Update {
         outputs::publish(&self.class, catalog, &self.notes)
     }
 
-    fn compute_marks(&self, catalog: &Catalog) -> Result<BTreeMap<StudentId, Outcome>, CohortError> {
+    fn compute_marks(
+        &self,
+        catalog: &Catalog,
+    ) -> Result<BTreeMap<StudentId, Outcome>, CohortError> {
         let (class, marker) = (&self.class, Marker::new(&self.class, catalog)?);
         let (mut marks, mut withdrawn) = (BTreeMap::new(), Vec::new());
         stream(
             &class.manifest.students,
-            |student| marker.mark(student).map(|entry| (entry.outcome(class), entry.row)),
+            |student| {
+                marker
+                    .mark(student)
+                    .map(|entry| (entry.outcome(class), entry.row))
+            },
             |result| {
                 let (outcome, row) = result?;
                 let student = row.student;

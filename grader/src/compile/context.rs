@@ -67,7 +67,11 @@ pub struct Context {
 
 impl Context {
     /// Validates the exercise's kit, and builds it if it is missing or damaged.
-    pub async fn prepare(env: &Arc<Environment>, package: &Package, queue: &Queue) -> Result<Self, KitError> {
+    pub async fn prepare(
+        env: &Arc<Environment>,
+        package: &Package,
+        queue: &Queue,
+    ) -> Result<Self, KitError> {
         // Kits share one target directory. Waiting here keeps them in order and blocks no thread.
         static BUILDING: Mutex<()> = Mutex::const_new(());
         let package = Arc::new(package.clone());
@@ -91,7 +95,11 @@ impl Context {
     }
 
     /// Runs blocking `work` as a job of this exercise.
-    pub async fn job<T: Send + 'static>(&self, stage: Stage, work: impl FnOnce(&Self) -> T + Send + 'static) -> T {
+    pub async fn job<T: Send + 'static>(
+        &self,
+        stage: Stage,
+        work: impl FnOnce(&Self) -> T + Send + 'static,
+    ) -> T {
         let context = self.clone();
         let job = move || {
             let exercise = context.package.exercise.id.clone();
@@ -142,11 +150,18 @@ impl Context {
 
 impl Environment {
     fn prepare_kit(&self, package: &Package) -> Result<ExerciseKit, KitError> {
-        let kit = self
-            .kit
-            .prepare(&self.course, &package.exercise, &self.toolchain, &*self.observer)?;
+        let kit = self.kit.prepare(
+            &self.course,
+            &package.exercise,
+            &self.toolchain,
+            &*self.observer,
+        )?;
         // The modes of cargo's output follow the umask of whoever built the kit.
-        let top = self.kit.directory().parent().unwrap_or(self.kit.directory());
+        let top = self
+            .kit
+            .directory()
+            .parent()
+            .unwrap_or(self.kit.directory());
         for tree in kit.generated.iter().chain([&kit.dependencies]) {
             // The kit may be read-only. If jobs really cannot read it, the control program fails.
             if let Err(error) = permissions::share(tree, top) {

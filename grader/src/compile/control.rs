@@ -21,13 +21,19 @@ impl Control for Context {
             ..self.builder(&workdir)
         };
         match build_known_code(self, &builder, &workdir) {
-            Err(BuildError::Checks { text, .. }) => Err(failure(self, &format!("does not compile: {text}"))),
+            Err(BuildError::Checks { text, .. }) => {
+                Err(failure(self, &format!("does not compile: {text}")))
+            }
             built => built,
         }
     }
 }
 
-fn build_known_code(context: &Context, builder: &Builder<'_>, workdir: &Arc<Workdir>) -> Result<(), BuildError> {
+fn build_known_code(
+    context: &Context,
+    builder: &Builder<'_>,
+    workdir: &Arc<Workdir>,
+) -> Result<(), BuildError> {
     let (course, package) = (&context.env.course, &context.package);
     let (exercise, mut sources) = (&package.exercise, reference::sources(course, package));
     let is_starter = sources.files.is_empty();
@@ -37,7 +43,8 @@ fn build_known_code(context: &Context, builder: &Builder<'_>, workdir: &Arc<Work
     let admitted = reference::admit(exercise, sources)?;
     let built = build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)?;
     let tests = built.iter().flat_map(|programs| &programs.tests);
-    let mut failures = tests.flat_map(|tests| tests.programs.values().filter_map(|it| it.as_ref().err()));
+    let mut failures =
+        tests.flat_map(|tests| tests.programs.values().filter_map(|it| it.as_ref().err()));
     let error = match (&built, failures.next()) {
         (Err(rejected), _) => reference::rejection(exercise, rejected),
         (_, Some(message)) => reference::invalid(exercise, message.clone()),
@@ -55,8 +62,13 @@ fn build_known_code(context: &Context, builder: &Builder<'_>, workdir: &Arc<Work
 /// Returns the error for a control that failed in the way described by `how`.
 pub fn failure(context: &Context, how: &str) -> BuildError {
     // The linker's command line is longer than a screen, and hides its error.
-    let is_command = |line: &&str| line.contains("\"cc\" \"") || line.contains("some arguments are omitted");
-    let lines: Vec<_> = how.trim_end().lines().filter(|line| !is_command(line)).collect();
+    let is_command =
+        |line: &&str| line.contains("\"cc\" \"") || line.contains("some arguments are omitted");
+    let lines: Vec<_> = how
+        .trim_end()
+        .lines()
+        .filter(|line| !is_command(line))
+        .collect();
     let mut reason = format!("the control program {}", lines.join("\n"));
     let scratch = &context.env.scratch;
     if advice::is_full(scratch) {

@@ -122,7 +122,9 @@ pub fn read(printed: &[u8]) -> Vec<Message> {
 
 /// Returns whether a message is the final count of errors or warnings.
 fn is_summary(text: &str) -> bool {
-    text.starts_with("aborting due to") || text.ends_with("warning emitted") || text.ends_with("warnings emitted")
+    text.starts_with("aborting due to")
+        || text.ends_with("warning emitted")
+        || text.ends_with("warnings emitted")
 }
 
 #[cfg(test)]

@@ -90,7 +90,8 @@ pub fn parse(json: &[u8], library: &Target, host: &str) -> Result<Vec<Listed>, S
             "rustdoc lists examples in format {version}, and only {FORMAT_VERSION} is supported"
         ));
     }
-    let found: Vec<Extracted> = serde_json::from_value(output["doctests"].take()).map_err(unreadable)?;
+    let found: Vec<Extracted> =
+        serde_json::from_value(output["doctests"].take()).map_err(unreadable)?;
     let mut ordinals = BTreeMap::new();
     let mut programs = BTreeMap::new();
     for (index, found) in found.into_iter().enumerate() {
@@ -106,11 +107,18 @@ pub fn parse(json: &[u8], library: &Target, host: &str) -> Result<Vec<Listed>, S
             .entry(item.clone())
             .and_modify(|count| *count += 1)
             .or_insert(1);
-        let (edition, code) = (attributes.edition.as_ref().unwrap_or(&library.edition), found.program());
+        let (edition, code) = (
+            attributes.edition.as_ref().unwrap_or(&library.edition),
+            found.program(),
+        );
         let expects = match attributes {
-            Attributes { compile_fail: true, .. } => Expectation::CompileFail,
+            Attributes {
+                compile_fail: true, ..
+            } => Expectation::CompileFail,
             Attributes { no_run: true, .. } => Expectation::NoRun,
-            Attributes { should_panic: true, .. } => Expectation::ShouldPanic,
+            Attributes {
+                should_panic: true, ..
+            } => Expectation::ShouldPanic,
             _ => Expectation::Success,
         };
         // A `compile_fail` example is compiled apart. The program only reports the result.
@@ -159,7 +167,9 @@ impl Extracted {
         else {
             return format!("fn main() {{ {}\n}}", self.original_code);
         };
-        let (before, after) = wrapper.as_ref().map_or(("", ""), |it| (&it.before, &it.after));
+        let (before, after) = wrapper
+            .as_ref()
+            .map_or(("", ""), |it| (&it.before, &it.after));
         let head = format!("{crate_level}{before}");
         let head = if head.contains("//") {
             head
@@ -173,18 +183,25 @@ impl Extracted {
 /// Returns the documented item in a name such as `src/lib.rs - List<T>::push (line 12)`, without
 /// generic arguments.
 fn item(name: &str) -> String {
-    let path = name.split_once(" - ").and_then(|(_, rest)| rest.rsplit_once("(line "));
+    let path = name
+        .split_once(" - ")
+        .and_then(|(_, rest)| rest.rsplit_once("(line "));
     let mut depth = 0;
     let is_kept = |c: &char| {
         depth += i32::from(*c == '<') - i32::from(*c == '>');
         depth <= 0 && (c.is_alphanumeric() || matches!(c, '_' | ':'))
     };
     let item: String = path.unwrap_or_default().0.chars().filter(is_kept).collect();
-    if item.is_empty() { "crate".to_owned() } else { item }
+    if item.is_empty() {
+        "crate".to_owned()
+    } else {
+        item
+    }
 }
 
 fn needs_root(code: &str) -> bool {
-    let renames_crate = |statement: &str| statement.contains("extern crate") && statement.contains(" as ");
+    let renames_crate =
+        |statement: &str| statement.contains("extern crate") && statement.contains(" as ");
     code.contains("crate::")
         || code.split(';').any(renames_crate)
         || words(code).any(|word| ROOT_ONLY.split(' ').any(|other| other == word))
@@ -192,7 +209,10 @@ fn needs_root(code: &str) -> bool {
 
 /// Returns the path of an example's file in the crate. Messages name it.
 pub fn file(example: &Example) -> String {
-    format!("doc/{}.rs", example.name.trim_start_matches("doc::").replace("::", "."))
+    format!(
+        "doc/{}.rs",
+        example.name.trim_start_matches("doc::").replace("::", ".")
+    )
 }
 
 /// Returns a test function with these further attributes and this body.
@@ -260,6 +280,8 @@ mod tests {
     #[test]
     fn indented_examples_are_noticed() {
         assert!(may_have_examples("/// Text.\n///\n///     f();\nfn f() {}"));
-        assert!(!may_have_examples("/// Text.\nfn f() {\n    // A comment.\n}"));
+        assert!(!may_have_examples(
+            "/// Text.\nfn f() {\n    // A comment.\n}"
+        ));
     }
 }

@@ -13,7 +13,10 @@ use crate::host::toolchain::Toolchain;
 use crate::submission::sources::Sources;
 
 /// The source of the crate.
-pub const SOURCE: &str = concat!(include_str!("harness/lib.rs.in"), include_str!("hash_keys.rs.in"));
+pub const SOURCE: &str = concat!(
+    include_str!("harness/lib.rs.in"),
+    include_str!("hash_keys.rs.in")
+);
 
 /// The file name of the compiled crate, which every kit has.
 pub const LIBRARY: &str = "libmoulinette_harness.rlib";
@@ -29,7 +32,11 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> io::Result<Pat
     let scratch = tempfile::tempdir_in(directory)?;
     fs::write(scratch.path().join("lib.rs"), SOURCE)?;
     let output = Command::new(toolchain.trusted_rustc())
-        .args(["lib.rs", "--crate-name=moulinette_harness", "--crate-type=rlib"])
+        .args([
+            "lib.rs",
+            "--crate-name=moulinette_harness",
+            "--crate-type=rlib",
+        ])
         .args([
             "--edition=2024",
             "--cap-lints=allow",
@@ -88,7 +95,12 @@ pub struct Reply {
 
 /// Returns the input for the harness of one process.
 pub fn request(token: u64) -> Vec<u8> {
-    format!("{token:016x} {} {}", status(token, true), status(token, false)).into_bytes()
+    format!(
+        "{token:016x} {} {}",
+        status(token, true),
+        status(token, false)
+    )
+    .into_bytes()
 }
 
 /// Returns the exit status that must accompany a reply. It depends on the token, so a fixed status
@@ -102,7 +114,9 @@ impl Reply {
     /// Parses what a process sent before it exited with `exit_status`. Returns `None` unless the
     /// reply has the `token` and the status agrees with it.
     pub fn authenticate(sent: &[u8], exit_status: i32, token: u64) -> Option<Self> {
-        let text = str::from_utf8(sent).ok()?.strip_prefix(&format!("{token:016x} "))?;
+        let text = str::from_utf8(sent)
+            .ok()?
+            .strip_prefix(&format!("{token:016x} "))?;
         let (head, rest) = text.split_once('\n')?;
         let ((result, cpu_us), (place, message)) = (head.split_once(' ')?, rest.split_once('\n')?);
         let result = match result {
@@ -129,8 +143,11 @@ mod tests {
         for token in (0..1000_u64).map(|n| n.wrapping_mul(0x9e37_79b9_7f4a_7c15)) {
             let (passed, failed) = (status(token, true), status(token, false));
             assert!((10..100).contains(&passed) && (10..100).contains(&failed));
-            let result = |sent: &str, status| Some(Reply::authenticate(sent.as_bytes(), status, token)?.result);
-            let [pass, failure] = ["passed", "failed"].map(|word| format!("{token:016x} {word} 7\n\n"));
+            let result = |sent: &str, status| {
+                Some(Reply::authenticate(sent.as_bytes(), status, token)?.result)
+            };
+            let [pass, failure] =
+                ["passed", "failed"].map(|word| format!("{token:016x} {word} 7\n\n"));
             assert_eq!(result(&pass, passed), Some(TestResult::Passed));
             assert_eq!(result(&failure, failed), Some(TestResult::Failed));
             for (sent, status) in [

@@ -29,7 +29,11 @@ impl Incremental {
     /// Returns the programs for the public and hidden checks, with the findings about the sources.
     ///
     /// The next call removes them, so the jobs that use them must have been cancelled by then.
-    pub async fn checks(&self, context: &Context, admitted: Admitted) -> Result<Built<Programs>, PrepareError> {
+    pub async fn checks(
+        &self,
+        context: &Context,
+        admitted: Admitted,
+    ) -> Result<Built<Programs>, PrepareError> {
         let shared = Arc::clone(&self.workdir);
         let job = move |context: &Context| {
             let mut kept = shared.lock().unwrap_or_else(PoisonError::into_inner);
@@ -39,7 +43,9 @@ impl Incremental {
             };
             let built = build(context, &workdir, &admitted);
             let is_explained = match &built {
-                Ok(Err(RunResults::BuildFailed { errors, .. })) => errors.iter().any(|error| error.line > 0),
+                Ok(Err(RunResults::BuildFailed { errors, .. })) => {
+                    errors.iter().any(|error| error.line > 0)
+                }
                 other => other.is_ok(),
             };
             if is_explained || scheduler::is_cancelled() {
@@ -54,7 +60,11 @@ impl Incremental {
     }
 }
 
-fn build(context: &Context, workdir: &Arc<Workdir>, admitted: &Admitted) -> Result<Built<Programs>, BuildError> {
+fn build(
+    context: &Context,
+    workdir: &Arc<Workdir>,
+    admitted: &Admitted,
+) -> Result<Built<Programs>, BuildError> {
     clean(workdir).map_err(|source| BuildError::Write {
         path: workdir.path().to_owned(),
         source,
@@ -69,7 +79,10 @@ fn build(context: &Context, workdir: &Arc<Workdir>, admitted: &Admitted) -> Resu
 
 /// Removes the previous sources, some of which the student may have deleted, and their output.
 fn clean(workdir: &Workdir) -> io::Result<()> {
-    for (parent, kept) in [(workdir.path().to_owned(), OUT), (workdir.path().join(OUT), STATE)] {
+    for (parent, kept) in [
+        (workdir.path().to_owned(), OUT),
+        (workdir.path().join(OUT), STATE),
+    ] {
         for entry in fs::read_dir(parent)? {
             let entry = entry?;
             if entry.file_type()?.is_dir() {

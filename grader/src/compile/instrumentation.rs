@@ -28,7 +28,10 @@ pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--undefined=MOULINETTE_HOOKS,--wra
 /// # Errors
 /// Fails if the host may be the cause, so that a passing fault does not disable race checks.
 pub(super) fn is_supported(toolchain: &Toolchain, runtime: &Path) -> io::Result<bool> {
-    let (out, passed) = (runtime.join("known-race"), runtime.join("known-race.passed"));
+    let (out, passed) = (
+        runtime.join("known-race"),
+        runtime.join("known-race.passed"),
+    );
     if passed.is_file() {
         return Ok(true);
     }
@@ -36,7 +39,9 @@ pub(super) fn is_supported(toolchain: &Toolchain, runtime: &Path) -> io::Result<
     let sources = runtime.join("grader/runner/instrumentation");
     let rustc = |source: &Path| {
         let mut command = Command::new(toolchain.trusted_rustc());
-        command.arg(source).args(["--edition=2024", "--cap-lints=allow"]);
+        command
+            .arg(source)
+            .args(["--edition=2024", "--cap-lints=allow"]);
         command
     };
     let mut callbacks = rustc(&sources.join("callbacks.rs"));
@@ -63,8 +68,12 @@ pub(super) fn is_supported(toolchain: &Toolchain, runtime: &Path) -> io::Result<
             "fn main() { std::thread::spawn(|| {}).join().unwrap() }",
         )?;
         let control = run(rustc(Path::new("control.rs")))?;
-        let is_killed = std::os::unix::process::ExitStatusExt::signal(&output.status) == Some(nix::libc::SIGKILL);
-        if is_killed || !control.status.success() || runner::os_error::is_mentioned(&describe(&output)) {
+        let is_killed = std::os::unix::process::ExitStatusExt::signal(&output.status)
+            == Some(nix::libc::SIGKILL);
+        if is_killed
+            || !control.status.success()
+            || runner::os_error::is_mentioned(&describe(&output))
+        {
             return Err(io::Error::other(format!(
                 "cannot test the toolchain: {}",
                 describe(&output)
@@ -79,5 +88,9 @@ pub(super) fn is_supported(toolchain: &Toolchain, runtime: &Path) -> io::Result<
 }
 
 fn describe(output: &Output) -> String {
-    format!("{}\n{}", output.status, String::from_utf8_lossy(&output.stderr).trim())
+    format!(
+        "{}\n{}",
+        output.status,
+        String::from_utf8_lossy(&output.stderr).trim()
+    )
 }

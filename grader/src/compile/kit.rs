@@ -179,13 +179,19 @@ pub enum KitError {
 
 pub(crate) fn file_error(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> KitError {
     let path = path.to_owned();
-    move |source| KitError::File { action, path, source }
+    move |source| KitError::File {
+        action,
+        path,
+        source,
+    }
 }
 
 impl ExerciseKit {
     /// Returns the judge program. The path is empty if the exercise has none.
     pub fn judge(&self) -> &Path {
-        self.judged.as_ref().map_or(Path::new(""), |judged| &judged.judge)
+        self.judged
+            .as_ref()
+            .map_or(Path::new(""), |judged| &judged.judge)
     }
 
     /// Applies `map` to every path.
@@ -193,10 +199,16 @@ impl ExerciseKit {
     pub fn map_paths(mut self, map: impl Fn(&Path) -> PathBuf) -> Self {
         let libraries = self.allowed.iter_mut().chain(&mut self.dev);
         let judged = self.judged.iter_mut();
-        let optional = [&mut self.generated, &mut self.baseline, &mut self.reference_runner];
+        let optional = [
+            &mut self.generated,
+            &mut self.baseline,
+            &mut self.reference_runner,
+        ];
         let paths = libraries
             .map(|library| &mut library.path)
-            .chain(judged.flat_map(|it| [&mut it.judge, &mut it.protocol.path, &mut it.runner.path]))
+            .chain(
+                judged.flat_map(|it| [&mut it.judge, &mut it.protocol.path, &mut it.runner.path]),
+            )
             .chain(optional.into_iter().flatten())
             .chain(self.reference_tests.values_mut());
         for path in paths.chain([&mut self.harness, &mut self.dependencies]) {
@@ -212,8 +224,9 @@ impl ExerciseKit {
 
     /// Returns the files that are missing or have changed since they were built.
     pub fn damaged(&self) -> Vec<PathBuf> {
-        let changed =
-            |(path, expected): &(&PathBuf, &String)| cache::digest(path).map_or(true, |digest| digest != **expected);
+        let changed = |(path, expected): &(&PathBuf, &String)| {
+            cache::digest(path).map_or(true, |digest| digest != **expected)
+        };
         self.digests
             .iter()
             .filter(changed)
@@ -266,7 +279,11 @@ impl Kit {
             .judged
             .iter()
             .flat_map(|it| [&it.judge, &it.protocol.path, &it.runner.path]);
-        let libraries = kit.allowed.iter().chain(&kit.dev).map(|library| &library.path);
+        let libraries = kit
+            .allowed
+            .iter()
+            .chain(&kit.dev)
+            .map(|library| &library.path);
         let files = judged.chain(libraries).chain([&kit.harness]);
         let generated = kit.generated.iter().all(|path| path.is_dir());
         let complete = files.into_iter().all(|path| path.is_file());
@@ -332,10 +349,13 @@ impl Kit {
         }
         let has_dependencies = workspace::write_exercise(&folder, &runtime, course, exercise)?;
         let sources = course.texts(&format!("exercises/{id}"));
-        let has_race = |(path, text): (&String, &String)| path.starts_with("protocol") && text.contains("Raced<");
+        let has_race = |(path, text): (&String, &String)| {
+            path.starts_with("protocol") && text.contains("Raced<")
+        };
         let build = cargo::Build {
             has_judge,
-            is_instrumented: has_judge && instrumentation::is_supported(toolchain, &self.directory.join(&runtime))?,
+            is_instrumented: has_judge
+                && instrumentation::is_supported(toolchain, &self.directory.join(&runtime))?,
             has_races: sources.iter().any(has_race),
             workspace: &folder,
             target: &self.directory.join("target"),
@@ -348,7 +368,9 @@ impl Kit {
         let mut kit = ExerciseKit::default();
         if has_judge || has_dependencies || exercise.generated {
             kit = build.run(observer)?;
-            observer.on(Event::KitFinished { exercise: id.clone() });
+            observer.on(Event::KitFinished {
+                exercise: id.clone(),
+            });
         }
         fs::create_dir_all(&libraries)?;
         kit.harness = harness::compile(toolchain, &libraries)?;
@@ -360,8 +382,11 @@ impl Kit {
 
     /// Returns the cargo workspace that the exercise is built from.
     pub(crate) fn folder(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
-        self.directory
-            .join(format!("{exercise}-{}-{}", exercise_key(course, exercise), self.key))
+        self.directory.join(format!(
+            "{exercise}-{}-{}",
+            exercise_key(course, exercise),
+            self.key
+        ))
     }
 
     fn stamp(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {

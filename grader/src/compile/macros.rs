@@ -34,14 +34,19 @@ impl Macros {
                 let mut in_import = false;
                 for at in 0..tokens.len() {
                     in_import &= !tokens.punct(at, ';');
-                    let Some(word) = tokens.word(at) else { continue };
+                    let Some(word) = tokens.word(at) else {
+                        continue;
+                    };
                     if word == "use" {
-                        in_import = !tokens.punct(at + 1, '<') && !matches!(tokens.word(at + 1), Some("std" | "core"));
+                        in_import = !tokens.punct(at + 1, '<')
+                            && !matches!(tokens.word(at + 1), Some("std" | "core"));
                     } else if is_definition(&tokens, at) {
                         macros.defined.insert(word.to_owned());
                     } else if is_call(&tokens, at) {
                         macros.called.insert(word.to_owned());
-                    } else if in_import && !tokens.separator(at + 1) || at > 0 && tokens.keyword(at - 1) == Some("as") {
+                    } else if in_import && !tokens.separator(at + 1)
+                        || at > 0 && tokens.keyword(at - 1) == Some("as")
+                    {
                         macros.imported.insert(word.to_owned());
                     }
                 }
@@ -62,7 +67,11 @@ impl Macros {
                 .iter()
                 .all(|names| !names.contains(name))
         };
-        STANDARD.split(' ').map(str::to_owned).filter(is_free).collect()
+        STANDARD
+            .split(' ')
+            .map(str::to_owned)
+            .filter(is_free)
+            .collect()
     }
 }
 
@@ -81,7 +90,11 @@ pub fn qualify(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
             let name = tokens.word(at).filter(|_| is_call(&tokens, at));
             if name.is_some_and(|name| names.contains(name)) && !has_path(&tokens, at) {
                 let start = tokens.span(at).byte_range().start;
-                let space = if text[..start].ends_with(':') { " " } else { "" };
+                let space = if text[..start].ends_with(':') {
+                    " "
+                } else {
+                    ""
+                };
                 patches.push((start..start, format!("{space}::{alias}::std::")));
             }
             at = if name == Some("stringify") {
@@ -99,7 +112,11 @@ pub fn qualify(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
 ///
 /// These reach the calls that [`qualify`] cannot: in attributes and in the macros of other crates.
 pub fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) -> String {
-    let define = |name| format!("macro_rules! {name} {{ ($($t:tt)*) => {{ ::{alias}::std::{name}! {{ $($t)* }} }} }} ");
+    let define = |name| {
+        format!(
+            "macro_rules! {name} {{ ($($t:tt)*) => {{ ::{alias}::std::{name}! {{ $($t)* }} }} }} "
+        )
+    };
     names.map(define).collect()
 }
 
@@ -120,7 +137,9 @@ pub fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
         let tokens = Tokens::read(text);
         let ends = (0..tokens.len())
             .filter(|at| tokens.word(*at).is_some_and(|word| names.contains(word)))
-            .filter(|at| is_definition(&tokens, *at) || is_call(&tokens, *at) && !has_path(&tokens, *at))
+            .filter(|at| {
+                is_definition(&tokens, *at) || is_call(&tokens, *at) && !has_path(&tokens, *at)
+            })
             .map(|at| tokens.span(at).byte_range().end);
         ends.map(|end| (end..end, format!("_{alias}"))).collect()
     });
@@ -145,7 +164,11 @@ mod tests {
     use super::*;
 
     fn qualified(text: &str) -> String {
-        qualify(text, &Macros::of([&text.to_owned()]).standard(&BTreeSet::new()), "h")
+        qualify(
+            text,
+            &Macros::of([&text.to_owned()]).standard(&BTreeSet::new()),
+            "h",
+        )
     }
 
     #[test]
@@ -154,7 +177,10 @@ mod tests {
             qualified("use std::panic; assert!(S {a:vec![]}, \"é vec![]\"); panic!()"),
             "use std::panic; ::h::std::assert!(S {a: ::h::std::vec![]}, \"é vec![]\"); ::h::std::panic!()"
         );
-        assert_eq!(qualified("stringify!(vec![])"), "::h::std::stringify!(vec![])");
+        assert_eq!(
+            qualified("stringify!(vec![])"),
+            "::h::std::stringify!(vec![])"
+        );
     }
 
     #[test]
@@ -172,7 +198,11 @@ mod tests {
     fn rename_changes_definitions_and_calls() {
         let names = BTreeSet::from(["m".to_owned()]);
         assert_eq!(
-            rename("macro_rules! m { () => { dep::m!() } } fn m() { m!() }", &names, "h"),
+            rename(
+                "macro_rules! m { () => { dep::m!() } } fn m() { m!() }",
+                &names,
+                "h"
+            ),
             "macro_rules! m_h { () => { dep::m!() } } fn m() { m_h!() }"
         );
     }

@@ -122,7 +122,9 @@ impl Editor {
     /// reason.
     fn learn(&mut self, causes: &BTreeMap<String, Loss>) {
         for (name, loss) in causes {
-            self.causes.entry(name.clone()).or_insert_with(|| loss.clone());
+            self.causes
+                .entry(name.clone())
+                .or_insert_with(|| loss.clone());
         }
     }
 
@@ -178,7 +180,11 @@ impl Editor {
         if self.commit(round.finish()) {
             return Progress::Edited;
         }
-        let stuck = if stuck.is_empty() { hits.iter().collect() } else { stuck };
+        let stuck = if stuck.is_empty() {
+            hits.iter().collect()
+        } else {
+            stuck
+        };
         Progress::Stuck(stuck.into_iter().map(|hit| hit.message.clone()).collect())
     }
 
@@ -186,7 +192,8 @@ impl Editor {
     fn commit(&mut self, edited: Edited) -> bool {
         let has_changed = edited.text != self.text;
         if has_changed
-            && (lines(&edited.text) != lines(&self.text) || syn::parse_str::<syn::File>(&edited.text).is_err())
+            && (lines(&edited.text) != lines(&self.text)
+                || syn::parse_str::<syn::File>(&edited.text).is_err())
         {
             return false;
         }
@@ -205,26 +212,42 @@ impl Editor {
     /// macro `definitions` give way to their calls.
     fn hit<'m>(&self, message: &'m Message, definitions: &[Range<usize>]) -> Hit<'m> {
         let place = |span: &Span| {
-            span.places().enumerate().find_map(|(depth, (file, bytes, _))| {
-                let root = self.root(file)?;
-                let is_called = depth < span.expanded_at.len();
-                let is_passed = is_called && definitions.iter().any(|whole| whole.contains(&bytes.start));
-                (!is_passed && self.text.get(bytes.clone()).is_some()).then(|| (root.to_owned(), bytes))
-            })
+            span.places()
+                .enumerate()
+                .find_map(|(depth, (file, bytes, _))| {
+                    let root = self.root(file)?;
+                    let is_called = depth < span.expanded_at.len();
+                    let is_passed =
+                        is_called && definitions.iter().any(|whole| whole.contains(&bytes.start));
+                    (!is_passed && self.text.get(bytes.clone()).is_some())
+                        .then(|| (root.to_owned(), bytes))
+                })
         };
         let spans = message.spans_by_weight();
         let beside = |root: &str| {
             let mut places = spans[0].iter().flat_map(|span| span.places());
             places.any(|(file, ..)| file.starts_with(root))
         };
-        let found = |spans: &[&Span]| spans.iter().filter_map(|span| place(span)).collect::<Vec<_>>();
-        let bytes =
-            |places: Vec<(String, Range<usize>)>| places.into_iter().map(|(_, bytes)| bytes).collect::<Vec<_>>();
+        let found = |spans: &[&Span]| {
+            spans
+                .iter()
+                .filter_map(|span| place(span))
+                .collect::<Vec<_>>()
+        };
+        let bytes = |places: Vec<(String, Range<usize>)>| {
+            places
+                .into_iter()
+                .map(|(_, bytes)| bytes)
+                .collect::<Vec<_>>()
+        };
         let [primary, mentioned, related] = [found(&spans[0]), found(&spans[1]), found(&spans[2])];
-        let elsewhere = |places: &Vec<(String, Range<usize>)>| !places.iter().any(|(root, _)| beside(root));
+        let elsewhere =
+            |places: &Vec<(String, Range<usize>)>| !places.iter().any(|(root, _)| beside(root));
         let places = match (primary.is_empty(), mentioned.is_empty()) {
             (false, _) => primary,
-            (true, false) => Some(mentioned.clone()).filter(elsewhere).unwrap_or_default(),
+            (true, false) => Some(mentioned.clone())
+                .filter(elsewhere)
+                .unwrap_or_default(),
             (true, true) => Some(related).filter(elsewhere).unwrap_or_default(),
         };
         Hit {
@@ -270,7 +293,10 @@ impl Loss {
     /// Appends the offending source line to the message.
     fn seen_in(self, line: &str) -> Self {
         Self {
-            message: plain(&format!("{}, in `{}`", self.message, line.trim()), MAX_MESSAGE_CHARS),
+            message: plain(
+                &format!("{}, in `{}`", self.message, line.trim()),
+                MAX_MESSAGE_CHARS,
+            ),
             ..self
         }
     }

@@ -35,7 +35,11 @@ pub fn runner(context: &Context) -> Result<Option<Program>, PrepareError> {
 
 /// Returns the reference's test program with this index in the listing, and builds it if needed
 /// and `may_build` is set. A handout may have none.
-pub fn test_program(context: &Context, index: usize, may_build: bool) -> Result<Option<PathBuf>, PrepareError> {
+pub fn test_program(
+    context: &Context,
+    index: usize,
+    may_build: bool,
+) -> Result<Option<PathBuf>, PrepareError> {
     let prebuilt = context.kit.reference_tests.get(&index);
     if prebuilt.is_some() || context.env.course.handout().is_some() {
         return Ok(prebuilt.cloned());
@@ -62,7 +66,11 @@ pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {
         .map_or_else(|| scaffolded(context, &plan, true), Ok)
 }
 
-fn scaffolded(context: &Context, plan: &Scaffold, is_measured: bool) -> Result<PathBuf, PrepareError> {
+fn scaffolded(
+    context: &Context,
+    plan: &Scaffold,
+    is_measured: bool,
+) -> Result<PathBuf, PrepareError> {
     let name = format!("{:.8}", blake3::hash(plan.main.as_bytes()).to_hex());
     build_once(context, &name, is_measured, |builder, _, crates| {
         let program = builder.program(plan, crates)?;
@@ -70,7 +78,10 @@ fn scaffolded(context: &Context, plan: &Scaffold, is_measured: bool) -> Result<P
             None => Ok(program.path),
             Some(Disabled { name, loss, .. }) => Err(reference::invalid(
                 &context.package.exercise,
-                format!("`{name}` does not compile with the reference: {}", loss.message),
+                format!(
+                    "`{name}` does not compile with the reference: {}",
+                    loss.message
+                ),
             )),
         }
     })
@@ -92,20 +103,29 @@ fn build_once(
     permissions::create_dir_all(directory).map_err(file_error("create", directory))?;
     let _lock = cache::lock(&path.with_extension("lock")).map_err(file_error("lock", &path))?;
     if !is_intact(&path) {
-        let (workdir, sources) = (context.build_dir()?, reference::sources(&context.env.course, package));
+        let (workdir, sources) = (
+            context.build_dir()?,
+            reference::sources(&context.env.course, package),
+        );
         let builder = Builder {
             is_measured,
             ..context.builder(&workdir)
         };
         let (admitted, crates) = reference::crates(&builder, &package.exercise, sources)?;
-        install(&build(&builder, &admitted, &crates)?, &path).map_err(file_error("write", &path))?;
+        install(&build(&builder, &admitted, &crates)?, &path)
+            .map_err(file_error("write", &path))?;
     }
     Ok(path)
 }
 
 fn stored_path(context: &Context, name: &str) -> PathBuf {
     let (Package { exercise, key, .. }, kit) = (&*context.package, &context.env.kit);
-    let file = format!("{}-{key}-{}-{}-{name}", exercise.id, kit.key(), flags::digest());
+    let file = format!(
+        "{}-{key}-{}-{}-{name}",
+        exercise.id,
+        kit.key(),
+        flags::digest()
+    );
     kit.directory().join("baselines").join(file)
 }
 
@@ -119,7 +139,10 @@ fn install(built: &Path, path: &Path) -> io::Result<()> {
     fs::copy(built, &staged)?;
     fs::set_permissions(&staged, Permissions::from_mode(0o755))?;
     fs::rename(&staged, path)?;
-    cache::write_atomically(&path.with_extension("digest"), cache::digest(built)?.as_bytes())
+    cache::write_atomically(
+        &path.with_extension("digest"),
+        cache::digest(built)?.as_bytes(),
+    )
 }
 
 /// Builds everything for an exercise that does not depend on a submission. The kit of the returned

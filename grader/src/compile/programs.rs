@@ -41,7 +41,11 @@ pub struct Programs {
 }
 
 /// Builds the programs that the checks in `scope` need.
-pub async fn compile(context: &Context, admitted: Admitted, scope: &Scope) -> Result<Built<Programs>, PrepareError> {
+pub async fn compile(
+    context: &Context,
+    admitted: Admitted,
+    scope: &Scope,
+) -> Result<Built<Programs>, PrepareError> {
     let scope = scope.clone();
     let job = move |context: &Context| {
         let mut built = Ok(Programs {
@@ -54,7 +58,8 @@ pub async fn compile(context: &Context, admitted: Admitted, scope: &Scope) -> Re
         if let Ok(programs @ Programs { bench: None, .. }) = &mut built
             && needs(context, &scope, CheckKind::Budget)
         {
-            programs.bench = Some(build_bench(context, &admitted)?.map_err(|rejected| first_error(&rejected)));
+            programs.bench =
+                Some(build_bench(context, &admitted)?.map_err(|rejected| first_error(&rejected)));
         }
         Ok(built)
     };
@@ -72,10 +77,15 @@ pub async fn compile_for_debugging(
 }
 
 /// Returns the findings that [`compile`] would, without generating code.
-pub async fn lint(context: &Context, admitted: Admitted) -> Result<Built<Vec<Finding>>, PrepareError> {
+pub async fn lint(
+    context: &Context,
+    admitted: Admitted,
+) -> Result<Built<Vec<Finding>>, PrepareError> {
     let lint = move |context: &Context| {
         let workdir = context.build_dir()?;
-        let built = context.builder(&workdir).crates(&admitted, Emit::Metadata)?;
+        let built = context
+            .builder(&workdir)
+            .crates(&admitted, Emit::Metadata)?;
         Ok(built.map(|(_, findings)| findings))
     };
     context.job(Stage::Build, lint).await
@@ -89,7 +99,10 @@ fn needs(context: &Context, scope: &Scope, kind: CheckKind) -> bool {
 /// Returns whether the submission behaves the same with and without debug assertions.
 fn can_be_measured(admitted: &Admitted) -> bool {
     let (sources, exercise) = (admitted.sources(), admitted.exercise());
-    let included = sources.assets.values().filter_map(|bytes| str::from_utf8(bytes).ok());
+    let included = sources
+        .assets
+        .values()
+        .filter_map(|bytes| str::from_utf8(bytes).ok());
     let mut texts = sources.files.values().map(String::as_str).chain(included);
     // Debug assertions also make the standard library check the preconditions of unsafe functions.
     !exercise.may_use(Module::Unsafe) && !texts.any(|text| text.contains("debug_assert"))
@@ -118,7 +131,11 @@ pub(super) fn build_in_new_dir(
 
 /// Returns whether the checks in `scope`, which do not compile with `admitted`, do with the
 /// reference. A course without references is assumed to have been verified before it was published.
-fn checks_are_valid(context: &Context, admitted: &Admitted, scope: &Scope) -> Result<bool, PrepareError> {
+fn checks_are_valid(
+    context: &Context,
+    admitted: &Admitted,
+    scope: &Scope,
+) -> Result<bool, PrepareError> {
     let package = &context.package;
     let sources = reference::sources(&context.env.course, package);
     if sources.files.is_empty() || is_reference(context, admitted) {
@@ -128,7 +145,13 @@ fn checks_are_valid(context: &Context, admitted: &Admitted, scope: &Scope) -> Re
         Arc::new(context.build_dir()?),
         reference::admit(&package.exercise, sources)?,
     );
-    match build_checks(context, &context.builder(&workdir), &workdir, &reference, scope) {
+    match build_checks(
+        context,
+        &context.builder(&workdir),
+        &workdir,
+        &reference,
+        scope,
+    ) {
         Err(BuildError::Checks { .. }) => Ok(false),
         built => Ok(built?.is_ok()),
     }
@@ -161,8 +184,13 @@ pub(super) fn build_checks(
         .first()
         .map_or(TargetKind::Lib, |target| target.kind);
     let is_own = |index: &usize| package.suite.listing.programs[*index].kind == first;
-    let is_unused = !is_judged && !has_budgets && !selected.is_empty() && selected.iter().all(is_own);
-    let emit = if is_unused { Emit::Metadata } else { Emit::Code };
+    let is_unused =
+        !is_judged && !has_budgets && !selected.is_empty() && selected.iter().all(is_own);
+    let emit = if is_unused {
+        Emit::Metadata
+    } else {
+        Emit::Code
+    };
     let (crates, findings) = match measured.crates(admitted, emit)? {
         Ok(built) => built,
         Err(rejected) => return Ok(Err(rejected)),
@@ -178,7 +206,11 @@ pub(super) fn build_checks(
     };
     // The allocator's counters are atomic, so a race would preempt threads at every allocation.
     if has_budgets && !(context.kit.has_races && scaffold::counts_allocations(package)) {
-        match build_runner(if is_judged { Parts::Both } else { Parts::Workloads }) {
+        match build_runner(if is_judged {
+            Parts::Both
+        } else {
+            Parts::Workloads
+        }) {
             // An error that only the workloads cause must cost only the budgets.
             Err(BuildError::Checks { .. }) => {}
             runner => programs.bench = Some(Ok(runner?)),
@@ -204,7 +236,10 @@ pub(super) fn build_checks(
 }
 
 /// Builds a library and a runner that serve only the budgets.
-fn build_bench(context: &Context, admitted: &Admitted) -> Result<Built<Arc<Executable>>, PrepareError> {
+fn build_bench(
+    context: &Context,
+    admitted: &Admitted,
+) -> Result<Built<Arc<Executable>>, PrepareError> {
     let workdir = Arc::new(context.build_dir()?);
     // The reference's own bench is the baseline: same sources, flags and compiler.
     let program = if is_reference(context, admitted) {
@@ -221,10 +256,14 @@ fn build_bench(context: &Context, admitted: &Admitted) -> Result<Built<Arc<Execu
             Ok(built) => built,
             Err(rejected) => return Ok(Err(rejected)),
         };
-        match builder.program(&scaffold::runner(&context.package, Parts::Workloads), &crates) {
+        match builder.program(
+            &scaffold::runner(&context.package, Parts::Workloads),
+            &crates,
+        ) {
             // The baseline shows that the workloads compile with the reference.
             Err(BuildError::Checks { errors, .. }) => {
-                return prebuilt::baseline(context).map(|_| Err(RunResults::BuildFailed { errors, findings }));
+                return prebuilt::baseline(context)
+                    .map(|_| Err(RunResults::BuildFailed { errors, findings }));
             }
             program => program?,
         }

@@ -34,7 +34,11 @@ fn sources_below(course: &Course, root: &str) -> Sources {
             _ => _ = sources.assets.insert(path.to_owned(), bytes.to_vec()),
         }
     }
-    if sources.manifest.as_ref().is_some_and(|text| text.contains("workspace")) {
+    if sources
+        .manifest
+        .as_ref()
+        .is_some_and(|text| text.contains("workspace"))
+    {
         sources.workspace = course.text("Cargo.toml").map(Into::into);
     }
     sources

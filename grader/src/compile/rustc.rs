@@ -76,12 +76,19 @@ pub struct Builder<'a> {
 impl Builder<'_> {
     /// Returns a compiler job with the common settings. Paths in its output are relative to `root`.
     fn job(&self, name: &str, root: &Path) -> Job {
-        let mut job = Job::new(self.toolchain.rustc(), self.out(), self.limits, Profile::Compile);
+        let mut job = Job::new(
+            self.toolchain.rustc(),
+            self.out(),
+            self.limits,
+            Profile::Compile,
+        );
         job.args = vec!["--crate-name".into(), name.into()];
         job.args.extend(flags::COMMON.iter().map(OsString::from));
-        job.args.extend(self.is_measured.then_some(flags::MEASURED.into()));
+        job.args
+            .extend(self.is_measured.then_some(flags::MEASURED.into()));
         if self.has_debug_info {
-            job.args.extend(flags::DEBUG_INFO.iter().map(OsString::from));
+            job.args
+                .extend(flags::DEBUG_INFO.iter().map(OsString::from));
         }
         if let Some(state) = self.incremental {
             job.args.push(flag("-Cincremental=", state));
@@ -89,13 +96,19 @@ impl Builder<'_> {
             job.args.push("-Ccodegen-units=1".into());
         }
         job.args.push(flag("--remap-path-prefix=", &root.join("=")));
-        if let Some(judged) = self.kit.judged.as_ref().filter(|_| self.kit.is_instrumented) {
+        if let Some(judged) = self
+            .kit
+            .judged
+            .as_ref()
+            .filter(|_| self.kit.is_instrumented)
+        {
             // A program that does not import the runner takes only its callbacks from the archive.
             job.args
                 .extend([LINKER_FLAG.into(), flag("-Clink-arg=", &judged.runner.path)]);
         }
         // Backtraces join relative paths to the compiler's working directory.
-        job.args.push(flag("--remap-path-prefix=", &self.out().join("=.")));
+        job.args
+            .push(flag("--remap-path-prefix=", &self.out().join("=.")));
         job.args.push(flag("-Ldependency=", &self.kit.dependencies));
         job.reads = vec![self.kit.dependencies.clone()];
         job.reads.extend(self.toolchain.readable());
@@ -109,8 +122,12 @@ impl Builder<'_> {
                     .iter()
                     .map(|(name, value)| (name.into(), value.into())),
             );
-            job.args
-                .extend(self.kit.script_cfgs.iter().map(|cfg| format!("--cfg={cfg}").into()));
+            job.args.extend(
+                self.kit
+                    .script_cfgs
+                    .iter()
+                    .map(|cfg| format!("--cfg={cfg}").into()),
+            );
         }
         job
     }
@@ -130,7 +147,9 @@ impl Builder<'_> {
     /// Lets a job import the submission's library and the prebuilt `libraries`.
     fn link_crates(&self, job: &mut Job, crates: &Crates, libraries: &[&[Library]]) {
         let prebuilt = libraries.iter().copied().flatten();
-        let mut named: BTreeMap<_, _> = prebuilt.map(|library| (&library.name, &library.path)).collect();
+        let mut named: BTreeMap<_, _> = prebuilt
+            .map(|library| (&library.name, &library.path))
+            .collect();
         if let Some(library) = &crates.library {
             named.insert(&self.suite.crate_name, library);
             job.reads.extend(library.parent().map(Path::to_owned));
@@ -151,8 +170,8 @@ impl Builder<'_> {
             if is_built(&outcome) {
                 let truncated = || BuildError::Truncated(output.to_owned());
                 // The metadata of a program is an empty file.
-                let is_empty =
-                    output.extension() == Some("rmeta".as_ref()) && job.args.contains(&"--crate-type=bin".into());
+                let is_empty = output.extension() == Some("rmeta".as_ref())
+                    && job.args.contains(&"--crate-type=bin".into());
                 return (is_empty || artifact::is_complete(output))
                     .then_some(outcome)
                     .ok_or_else(truncated);
@@ -164,8 +183,9 @@ impl Builder<'_> {
                 .map(BuildError::DamagedKit)
                 .map_or(Ok(outcome), Err)
         };
-        let is_final =
-            |outcome: &Outcome| is_built(outcome) || evidence::has_evidence(outcome, &job.limits, self.sandbox);
+        let is_final = |outcome: &Outcome| {
+            is_built(outcome) || evidence::has_evidence(outcome, &job.limits, self.sandbox)
+        };
         match self.control {
             Some(control) => retry::with_control(attempt, is_final, || control.compile()),
             None => attempt(),
@@ -213,9 +233,15 @@ fn describe(outcome: &Outcome) -> String {
     let stderr = String::from_utf8_lossy(&outcome.stderr);
     // The text of a crash has paths and thread IDs, which would vary between scorecards.
     let is_crash = !matches!(outcome.termination, Termination::Exited(status) if status != 101);
-    let mut lines = stderr.lines().filter(|line| !line.is_empty() && !line.starts_with('{'));
+    let mut lines = stderr
+        .lines()
+        .filter(|line| !line.is_empty() && !line.starts_with('{'));
     match lines.find(|line| !is_crash || runner::os_error::is_mentioned(line)) {
-        Some(line) => format!("it {}: {}", outcome.termination, diagnostics::plain(line, 400)),
+        Some(line) => format!(
+            "it {}: {}",
+            outcome.termination,
+            diagnostics::plain(line, 400)
+        ),
         None => format!("it {}", outcome.termination),
     }
 }

@@ -36,7 +36,9 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
     let (mut scripts, mut works) = ("None".to_owned(), "&[]");
     if parts != Parts::Workloads {
         main += "mod driver;\n";
-        scripts = format!("Some(|| {protocol}::serve(|| Box::new(<driver::Driver as Default>::default())))");
+        scripts = format!(
+            "Some(|| {protocol}::serve(|| Box::new(<driver::Driver as Default>::default())))"
+        );
         checks.clone_from(&package.driver);
     }
     if let Some(workload) = package.workload.as_ref().filter(|_| parts != Parts::Driver) {
@@ -48,7 +50,8 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
         }
     }
     let run = format!("runner::run(&runner::Runner {{ scripts: {scripts}, works: {works} }})");
-    main += &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
+    main +=
+        &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
     main += include_str!("hash_keys.rs.in");
     Scaffold {
         name: "runner",
@@ -67,7 +70,10 @@ pub fn counts_allocations(package: &Package) -> bool {
 /// programs.
 pub fn control(crates: &[&str], main: &str) -> Scaffold {
     // rustc only loads the crates that are named.
-    let imports: Vec<_> = crates.iter().map(|name| format!("use {name} as _;\n")).collect();
+    let imports: Vec<_> = crates
+        .iter()
+        .map(|name| format!("use {name} as _;\n"))
+        .collect();
     Scaffold {
         name: "control",
         main: format!("{main}\n{}", imports.concat()),

@@ -36,9 +36,9 @@ pub(super) fn selected(suite: &Suite, scope: &Scope) -> BTreeSet<usize> {
     if suite.tests.iter().all(|test| scope.contains(&test.id)) {
         // A handout has no files for secret tests.
         let has_file = |listed| {
-            suite
-                .target(listed)
-                .is_some_and(|target| target.kind != TargetKind::Test || suite.files.contains_key(&target.path))
+            suite.target(listed).is_some_and(|target| {
+                target.kind != TargetKind::Test || suite.files.contains_key(&target.path)
+            })
         };
         let programs = suite.listing.programs.iter().enumerate();
         let empty = programs.filter(|(_, listed)| listed.tests.is_empty() && has_file(listed));
@@ -56,13 +56,19 @@ pub(super) fn build(
     indices: &BTreeSet<usize>,
 ) -> Result<BTreeMap<usize, Result<TestProgram, String>>, BuildError> {
     let suite = &context.package.suite;
-    let mut order = Vec::from_iter(indices.iter().map(|index| (*index, &suite.listing.programs[*index])));
+    let mut order = Vec::from_iter(
+        indices
+            .iter()
+            .map(|index| (*index, &suite.listing.programs[*index])),
+    );
     // A submission's macro could include the compiler's output in a later, public test.
     order.sort_by_key(|(_, listed)| suite.is_secret(listed));
     let mut programs = BTreeMap::new();
     for (index, listed) in order {
         let program = match build_one(builder, admitted, crates, listed) {
-            Err(BuildError::Checks { text, errors, .. }) => Err(errors.first().map_or(text, |it| it.message.clone())),
+            Err(BuildError::Checks { text, errors, .. }) => {
+                Err(errors.first().map_or(text, |it| it.message.clone()))
+            }
             program => Ok(program?),
         };
         let mut found = program.iter().flat_map(|program| &program.listed);
@@ -84,10 +90,17 @@ pub(super) fn build_one(
     crates: &Crates,
     listed: &Listed,
 ) -> Result<TestProgram, BuildError> {
-    let unknown = || builder.checks_error(&format!("there is no target `{}`", listed.target), Vec::new());
+    let unknown = || {
+        builder.checks_error(
+            &format!("there is no target `{}`", listed.target),
+            Vec::new(),
+        )
+    };
     let target = builder.suite.target(listed).ok_or_else(unknown)?;
     match listed.kind {
-        TargetKind::Lib | TargetKind::Bin => builder.unit_test_program(admitted, crates, (target, listed)),
+        TargetKind::Lib | TargetKind::Bin => {
+            builder.unit_test_program(admitted, crates, (target, listed))
+        }
         TargetKind::Test => builder.test_program(admitted, crates, target),
         TargetKind::Doc => builder.doctest_program(admitted, crates, listed),
     }
@@ -118,25 +131,35 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
         if is_unit && !may_have_unit_tests {
             continue;
         } else if is_unit {
-            listed.unit_tests = builder.extract_unit_tests(&admitted, target).map_err(invalid)?;
+            listed.unit_tests = builder
+                .extract_unit_tests(&admitted, target)
+                .map_err(invalid)?;
         }
-        let program = build_one(&builder, &admitted, &crates, &listed).map_err(|error| match error {
-            BuildError::Refused(findings) => reference::rejection(&package.exercise, &RunResults::Refused { findings }),
-            error => error,
-        })?;
+        let program =
+            build_one(&builder, &admitted, &crates, &listed).map_err(|error| match error {
+                BuildError::Refused(findings) => {
+                    reference::rejection(&package.exercise, &RunResults::Refused { findings })
+                }
+                error => error,
+            })?;
         if is_unit {
             units::check_complete(&listed.unit_tests, &program.listed).map_err(invalid)?;
         }
         // A test whose body does not compile is still listed, and can be voided. Anything else
         // that was disabled may have been the source of further tests.
-        if let Some(Disabled { file, name, loss, .. }) = program.lost.parts.iter().find(|part| !part.is_listed) {
+        if let Some(Disabled {
+            file, name, loss, ..
+        }) = program.lost.parts.iter().find(|part| !part.is_listed)
+        {
             let part = if name.is_empty() {
                 "a macro call".to_owned()
             } else {
                 format!("`{name}`")
             };
             let problem = format!("{part} in `{file}` does not compile: {loss}");
-            return Err(invalid(units::clean(&problem, &harness::alias(admitted.sources()))).into());
+            return Err(
+                invalid(units::clean(&problem, &harness::alias(admitted.sources()))).into(),
+            );
         }
         listed.ignored = builder.list_tests(&program.path, &["--ignored"])?;
         listed.ignored.dedup();
@@ -146,7 +169,11 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
         programs.extend((has_code || !listed.tests.is_empty()).then_some(listed));
     }
     if let Some(library) = suite.library().filter(|library| library.has_doctests) {
-        programs.extend(builder.list_doctests(&admitted, &crates, library)?.map_err(invalid)?);
+        programs.extend(
+            builder
+                .list_doctests(&admitted, &crates, library)?
+                .map_err(invalid)?,
+        );
     }
     Ok(Listing {
         digest: suite.listing.digest.clone(),

@@ -42,19 +42,30 @@ impl Package {
     /// Returns whether every check names a requirement. `verify` holds such an exercise to the
     /// rules for new exercises. An adopted one keeps its starter and its reference as they are.
     pub fn is_specified(&self) -> bool {
-        self.checks.iter().all(|check| !check.requirements.is_empty())
+        self.checks
+            .iter()
+            .all(|check| !check.requirements.is_empty())
     }
 
     /// Reads as much of an exercise as it takes to list its tests. The package has no checks, and
     /// a placeholder for a rubric.
     pub fn unlisted(course: &Course, id: &ExerciseId) -> Result<Self, Invalid> {
-        let mut exercise = settings(course, id, &crates(course).map_err(Invalid)?).map_err(Invalid)?;
+        let mut exercise =
+            settings(course, id, &crates(course).map_err(Invalid)?).map_err(Invalid)?;
         let suite = Suite::unlisted(course, &exercise).map_err(|problem| Invalid(vec![problem]))?;
-        exercise.programs = suite.programs().map(|program| program.path.clone()).collect();
-        let check = CheckInfo::new(CheckId::new(CheckKind::Spec, "any"), Vec::new(), String::new());
+        exercise.programs = suite
+            .programs()
+            .map(|program| program.path.clone())
+            .collect();
+        let check = CheckInfo::new(
+            CheckId::new(CheckKind::Spec, "any"),
+            Vec::new(),
+            String::new(),
+        );
         let rubric = skeleton::fill(include_str!("skeleton/rubric.toml.in"), id);
         Ok(Self {
-            rubric: config::rubric("", &rubric, id, &[check], &CourseRules::default()).map_err(Invalid)?,
+            rubric: config::rubric("", &rubric, id, &[check], &CourseRules::default())
+                .map_err(Invalid)?,
             rubric_digest: String::new(),
             key: exercise_key(course, id),
             checks: Vec::new(),
@@ -87,15 +98,23 @@ pub struct NothingReleased;
 
 impl Catalog {
     /// Removes the exercises that are not released at `time`. Returns a note that names them.
-    pub fn retain_released(&mut self, time: jiff::Timestamp) -> Result<Option<Message>, NothingReleased> {
-        let unreleased = self.packages.extract_if(.., |id, _| !self.rules.is_released(id, time));
+    pub fn retain_released(
+        &mut self,
+        time: jiff::Timestamp,
+    ) -> Result<Option<Message>, NothingReleased> {
+        let unreleased = self
+            .packages
+            .extract_if(.., |id, _| !self.rules.is_released(id, time));
         let skipped: Vec<String> = unreleased.map(|(id, _)| id.into()).collect();
         if skipped.is_empty() {
             Ok(None)
         } else if self.packages.is_empty() {
             Err(NothingReleased)
         } else {
-            Ok(Some(msg!("note-unreleased", exercises = skipped.join(", "))))
+            Ok(Some(msg!(
+                "note-unreleased",
+                exercises = skipped.join(", ")
+            )))
         }
     }
 
@@ -122,7 +141,11 @@ impl Catalog {
         };
         let mut ids = Vec::new();
         for name in course.entries("exercises") {
-            let Some(id) = name.parse::<ExerciseId>().ok().filter(|id| id.as_str() == name) else {
+            let Some(id) = name
+                .parse::<ExerciseId>()
+                .ok()
+                .filter(|id| id.as_str() == name)
+            else {
                 let message = name.parse::<ExerciseId>().map_or_else(
                     |error| error.to_string(),
                     |id| format!("the folder must be named `{id}`"),
@@ -185,8 +208,12 @@ pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
         |handout| handout.manifest.course_exercises.clone(),
     );
     let (rules, concepts) = ("rubrics/course.toml", "rubrics/concepts.toml");
-    let rules = text(course, rules).and_then(|text| config::course(&course.label(rules), &text, &known));
-    let concepts = config::concepts(&course.label(concepts), &course.text(concepts).unwrap_or_default());
+    let rules =
+        text(course, rules).and_then(|text| config::course(&course.label(rules), &text, &known));
+    let concepts = config::concepts(
+        &course.label(concepts),
+        &course.text(concepts).unwrap_or_default(),
+    );
     match (rules, concepts) {
         (Ok(rules), Ok(concepts)) => {
             let mut unpublished = rules.exercises.clone();
@@ -202,7 +229,12 @@ pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
             })
         }
         (rules, concepts) => Err(Invalid(
-            rules.err().into_iter().chain(concepts.err()).flatten().collect(),
+            rules
+                .err()
+                .into_iter()
+                .chain(concepts.err())
+                .flatten()
+                .collect(),
         )),
     }
 }
@@ -248,7 +280,8 @@ fn drop_extensions(course: &Course, package: &mut Package) -> Result<(), Invalid
 ///
 /// Prose and mutants are left out, so editing or translating them rebuilds nothing.
 pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
-    let [checks, reference, starter] = ["exercises", "reference", "templates"].map(|part| format!("{part}/{exercise}"));
+    let [checks, reference, starter] =
+        ["exercises", "reference", "templates"].map(|part| format!("{part}/{exercise}"));
     let is_unused = |path: &str| {
         [".md", "/mutants.toml", "/tests.lock"]
             .iter()
@@ -257,7 +290,11 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
     let files = course.below(&checks).filter(|(path, _)| !is_unused(path));
     let files = files.chain(course.below(&reference));
     // Tests can read the starter's data, and its manifest adds to the allowed crates.
-    let files = files.chain(course.below(&starter).filter(|(path, _)| !path.ends_with(".rs")));
+    let files = files.chain(
+        course
+            .below(&starter)
+            .filter(|(path, _)| !path.ends_with(".rs")),
+    );
     let mut hasher = blake3::Hasher::new();
     for (path, bytes) in files.chain(course.path_crates().flat_map(|folder| course.below(folder))) {
         if path.ends_with("/exercise.toml")
@@ -277,7 +314,11 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
 /// Returns [`exercise_key`] combined with the list of tests. The kit does not depend on that list,
 /// but results do.
 fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite) -> String {
-    let parts = format!("{} {}", exercise_key(course, exercise), suite.listing.to_toml());
+    let parts = format!(
+        "{} {}",
+        exercise_key(course, exercise),
+        suite.listing.to_toml()
+    );
     blake3::hash(parts.as_bytes()).to_hex()[..16].to_owned()
 }
 
@@ -326,11 +367,16 @@ fn packages_of(
 }
 
 /// Reads exercise.toml and shims.rs.
-fn settings(course: &Course, id: &ExerciseId, crates: &BTreeSet<String>) -> Result<Exercise, Vec<Diagnostic>> {
+fn settings(
+    course: &Course,
+    id: &ExerciseId,
+    crates: &BTreeSet<String>,
+) -> Result<Exercise, Vec<Diagnostic>> {
     let [file, shims] = ["exercise.toml", "shims.rs"].map(|name| format!("exercises/{id}/{name}"));
     let mut exercise = config::exercise(&course.label(&file), &text(course, &file)?, id, crates)?;
     if let Some(text) = course.text(&shims) {
-        exercise.shims = discovery::shims(&shims, &text).map_err(|problem| vec![unparsed(course, problem)])?;
+        exercise.shims =
+            discovery::shims(&shims, &text).map_err(|problem| vec![unparsed(course, problem)])?;
     }
     Ok(exercise)
 }
@@ -344,18 +390,26 @@ fn package(
     let path = |name: &str| format!("exercises/{id}/{name}");
     let file = |name: &str| text(course, &path(name));
     let unparsed = |problems: Vec<Problem>| {
-        let problems = problems.into_iter().map(|problem| unparsed(course, problem));
+        let problems = problems
+            .into_iter()
+            .map(|problem| unparsed(course, problem));
         problems.collect::<Vec<_>>()
     };
     let mut exercise = settings(course, id, crates)?;
     let (suite, mut checks) = Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
-    exercise.programs = suite.programs().map(|program| program.path.clone()).collect();
-    let published = course.handout().and_then(|handout| handout.manifest.exercises.get(id));
+    exercise.programs = suite
+        .programs()
+        .map(|program| program.path.clone())
+        .collect();
+    let published = course
+        .handout()
+        .and_then(|handout| handout.manifest.exercises.get(id));
     let hidden = if published.is_some() || !course.has_hidden_checks(id) {
         Vec::new()
     } else {
         let modules = course.texts(&path("judge"));
-        discovery::hidden_checks(&path("judge.rs"), &file("judge.rs")?, &modules).map_err(unparsed)?
+        discovery::hidden_checks(&path("judge.rs"), &file("judge.rs")?, &modules)
+            .map_err(unparsed)?
     };
     checks.extend(hidden.into_iter().map(|check| {
         CheckInfo::new(
@@ -372,7 +426,11 @@ fn package(
         )
     }));
     if published.is_none() {
-        link_invariants(&course.label(&path("exercise.toml")), &exercise, &mut checks)?;
+        link_invariants(
+            &course.label(&path("exercise.toml")),
+            &exercise,
+            &mut checks,
+        )?;
     }
     // A handout has no judge sources, so its manifest lists the checks.
     if let Some(published) = published {
@@ -384,7 +442,13 @@ fn package(
     }
     let rubric_path = format!("rubrics/{id}.toml");
     let rubric_text = text(course, &rubric_path)?;
-    let rubric = config::rubric(&course.label(&rubric_path), &rubric_text, id, &checks, rules)?;
+    let rubric = config::rubric(
+        &course.label(&rubric_path),
+        &rubric_text,
+        id,
+        &checks,
+        rules,
+    )?;
     let mut driver = Vec::new();
     if course.has_judge(id) {
         driver.push(("driver.rs".to_owned(), file("driver.rs")?));
@@ -408,7 +472,10 @@ fn package(
     Ok(Package {
         exercise,
         checks,
-        key: published.map_or_else(|| package_key(course, id, &suite), |published| published.key.clone()),
+        key: published.map_or_else(
+            || package_key(course, id, &suite),
+            |published| published.key.clone(),
+        ),
         suite,
         driver,
         workload,
@@ -418,7 +485,11 @@ fn package(
 }
 
 /// Records in each check the invariants that list it. Fails if one lists an unknown check.
-fn link_invariants(file: &str, exercise: &Exercise, checks: &mut [CheckInfo]) -> Result<(), Vec<Diagnostic>> {
+fn link_invariants(
+    file: &str,
+    exercise: &Exercise,
+    checks: &mut [CheckInfo],
+) -> Result<(), Vec<Diagnostic>> {
     let mut problems = Vec::new();
     for invariant in &exercise.invariants {
         for id in &invariant.checks {
@@ -426,13 +497,20 @@ fn link_invariants(file: &str, exercise: &Exercise, checks: &mut [CheckInfo]) ->
                 Some(check) => check.invariants.push(invariant.id.clone()),
                 None => problems.push(Diagnostic::about(
                     file.to_owned(),
-                    format!("the invariant `{}` lists the unknown check `{id}`", invariant.id),
+                    format!(
+                        "the invariant `{}` lists the unknown check `{id}`",
+                        invariant.id
+                    ),
                     "correct its name, or remove it from `checks`",
                 )),
             }
         }
     }
-    if problems.is_empty() { Ok(()) } else { Err(problems) }
+    if problems.is_empty() {
+        Ok(())
+    } else {
+        Err(problems)
+    }
 }
 
 /// Returns the names of the workspace dependencies, which exercises may allow.

@@ -40,7 +40,11 @@ const JUDGE: &str = "pub fn main() -> std::process::ExitCode {
 }
 ";
 
-const HIDDEN: [(&str, &str); 3] = [("protocol.rs", PROTOCOL), ("driver.rs", DRIVER), ("judge.rs", JUDGE)];
+const HIDDEN: [(&str, &str); 3] = [
+    ("protocol.rs", PROTOCOL),
+    ("driver.rs", DRIVER),
+    ("judge.rs", JUDGE),
+];
 
 /// Returns the source of a judge that has no hidden checks. It still measures budgets.
 pub(super) fn judge(id: &ExerciseId) -> String {
@@ -51,7 +55,9 @@ pub(super) fn judge(id: &ExerciseId) -> String {
 pub(super) fn add_runtimes(files: &mut Tree) {
     for (path, bytes) in embedded::files() {
         if path == "Cargo.toml"
-            && let Some(merged) = files.get(path).and_then(|own| merge_dependencies(bytes, own))
+            && let Some(merged) = files
+                .get(path)
+                .and_then(|own| merge_dependencies(bytes, own))
         {
             files.insert(path.to_owned(), merged.into_bytes().into());
         } else if path.starts_with("grader/") || path.starts_with("Cargo.") {
@@ -64,7 +70,10 @@ pub(super) fn add_runtimes(files: &mut Tree) {
 /// `None` if `own` is not TOML, which the catalog reports.
 fn merge_dependencies(built_in: &[u8], own: &[u8]) -> Option<String> {
     fn dependencies(manifest: &mut Table) -> Option<&mut Table> {
-        manifest.get_mut("workspace")?.get_mut("dependencies")?.as_table_mut()
+        manifest
+            .get_mut("workspace")?
+            .get_mut("dependencies")?
+            .as_table_mut()
     }
     let mut merged: Table = toml::from_slice(built_in).ok()?;
     let mut own: Table = toml::from_slice(own).ok()?;
@@ -74,11 +83,16 @@ fn merge_dependencies(built_in: &[u8], own: &[u8]) -> Option<String> {
 
 /// Adds the files that cargo needs to build each exercise.
 pub(super) fn add_exercise_files(files: &mut Tree) {
-    let names = files
-        .keys()
-        .filter_map(|path| path.strip_prefix("exercises/")?.strip_suffix("/exercise.toml"));
+    let names = files.keys().filter_map(|path| {
+        path.strip_prefix("exercises/")?
+            .strip_suffix("/exercise.toml")
+    });
     let ids: Vec<ExerciseId> = names
-        .filter_map(|name| name.parse().ok().filter(|id: &ExerciseId| id.as_str() == name))
+        .filter_map(|name| {
+            name.parse()
+                .ok()
+                .filter(|id: &ExerciseId| id.as_str() == name)
+        })
         .collect();
     for id in ids {
         let path = |name: &str| format!("exercises/{id}/{name}");
@@ -93,11 +107,17 @@ pub(super) fn add_exercise_files(files: &mut Tree) {
         }
         let mut added = vec![(path("main.rs"), MAIN.to_owned())];
         // With only some of the three, the catalog reports the others as missing.
-        if HIDDEN.iter().all(|(name, _)| !files.contains_key(&path(name))) {
+        if HIDDEN
+            .iter()
+            .all(|(name, _)| !files.contains_key(&path(name)))
+        {
             added.extend(HIDDEN.map(|(name, text)| (path(name), fill(text, &id))));
         }
         if !files.contains_key(&path("Cargo.toml")) {
-            added.push((path("Cargo.toml"), checks_manifest(&id, &settings, &manifest)));
+            added.push((
+                path("Cargo.toml"),
+                checks_manifest(&id, &settings, &manifest),
+            ));
         }
         for (path, text) in added {
             files.entry(path).or_insert(text.into_bytes().into());
@@ -114,10 +134,18 @@ pub(super) fn needs_judge(files: &Tree, id: &ExerciseId) -> bool {
 /// Returns the lines that depend on the allowed crates and on `extra`. The catalog reports invalid
 /// `settings`.
 fn dependencies(settings: &Table, extra: &[&str]) -> String {
-    let allowed = settings.get("crates").and_then(Value::as_array).into_iter().flatten();
-    let allowed = allowed.filter_map(Value::as_str).filter(|name| !extra.contains(name));
+    let allowed = settings
+        .get("crates")
+        .and_then(Value::as_array)
+        .into_iter()
+        .flatten();
+    let allowed = allowed
+        .filter_map(Value::as_str)
+        .filter(|name| !extra.contains(name));
     let lines = allowed.chain(extra.iter().copied());
-    lines.map(|name| format!("{name}.workspace = true\n")).collect()
+    lines
+        .map(|name| format!("{name}.workspace = true\n"))
+        .collect()
 }
 
 fn reference_manifest(id: &ExerciseId, settings: &Table) -> String {
@@ -126,7 +154,9 @@ fn reference_manifest(id: &ExerciseId, settings: &Table) -> String {
         _ => String::new(),
     };
     let dependencies = dependencies(settings, &[]);
-    format!("[package]\nname = \"{id}\"\nedition = \"2024\"\n{library}[dependencies]\n{dependencies}")
+    format!(
+        "[package]\nname = \"{id}\"\nedition = \"2024\"\n{library}[dependencies]\n{dependencies}"
+    )
 }
 
 fn checks_manifest(id: &ExerciseId, settings: &Table, reference: &[u8]) -> String {

@@ -31,7 +31,11 @@ pub struct Location {
 
 impl Diagnostic {
     /// A problem of a whole file.
-    pub fn about(file: impl Into<String>, message: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub fn about(
+        file: impl Into<String>,
+        message: impl Into<String>,
+        remedy: impl Into<String>,
+    ) -> Self {
         Self {
             file: file.into(),
             location: None,

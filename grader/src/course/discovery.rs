@@ -61,8 +61,12 @@ impl Problem {
 
 /// Parses a file. Function bodies are skipped for speed, as discovery does not need them.
 fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
-    let wrong = |at, error: &dyn fmt::Display| Problem::new(file, at, format!("is not valid Rust: {error}"));
-    let tokens: TokenStream = text.parse().map_err(|error: LexError| wrong(error.span(), &error))?;
+    let wrong = |at, error: &dyn fmt::Display| {
+        Problem::new(file, at, format!("is not valid Rust: {error}"))
+    };
+    let tokens: TokenStream = text
+        .parse()
+        .map_err(|error: LexError| wrong(error.span(), &error))?;
     syn::parse2(without_bodies(tokens)).map_err(|error| wrong(error.span(), &error))
 }
 

@@ -24,7 +24,9 @@ fn unpack(mut rest: &'static [u8]) -> impl Iterator<Item = (&'static str, &'stat
         rest.split_off(..length as usize)
     };
     std::iter::from_fn(move || {
-        let path = str::from_utf8(field()?).ok().filter(|path| !path.is_empty())?;
+        let path = str::from_utf8(field()?)
+            .ok()
+            .filter(|path| !path.is_empty())?;
         Some((path, field()?))
     })
 }
@@ -52,9 +54,12 @@ pub fn is_erased() -> bool {
 pub fn erased_program() -> io::Result<Vec<u8>> {
     let (blob, mut program) = (course(), fs_err::read("/proc/self/exe")?);
     if is_present() {
-        let start = program.windows(blob.len()).position(|window| window == blob);
-        let start =
-            start.ok_or_else(|| io::Error::other("cannot find the course in this program; use an unmodified build"))?;
+        let start = program
+            .windows(blob.len())
+            .position(|window| window == blob);
+        let start = start.ok_or_else(|| {
+            io::Error::other("cannot find the course in this program; use an unmodified build")
+        })?;
         program[start..start + blob.len()].fill(0);
     }
     Ok(program)

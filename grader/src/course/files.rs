@@ -45,7 +45,9 @@ pub enum Origin {
 #[derive(Debug, thiserror::Error)]
 pub enum CourseError {
     /// A required file or folder is missing.
-    #[error("`{0}` is not a course: it has no `{1}`; give the directory that holds `exercises/` and `rubrics/`")]
+    #[error(
+        "`{0}` is not a course: it has no `{1}`; give the directory that holds `exercises/` and `rubrics/`"
+    )]
     NotACourse(PathBuf, &'static str),
     /// A manifest depends on a path that is not a crate in the course's directory.
     #[error(
@@ -64,7 +66,9 @@ pub enum CourseError {
     )]
     NoRubrics(PathBuf),
     /// A file in the `--rubrics` directory matches no exercise.
-    #[error("`{0}` matches no rubric of the course; name it after its exercise, as in `ex00.toml`, or remove it")]
+    #[error(
+        "`{0}` matches no rubric of the course; name it after its exercise, as in `ex00.toml`, or remove it"
+    )]
     NoRubric(PathBuf),
 }
 
@@ -97,12 +101,14 @@ impl Course {
                 return Err(CourseError::NotACourse(root.to_owned(), part));
             }
         }
-        let is_unread = |files: &Tree, folder: &String| !files.contains_key(&format!("{folder}/Cargo.toml"));
+        let is_unread =
+            |files: &Tree, folder: &String| !files.contains_key(&format!("{folder}/Cargo.toml"));
         while let Some(folder) = path_crates::find(&files)
             .into_iter()
             .find(|folder| is_unread(&files, folder))
         {
-            if !folder.is_empty() && !folder.starts_with(['/', '.']) && root.join(&folder).is_dir() {
+            if !folder.is_empty() && !folder.starts_with(['/', '.']) && root.join(&folder).is_dir()
+            {
                 files.append(&mut read_tree(root, &root.join(&folder))?);
             }
             if is_unread(&files, &folder) {
@@ -200,8 +206,12 @@ impl Course {
     /// Replaces the file `name` of `rubrics/` with the `text` of `source`, unless it is replaced already.
     pub fn offer_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
         if !self.has_replaced_rubric(name) {
-            let (path, original) = (format!("rubrics/{name}"), self.original_rubric(name).into_owned());
-            self.files.insert(path.clone(), text.as_bytes().to_vec().into());
+            let (path, original) = (
+                format!("rubrics/{name}"),
+                self.original_rubric(name).into_owned(),
+            );
+            self.files
+                .insert(path.clone(), text.as_bytes().to_vec().into());
             self.replaced.insert(path, (source, original));
         }
     }
@@ -270,7 +280,12 @@ impl Course {
     pub fn texts(&self, folder: &str) -> BTreeMap<String, String> {
         let skip = folder.trim_end_matches('/').len() + 1;
         self.below(folder)
-            .map(|(path, bytes)| (path[skip..].to_owned(), String::from_utf8_lossy(bytes).into_owned()))
+            .map(|(path, bytes)| {
+                (
+                    path[skip..].to_owned(),
+                    String::from_utf8_lossy(bytes).into_owned(),
+                )
+            })
             .collect()
     }
 
@@ -300,10 +315,16 @@ pub fn hash_file(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
 
 /// Reads the files at or below `path`, keyed by their path relative to `root`.
 pub(super) fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
-    let included = |entry: &walkdir::DirEntry| entry.depth() == 0 || !is_ignored(&entry.file_name().to_string_lossy());
+    let included = |entry: &walkdir::DirEntry| {
+        entry.depth() == 0 || !is_ignored(&entry.file_name().to_string_lossy())
+    };
     let mut files = Tree::new();
     // Unlike a submission, a course is trusted, and is often assembled from links.
-    for entry in WalkDir::new(path).follow_links(true).into_iter().filter_entry(included) {
+    for entry in WalkDir::new(path)
+        .follow_links(true)
+        .into_iter()
+        .filter_entry(included)
+    {
         let entry = entry.map_err(io::Error::from)?;
         if !entry.file_type().is_file() {
             continue;
@@ -312,7 +333,10 @@ pub(super) fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
             return Err(CourseError::TooLarge(entry.into_path()));
         }
         let name = entry.path().strip_prefix(root).unwrap_or(entry.path());
-        files.insert(name.to_string_lossy().into_owned(), fs_err::read(entry.path())?.into());
+        files.insert(
+            name.to_string_lossy().into_owned(),
+            fs_err::read(entry.path())?.into(),
+        );
     }
     Ok(files)
 }

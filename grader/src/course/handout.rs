@@ -84,9 +84,13 @@ impl Handout {
     /// Reads the manifest in `root`. The other files are not checked yet.
     pub fn open(root: &Path) -> Result<Self, Damaged> {
         let path = root.join(MANIFEST_DIGEST);
-        let digest = fs::read_to_string(&path).map_err(|_| Damaged(path))?.trim().to_owned();
+        let digest = fs::read_to_string(&path)
+            .map_err(|_| Damaged(path))?
+            .trim()
+            .to_owned();
         let path = root.join(MANIFEST);
-        let manifest = serde_json::from_slice(&read_checked(&path, &digest)?).map_err(|_| Damaged(path))?;
+        let manifest =
+            serde_json::from_slice(&read_checked(&path, &digest)?).map_err(|_| Damaged(path))?;
         Ok(Self {
             root: root.to_owned(),
             manifest,
@@ -116,12 +120,17 @@ impl Handout {
         let exercises: Vec<_> = exercises
             .filter_map(|id| self.manifest.exercises.get_key_value(id))
             .collect();
-        let partial = exercises.iter().filter(|(_, exercise)| exercise.omitted_tests > 0);
+        let partial = exercises
+            .iter()
+            .filter(|(_, exercise)| exercise.omitted_tests > 0);
         let ids: Vec<_> = partial.map(|(id, _)| id.as_str()).collect();
         let is_judged = exercises.iter().any(|(_, exercise)| exercise.is_judged);
         let secret = msg!("note-secret-tests", exercises = ids.join(", "));
         let general = self.manifest.options.notice(is_judged);
-        general.into_iter().chain((!ids.is_empty()).then_some(secret)).collect()
+        general
+            .into_iter()
+            .chain((!ids.is_empty()).then_some(secret))
+            .collect()
     }
 
     /// Checks every file against the manifest.
@@ -132,7 +141,10 @@ impl Handout {
         let mut state = self.digest.clone();
         for path in self.paths().map(|path| self.root.join(path)) {
             let file = fs::metadata(&path).map_err(|_| Damaged(path))?;
-            state += &format!("{:?}", (file.ino(), file.len(), file.ctime(), file.ctime_nsec()));
+            state += &format!(
+                "{:?}",
+                (file.ino(), file.len(), file.ctime(), file.ctime_nsec())
+            );
         }
         let record = cache_dir.join("verified-handout");
         if fs::read_to_string(&record).is_ok_and(|recorded| recorded == state) {

@@ -8,7 +8,8 @@ use super::Course;
 use super::extracted::{Example, UnitTests};
 use crate::model::ids::ExerciseId;
 
-const HEADER: &str = "# The tests that the compiler lists. `moulinette verify` updates this file.\n";
+const HEADER: &str =
+    "# The tests that the compiler lists. `moulinette verify` updates this file.\n";
 
 /// The tests of one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

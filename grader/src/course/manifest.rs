@@ -43,9 +43,16 @@ impl Manifest {
 
     fn parse(course: &Course, folder: &str, text: &str) -> Self {
         let mut table = text.parse().unwrap_or_default();
-        let root = course.bytes("Cargo.toml").filter(|_| text.contains("workspace"));
+        let root = course
+            .bytes("Cargo.toml")
+            .filter(|_| text.contains("workspace"));
         let root = toml::from_slice(root.unwrap_or_default()).unwrap_or_default();
-        inherit(&mut table, &root, |path| join(folder, path), |path| join("", path));
+        inherit(
+            &mut table,
+            &root,
+            |path| join(folder, path),
+            |path| join("", path),
+        );
         Self {
             folder: folder.to_owned(),
             text: text.to_owned(),
@@ -63,11 +70,17 @@ impl Manifest {
         );
         if !table.contains_key("package") {
             let (name, edition) = (suite.package.as_str(), suite.targets[0].edition.as_str());
-            table.extend(toml::toml! { package = { name = name, version = "0.1.0", edition = edition } });
+            table.extend(
+                toml::toml! { package = { name = name, version = "0.1.0", edition = edition } },
+            );
         }
 
-        let public = suite.files_for(false).filter(|(path, _)| path.ends_with(".rs"));
-        let public: String = public.map(|(_, bytes)| String::from_utf8_lossy(bytes)).collect();
+        let public = suite
+            .files_for(false)
+            .filter(|(path, _)| path.ends_with(".rs"));
+        let public: String = public
+            .map(|(_, bytes)| String::from_utf8_lossy(bytes))
+            .collect();
         let mut missing: Table = declared(&reference).collect();
         missing.retain(|name, _| {
             let import = name.replace('-', "_");
@@ -76,17 +89,28 @@ impl Manifest {
         });
         for (name, mut entry) in missing {
             entry.as_table_mut().map(|entry| entry.remove("optional"));
-            let own = table.entry("dev-dependencies").or_insert(Table::new().into());
+            let own = table
+                .entry("dev-dependencies")
+                .or_insert(Table::new().into());
             own.as_table_mut().map(|own| own.insert(name, entry));
         }
 
         // Cargo rejects a target whose file is missing.
-        let mut tests = table.get("test").and_then(Value::as_array).cloned().unwrap_or_default();
+        let mut tests = table
+            .get("test")
+            .and_then(Value::as_array)
+            .cloned()
+            .unwrap_or_default();
         let finds_tests = table["package"].get("autotests") != Some(&false.into());
-        for target in suite.targets.iter().filter(|target| target.kind == TargetKind::Test) {
+        for target in suite
+            .targets
+            .iter()
+            .filter(|target| target.kind == TargetKind::Test)
+        {
             let (name, path) = (target.name.as_str(), target.path.as_str());
             let is_other = |entry: &Value| entry.get("name").and_then(Value::as_str) != Some(name);
-            let is_found = [format!("tests/{name}.rs"), format!("tests/{name}/main.rs")].contains(&target.path);
+            let is_found = [format!("tests/{name}.rs"), format!("tests/{name}/main.rs")]
+                .contains(&target.path);
             if suite.secret.contains(path) {
                 tests.retain(is_other);
             } else if !(finds_tests && is_found) && tests.iter().all(is_other) {
@@ -100,7 +124,10 @@ impl Manifest {
 
     /// Returns the name of the package.
     pub fn name(&self) -> &str {
-        let name = self.table.get("package").and_then(|package| package.get("name"));
+        let name = self
+            .table
+            .get("package")
+            .and_then(|package| package.get("name"));
         name.and_then(Value::as_str).unwrap_or_default()
     }
 
@@ -113,11 +140,14 @@ impl Manifest {
     pub fn path_crates(&self, course: &Course) -> BTreeMap<String, Self> {
         let (mut found, mut pending) = (BTreeMap::new(), vec![self.table.clone()]);
         while let Some(mut table) = pending.pop() {
-            for folder in dependencies(&mut table).filter_map(|(_, entry)| entry.get("path")?.as_str()) {
+            for folder in
+                dependencies(&mut table).filter_map(|(_, entry)| entry.get("path")?.as_str())
+            {
                 if folder != self.folder && !found.contains_key(folder) {
                     let mut other = Self::read(course, folder);
                     // Its own tests are never built.
-                    let is_unused = |key: &str| ROOT_KEYS.contains(&key) || key == "dev-dependencies";
+                    let is_unused =
+                        |key: &str| ROOT_KEYS.contains(&key) || key == "dev-dependencies";
                     other.table.retain(|key, _| !is_unused(key));
                     pending.push(other.table.clone());
                     found.insert(folder.to_owned(), other);
@@ -133,13 +163,19 @@ impl Manifest {
     /// # Errors
     ///
     /// Fails if a path crate is part of a solution.
-    pub fn export(self, course: &Course, locate: &dyn Fn(&str) -> String) -> io::Result<BTreeMap<String, Vec<u8>>> {
+    pub fn export(
+        self,
+        course: &Course,
+        locate: &dyn Fn(&str) -> String,
+    ) -> io::Result<BTreeMap<String, Vec<u8>>> {
         let mut files = BTreeMap::new();
         let others = self.path_crates(course);
         for folder in others.keys() {
             require_public(folder)?;
             let moved = course.below(folder);
-            files.extend(moved.map(|(path, bytes)| (locate(folder) + &path[folder.len()..], bytes.to_vec())));
+            files.extend(
+                moved.map(|(path, bytes)| (locate(folder) + &path[folder.len()..], bytes.to_vec())),
+            );
         }
         for manifest in others.into_values().chain([self]) {
             let path = locate(&manifest.folder) + "/Cargo.toml";
@@ -154,7 +190,8 @@ impl Manifest {
             move_path(entry, |path| relative(&locate(&self.folder), &locate(path)));
         }
         let mut unchanged = [self.text.clone(), self.text + "\n[workspace]\n"].into_iter();
-        let unchanged = unchanged.find(|text| text.parse().is_ok_and(|table: Table| table == self.table));
+        let unchanged =
+            unchanged.find(|text| text.parse().is_ok_and(|table: Table| table == self.table));
         unchanged.unwrap_or_else(|| to_text(self.table))
     }
 }
@@ -176,8 +213,8 @@ pub fn allowed(course: &Course, exercise: &Exercise) -> Table {
         .crates
         .iter()
         .map(|name| format!("dependencies.{name:?}.workspace = true\n"));
-    let [starter, reference] =
-        ["templates", "reference"].map(|part| Manifest::read(course, &format!("{part}/{}", exercise.id)));
+    let [starter, reference] = ["templates", "reference"]
+        .map(|part| Manifest::read(course, &format!("{part}/{}", exercise.id)));
     let manifests = [
         starter,
         Manifest::parse(course, "", &listed.collect::<String>()),
@@ -202,7 +239,12 @@ pub fn require_public(folder: &str) -> io::Result<()> {
 /// Replaces the values that `manifest` inherits with those in its workspace's manifest, `root`.
 ///
 /// `own` rewrites the paths of dependencies that the manifest gives, and `shared` the inherited ones.
-pub fn inherit(manifest: &mut Table, root: &Table, own: impl Fn(&str) -> String, shared: impl Fn(&str) -> String) {
+pub fn inherit(
+    manifest: &mut Table,
+    root: &Table,
+    own: impl Fn(&str) -> String,
+    shared: impl Fn(&str) -> String,
+) {
     let inherited = |keys: &[&str]| {
         keys.iter()
             .try_fold(root.get("workspace")?, |value, key| value.get(key))
@@ -216,7 +258,8 @@ pub fn inherit(manifest: &mut Table, root: &Table, own: impl Fn(&str) -> String,
     if let Some(Value::Table(package)) = manifest.get_mut("package") {
         package.remove("workspace");
         // These name files of the workspace, which are not copied.
-        package.retain(|key, value| !(inherits(value) && ["readme", "license-file"].contains(&key)));
+        package
+            .retain(|key, value| !(inherits(value) && ["readme", "license-file"].contains(&key)));
         for (key, value) in package {
             replace(value, &["package", key]);
         }
@@ -243,7 +286,9 @@ fn inherit_dependency(own: &Value, base: &Value) -> Value {
     };
     for (key, value) in own.as_table().into_iter().flatten() {
         match (key.as_str(), merged.get_mut(key), value) {
-            ("features", Some(Value::Array(features)), Value::Array(more)) => features.extend(more.clone()),
+            ("features", Some(Value::Array(features)), Value::Array(more)) => {
+                features.extend(more.clone())
+            }
             ("workspace", ..) | ("default-features", _, Value::Boolean(false)) => {}
             _ => _ = merged.insert(key.clone(), value.clone()),
         }
@@ -262,7 +307,9 @@ pub fn dependencies(manifest: &mut Table) -> impl Iterator<Item = (&String, &mut
             "patch" => tables.extend(entries(value).map(|(_, table)| table)),
             "target" => {
                 let nested = entries(value).flat_map(|(_, target)| entries(target));
-                tables.extend(nested.filter_map(|(key, table)| DEPENDENCIES.contains(&key.as_str()).then_some(table)));
+                tables.extend(nested.filter_map(|(key, table)| {
+                    DEPENDENCIES.contains(&key.as_str()).then_some(table)
+                }));
             }
             key if DEPENDENCIES.contains(&key) => tables.push(value),
             _ => {}
@@ -273,7 +320,8 @@ pub fn dependencies(manifest: &mut Table) -> impl Iterator<Item = (&String, &mut
 
 /// Returns the crates that tests can use on every platform.
 fn declared(manifest: &Table) -> impl Iterator<Item = (String, Value)> {
-    let tables = ["dependencies", "dev-dependencies"].map(|key| manifest.get(key)?.as_table().cloned());
+    let tables =
+        ["dependencies", "dev-dependencies"].map(|key| manifest.get(key)?.as_table().cloned());
     tables.into_iter().flatten().flatten()
 }
 
@@ -286,7 +334,11 @@ pub fn move_path(entry: &mut Value, to: impl Fn(&str) -> String) {
 
 /// Returns the path from one folder to another. Both are relative to the same root.
 fn relative(from: &str, to: &str) -> String {
-    let shared = from.split('/').zip(to.split('/')).take_while(|(a, b)| a == b).count();
+    let shared = from
+        .split('/')
+        .zip(to.split('/'))
+        .take_while(|(a, b)| a == b)
+        .count();
     let up = from.split('/').skip(shared).map(|_| "..");
     let parts: Vec<_> = up.chain(to.split('/').skip(shared)).collect();
     if parts.is_empty() {
@@ -312,7 +364,10 @@ mod tests {
 
     #[test]
     fn paths_are_relative_to_the_new_folder() {
-        assert_eq!(relative("lists", ".moulinette/crates/a"), "../.moulinette/crates/a");
+        assert_eq!(
+            relative("lists", ".moulinette/crates/a"),
+            "../.moulinette/crates/a"
+        );
         assert_eq!(relative("crates/a", "crates/b"), "../b");
         assert_eq!(relative("lists", "lists/helper"), "helper");
         assert_eq!(relative("lists", "lists"), ".");

@@ -13,11 +13,19 @@ pub const DEPENDENCY_TABLES: [&str; 3] = ["dependencies", "dev-dependencies", "b
 /// course. One that is outside the course starts with `..` or `/`.
 pub(super) fn find(files: &Tree) -> BTreeSet<String> {
     let is_start = |folder: &&str| {
-        let exercise = folder.strip_prefix("reference/").or(folder.strip_prefix("templates/"));
+        let exercise = folder
+            .strip_prefix("reference/")
+            .or(folder.strip_prefix("templates/"));
         exercise.is_some_and(|id| !id.contains('/'))
     };
-    let folders = files.keys().filter_map(|path| path.strip_suffix("/Cargo.toml"));
-    let mut pending: Vec<String> = folders.filter(is_start).chain([""]).map(str::to_owned).collect();
+    let folders = files
+        .keys()
+        .filter_map(|path| path.strip_suffix("/Cargo.toml"));
+    let mut pending: Vec<String> = folders
+        .filter(is_start)
+        .chain([""])
+        .map(str::to_owned)
+        .collect();
     let mut found = BTreeSet::new();
     while let Some(folder) = pending.pop() {
         let text = files
@@ -30,7 +38,10 @@ pub(super) fn find(files: &Tree) -> BTreeSet<String> {
         else {
             continue;
         };
-        for path in dependency_paths(&manifest).into_iter().map(|path| join(&folder, path)) {
+        for path in dependency_paths(&manifest)
+            .into_iter()
+            .map(|path| join(&folder, path))
+        {
             let is_grader = path == "grader" || path.starts_with("grader/");
             if !is_grader && found.insert(path.clone()) {
                 pending.push(path);
@@ -58,7 +69,9 @@ fn dependency_paths(manifest: &Table) -> Vec<&str> {
         .chain(values("patch"))
         .filter_map(Value::as_table)
         .flat_map(Table::values);
-    entries.filter_map(|entry| entry.get("path")?.as_str()).collect()
+    entries
+        .filter_map(|entry| entry.get("path")?.as_str())
+        .collect()
 }
 
 /// Joins two paths, and resolves `.` and `..` as far as possible.

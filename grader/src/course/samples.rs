@@ -27,7 +27,9 @@ pub const EXPECTED: &str = "expected.toml";
 #[derive(Debug, thiserror::Error)]
 pub enum SampleError {
     /// There is no such sample or base.
-    #[error("there is no `{0}`; name a sample of `{FOLDER}`, or as a base `starter`, `starter.LANG` or `reference`")]
+    #[error(
+        "there is no `{0}`; name a sample of `{FOLDER}`, or as a base `starter`, `starter.LANG` or `reference`"
+    )]
     Missing(String),
     /// A sample has a patch and another file.
     #[error("`{0}` has both {PATCH} and `{1}`; remove one of them")]
@@ -63,7 +65,13 @@ pub fn files(course: &Course, sample: &str) -> Result<Files, SampleError> {
 
 /// Like [`files`], for a solution of `exercise` that is stored in a `folder` outside the course.
 pub fn files_in(course: &Course, exercise: &str, folder: &Path) -> Result<Files, SampleError> {
-    apply_own_patch(course, exercise, folder.display().to_string(), read_crate(folder)?, &[])
+    apply_own_patch(
+        course,
+        exercise,
+        folder.display().to_string(),
+        read_crate(folder)?,
+        &[],
+    )
 }
 
 /// Returns the files that a patch with `Base: NAME` starts from, given `exNN/NAME`.
@@ -105,7 +113,13 @@ fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, S
         return Err(SampleError::Missing(sample.to_owned()));
     }
     let exercise = sample.split('/').next().unwrap_or_default();
-    apply_own_patch(course, exercise, folder, own, &[dependents, &[sample]].concat())
+    apply_own_patch(
+        course,
+        exercise,
+        folder,
+        own,
+        &[dependents, &[sample]].concat(),
+    )
 }
 
 /// Returns the files `own` of `folder` unchanged, unless one of them is a patch.
@@ -139,14 +153,21 @@ fn expand_base(course: &Course, base: &str, dependents: &[&str]) -> Result<Files
     let missing = || SampleError::Missing(base.to_owned());
     let (exercise, name) = base.split_once('/').ok_or_else(missing)?;
     let starter = || course.texts(&format!("templates/{exercise}"));
-    let mut files = match (name, name.strip_prefix("starter.").and_then(Language::from_code)) {
+    let mut files = match (
+        name,
+        name.strip_prefix("starter.").and_then(Language::from_code),
+    ) {
         ("reference", _) => course.texts(&format!("reference/{exercise}")),
         ("starter", _) => starter(),
         (_, Some(language)) => Translation::read(course, exercise, language)?.apply_all(starter()),
         (_, None) => expand(course, base, dependents)?,
     };
     files.retain(|path, _| is_patched(path));
-    if files.is_empty() { Err(missing()) } else { Ok(files) }
+    if files.is_empty() {
+        Err(missing())
+    } else {
+        Ok(files)
+    }
 }
 
 #[cfg(test)]
@@ -158,7 +179,10 @@ mod tests {
         let mut course = Course::embedded();
         for (name, patch) in patches {
             course.insert(format!("{FOLDER}/ex00/{name}/{PATCH}"), (*patch).to_owned());
-            course.insert(format!("{FOLDER}/ex00/{name}/{EXPECTED}"), (*name).to_owned());
+            course.insert(
+                format!("{FOLDER}/ex00/{name}/{EXPECTED}"),
+                (*name).to_owned(),
+            );
         }
         course
     }
@@ -171,10 +195,17 @@ mod tests {
             ("c", "Base: reference\n"),
             ("d", "Base: b\nDelete: Cargo.toml\n"),
         ]);
-        let [a, b, c, d] = ["ex00/a", "ex00/b", "ex00/c", "ex00/d"].map(|name| files(&course, name).unwrap());
-        assert_eq!(a["src/lib.rs"], course.text("templates/ex00/src/lib.rs").unwrap());
+        let [a, b, c, d] =
+            ["ex00/a", "ex00/b", "ex00/c", "ex00/d"].map(|name| files(&course, name).unwrap());
+        assert_eq!(
+            a["src/lib.rs"],
+            course.text("templates/ex00/src/lib.rs").unwrap()
+        );
         assert!(b["src/lib.rs"].contains("Remplacez chaque"));
-        assert_eq!(c["src/lib.rs"], course.text("reference/ex00/src/lib.rs").unwrap());
+        assert_eq!(
+            c["src/lib.rs"],
+            course.text("reference/ex00/src/lib.rs").unwrap()
+        );
         assert_eq!(Vec::from_iter(d.values()), ["d", b["src/lib.rs"].as_str()]);
     }
 

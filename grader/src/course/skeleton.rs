@@ -3,7 +3,10 @@
 use crate::model::ids::ExerciseId;
 
 /// The path and text of the settings of a new course.
-pub const COURSE: (&str, &str) = ("rubrics/course.toml", include_str!("skeleton/course.toml.in"));
+pub const COURSE: (&str, &str) = (
+    "rubrics/course.toml",
+    include_str!("skeleton/course.toml.in"),
+);
 
 /// Returns the paths and texts of a small, valid exercise that has only public tests.
 pub fn exercise(id: &ExerciseId) -> [(String, String); 7] {
@@ -12,11 +15,26 @@ pub fn exercise(id: &ExerciseId) -> [(String, String); 7] {
             "exercises/{id}/exercise.toml",
             include_str!("skeleton/exercise.toml.in"),
         ),
-        ("exercises/{id}/statement.md", include_str!("skeleton/statement.md.in")),
-        ("exercises/{id}/spec.rs", include_str!("skeleton/spec.rs.in")),
-        ("reference/{id}/src/lib.rs", include_str!("skeleton/reference.rs.in")),
-        ("templates/{id}/Cargo.toml", include_str!("skeleton/starter.toml.in")),
-        ("templates/{id}/src/lib.rs", include_str!("skeleton/starter.rs.in")),
+        (
+            "exercises/{id}/statement.md",
+            include_str!("skeleton/statement.md.in"),
+        ),
+        (
+            "exercises/{id}/spec.rs",
+            include_str!("skeleton/spec.rs.in"),
+        ),
+        (
+            "reference/{id}/src/lib.rs",
+            include_str!("skeleton/reference.rs.in"),
+        ),
+        (
+            "templates/{id}/Cargo.toml",
+            include_str!("skeleton/starter.toml.in"),
+        ),
+        (
+            "templates/{id}/src/lib.rs",
+            include_str!("skeleton/starter.rs.in"),
+        ),
         ("rubrics/{id}.toml", include_str!("skeleton/rubric.toml.in")),
     ]
     .map(|(path, text)| (fill(path, id), fill(text, id)))

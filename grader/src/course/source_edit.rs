@@ -14,7 +14,9 @@ pub(crate) fn bytes(piece: &impl Spanned) -> Range<usize> {
 
 /// Replaces every character except newlines with a space.
 pub(crate) fn blank(text: &str) -> String {
-    text.chars().map(|c| if c == '\n' { '\n' } else { ' ' }).collect()
+    text.chars()
+        .map(|c| if c == '\n' { '\n' } else { ' ' })
+        .collect()
 }
 
 /// Returns `front` and `back`, separated by as many newlines as `text` contains.
@@ -45,7 +47,11 @@ mod tests {
 
     #[test]
     fn patches_apply_in_any_order_and_the_outer_one_wins() {
-        let patches = vec![(8..9, "c".to_owned()), (0..5, "a".to_owned()), (2..3, "b".to_owned())];
+        let patches = vec![
+            (8..9, "c".to_owned()),
+            (0..5, "a".to_owned()),
+            (2..3, "b".to_owned()),
+        ];
         assert_eq!(patch("01234567_9", patches), "a567c9");
         assert_eq!(patch("ab", vec![(1..1, "x".to_owned())]), "axb");
     }

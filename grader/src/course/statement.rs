@@ -40,7 +40,9 @@ fn parse<'a>(line: &str, all: &'a [Requirement]) -> Line<'a> {
         ["requirements", range] => {
             let (first, last) = range.split_once('-').unwrap_or((range, range));
             match [first, last].map(|id| all.iter().position(|requirement| requirement.id == id)) {
-                [Some(first), Some(last)] if first <= last => Line::Requirements(&all[first..=last]),
+                [Some(first), Some(last)] if first <= last => {
+                    Line::Requirements(&all[first..=last])
+                }
                 _ => Line::Invalid,
             }
         }
@@ -61,7 +63,11 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
         .text(&translation_path(id, language))
         .or_else(|| course.text(&format!("exercises/{id}/statement.md")));
     locale::with(language, || {
-        expand(&source.unwrap_or_default(), package, course.handout().is_some())
+        expand(
+            &source.unwrap_or_default(),
+            package,
+            course.handout().is_some(),
+        )
     })
 }
 
@@ -70,9 +76,11 @@ fn expand(source: &str, package: &Package, is_rendered: bool) -> String {
     for line in source.lines() {
         match parse(line, &package.exercise.requirements) {
             Line::Text | Line::Invalid => lines.push(line.to_owned()),
-            Line::Requirements(selected) => {
-                lines.extend(selected.iter().map(|requirement| list_item(requirement, package)))
-            }
+            Line::Requirements(selected) => lines.extend(
+                selected
+                    .iter()
+                    .map(|requirement| list_item(requirement, package)),
+            ),
             Line::Points(cap_title) => {
                 lines.extend(point_rows(package, &cap_title));
                 lines.extend(cap_lines(package));
@@ -89,7 +97,12 @@ fn expand(source: &str, package: &Package, is_rendered: bool) -> String {
 /// Tells students about the graded tests that a plain `cargo test` does not run.
 fn test_notes(package: &Package) -> impl Iterator<Item = String> {
     let suite = &package.suite;
-    let graded = || package.checks.iter().filter_map(|check| suite.test(&check.id));
+    let graded = || {
+        package
+            .checks
+            .iter()
+            .filter_map(|check| suite.test(&check.id))
+    };
     let is_ignored = |test: &Test| {
         test.program
             .is_some_and(|index| suite.listing.programs[index].ignored.contains(&test.name))
@@ -110,13 +123,19 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
         .as_ref()
         .map(|title| format!(" {}.", title.get(locale::current())))
         .unwrap_or_default();
-    let is_graded = package.checks.iter().any(|check| check.requirements.contains(id));
+    let is_graded = package
+        .checks
+        .iter()
+        .any(|check| check.requirements.contains(id));
     let tag = match (requirement.extension, is_graded) {
         (false, _) => "",
         (true, true) => " *(extension)*",
         (true, false) => " *(extension, 0 pt)*",
     };
-    let item = format!("- **{id}.{title}**{tag} {}", requirement.paragraph(locale::current()));
+    let item = format!(
+        "- **{id}.{title}**{tag} {}",
+        requirement.paragraph(locale::current())
+    );
     match requirement.concepts.as_slice() {
         [] => item,
         concepts => format!("{item} *({})*", concepts.join(", ")),
@@ -128,7 +147,11 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     let criteria = package.rubric.criteria().iter();
     let mut rows = Vec::new();
     for criterion in criteria.filter(|criterion| criterion.visibility == Visibility::Public) {
-        let points = format!("{}{}", if criterion.bonus { "+" } else { "" }, criterion.possible());
+        let points = format!(
+            "{}{}",
+            if criterion.bonus { "+" } else { "" },
+            criterion.possible()
+        );
         let checks = criterion.checks.iter().map(|(id, _)| id).collect();
         let mut title = criterion.title.get(locale::current()).to_owned();
         if criterion.manual {
@@ -154,19 +177,33 @@ fn cap_lines(package: &Package) -> Vec<String> {
     let invariants = package.exercise.invariants.iter();
     let items: Vec<String> = invariants
         .filter(|invariant| invariant.checks.iter().any(|id| checks.contains(id)))
-        .map(|Invariant { id, text, .. }| format!("- **{id}.** {}", unwrap_lines(text.get(locale::current()))))
+        .map(|Invariant { id, text, .. }| {
+            format!("- **{id}.** {}", unwrap_lines(text.get(locale::current())))
+        })
         .collect();
     if items.is_empty() {
         return items;
     }
-    let core: Vec<String> = package.exercise.core.iter().map(|name| format!("`{name}`")).collect();
-    let before = [String::new(), tr!("cap-invariants", cap = *cap), String::new()];
+    let core: Vec<String> = package
+        .exercise
+        .core
+        .iter()
+        .map(|name| format!("`{name}`"))
+        .collect();
+    let before = [
+        String::new(),
+        tr!("cap-invariants", cap = *cap),
+        String::new(),
+    ];
     let after = [String::new(), tr!("cap-core", operations = core.join(", "))];
     before.into_iter().chain(items).chain(after).collect()
 }
 
 fn table_row(title: &str, points: &str, checks: Vec<&CheckId>, package: &Package) -> String {
-    let checks = package.checks.iter().filter(|check| checks.contains(&&check.id));
+    let checks = package
+        .checks
+        .iter()
+        .filter(|check| checks.contains(&&check.id));
     let covered: Vec<&str> = checks
         .flat_map(|check| &check.requirements)
         .map(String::as_str)
@@ -179,7 +216,9 @@ fn table_row(title: &str, points: &str, checks: Vec<&CheckId>, package: &Package
     format!(
         "| {} | {points} | {} |",
         title.replace('|', "\\|"),
-        ids.filter(|id| covered.contains(id)).collect::<Vec<_>>().join(", ")
+        ids.filter(|id| covered.contains(id))
+            .collect::<Vec<_>>()
+            .join(", ")
     )
 }
 
@@ -211,7 +250,9 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
         .map(|requirement| format!("requirements {}", requirement.id));
     for part in expected.chain(["points".to_owned()]) {
         match shown.iter().filter(|other| **other == part).count() {
-            0 => problems.push(format!("`{{{{{part}}}}}` is missing; add it on a line of its own")),
+            0 => problems.push(format!(
+                "`{{{{{part}}}}}` is missing; add it on a line of its own"
+            )),
             1 => {}
             count => problems.push(format!("`{{{{{part}}}}}` is shown {count} times; keep one")),
         }
@@ -228,8 +269,14 @@ mod tests {
     fn shipped_statements_show_every_requirement_and_criterion() {
         let course = Course::embedded();
         for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
-            let source = course.text(&format!("exercises/{id}/statement.md")).unwrap();
-            assert_eq!(validate(&source, &package.exercise.requirements), [""; 0], "{id}");
+            let source = course
+                .text(&format!("exercises/{id}/statement.md"))
+                .unwrap();
+            assert_eq!(
+                validate(&source, &package.exercise.requirements),
+                [""; 0],
+                "{id}"
+            );
             for language in Language::ALL {
                 let text = render(&course, &package, language);
                 for requirement in &package.exercise.requirements {
@@ -240,9 +287,17 @@ mod tests {
                     );
                 }
                 assert!(text.contains("* | ≤ 60 | R"), "{id}");
-                assert_eq!(text.contains("ne passe pas* |"), language == Language::French, "{id}");
+                assert_eq!(
+                    text.contains("ne passe pas* |"),
+                    language == Language::French,
+                    "{id}"
+                );
                 for criterion in package.rubric.criteria() {
-                    assert!(text.contains(&format!("| {} | {} |", criterion.title.get(language), criterion.points)));
+                    assert!(text.contains(&format!(
+                        "| {} | {} |",
+                        criterion.title.get(language),
+                        criterion.points
+                    )));
                 }
             }
         }
@@ -257,7 +312,10 @@ mod tests {
         for (source, expected) in [
             ("{{requirements}}", "`{{points}}` is missing"),
             ("{{points}}\n{{requirements R1}}", "R2}}` is missing"),
-            ("{{points}}\n{{requirements R1-R2}}\n{{requirements R2}}", "2 times"),
+            (
+                "{{points}}\n{{requirements R1-R2}}\n{{requirements R2}}",
+                "2 times",
+            ),
             (
                 "{{points}}\n{{requirements}}\n{{requirements R2-R1}}",
                 "line 3: invalid",
@@ -268,7 +326,10 @@ mod tests {
             ),
         ] {
             let problems = validate(source, &requirements);
-            assert!(problems.len() == 1 && problems[0].contains(expected), "{problems:?}");
+            assert!(
+                problems.len() == 1 && problems[0].contains(expected),
+                "{problems:?}"
+            );
         }
     }
 }

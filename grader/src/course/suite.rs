@@ -100,10 +100,16 @@ impl Suite {
         let (mut reference, starter) = (in_folder("reference"), in_folder("templates"));
         let spec_path = format!("exercises/{id}/spec.rs");
         if let Some(spec) = course.bytes(&spec_path)
-            && reference.insert(SPEC, spec).is_some_and(|other| other != spec)
+            && reference
+                .insert(SPEC, spec)
+                .is_some_and(|other| other != spec)
         {
             let message = format!("`reference/{id}/{SPEC}` has the same name in the crate");
-            return Err(Diagnostic::about(course.label(&spec_path), message, "rename that file"));
+            return Err(Diagnostic::about(
+                course.label(&spec_path),
+                message,
+                "rename that file",
+            ));
         }
         let mut suite = targets::read(course, exercise, &reference)?;
 
@@ -115,12 +121,20 @@ impl Suite {
         };
         let named = || settings.secret.iter().chain(&settings.data);
         let wrong = |message, remedy| {
-            Diagnostic::about(course.label(&format!("exercises/{id}/exercise.toml")), message, remedy)
+            Diagnostic::about(
+                course.label(&format!("exercises/{id}/exercise.toml")),
+                message,
+                remedy,
+            )
         };
         for place in named() {
-            let mut matched = reference.keys().filter(|path| is_in(path, place)).peekable();
+            let mut matched = reference
+                .keys()
+                .filter(|path| is_in(path, place))
+                .peekable();
             if matched.peek().is_none() {
-                let message = format!("`[tests]` names `{place}`, which `reference/{id}` does not have");
+                let message =
+                    format!("`[tests]` names `{place}`, which `reference/{id}` does not have");
                 return Err(wrong(message, "write a path relative to that folder"));
             }
             if matched.any(|path| path.starts_with("src/") && path.ends_with(".rs")) {
@@ -128,27 +142,37 @@ impl Suite {
                 return Err(wrong(message, "name only integration tests and data files"));
             }
         }
-        let roots = suite.targets.iter().filter(|target| target.kind == TargetKind::Test);
+        let roots = suite
+            .targets
+            .iter()
+            .filter(|target| target.kind == TargetKind::Test);
         let roots: Vec<String> = roots.map(|target| target.path.clone()).collect();
         let places = || roots.iter().chain(named());
         let given = starter.iter().filter(|(path, _)| !path.ends_with(".rs"));
-        let own = reference
-            .iter()
-            .filter(|(path, _)| path.starts_with("tests/") || places().any(|place| is_in(path, place)));
+        let own = reference.iter().filter(|(path, _)| {
+            path.starts_with("tests/") || places().any(|place| is_in(path, place))
+        });
         let files = given.chain(own).filter(|(path, _)| **path != "Cargo.lock");
         suite.files = files
             .map(|(path, bytes)| ((*path).to_owned(), bytes.to_vec()))
             .collect();
         let is_secret = |path: &&String| settings.secret.iter().any(|place| is_in(path, place));
         suite.secret = suite.files.keys().filter(is_secret).cloned().collect();
-        if let Some(path) = suite.secret.iter().find(|path| starter.contains_key(path.as_str())) {
+        if let Some(path) = suite
+            .secret
+            .iter()
+            .find(|path| starter.contains_key(path.as_str()))
+        {
             let message = format!("`{path}` is secret, but `templates/{id}` has it too");
             return Err(wrong(message, "remove it from the starter"));
         }
 
         let mut hasher = blake3::Hasher::new();
         hash_file(&mut hasher, "", format!("{:?}", settings.kinds).as_bytes());
-        let reads_sources = settings.kinds.iter().any(|kind| *kind != TestKind::Integration);
+        let reads_sources = settings
+            .kinds
+            .iter()
+            .any(|kind| *kind != TestKind::Integration);
         for (path, bytes) in reference {
             if reads_sources || !path.starts_with("src/") {
                 hash_file(&mut hasher, path, bytes);
@@ -165,7 +189,10 @@ impl Suite {
     /// Reads the tests of an exercise, and returns them with their checks.
     ///
     /// A handout's manifest lists its checks, so none are returned for it.
-    pub(super) fn read(course: &Course, exercise: &Exercise) -> Result<(Self, Vec<CheckInfo>), Diagnostic> {
+    pub(super) fn read(
+        course: &Course,
+        exercise: &Exercise,
+    ) -> Result<(Self, Vec<CheckInfo>), Diagnostic> {
         let id = &exercise.id;
         if course.handout().is_some() {
             return Ok((Self::published(course, id)?, Vec::new()));
@@ -173,7 +200,11 @@ impl Suite {
         let mut suite = Self::unlisted(course, exercise)?;
         suite.listing = Listing::read(course, id, &suite.listing.digest).ok_or_else(|| {
             let remedy = format!("run `moulinette verify {id}`");
-            Diagnostic::about(course.label(&Listing::path(id)), "the list is out of date", &remedy)
+            Diagnostic::about(
+                course.label(&Listing::path(id)),
+                "the list is out of date",
+                &remedy,
+            )
         })?;
         let checks;
         (suite.tests, checks) = checks::of(course, exercise, &suite)?.into_iter().unzip();
@@ -204,9 +235,14 @@ impl Suite {
     }
 
     fn published(course: &Course, id: &ExerciseId) -> Result<Self, Diagnostic> {
-        let (index, folder) = (format!("exercises/{id}/suite.json"), format!("exercises/{id}/suite/"));
+        let (index, folder) = (
+            format!("exercises/{id}/suite.json"),
+            format!("exercises/{id}/suite/"),
+        );
         let mut suite: Self = serde_json::from_slice(course.bytes(&index).unwrap_or_default())
-            .map_err(|error| Diagnostic::about(index, error.to_string(), "download the handout again"))?;
+            .map_err(|error| {
+                Diagnostic::about(index, error.to_string(), "download the handout again")
+            })?;
         let files = course.below(&folder);
         suite.files = files
             .map(|(path, bytes)| (path[folder.len()..].to_owned(), bytes.to_vec()))
@@ -217,7 +253,11 @@ impl Suite {
     /// Returns a remark on the test functions of the starter and the reference that the compiler
     /// did not list, if there are any.
     pub fn describe_unlisted(&self, course: &Course, id: &ExerciseId) -> Option<String> {
-        let listed = self.listing.programs.iter().flat_map(|listed| &listed.tests);
+        let listed = self
+            .listing
+            .programs
+            .iter()
+            .flat_map(|listed| &listed.tests);
         let is_listed = |path: &str| {
             listed
                 .clone()
@@ -225,26 +265,35 @@ impl Suite {
         };
         let mut unlisted = BTreeSet::new();
         for folder in ["reference", "templates"] {
-            let text = |path: &str| Some(course.text(&format!("{folder}/{id}/{path}"))?.into_owned());
+            let text =
+                |path: &str| Some(course.text(&format!("{folder}/{id}/{path}"))?.into_owned());
             for target in self.targets.iter().filter(|target| target.has_tests) {
                 let functions = discovery::functions(&target.path, &text).into_iter();
-                let tests = functions.filter(|(path, function)| function.looks_like_test && !is_listed(path));
+                let tests = functions
+                    .filter(|(path, function)| function.looks_like_test && !is_listed(path));
                 unlisted.extend(tests.map(|(path, _)| format!("`{path}`")));
             }
         }
         let names = Vec::from_iter(unlisted).join(", ");
-        (!names.is_empty())
-            .then(|| format!("not graded, because the solution lacks them or a `cfg` turns them off: {names}"))
+        (!names.is_empty()).then(|| {
+            format!(
+                "not graded, because the solution lacks them or a `cfg` turns them off: {names}"
+            )
+        })
     }
 
     /// Returns the library, unless the exercise consists of programs.
     pub fn library(&self) -> Option<&Target> {
-        self.targets.iter().find(|target| target.kind == TargetKind::Lib)
+        self.targets
+            .iter()
+            .find(|target| target.kind == TargetKind::Lib)
     }
 
     /// Returns the programs that students write.
     pub fn programs(&self) -> impl Iterator<Item = &Target> {
-        self.targets.iter().filter(|target| target.kind == TargetKind::Bin)
+        self.targets
+            .iter()
+            .filter(|target| target.kind == TargetKind::Bin)
     }
 
     /// Returns whether students write only a library, and all tests are outside it.

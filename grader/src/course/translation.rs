@@ -42,7 +42,11 @@ pub fn path(exercise: &str, language: Language) -> String {
 
 impl Translation {
     /// Reads the translation of an exercise's starter. A missing one translates nothing.
-    pub fn read(course: &Course, exercise: &str, language: Language) -> Result<Self, TranslationError> {
+    pub fn read(
+        course: &Course,
+        exercise: &str,
+        language: Language,
+    ) -> Result<Self, TranslationError> {
         let path = path(exercise, language);
         let source = course.text(&path).unwrap_or_default().into_owned();
         let files = toml::from_str(&source).map_err(|error| TranslationError {
@@ -110,7 +114,10 @@ mod tests {
             translation.apply("lib.rs", original),
             "/// One\nfn f() {\n    // Deux\n    // lignes\n}"
         );
-        assert_eq!(Vec::from_iter(translation.entries()), [("lib.rs", key.as_str(), 2)]);
+        assert_eq!(
+            Vec::from_iter(translation.entries()),
+            [("lib.rs", key.as_str(), 2)]
+        );
         assert_eq!(translation.apply("main.rs", original), original);
         let edited = original.replace("Two", "Three");
         assert_eq!(translation.apply("lib.rs", &edited), edited);

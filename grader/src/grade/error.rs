@@ -14,7 +14,9 @@ pub enum GradeError {
     #[error(transparent)]
     Load(#[from] LoadError),
     /// The submission has no exercise, and the request rejects that.
-    #[error("cannot grade `{path}`: {reason}\nTo grade a single crate, name its exercise with `--exercise`.")]
+    #[error(
+        "cannot grade `{path}`: {reason}\nTo grade a single crate, name its exercise with `--exercise`."
+    )]
     Empty {
         /// The location of the submission.
         path: PathBuf,

@@ -48,7 +48,11 @@ impl Grading {
             cached: false,
         };
         Self {
-            exercises: catalog.packages.keys().map(|id| (id.clone(), run.clone())).collect(),
+            exercises: catalog
+                .packages
+                .keys()
+                .map(|id| (id.clone(), run.clone()))
+                .collect(),
             session: Session {
                 seed,
                 toolchain: toolchain.to_owned(),
@@ -80,7 +84,11 @@ impl Grading {
         let results: Vec<_> = results.collect();
         let now = Timestamp::now().max(self.session.submitted_at.unwrap_or_default());
         // `rules` may have one student's dates, which can be earlier or later than those of the others.
-        let until = |id: &ExerciseId| rules.withheld_until(id, now).max(catalog.rules.withheld_until(id, now));
+        let until = |id: &ExerciseId| {
+            rules
+                .withheld_until(id, now)
+                .max(catalog.rules.withheld_until(id, now))
+        };
         Scorecard {
             before_due: score::before_due(&results, rules, &self.session, until).map(Box::new),
             ..score::score(&results, rules, &self.session)

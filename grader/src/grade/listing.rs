@@ -29,12 +29,18 @@ pub fn stale(course: &Course, wanted: &[ExerciseId]) -> Vec<Package> {
         .filter_map(|name| name.parse().ok());
     ids.filter(|id| course.handout().is_none() && (wanted.is_empty() || wanted.contains(id)))
         .filter_map(|id| Package::unlisted(course, &id).ok())
-        .filter(|package| Listing::read(course, &package.exercise.id, &package.suite.listing.digest).is_none())
+        .filter(|package| {
+            Listing::read(course, &package.exercise.id, &package.suite.listing.digest).is_none()
+        })
         .collect()
 }
 
 /// Lists the tests of the `stale` packages, and puts the lists into `course`.
-pub async fn complete(grader: &Grader, course: &mut Course, stale: &[Package]) -> Result<(), RunError> {
+pub async fn complete(
+    grader: &Grader,
+    course: &mut Course,
+    stale: &[Package],
+) -> Result<(), RunError> {
     let texts = try_join_all(stale.iter().map(|package| list(grader, package))).await?;
     for (package, text) in stale.iter().zip(texts) {
         course.insert(Listing::path(&package.exercise.id), text);
@@ -70,5 +76,6 @@ pub fn read_kept(kit: &Kit, course: &Course, package: &Package) -> Option<String
 }
 
 fn kept_path(kit: &Kit, course: &Course, package: &Package) -> PathBuf {
-    kit.folder(course, &package.exercise.id).with_extension("tests")
+    kit.folder(course, &package.exercise.id)
+        .with_extension("tests")
 }

@@ -33,7 +33,9 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
             &LoadLimits::default(),
         )?,
     };
-    if submission.is_empty || (catalog.rules.selected_assignment.is_none() && request.exercises.is_empty()) {
+    if submission.is_empty
+        || (catalog.rules.selected_assignment.is_none() && request.exercises.is_empty())
+    {
         submission.note_unpublished(&catalog.rules.unpublished);
     }
     if submission.is_empty && request.reject_empty {
@@ -72,11 +74,20 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
             .filter(|id| submission.exercises.contains_key(id));
         submitted.try_for_each(|id| catalog.rules.require_one_due_date(id))?;
     }
-    Ok(Loaded { catalog, submission })
+    Ok(Loaded {
+        catalog,
+        submission,
+    })
 }
 
 /// Runs [`load()`] without waiting for a slot, so that even a busy host reports by the deadline.
-pub(super) async fn in_job(catalog: &Arc<Catalog>, request: &Request, queue: &Queue) -> Result<Loaded, GradeError> {
+pub(super) async fn in_job(
+    catalog: &Arc<Catalog>,
+    request: &Request,
+    queue: &Queue,
+) -> Result<Loaded, GradeError> {
     let (catalog, request) = (Arc::clone(catalog), request.clone());
-    queue.run_now(Stage::Load, move || load(&catalog, &request)).await
+    queue
+        .run_now(Stage::Load, move || load(&catalog, &request))
+        .await
 }

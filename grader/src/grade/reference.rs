@@ -41,9 +41,14 @@ impl Grader {
         };
         let run = || async {
             let sources = reference::sources(&self.env.course, package);
-            let problems = match self.check(package, sources, &Scope::Only(public_tests(package))).await {
+            let problems = match self
+                .check(package, sources, &Scope::Only(public_tests(package)))
+                .await
+            {
                 Ok(results) => problems(results),
-                Err(RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. }))) => {
+                Err(RunError::Prepare(PrepareError::Build(BuildError::Checks {
+                    text, ..
+                }))) => {
                     vec![format!("the tests do not compile with it:\n{text}")]
                 }
                 Err(error) => return Err(error),
@@ -72,9 +77,18 @@ impl Grader {
         }
         let (kit, layers) = (&self.env.kit, isolation::active_layers(&self.env.sandbox));
         let settings = format!("{:?} {layers:?}", public_tests(package));
-        let key = Key::new(blake3::hash(package.key.as_bytes()), &[kit.key(), &settings]).to_string();
+        let key = Key::new(
+            blake3::hash(package.key.as_bytes()),
+            &[kit.key(), &settings],
+        )
+        .to_string();
         // `kit prune` recognises current files by these two keys.
-        let name = format!("{}-{}-{}-{key:.16}.passed", package.exercise.id, package.key, kit.key());
+        let name = format!(
+            "{}-{}-{}-{key:.16}.passed",
+            package.exercise.id,
+            package.key,
+            kit.key()
+        );
         let stamp = kit.directory().join("baselines").join(name);
         let mut checks = CHECKS.lock().unwrap_or_else(PoisonError::into_inner);
         let check = Arc::clone(checks.entry(stamp.clone()).or_default());
@@ -97,14 +111,22 @@ pub fn problems(results: RunResults) -> Vec<String> {
             .filter(|check| check.verdict != Verdict::Passed)
             .map(|check| {
                 let (verdict, reason) = (check.verdict.as_str(), check.detail.lines().next());
-                format!("{} ({}): {}", check.id, verdict.replace('_', " "), reason.unwrap_or(""))
+                format!(
+                    "{} ({}): {}",
+                    check.id,
+                    verdict.replace('_', " "),
+                    reason.unwrap_or("")
+                )
             })
             .collect(),
         RunResults::BuildFailed { errors, .. } => {
             let errors = errors
                 .iter()
                 .map(|error| format!("{}:{}: {}", error.file, error.line, error.message));
-            ["it does not compile".to_owned()].into_iter().chain(errors).collect()
+            ["it does not compile".to_owned()]
+                .into_iter()
+                .chain(errors)
+                .collect()
         }
         RunResults::Refused { findings } => {
             let findings = findings

@@ -13,7 +13,8 @@ use crate::model::message::Message;
 use crate::model::run_results::RunResults;
 use crate::submission::load::Submission;
 
-const INTERRUPTED: &str = "grading was interrupted before this exercise finished; run the command again";
+const INTERRUPTED: &str =
+    "grading was interrupted before this exercise finished; run the command again";
 
 /// A submission to grade, and when to stop.
 #[derive(Debug, Clone, Default)]

@@ -69,7 +69,12 @@ impl<'a> Summary<'a> {
         }
         let exercises: BTreeMap<_, _> = exercises
             .into_iter()
-            .map(|graded| (graded.package.exercise.id.clone(), graded.into_run(submission)))
+            .map(|graded| {
+                (
+                    graded.package.exercise.id.clone(),
+                    graded.into_run(submission),
+                )
+            })
             .collect();
         let digests: String = exercises
             .values()

@@ -12,7 +12,12 @@ use crate::course::handout::Handout;
 
 /// Writes the script beside the `archive` of `handout`, and returns its path. The script accepts only
 /// this archive from `url`, and passes `options` to `moulinette grade`.
-pub fn write(handout: &Handout, archive: &Path, url: &str, mut options: Vec<String>) -> io::Result<PathBuf> {
+pub fn write(
+    handout: &Handout,
+    archive: &Path,
+    url: &str,
+    mut options: Vec<String>,
+) -> io::Result<PathBuf> {
     for id in handout.manifest.exercises.keys() {
         options.push(format!("--exercise={id}"));
     }

@@ -29,16 +29,27 @@ pub struct Settings<'a> {
 /// Writes the zip file to `path`. Only its owner can read it, because it contains the seed and
 /// the secret tests.
 pub fn write(handout: &Handout, options: Settings<'_>, path: &Path) -> io::Result<()> {
-    let ids: Vec<_> = handout.manifest.exercises.keys().map(ExerciseId::as_str).collect();
+    let ids: Vec<_> = handout
+        .manifest
+        .exercises
+        .keys()
+        .map(ExerciseId::as_str)
+        .collect();
     let mut variables = include_str!("gradescope/settings.sh").to_owned();
     for (name, value) in [
-        ("ASSIGNMENT", options.assignment.unwrap_or_default().to_owned()),
+        (
+            "ASSIGNMENT",
+            options.assignment.unwrap_or_default().to_owned(),
+        ),
         ("EXERCISES", ids.join(" ")),
         ("REPORT_LANGUAGE", options.language.to_string()),
         ("SEED", options.seed.to_string()),
         (
             "MAX_SCORE",
-            options.max_score.map(|points| points.to_string()).unwrap_or_default(),
+            options
+                .max_score
+                .map(|points| points.to_string())
+                .unwrap_or_default(),
         ),
     ] {
         variables = settings::set(&variables, name, &value);
@@ -48,7 +59,11 @@ pub fn write(handout: &Handout, options: Settings<'_>, path: &Path) -> io::Resul
     let stored = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
     for (name, mode, text) in [
         ("setup.sh", 0o755, include_str!("gradescope/setup.sh")),
-        ("run_autograder", 0o755, include_str!("gradescope/run_autograder")),
+        (
+            "run_autograder",
+            0o755,
+            include_str!("gradescope/run_autograder"),
+        ),
         ("settings.sh", 0o600, variables.as_str()),
     ] {
         zip.start_file(name, stored.unix_permissions(mode))?;
@@ -59,7 +74,10 @@ pub fn write(handout: &Handout, options: Settings<'_>, path: &Path) -> io::Resul
     archive::write(handout, &scratch.path().join("handout.tar.gz"))?;
     for name in ["handout.tar.gz", "handout.tar.gz.sha256"] {
         zip.start_file(name, stored)?;
-        io::copy(&mut fs_err::File::open(scratch.path().join(name))?, &mut zip)?;
+        io::copy(
+            &mut fs_err::File::open(scratch.path().join(name))?,
+            &mut zip,
+        )?;
     }
     zip.finish()?.persist(path)?;
     Ok(())

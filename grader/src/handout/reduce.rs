@@ -18,8 +18,13 @@ use crate::model::rules::CourseRules;
 /// Fails if the remaining checks carry no points.
 pub(super) fn package(whole: &Package, options: Options) -> io::Result<(Package, usize)> {
     let (id, mut package) = (&whole.exercise.id, whole.clone());
-    let is_secret =
-        |check: &CheckInfo| !options.secret_tests && whole.suite.test(&check.id).is_some_and(|test| test.is_secret);
+    let is_secret = |check: &CheckInfo| {
+        !options.secret_tests
+            && whole
+                .suite
+                .test(&check.id)
+                .is_some_and(|test| test.is_secret)
+    };
     let is_hidden = |check: &CheckInfo| options.public_only && check.id.kind() != CheckKind::Spec;
     let dropped = package
         .checks
@@ -41,9 +46,19 @@ pub(super) fn package(whole: &Package, options: Options) -> io::Result<(Package,
         // If every test is secret, students can still check that their work is accepted.
         let (test, check) = Test::compiles();
         (package.suite.tests, package.checks) = (vec![test], vec![check]);
-        let rubric = config::rubric("", &skeleton::rubric(id), id, &package.checks, &CourseRules::default());
-        let criteria = rubric.expect("the rubric selects every check").criteria().to_vec();
-        package.rubric = Rubric::new(id.clone(), criteria, *whole.rubric.penalties()).expect("the criteria are valid");
+        let rubric = config::rubric(
+            "",
+            &skeleton::rubric(id),
+            id,
+            &package.checks,
+            &CourseRules::default(),
+        );
+        let criteria = rubric
+            .expect("the rubric selects every check")
+            .criteria()
+            .to_vec();
+        package.rubric = Rubric::new(id.clone(), criteria, *whole.rubric.penalties())
+            .expect("the criteria are valid");
         return Ok((package, omitted));
     }
     package.rubric = whole.rubric.without(&dropped).ok_or_else(|| {

@@ -27,16 +27,25 @@ pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
         (false, true, "undisclosed-manual"),
         (true, true, "undisclosed-manual-bonus"),
     ] {
-        let group = || hidden.iter().filter(|it| (it.bonus, it.manual) == (bonus, manual));
+        let group = || {
+            hidden
+                .iter()
+                .filter(|it| (it.bonus, it.manual) == (bonus, manual))
+        };
         let checks = group().flat_map(|criterion| &criterion.checks);
-        let checks: BTreeMap<_, _> = checks.map(|(id, _)| (id.clone(), Weight::default())).collect();
+        let checks: BTreeMap<_, _> = checks
+            .map(|(id, _)| (id.clone(), Weight::default()))
+            .collect();
         if group().next().is_some() {
             published.push(Criterion {
                 id: id.to_owned().try_into().expect("the ID is valid"),
                 title: "Other checks".into(),
                 points: Points::FULL,
                 cap: None,
-                factor: group().map(Criterion::value).sum::<Exact>().over(&Exact::full()),
+                factor: group()
+                    .map(Criterion::value)
+                    .sum::<Exact>()
+                    .over(&Exact::full()),
                 bonus,
                 manual,
                 visibility: Visibility::Hidden,
@@ -53,7 +62,11 @@ fn average_hidden_weights(checks: &mut [(CheckId, Weight)]) {
         .iter_mut()
         .filter(|(id, _)| id.kind() == CheckKind::Hidden)
         .collect();
-    let mean = hidden.iter().map(|(_, weight)| weight.number()).sum::<f64>() / hidden.len() as f64;
+    let mean = hidden
+        .iter()
+        .map(|(_, weight)| weight.number())
+        .sum::<f64>()
+        / hidden.len() as f64;
     for (_, weight) in hidden {
         *weight = Weight::try_from(mean).unwrap_or_default();
     }
@@ -111,24 +124,36 @@ mod tests {
         let package = &Catalog::read(&Course::embedded(), std::slice::from_ref(&id))
             .unwrap()
             .packages[&id];
-        let parse = |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default());
+        let parse =
+            |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default());
         let text = "exercise = 'ex00'
             criterion = [{ id = 'all', title = 'All', points = 80, checks = ['*'] },
                 { id = 'oral', title = 'Private', points = 20, manual = true, visibility = 'hidden' }]";
         let rubric = parse(text).unwrap();
-        assert_eq!(parse(&to_toml(&rubric, rubric.criteria()).unwrap()).unwrap(), rubric);
+        assert_eq!(
+            parse(&to_toml(&rubric, rubric.criteria()).unwrap()).unwrap(),
+            rubric
+        );
         let published = to_toml(&rubric, &redact(rubric.criteria())).unwrap();
         assert!(!published.contains("Private"));
-        assert_eq!(parse(&published).unwrap().automatic_points(), Exact::from(80));
+        assert_eq!(
+            parse(&published).unwrap().automatic_points(),
+            Exact::from(80)
+        );
         assert!(parse(&text.replace("80", "80, bonus = true").replace("20", "100")).is_err());
     }
 
     #[test]
     fn every_rubric_round_trips_and_can_be_redacted() {
         for (id, package) in Catalog::read(&Course::embedded(), &[]).unwrap().packages {
-            let parse = |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default()).unwrap();
+            let parse = |text: &str| {
+                config::rubric("", text, &id, &package.checks, &CourseRules::default()).unwrap()
+            };
             let mut criteria = package.rubric.criteria().to_vec();
-            assert_eq!(parse(&to_toml(&package.rubric, &criteria).unwrap()), package.rubric);
+            assert_eq!(
+                parse(&to_toml(&package.rubric, &criteria).unwrap()),
+                package.rubric
+            );
 
             let void = [(package.checks[0].id.clone(), "Unfair".into())];
             let voided = package.rubric.clone().void(void.into()).unwrap();
@@ -139,7 +164,9 @@ mod tests {
             let text = to_toml(&package.rubric, &redact(&criteria)).unwrap();
             assert!(!text.contains("Private title"));
             for (redacted, original) in parse(&text).criteria().iter().zip(&criteria[1..]) {
-                let total = |criterion: &Criterion| criterion.checks.iter().map(|it| it.1.number()).sum::<f64>();
+                let total = |criterion: &Criterion| {
+                    criterion.checks.iter().map(|it| it.1.number()).sum::<f64>()
+                };
                 assert!((total(redacted) - total(original)).abs() < 1e-9, "{id}");
                 let hidden: Vec<_> = redacted
                     .checks

@@ -55,11 +55,15 @@ impl<'a> Writer<'a> {
         strip.args(["--strip-all", "--"]).arg(&file);
         tracing::debug!("running `{strip:?}`");
         let output = strip.output();
-        let output =
-            output.map_err(|error| io::Error::other(format!("cannot run `strip`: {error}; install binutils")))?;
+        let output = output.map_err(|error| {
+            io::Error::other(format!("cannot run `strip`: {error}; install binutils"))
+        })?;
         if !output.status.success() {
             let stderr = String::from_utf8_lossy(&output.stderr);
-            return Err(io::Error::other(format!("cannot strip `{path}`: {}", stderr.trim())));
+            return Err(io::Error::other(format!(
+                "cannot strip `{path}`: {}",
+                stderr.trim()
+            )));
         }
         fs_err::set_permissions(&file, Permissions::from_mode(0o755))?;
         self.glibc = self.glibc.max(glibc::required_by(&file)?);

@@ -24,7 +24,10 @@ const NOT_FOUND: [&str; 3] = ["cannot find ", "cannot open ", "unable to find li
 /// the cache directory, if there is one.
 pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
     if message.contains("linker `cc` not found") {
-        return Some("this host has no C linker; install one (on Debian: apt-get install gcc libc6-dev)".to_owned());
+        return Some(
+            "this host has no C linker; install one (on Debian: apt-get install gcc libc6-dev)"
+                .to_owned(),
+        );
     }
     if let Some(file) = missing_runtime_file(message) {
         return Some(format!(
@@ -36,9 +39,13 @@ pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
     if message.contains("Too many open files") {
         return Some("raise the limit on open files, for example with `ulimit -n 1024`".to_owned());
     }
-    let is_denied = ["Permission denied", "failed to map segment", "can't find crate"]
-        .iter()
-        .any(|symptom| message.contains(symptom));
+    let is_denied = [
+        "Permission denied",
+        "failed to map segment",
+        "can't find crate",
+    ]
+    .iter()
+    .any(|symptom| message.contains(symptom));
     if let Some(cache) = cache.filter(|cache| is_denied && is_noexec(cache)) {
         return Some(noexec_cache(cache));
     }
@@ -77,15 +84,19 @@ pub fn is_noexec(directory: &Path) -> bool {
 /// Returns whether the disk of `directory` has too little space for a build.
 pub fn is_full(directory: &Path) -> bool {
     // Some file systems report no size at all.
-    statvfs(directory)
-        .is_ok_and(|disk| disk.blocks() > 0 && disk.blocks_available() * disk.fragment_size() < MIN_FREE_BYTES)
+    statvfs(directory).is_ok_and(|disk| {
+        disk.blocks() > 0 && disk.blocks_available() * disk.fragment_size() < MIN_FREE_BYTES
+    })
 }
 
 fn missing_runtime_file(message: &str) -> Option<&str> {
     message.lines().find_map(|line| {
         let (_, rest) = NOT_FOUND.iter().find_map(|words| line.split_once(words))?;
         let file = rest.split([':', ' ']).next()?;
-        C_RUNTIME.iter().any(|name| file.ends_with(name)).then_some(file)
+        C_RUNTIME
+            .iter()
+            .any(|name| file.ends_with(name))
+            .then_some(file)
     })
 }
 
@@ -100,11 +111,20 @@ mod tests {
                 "rust-lld: error: cannot open Scrt1.o: No such file or directory",
                 "Scrt1.o",
             ),
-            ("/usr/bin/ld: cannot find crti.o: No such file or directory", "crti.o"),
-            ("rust-lld: error: unable to find library -lc\ncollect2", "-lc"),
+            (
+                "/usr/bin/ld: cannot find crti.o: No such file or directory",
+                "crti.o",
+            ),
+            (
+                "rust-lld: error: unable to find library -lc\ncollect2",
+                "-lc",
+            ),
         ] {
             let advice = remedy(message, None).unwrap();
-            assert!(advice.contains(file) && advice.contains("libc6-dev"), "{advice}");
+            assert!(
+                advice.contains(file) && advice.contains("libc6-dev"),
+                "{advice}"
+            );
         }
     }
 

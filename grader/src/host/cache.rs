@@ -22,10 +22,14 @@ const SYSTEM: &str = "/var/cache/moulinette";
 #[derive(Debug, thiserror::Error)]
 pub enum CacheError {
     /// No location is configured.
-    #[error("no cache directory: neither XDG_CACHE_HOME nor HOME is an absolute path; give one with --cache-dir")]
+    #[error(
+        "no cache directory: neither XDG_CACHE_HOME nor HOME is an absolute path; give one with --cache-dir"
+    )]
     Nowhere,
     /// The directory cannot be created.
-    #[error("cannot create the cache `{path}`: {source}; choose another directory with --cache-dir")]
+    #[error(
+        "cannot create the cache `{path}`: {source}; choose another directory with --cache-dir"
+    )]
     Create {
         /// The cache directory.
         path: PathBuf,
@@ -33,7 +37,9 @@ pub enum CacheError {
         source: io::Error,
     },
     /// The directory is not writable by this user.
-    #[error("cannot write to the cache `{path}`: {source}; give one of your own with --cache-dir or MOULINETTE_CACHE")]
+    #[error(
+        "cannot write to the cache `{path}`: {source}; give one of your own with --cache-dir or MOULINETTE_CACHE"
+    )]
     Closed {
         /// The cache directory.
         path: PathBuf,
@@ -55,7 +61,12 @@ pub enum CacheError {
 /// Returns the cache directory, which need not exist: `given`, or this user's default.
 pub fn locate(given: Option<&Path>) -> Option<PathBuf> {
     let variable = |name| env::var_os(name).map(PathBuf::from);
-    choose(given, sandbox::is_root(), variable("XDG_CACHE_HOME"), variable("HOME"))
+    choose(
+        given,
+        sandbox::is_root(),
+        variable("XDG_CACHE_HOME"),
+        variable("HOME"),
+    )
 }
 
 /// Creates and returns the directory that [`locate`] chooses.
@@ -63,7 +74,10 @@ pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     let is_root = sandbox::is_root();
     let chosen = locate(given).ok_or(CacheError::Nowhere)?;
     let path = create(&chosen, is_root).and_then(|()| chosen.canonicalize());
-    let path = path.map_err(|source| CacheError::Create { path: chosen, source })?;
+    let path = path.map_err(|source| CacheError::Create {
+        path: chosen,
+        source,
+    })?;
     match access(&path, AccessFlags::W_OK) {
         // A cache on a read-only mount can still be read.
         Ok(()) | Err(Errno::EROFS) => {}
@@ -80,19 +94,30 @@ pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
 
 /// Creates the cache. Root's jobs run as other users, so only root's cache is open to others.
 fn create(path: &Path, is_root: bool) -> io::Result<()> {
-    if let Some(file) = path.ancestors().find(|part| part.exists() && !part.is_dir()) {
+    if let Some(file) = path
+        .ancestors()
+        .find(|part| part.exists() && !part.is_dir())
+    {
         let reason = format!("`{}` is not a directory", file.display());
         return Err(io::Error::new(io::ErrorKind::NotADirectory, reason));
     }
     if is_root {
         permissions::create_dir_all(path)
     } else {
-        fs::DirBuilder::new().recursive(true).mode(0o700).create(path)
+        fs::DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(path)
     }
 }
 
 /// Relative paths in the variables are ignored, as the XDG base directory specification requires.
-fn choose(given: Option<&Path>, is_root: bool, xdg: Option<PathBuf>, home: Option<PathBuf>) -> Option<PathBuf> {
+fn choose(
+    given: Option<&Path>,
+    is_root: bool,
+    xdg: Option<PathBuf>,
+    home: Option<PathBuf>,
+) -> Option<PathBuf> {
     // An empty variable counts as unset.
     if let Some(given) = given.filter(|given| !given.as_os_str().is_empty()) {
         return Some(given.to_owned());
@@ -118,7 +143,10 @@ pub fn write_atomically(path: &Path, bytes: &[u8]) -> io::Result<()> {
 
 /// Atomically writes `text` with a checksum, for [`read_checked`].
 pub fn write_checked(path: &Path, text: &str) -> io::Result<()> {
-    write_atomically(path, format!("{}\n{text}", blake3::hash(text.as_bytes())).as_bytes())
+    write_atomically(
+        path,
+        format!("{}\n{text}", blake3::hash(text.as_bytes())).as_bytes(),
+    )
 }
 
 /// Returns the text that [`write_checked`] wrote, or `None` if the file is missing or damaged.
@@ -140,7 +168,11 @@ pub fn digest(path: &Path) -> io::Result<String> {
 /// Waits for other holders, and fails if the current job is cancelled meanwhile. A long wait is
 /// announced, and again if the holder changes or is suspended.
 pub fn lock(path: &Path) -> io::Result<File> {
-    let file = File::options().create(true).truncate(false).write(true).open(path)?;
+    let file = File::options()
+        .create(true)
+        .truncate(false)
+        .write(true)
+        .open(path)?;
     let (mut checked, mut announced) = (Instant::now(), None);
     loop {
         if checked.elapsed() >= waiting::ANNOUNCE_AFTER {
@@ -166,7 +198,9 @@ fn describe_wait(path: &Path) -> Option<String> {
     let (holder, path) = (waiting::holder(path), path.display());
     match holder {
         Some(holder) if holder.pid.cast_unsigned() == std::process::id() => None,
-        Some(holder) if holder.is_suspended => Some(tr!("waiting-lock-suspended", path = path, pid = holder.pid)),
+        Some(holder) if holder.is_suspended => {
+            Some(tr!("waiting-lock-suspended", path = path, pid = holder.pid))
+        }
         Some(holder) => Some(tr!("waiting-lock-process", path = path, pid = holder.pid)),
         None => Some(tr!("waiting-lock", path = path)),
     }
@@ -180,13 +214,22 @@ mod tests {
 
     #[test]
     fn an_explicit_directory_overrides_the_defaults() {
-        let (xdg, home) = (Some(PathBuf::from("/xdg")), Some(PathBuf::from("/home/ada")));
+        let (xdg, home) = (
+            Some(PathBuf::from("/xdg")),
+            Some(PathBuf::from("/home/ada")),
+        );
         assert_eq!(
             choose(Some(Path::new("here")), true, xdg.clone(), home.clone()),
             Some("here".into())
         );
-        assert_eq!(choose(None, true, xdg.clone(), home.clone()), Some(SYSTEM.into()));
-        assert_eq!(choose(None, false, xdg, home.clone()), Some("/xdg/moulinette".into()));
+        assert_eq!(
+            choose(None, true, xdg.clone(), home.clone()),
+            Some(SYSTEM.into())
+        );
+        assert_eq!(
+            choose(None, false, xdg, home.clone()),
+            Some("/xdg/moulinette".into())
+        );
         assert_eq!(
             choose(None, false, Some("relative".into()), home),
             Some("/home/ada/.cache/moulinette".into())

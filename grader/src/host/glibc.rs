@@ -29,8 +29,16 @@ impl fmt::Display for Version {
 
 /// Returns this host's glibc, if `getconf` reports one.
 pub fn installed() -> Option<Version> {
-    let output = Command::new("getconf").arg("GNU_LIBC_VERSION").output().ok()?;
-    Version::parse(str::from_utf8(&output.stdout).ok()?.trim().strip_prefix("glibc ")?)
+    let output = Command::new("getconf")
+        .arg("GNU_LIBC_VERSION")
+        .output()
+        .ok()?;
+    Version::parse(
+        str::from_utf8(&output.stdout)
+            .ok()?
+            .trim()
+            .strip_prefix("glibc ")?,
+    )
 }
 
 /// Returns the oldest glibc that loads the program or shared library `file`.
@@ -43,10 +51,16 @@ pub fn required_by(file: &Path) -> io::Result<Version> {
     objdump.args(["--private-headers", "--"]).arg(file);
     tracing::debug!("running `{objdump:?}`");
     let output = objdump.output();
-    let output = output
-        .map_err(|error| io::Error::new(error.kind(), format!("cannot run `objdump`: {error}; install binutils")))?;
+    let output = output.map_err(|error| {
+        io::Error::new(
+            error.kind(),
+            format!("cannot run `objdump`: {error}; install binutils"),
+        )
+    })?;
     if !output.status.success() {
-        return Err(io::Error::other(String::from_utf8_lossy(&output.stderr).trim()));
+        return Err(io::Error::other(
+            String::from_utf8_lossy(&output.stderr).trim(),
+        ));
     }
     Ok(newest_reference(&String::from_utf8_lossy(&output.stdout)))
 }

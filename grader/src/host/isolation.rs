@@ -71,8 +71,9 @@ pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
 /// Describes how isolation is weakened, if it is. Unless `expects_all` is set, layers that usually
 /// need root are not mentioned when they are unavailable.
 fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
-    let needs_root =
-        |layer: &Layer| layer.state != LayerState::Off && ["user", "cgroup"].contains(&layer.name.as_str());
+    let needs_root = |layer: &Layer| {
+        layer.state != LayerState::Off && ["user", "cgroup"].contains(&layer.name.as_str())
+    };
     let list: Vec<_> = inactive(layers)
         .filter(|layer| expects_all || !needs_root(layer))
         .map(|layer| format!("{} ({})", layer.name, layer.state))
@@ -88,7 +89,9 @@ fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
 }
 
 fn inactive(layers: &[Layer]) -> impl Iterator<Item = &Layer> {
-    layers.iter().filter(|layer| layer.state != LayerState::Active)
+    layers
+        .iter()
+        .filter(|layer| layer.state != LayerState::Active)
 }
 
 fn has_host_loopback(layers: &[Layer]) -> bool {
@@ -106,7 +109,12 @@ mod tests {
                 name: (*name).to_owned(),
                 state: state.clone(),
             };
-            warning(&names.iter().map(layer).collect::<Vec<_>>(), "auto", expects_all).map(|message| message.text)
+            warning(
+                &names.iter().map(layer).collect::<Vec<_>>(),
+                "auto",
+                expects_all,
+            )
+            .map(|message| message.text)
         };
         let incomplete = |list: &str| Some(format!("the sandbox was not complete: {list}"));
         let unavailable = LayerState::Unavailable("no".to_owned());
@@ -119,6 +127,9 @@ mod tests {
             warn(&["cgroup"], &unavailable, true),
             incomplete("cgroup (unavailable: no)")
         );
-        assert_eq!(warn(&["cgroup"], &LayerState::Off, false), incomplete("cgroup (off)"));
+        assert_eq!(
+            warn(&["cgroup"], &LayerState::Off, false),
+            incomplete("cgroup (off)")
+        );
     }
 }

@@ -32,13 +32,24 @@ pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
 
 /// Lets all users read `tree`, and traverse its parent directories up to and including `top`.
 pub fn share(tree: &Path, top: &Path) -> io::Result<()> {
-    for parent in tree.ancestors().skip(1).take_while(|parent| parent.starts_with(top)) {
+    for parent in tree
+        .ancestors()
+        .skip(1)
+        .take_while(|parent| parent.starts_with(top))
+    {
         add_mode(parent, 0o111)?;
     }
     for entry in WalkDir::new(tree) {
         let entry = entry?;
         if !entry.path_is_symlink() {
-            add_mode(entry.path(), if entry.file_type().is_dir() { 0o555 } else { 0o444 })?;
+            add_mode(
+                entry.path(),
+                if entry.file_type().is_dir() {
+                    0o555
+                } else {
+                    0o444
+                },
+            )?;
         }
     }
     Ok(())

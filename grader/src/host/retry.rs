@@ -56,7 +56,8 @@ pub fn with_control<T, E>(
 
 /// Runs `process` once no other thread is retrying.
 pub(super) fn between_retries<T>(process: impl FnOnce() -> T) -> T {
-    let _shared = (!IS_RETRYING.get()).then(|| PROCESSES.read().unwrap_or_else(PoisonError::into_inner));
+    let _shared =
+        (!IS_RETRYING.get()).then(|| PROCESSES.read().unwrap_or_else(PoisonError::into_inner));
     process()
 }
 
@@ -71,7 +72,10 @@ fn alone<T>(work: impl FnOnce() -> T) -> T {
     if IS_RETRYING.replace(true) {
         return work();
     }
-    let _guards = (Reset, PROCESSES.write().unwrap_or_else(PoisonError::into_inner));
+    let _guards = (
+        Reset,
+        PROCESSES.write().unwrap_or_else(PoisonError::into_inner),
+    );
     work()
 }
 
@@ -84,7 +88,11 @@ mod tests {
     fn run(fails: impl Fn(usize) -> bool) -> (Option<bool>, usize) {
         let runs = Cell::new(0);
         let passes = || !fails(runs.replace(runs.get() + 1));
-        let result = with_control(|| Ok(passes()), |passed| *passed, || passes().then_some(()).ok_or(()));
+        let result = with_control(
+            || Ok(passes()),
+            |passed| *passed,
+            || passes().then_some(()).ok_or(()),
+        );
         (result.ok(), runs.get())
     }
 
@@ -97,7 +105,11 @@ mod tests {
     fn one_period_of_trouble_never_counts_as_a_failure() {
         for start in 0..6 {
             for end in start..8 {
-                assert_ne!(run(|at| (start..=end).contains(&at)).0, Some(false), "{start}..={end}");
+                assert_ne!(
+                    run(|at| (start..=end).contains(&at)).0,
+                    Some(false),
+                    "{start}..={end}"
+                );
             }
         }
         assert_eq!(run(|at| at < 2).0, Some(true));
@@ -112,7 +124,13 @@ mod tests {
 
     #[test]
     fn a_control_may_itself_retry_and_start_processes() {
-        let control = || with_control(|| between_retries(|| Ok::<_, ()>(())), |()| false, || Ok(()));
+        let control = || {
+            with_control(
+                || between_retries(|| Ok::<_, ()>(())),
+                |()| false,
+                || Ok(()),
+            )
+        };
         assert_eq!(with_control(|| Ok(7), |_| false, control), Ok(7));
     }
 }

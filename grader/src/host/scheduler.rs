@@ -157,7 +157,11 @@ pub struct Queue {
 
 impl Queue {
     /// Waits for a slot, then runs `work` on a blocking thread.
-    pub async fn run<T: Send + 'static>(&self, stage: Stage, work: impl FnOnce() -> T + Send + 'static) -> T {
+    pub async fn run<T: Send + 'static>(
+        &self,
+        stage: Stage,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> T {
         let slot = self.dispatcher.acquire(Some(self.rank)).await;
         let job = CurrentJob::default();
         tokio::select! {
@@ -168,7 +172,11 @@ impl Queue {
     }
 
     /// Runs `work` at once, without a slot. For cargo, which schedules its own jobs, and for I/O.
-    pub async fn run_now<T: Send + 'static>(&self, stage: Stage, work: impl FnOnce() -> T + Send + 'static) -> T {
+    pub async fn run_now<T: Send + 'static>(
+        &self,
+        stage: Stage,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> T {
         self.execute(stage, CurrentJob::default(), work).await
     }
 
@@ -196,8 +204,11 @@ impl Queue {
         // `running` is dropped after the result, so `drain` also waits for an unused result's
         // files.
         let task = RUNTIME.spawn_blocking(move || (job.enter(work), running));
-        let (result, _running) = task.await.unwrap_or_else(|error| resume_unwind(error.into_panic()));
-        *lock(&self.stages_ms).entry(stage.name()).or_default() += started.elapsed().as_secs_f64() * 1e3;
+        let (result, _running) = task
+            .await
+            .unwrap_or_else(|error| resume_unwind(error.into_panic()));
+        *lock(&self.stages_ms).entry(stage.name()).or_default() +=
+            started.elapsed().as_secs_f64() * 1e3;
         result
     }
 

@@ -45,7 +45,9 @@ pub enum ToolchainError {
         found: String,
     },
     /// rustc cannot be started.
-    #[error("cannot run `{rustc}`: {source}; install Rust with rustup, or set RUSTC to the compiler to use")]
+    #[error(
+        "cannot run `{rustc}`: {source}; install Rust with rustup, or set RUSTC to the compiler to use"
+    )]
     NoRustc {
         /// The program name or path.
         rustc: String,
@@ -112,13 +114,19 @@ impl Toolchain {
             return Ok(self);
         };
         let sysroot = self.root();
-        if has("namespaces") && !closed.starts_with(sysroot) && mirror::is_self_contained(sysroot, &self.host) {
+        if has("namespaces")
+            && !closed.starts_with(sysroot)
+            && mirror::is_self_contained(sysroot, &self.host)
+        {
             return Ok(self);
         }
         let mirrors = cache.join("toolchain");
         let mirror = mirror::prepare(sysroot, &self.host, &self.version, &mirrors);
         self.rustc = mirror
-            .map_err(|source| ToolchainError::Mirror { path: mirrors, source })?
+            .map_err(|source| ToolchainError::Mirror {
+                path: mirrors,
+                source,
+            })?
             .join("bin/rustc");
         Ok(self)
     }
@@ -178,7 +186,11 @@ fn ask(rustc: &OsStr, arguments: &[&str]) -> Result<String, ToolchainError> {
         Ok(answer) if output.status.success() && !answer.is_empty() => Ok(answer),
         _ => Err(ToolchainError::NotRustc {
             command: format!("{} {}", rustc.to_string_lossy(), arguments.join(" ")),
-            answer: format!("{}, {}", output.status, String::from_utf8_lossy(&output.stderr).trim()),
+            answer: format!(
+                "{}, {}",
+                output.status,
+                String::from_utf8_lossy(&output.stderr).trim()
+            ),
         }),
     }
 }
@@ -197,7 +209,11 @@ mod tests {
     fn the_toolchain_of_this_machine_is_found_and_compiles_for_it() {
         let cache = tempfile::tempdir_in("/tmp").unwrap();
         let toolchain = Toolchain::locate(OsStr::new("rustc"), cache.path()).unwrap();
-        assert!(toolchain.version().starts_with("rustc 1."), "{}", toolchain.version());
+        assert!(
+            toolchain.version().starts_with("rustc 1."),
+            "{}",
+            toolchain.version()
+        );
         assert!(toolchain.host().contains('-'));
         assert!(toolchain.trusted_rustc().is_file() && toolchain.rustc().is_file());
     }
@@ -223,8 +239,14 @@ mod tests {
     fn a_missing_compiler_and_another_program_give_different_errors() {
         let cache = tempfile::tempdir().unwrap();
         let locate = |rustc: &str| Toolchain::locate(OsStr::new(rustc), cache.path()).unwrap_err();
-        assert!(matches!(locate("/no/such/rustc"), ToolchainError::NoRustc { .. }));
-        assert!(matches!(locate("/bin/false"), ToolchainError::NotRustc { .. }));
+        assert!(matches!(
+            locate("/no/such/rustc"),
+            ToolchainError::NoRustc { .. }
+        ));
+        assert!(matches!(
+            locate("/bin/false"),
+            ToolchainError::NotRustc { .. }
+        ));
         assert!(matches!(locate("true"), ToolchainError::NotRustc { .. }));
     }
 }

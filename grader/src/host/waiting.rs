@@ -39,7 +39,10 @@ pub fn announce(message: &str) {
 /// of other containers.
 pub fn holder(path: &Path) -> Option<Holder> {
     let file = fs::metadata(path).ok()?;
-    let device = (nix::sys::stat::major(file.dev()), nix::sys::stat::minor(file.dev()));
+    let device = (
+        nix::sys::stat::major(file.dev()),
+        nix::sys::stat::minor(file.dev()),
+    );
     let locks = procfs::locks().ok()?;
     // Btrfs and overlays list their locks under another device, so the device only breaks ties.
     let lock = locks

@@ -79,12 +79,17 @@ impl Workdir {
     /// Creates a subdirectory for a job.
     pub fn scratch(&self, name: &str) -> Result<PathBuf, WorkdirError> {
         let path = self.path.join(name);
-        permissions::create_dir_all(&path).map_err(|error| WorkdirError(self.path.clone(), error))?;
+        permissions::create_dir_all(&path)
+            .map_err(|error| WorkdirError(self.path.clone(), error))?;
         Ok(path)
     }
 
     /// Like [`Self::scratch`], but a new subdirectory gets `files`, which jobs may change.
-    pub fn scratch_with<'a, F>(&self, name: &str, files: impl FnOnce() -> F) -> Result<PathBuf, WorkdirError>
+    pub fn scratch_with<'a, F>(
+        &self,
+        name: &str,
+        files: impl FnOnce() -> F,
+    ) -> Result<PathBuf, WorkdirError>
     where
         F: IntoIterator<Item = (&'a str, &'a [u8])>,
     {
@@ -132,13 +137,17 @@ pub fn take_over(program: &Path, kept: &Path) -> io::Result<()> {
 
 /// Removes abandoned working directories, ignoring errors.
 fn remove_stale(parent: &Path) {
-    let Ok(entries) = fs::read_dir(parent) else { return };
+    let Ok(entries) = fs::read_dir(parent) else {
+        return;
+    };
     let ours = geteuid().as_raw();
     for entry in entries
         .flatten()
         .filter(|entry| entry.file_name().to_string_lossy().starts_with(PREFIX))
     {
-        let Ok(metadata) = entry.metadata() else { continue };
+        let Ok(metadata) = entry.metadata() else {
+            continue;
+        };
         let abandoned = match File::open(entry.path().join(LOCK)) {
             Ok(lock) => lock.try_lock().is_ok(),
             // A grader is creating or removing the directory, or was killed while doing so.
@@ -159,13 +168,19 @@ mod tests {
     #[test]
     fn a_program_is_taken_over_as_it_is_and_links_are_not_followed() {
         let directory = tempfile::tempdir().unwrap();
-        let (program, link) = (directory.path().join("program"), directory.path().join("link"));
+        let (program, link) = (
+            directory.path().join("program"),
+            directory.path().join("link"),
+        );
         let kept = directory.path().join("kept/program");
         fs::write(&program, "text").unwrap();
         std::os::unix::fs::symlink(&program, &link).unwrap();
         take_over(&program, &kept).unwrap();
         assert_eq!(fs::read_to_string(&kept).unwrap(), "text");
-        assert_eq!(fs::metadata(&kept).unwrap().permissions().mode() & 0o777, 0o755);
+        assert_eq!(
+            fs::metadata(&kept).unwrap().permissions().mode() & 0o777,
+            0o755
+        );
         assert!(take_over(&link, &kept).is_err() && take_over(directory.path(), &kept).is_err());
     }
 

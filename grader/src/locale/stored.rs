@@ -12,9 +12,15 @@ const MAX_DEPTH: usize = 3;
 
 /// Implements `msg!`. An unknown ID, which the tests rule out, becomes the text.
 pub(crate) fn create_message(id: &str, args: Vec<(&str, Message)>) -> Message {
-    let args: BTreeMap<String, Message> = args.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+    let args: BTreeMap<String, Message> = args
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value))
+        .collect();
     let text = render(id, &args, Language::English, 0);
-    debug_assert!(text.is_some(), "`{id}` is not defined, or has other variables");
+    debug_assert!(
+        text.is_some(),
+        "`{id}` is not defined, or has other variables"
+    );
     Message {
         text: text.unwrap_or_else(|| id.to_owned()),
         id: Some(id.to_owned()),
@@ -37,7 +43,12 @@ fn translate(message: &Message, language: Language, depth: usize) -> String {
         .unwrap_or_else(|| message.text.clone())
 }
 
-fn render(id: &str, args: &BTreeMap<String, Message>, language: Language, depth: usize) -> Option<String> {
+fn render(
+    id: &str,
+    args: &BTreeMap<String, Message>,
+    language: Language,
+    depth: usize,
+) -> Option<String> {
     let bundle = bundle(language);
     let pattern = bundle.get_message(id).and_then(|message| message.value())?;
     let mut values = FluentArgs::with_capacity(args.len());

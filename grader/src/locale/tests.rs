@@ -8,12 +8,19 @@ use crate::model::message::Message;
 /// Returns the ID and the variables of each message and attribute, in file order.
 fn outline(language: Language) -> Vec<(&'static str, BTreeSet<&'static str>)> {
     let mut messages = Vec::new();
-    for line in source(language).lines().filter(|line| !line.starts_with('#')) {
+    for line in source(language)
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+    {
         if let Some((id, _)) = line.split_once(" =") {
             messages.push((id.trim(), BTreeSet::new()));
         }
         for rest in line.split("{ $").skip(1) {
-            messages.last_mut().unwrap().1.extend(rest.split(' ').next());
+            messages
+                .last_mut()
+                .unwrap()
+                .1
+                .extend(rest.split(' ').next());
         }
     }
     messages
@@ -38,7 +45,11 @@ fn code() -> String {
         .into_iter()
         .flatten();
     files
-        .filter(|file| file.path().extension().is_some_and(|extension| extension == "rs"))
+        .filter(|file| {
+            file.path()
+                .extension()
+                .is_some_and(|extension| extension == "rs")
+        })
         .map(|file| fs_err::read_to_string(file.path()).unwrap())
         .collect()
 }
@@ -54,12 +65,18 @@ fn every_message_is_defined_and_used() {
             .strip_prefix('"')
             .and_then(|rest| rest.split_once('"'))
         {
-            assert!(bundle(Language::English).has_message(id), "`{id}` is not defined");
+            assert!(
+                bundle(Language::English).has_message(id),
+                "`{id}` is not defined"
+            );
         }
     }
     for (id, _) in outline(Language::English) {
         let is_computed = id.starts_with('.') || id.starts_with("stage-");
-        assert!(is_computed || code.contains(&format!("\"{id}\"")), "`{id}` is not used");
+        assert!(
+            is_computed || code.contains(&format!("\"{id}\"")),
+            "`{id}` is not used"
+        );
     }
 }
 
@@ -89,11 +106,19 @@ fn in_french(message: &Message) -> String {
 
 #[test]
 fn a_stored_message_is_the_same_in_every_locale_and_translates_its_parts() {
-    let create = || msg!("files-unreadable-entry", reason = msg!("files-large-file", kib = "512"));
+    let create = || {
+        msg!(
+            "files-unreadable-entry",
+            reason = msg!("files-large-file", kib = "512")
+        )
+    };
     let json = serde_json::to_string(&with(Language::French, create)).unwrap();
     let message: Message = serde_json::from_str(&json).unwrap();
     assert_eq!(message, create());
-    assert_eq!(message.text, "cannot read the entry file: it is larger than 512 KiB");
+    assert_eq!(
+        message.text,
+        "cannot read the entry file: it is larger than 512 KiB"
+    );
     assert_eq!(translate_stored(&message), message.text);
     assert_eq!(
         in_french(&message),
@@ -105,7 +130,10 @@ fn a_stored_message_is_the_same_in_every_locale_and_translates_its_parts() {
 fn literal_text_is_never_translated() {
     for folder in ["1.5", "it is not a regular file", "{ $exercise }"] {
         let message = msg!("note-renamed-folder", exercise = "ex00", folder = folder);
-        assert_eq!(in_french(&message), format!("ex00 : dossier corrigé : `{folder}`"));
+        assert_eq!(
+            in_french(&message),
+            format!("ex00 : dossier corrigé : `{folder}`")
+        );
     }
 }
 

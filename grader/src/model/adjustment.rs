@@ -78,7 +78,9 @@ impl Change {
     /// Returns the changed percentage.
     pub fn apply(self, percent: Exact, scale: Scale) -> Exact {
         match self {
-            Self::Add(points) => percent.plus(&scale.percent(points)).min(percent.max(Exact::full())),
+            Self::Add(points) => percent
+                .plus(&scale.percent(points))
+                .min(percent.max(Exact::full())),
             Self::Subtract(points) => percent.less(&scale.percent(points)),
             Self::Set(mark) => scale.percent(mark),
         }

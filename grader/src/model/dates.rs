@@ -72,18 +72,28 @@ impl CourseRules {
 
     /// Returns the due date of `exercise` in the selected assignment.
     pub fn due(&self, exercise: &ExerciseId) -> Option<Timestamp> {
-        time(&self.dates(self.selected_assignment.as_deref(), exercise).due)
+        time(
+            &self
+                .dates(self.selected_assignment.as_deref(), exercise)
+                .due,
+        )
     }
 
     /// Like [`CourseRules::due`], for a student in `section`.
     pub fn section_due(&self, section: &str, exercise: &ExerciseId) -> Option<Timestamp> {
-        let own = self.due_assignment(exercise).and_then(|it| it.section_due(section));
+        let own = self
+            .due_assignment(exercise)
+            .and_then(|it| it.section_due(section));
         own.or_else(|| self.due(exercise))
     }
 
     /// Returns the assignment that sets the due date of `exercise`, if one does.
     pub fn due_assignment(&self, exercise: &ExerciseId) -> Option<&Assignment> {
-        match self.dates(self.selected_assignment.as_deref(), exercise).due?.origin {
+        match self
+            .dates(self.selected_assignment.as_deref(), exercise)
+            .due?
+            .origin
+        {
             Origin::Assignment(name) => self.assignment(&name),
             Origin::Exercise | Origin::Course => None,
         }
@@ -125,7 +135,12 @@ impl CourseRules {
     }
 
     fn dates_in(&self, assignment: Option<&Assignment>, exercise: &ExerciseId) -> Dates {
-        let dated = |time: Option<Timestamp>, origin| Some(Dated { time: time?, origin });
+        let dated = |time: Option<Timestamp>, origin| {
+            Some(Dated {
+                time: time?,
+                origin,
+            })
+        };
         let own = |time| dated(time, Origin::Assignment(assignment?.name.clone()));
         Dates {
             release: own(assignment.and_then(|it| it.release)),
@@ -146,7 +161,8 @@ impl Assignment {
     /// Returns the due date of `section`, if it has its own. Case does not matter.
     pub fn section_due(&self, section: &str) -> Option<Timestamp> {
         let mut sections = self.sections.iter();
-        sections.find_map(|(name, due)| (name.to_lowercase() == section.to_lowercase()).then_some(*due))
+        sections
+            .find_map(|(name, due)| (name.to_lowercase() == section.to_lowercase()).then_some(*due))
     }
 }
 

@@ -9,7 +9,9 @@ use serde::{Deserialize, Serialize};
 use super::points::{Points, Weight};
 
 /// A fraction, never negative. In files it is a text such as `60` or `200/3`.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(try_from = "String", into = "String")]
 #[schemars(with = "String", extend("pattern" = "^[0-9]+(/[0-9]+)?$"))]
 pub struct Exact(RBig);
@@ -30,7 +32,8 @@ impl Exact {
     pub fn decimal(number: f64) -> Self {
         let text = number.to_string();
         let (whole, decimals) = text.split_once('.').unwrap_or((&text, ""));
-        Self::try_from(format!("{whole}{decimals}/1{}", "0".repeat(decimals.len()))).unwrap_or_default()
+        Self::try_from(format!("{whole}{decimals}/1{}", "0".repeat(decimals.len())))
+            .unwrap_or_default()
     }
 
     /// Returns the weighted mean, or zero if there are no values.
@@ -69,12 +72,24 @@ impl Exact {
 
     /// Rounds to the nearest hundredth, and a half upwards.
     pub fn round(&self) -> Points {
-        Points::from_hundredths(self.times(&Self::full()).0.round().try_into().unwrap_or(u64::MAX))
+        Points::from_hundredths(
+            self.times(&Self::full())
+                .0
+                .round()
+                .try_into()
+                .unwrap_or(u64::MAX),
+        )
     }
 
     /// Rounds up to a hundredth.
     pub fn round_up(&self) -> Points {
-        Points::from_hundredths(self.times(&Self::full()).0.ceil().try_into().unwrap_or(u64::MAX))
+        Points::from_hundredths(
+            self.times(&Self::full())
+                .0
+                .ceil()
+                .try_into()
+                .unwrap_or(u64::MAX),
+        )
     }
 
     /// Returns the nearest float, for display.
@@ -150,7 +165,8 @@ mod tests {
 
     #[test]
     fn halves_are_rounded_up() {
-        let rounded = [1.005, 1.015, 1.004_999_999, 49.995].map(|number| Exact::decimal(number).round().number());
+        let rounded = [1.005, 1.015, 1.004_999_999, 49.995]
+            .map(|number| Exact::decimal(number).round().number());
         assert_eq!(rounded, [1.01, 1.02, 1.0, 50.0]);
     }
 

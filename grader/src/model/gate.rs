@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 use super::ids::{CheckId, ExerciseId};
 
 /// A condition. It displays as the option that sets it.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema, derive_more::Display)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema, derive_more::Display,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum Gate {
     /// The mark reaches this percentage.
@@ -24,7 +26,9 @@ pub enum Gate {
 }
 
 /// The outcome of a gate, from best to worst.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum GateOutcome {
     /// No check was subject to the condition.

@@ -18,7 +18,20 @@ const RESERVED: &str = "abstract as async await become box break const continue 
     en fr";
 
 /// An exercise ID, such as `ex07` or `vector-clock`: a letter, then letters, digits, `-` and `_`.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display, Into)]
+#[derive(
+    Debug,
+    Clone,
+    PartialEq,
+    Eq,
+    Hash,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    Display,
+    Into,
+)]
 #[serde(try_from = "String", into = "String")]
 pub struct ExerciseId(String);
 
@@ -37,7 +50,9 @@ pub enum IdError {
     #[error("invalid check ID `{0}`: write `spec/name`, `hidden/name` or `budget/name`")]
     Check(String),
     /// Not a criterion id.
-    #[error("invalid criterion ID `{0}`: write lower-case letters, digits and `-`, as in `causal-order`")]
+    #[error(
+        "invalid criterion ID `{0}`: write lower-case letters, digits and `-`, as in `causal-order`"
+    )]
     Criterion(String),
 }
 
@@ -80,7 +95,9 @@ impl FromStr for ExerciseId {
         let lower = text.to_ascii_lowercase();
         let is_slug = lower.len() <= MAX_EXERCISE_CHARS
             && lower.starts_with(|c: char| c.is_ascii_lowercase())
-            && lower.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
+            && lower
+                .chars()
+                .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
         if !is_slug {
             Err(IdError::Exercise(text.to_owned()))
         } else if RESERVED.split(' ').any(|word| word == lower) {
@@ -100,7 +117,9 @@ impl TryFrom<String> for ExerciseId {
 }
 
 /// The kind of a check, which determines how it is run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum CheckKind {
     /// A public check: a test function that runs in the submission's process.
@@ -123,7 +142,9 @@ impl CheckKind {
 }
 
 /// A check ID, such as `spec/test_basic_tick` or `budget/merge-time`.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display)]
+#[derive(
+    Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display,
+)]
 #[display("{}/{name}", kind.as_str())]
 #[serde(try_from = "String", into = "String")]
 pub struct CheckId {
@@ -186,7 +207,20 @@ impl From<CheckId> for String {
 }
 
 /// A criterion ID, such as `causal-order`.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, Display, Into)]
+#[derive(
+    Debug,
+    Clone,
+    PartialEq,
+    Eq,
+    Hash,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    Display,
+    Into,
+)]
 #[serde(try_from = "String", into = "String")]
 pub struct CriterionId(String);
 
@@ -221,7 +255,16 @@ mod tests {
             "Vector-Clock2".parse::<ExerciseId>().unwrap().crate_name(),
             "vector_clock2"
         );
-        for text in ["", "2pc", "a/b", "a.b", "é", "match", "course", &"a".repeat(41)] {
+        for text in [
+            "",
+            "2pc",
+            "a/b",
+            "a.b",
+            "é",
+            "match",
+            "course",
+            &"a".repeat(41),
+        ] {
             assert!(text.parse::<ExerciseId>().is_err(), "{text}");
         }
     }

@@ -10,7 +10,18 @@ use serde::{Deserialize, Serialize};
 
 /// A language of statements and reports.
 #[derive(
-    Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
+    Debug,
+    Clone,
+    Copy,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    clap::ValueEnum,
 )]
 pub enum Language {
     /// English.
@@ -38,7 +49,9 @@ impl Language {
 
     /// Looks up a language by its code.
     pub fn from_code(code: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|language| language.code() == code)
+        Self::ALL
+            .into_iter()
+            .find(|language| language.code() == code)
     }
 }
 
@@ -103,13 +116,22 @@ impl Text {
 
     /// Builds a text from its version in each language.
     pub fn from_fn(version: impl Fn(Language) -> String) -> Self {
-        Self::Translated(Language::ALL.map(|language| (language, version(language))).into())
+        Self::Translated(
+            Language::ALL
+                .map(|language| (language, version(language)))
+                .into(),
+        )
     }
 }
 
 /// Returns a paragraph on one line. Line breaks count as spaces.
 pub fn unwrap_lines(paragraph: &str) -> String {
-    paragraph.trim().lines().map(str::trim).collect::<Vec<_>>().join(" ")
+    paragraph
+        .trim()
+        .lines()
+        .map(str::trim)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 impl Default for Text {

@@ -7,7 +7,18 @@ use serde::{Deserialize, Serialize};
 
 /// A sentence for the reader. Other programs need only its `text`; IDs and arguments may change.
 // It implements `Error` so that an `io::Error` can carry it.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, thiserror::Error)]
+#[derive(
+    Debug,
+    Clone,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    thiserror::Error,
+)]
 #[error("{text}")]
 pub struct Message {
     /// The whole text, in English.
@@ -23,7 +34,10 @@ pub struct Message {
 impl Message {
     /// Joins the English texts of `messages`.
     pub fn join(messages: &[Self], separator: &str) -> String {
-        let texts: Vec<&str> = messages.iter().map(|message| message.text.as_str()).collect();
+        let texts: Vec<&str> = messages
+            .iter()
+            .map(|message| message.text.as_str())
+            .collect();
         texts.join(separator)
     }
 }

@@ -13,7 +13,20 @@ const MAX_WEIGHT: f64 = 1000.0;
 
 /// Points, never negative, in whole hundredths. In files they are a number with at most two
 /// decimals.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Debug,
+    Clone,
+    Copy,
+    Default,
+    PartialEq,
+    Eq,
+    Hash,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+)]
 #[serde(try_from = "f64", into = "f64")]
 #[schemars(with = "f64", inline, extend("minimum" = 0, "maximum" = 10_000))]
 pub struct Points(u64);

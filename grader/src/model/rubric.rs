@@ -175,7 +175,10 @@ impl Criterion {
     /// Returns the total weight of the `selected` checks.
     pub fn weight(&self, selected: impl Fn(&CheckId) -> bool) -> Exact {
         let runs = self.checks.chunk_by(|a, b| a.1 == b.1).map(|run| {
-            let count = run.iter().map(|(id, _)| u32::from(selected(id))).sum::<u32>();
+            let count = run
+                .iter()
+                .map(|(id, _)| u32::from(selected(id)))
+                .sum::<u32>();
             Exact::from(run[0].1).times(&count.into())
         });
         runs.sum()
@@ -188,12 +191,19 @@ impl Rubric {
     /// # Errors
     ///
     /// Returns every inconsistency found.
-    pub fn new(exercise: ExerciseId, criteria: Vec<Criterion>, penalties: Penalties) -> Result<Self, Vec<RubricError>> {
+    pub fn new(
+        exercise: ExerciseId,
+        criteria: Vec<Criterion>,
+        penalties: Penalties,
+    ) -> Result<Self, Vec<RubricError>> {
         let mut errors = Vec::new();
         let mut owners: BTreeMap<&CheckId, &CriterionId> = BTreeMap::new();
         for (index, criterion) in criteria.iter().enumerate() {
             errors.extend(validate_criterion(index, criterion));
-            if criteria[..index].iter().any(|earlier| earlier.id == criterion.id) {
+            if criteria[..index]
+                .iter()
+                .any(|earlier| earlier.id == criterion.id)
+            {
                 errors.push(RubricError::DuplicateCriterion {
                     criterion: index,
                     id: criterion.id.clone(),
@@ -211,7 +221,11 @@ impl Rubric {
                 }
             }
         }
-        let sum: Exact = criteria.iter().filter(|it| !it.bonus).map(Criterion::value).sum();
+        let sum: Exact = criteria
+            .iter()
+            .filter(|it| !it.bonus)
+            .map(Criterion::value)
+            .sum();
         if sum != Exact::full() {
             errors.push(RubricError::Sum(sum.round()));
         } else if automatic_points(&criteria) == Exact::ZERO {
@@ -250,7 +264,10 @@ impl Rubric {
         for criterion in criteria.iter_mut().filter(|criterion| !criterion.manual) {
             let before = criterion.weight(|_| true);
             criterion.checks.retain(|(id, _)| !dropped.contains(id));
-            criterion.factor = criterion.factor.times(&criterion.weight(|_| true)).over(&before);
+            criterion.factor = criterion
+                .factor
+                .times(&criterion.weight(|_| true))
+                .over(&before);
         }
         criteria.retain(|criterion| criterion.manual || !criterion.checks.is_empty());
         let (wanted, total) = (self.automatic_points(), automatic_points(&criteria));

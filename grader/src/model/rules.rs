@@ -85,7 +85,9 @@ pub enum HiddenResults {
 }
 
 /// Selects one of a student's attempts.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema, derive_more::Display)]
+#[derive(
+    Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema, derive_more::Display,
+)]
 #[serde(rename_all = "lowercase")]
 #[display(rename_all = "lowercase")]
 pub enum AttemptRule {
@@ -182,7 +184,9 @@ impl CourseRules {
 
     /// Returns the assignment that has this name.
     pub fn assignment(&self, name: &str) -> Option<&Assignment> {
-        self.assignments.iter().find(|assignment| assignment.name == name)
+        self.assignments
+            .iter()
+            .find(|assignment| assignment.name == name)
     }
 
     /// Returns the weight of an assignment in the total of a term. An unknown one weighs 1.
@@ -253,7 +257,10 @@ impl Letters {
     pub fn new(letters: Vec<Letter>) -> Result<Self, Vec<LettersError>> {
         let mut errors = Vec::new();
         for (at, letter) in letters.iter().enumerate() {
-            if letters[..at].iter().any(|earlier| earlier.letter == letter.letter) {
+            if letters[..at]
+                .iter()
+                .any(|earlier| earlier.letter == letter.letter)
+            {
                 errors.push(LettersError::Duplicate {
                     at,
                     letter: letter.letter.clone(),

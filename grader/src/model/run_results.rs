@@ -44,7 +44,9 @@ impl RunResults {
     /// Returns whether the results are complete, with no inconclusive check.
     pub fn is_decided(&self) -> bool {
         match self {
-            Self::Graded { checks, .. } => checks.iter().all(|check| check.verdict != Verdict::Inconclusive),
+            Self::Graded { checks, .. } => checks
+                .iter()
+                .all(|check| check.verdict != Verdict::Inconclusive),
             Self::Unfinished { .. } => false,
             Self::Missing | Self::Refused { .. } | Self::BuildFailed { .. } => true,
         }

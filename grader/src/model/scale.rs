@@ -7,7 +7,9 @@ use super::exact::Exact;
 use super::points::Points;
 
 /// The mark for full points, from 1 to 1000, such as 20.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, derive_more::Display)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, derive_more::Display,
+)]
 #[serde(try_from = "f64", into = "f64")]
 #[schemars(with = "f64", inline, extend("minimum" = 1, "maximum" = 1000))]
 pub struct Scale(Points);
@@ -61,8 +63,11 @@ impl TryFrom<f64> for Scale {
     type Error = String;
 
     fn try_from(number: f64) -> Result<Self, String> {
-        let points = Points::new(number).ok().filter(|_| (1.0..=1000.0).contains(&number));
-        let error = || format!("`{number}` is not a scale from 1 to 1000 with at most two decimals");
+        let points = Points::new(number)
+            .ok()
+            .filter(|_| (1.0..=1000.0).contains(&number));
+        let error =
+            || format!("`{number}` is not a scale from 1 to 1000 with at most two decimals");
         points.map(Self).ok_or_else(error)
     }
 }
@@ -79,15 +84,31 @@ mod tests {
 
     #[test]
     fn converted_marks_stay_close_and_on_their_side_of_the_pass_mark() {
-        for (scale, pass, maximum) in [(100, 5000, 20), (100, 3333, 7), (20, 1000, 100), (6, 400, 1)] {
+        for (scale, pass, maximum) in [
+            (100, 5000, 20),
+            (100, 3333, 7),
+            (20, 1000, 100),
+            (6, 400, 1),
+        ] {
             let convert = |mark| {
                 let [mark, pass] = [mark, pass].map(Points::from_hundredths);
-                Scale(Points::from_hundredths(scale * 100)).convert(mark, pass, &Exact::decimal(maximum as f64))
+                Scale(Points::from_hundredths(scale * 100)).convert(
+                    mark,
+                    pass,
+                    &Exact::decimal(maximum as f64),
+                )
             };
             for mark in 0..=scale * 100 {
                 let grade = convert(mark).hundredths();
-                assert_eq!(grade * scale >= pass * maximum, mark >= pass, "{mark} of {scale}");
-                assert!((grade * scale).abs_diff(mark * maximum) < scale, "{mark} of {scale}");
+                assert_eq!(
+                    grade * scale >= pass * maximum,
+                    mark >= pass,
+                    "{mark} of {scale}"
+                );
+                assert!(
+                    (grade * scale).abs_diff(mark * maximum) < scale,
+                    "{mark} of {scale}"
+                );
             }
         }
     }

@@ -211,7 +211,9 @@ pub struct CapScore {
 }
 
 /// The stage that grading reached.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
     /// Not submitted.
@@ -260,7 +262,9 @@ pub struct CriterionScore {
 }
 
 /// The process that decides a verdict, and hence whether a submission could forge it.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Trust {
     /// The submission's own process (public checks, allocation counts). Malicious code could forge
@@ -514,7 +518,10 @@ impl Scorecard {
     /// Returns the mark of `exercise` on the scale, and its upper bound if it is provisional.
     pub fn marks_of(&self, exercise: &ExerciseScore) -> (Points, Option<Points>) {
         let mark = |exact| self.scale.mark(exact);
-        (mark(&exercise.exact), exercise.exact_at_most.as_ref().map(mark))
+        (
+            mark(&exercise.exact),
+            exercise.exact_at_most.as_ref().map(mark),
+        )
     }
 
     /// The score of one exercise.
@@ -526,7 +533,8 @@ impl Scorecard {
 impl ExerciseScore {
     /// Sets the percentage and its upper bound, both exact and rounded.
     pub fn set_percentage(&mut self, exact: Exact, at_most: Option<Exact>) {
-        (self.percentage, self.percentage_at_most) = (exact.round(), at_most.as_ref().map(Exact::round));
+        (self.percentage, self.percentage_at_most) =
+            (exact.round(), at_most.as_ref().map(Exact::round));
         (self.exact, self.exact_at_most) = (exact, at_most);
     }
 
@@ -543,7 +551,9 @@ impl ExerciseScore {
 
     /// Returns the checks that did not pass, including inconclusive ones.
     pub fn open(&self) -> impl Iterator<Item = &CheckScore> {
-        self.checks.iter().filter(|check| check.verdict != Verdict::Passed)
+        self.checks
+            .iter()
+            .filter(|check| check.verdict != Verdict::Passed)
     }
 
     /// Returns whether a critical check did not pass, even if the points are below the cap anyway.

@@ -102,7 +102,10 @@ impl Statement {
 
     /// Returns the number of free late days that were used.
     pub fn free_days(&self) -> u32 {
-        self.entries.iter().map(|entry| entry.work.free_days()).sum()
+        self.entries
+            .iter()
+            .map(|entry| entry.work.free_days())
+            .sum()
     }
 }
 

@@ -19,7 +19,10 @@ pub(super) fn shorten(output: &str, sources: &Sources) -> String {
             let location = location.trim_start_matches("./");
             let file = location.split(':').next().unwrap_or_default();
             if file.starts_with("tests/") || sources.files.contains_key(file) {
-                kept.push(format!("  {location} in {}", function.trim_start_matches("runner::")));
+                kept.push(format!(
+                    "  {location} in {}",
+                    function.trim_start_matches("runner::")
+                ));
             }
         }
         lines.next_if(|line| line.starts_with("note: Some details are omitted"));

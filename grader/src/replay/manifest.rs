@@ -12,7 +12,8 @@ pub(super) fn starter_dependencies(context: &Context) -> Table {
 
 fn dependencies(manifest: &str) -> Table {
     let manifest: Table = manifest.parse().unwrap_or_default();
-    let tables = ["dependencies", "dev-dependencies"].map(|key| manifest.get(key)?.as_table().cloned());
+    let tables =
+        ["dependencies", "dev-dependencies"].map(|key| manifest.get(key)?.as_table().cloned());
     tables.into_iter().flatten().flatten().collect()
 }
 
@@ -27,7 +28,10 @@ pub(super) fn missing(manifest: &str, needed: &Table) -> Vec<String> {
             .unwrap_or_default()
     };
     let covers = |own: &Value, entry: &Value| {
-        own.get("workspace").is_some() || features(entry).iter().all(|feature| features(own).contains(feature))
+        own.get("workspace").is_some()
+            || features(entry)
+                .iter()
+                .all(|feature| features(own).contains(feature))
     };
     needed
         .iter()
@@ -53,6 +57,9 @@ mod tests {
     fn missing_crates_and_features_are_listed() {
         let needed = dependencies("[dependencies]\na = '1'\nb = { features = ['x'] }\nc = '3'");
         let own = "[dependencies]\nb = '2'\n[dev-dependencies]\nc = '3'";
-        assert_eq!(missing(own, &needed), ["a = \"1\"", "b = { features = [\"x\"] }"]);
+        assert_eq!(
+            missing(own, &needed),
+            ["a = \"1\"", "b = { features = [\"x\"] }"]
+        );
     }
 }

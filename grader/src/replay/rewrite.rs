@@ -72,13 +72,19 @@ impl Rewriter {
                 ("crate", Origin::Driver) => "",
                 ("crate", Origin::Protocol) => "::protocol",
                 ("crate" | "runner", _) => {
-                    let items = tokens.get(at + 3).map(ToString::to_string).unwrap_or_default();
+                    let items = tokens
+                        .get(at + 3)
+                        .map(ToString::to_string)
+                        .unwrap_or_default();
                     self.runner_items.extend(words(&items).map(str::to_owned));
                     "::runner"
                 }
                 _ => continue,
             };
-            patches.push((token.span().byte_range(), format!("crate::{SUPPORT}{module}")));
+            patches.push((
+                token.span().byte_range(),
+                format!("crate::{SUPPORT}{module}"),
+            ));
         }
     }
 }
@@ -94,14 +100,19 @@ struct Remover<'a> {
 impl<'ast> Visit<'ast> for Remover<'_> {
     fn visit_item(&mut self, item: &'ast syn::Item) {
         let is_removed = match item {
-            syn::Item::Mod(module) => module.attrs.iter().any(|it| &self.text[bytes(it)] == "#[cfg(test)]"),
+            syn::Item::Mod(module) => module
+                .attrs
+                .iter()
+                .any(|it| &self.text[bytes(it)] == "#[cfg(test)]"),
             // A driver can use serde only where the starter crate has it.
             syn::Item::Use(import) => {
-                self.origin != Origin::Driver && self.text[bytes(&import.tree)].starts_with("serde::")
+                self.origin != Origin::Driver
+                    && self.text[bytes(&import.tree)].starts_with("serde::")
             }
             // Tests have no type `Step`, and need no text for a script's set-up.
             syn::Item::Fn(function) => {
-                self.origin == Origin::Protocol && self.text[bytes(&function.sig)].contains("&[Step]")
+                self.origin == Origin::Protocol
+                    && self.text[bytes(&function.sig)].contains("&[Step]")
             }
             _ => false,
         };
@@ -114,10 +125,14 @@ impl<'ast> Visit<'ast> for Remover<'_> {
 
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
         let text = &self.text[bytes(attribute)];
-        let replacement = match text.strip_prefix("#[derive(").and_then(|rest| rest.strip_suffix(")]")) {
+        let replacement = match text
+            .strip_prefix("#[derive(")
+            .and_then(|rest| rest.strip_suffix(")]"))
+        {
             _ if self.origin == Origin::Driver => return,
             Some(list) => {
-                let is_kept = |name: &&str| !matches!(words(name).last(), Some("Serialize" | "Deserialize"));
+                let is_kept =
+                    |name: &&str| !matches!(words(name).last(), Some("Serialize" | "Deserialize"));
                 let kept: Vec<&str> = list.split(',').map(str::trim).filter(is_kept).collect();
                 format!("#[derive({})]", kept.join(", "))
             }

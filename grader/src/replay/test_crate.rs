@@ -44,11 +44,21 @@ impl TestCrate {
              use {SUPPORT}::{{assert_returns, shows}};\n"
         );
         for (name, record) in tests {
-            let Some(body) = record.counterexample.as_ref().and_then(|example| example.test.as_ref()) else {
+            let Some(body) = record
+                .counterexample
+                .as_ref()
+                .and_then(|example| example.test.as_ref())
+            else {
                 continue;
             };
-            let check = context.package.checks.iter().find(|check| check.id == record.id);
-            let rule = check.map(|check| check.summary.as_str()).unwrap_or_default();
+            let check = context
+                .package
+                .checks
+                .iter()
+                .find(|check| check.id == record.id);
+            let rule = check
+                .map(|check| check.summary.as_str())
+                .unwrap_or_default();
             let body = textwrap::indent(body, "        ");
             root += &format!(
                 "\n#[test]\nfn {name}() {{\n    let rule = {rule:?};\n    {SUPPORT}::run(rule, |driver| {{\n{body}\n    }});\n}}\n"
@@ -109,8 +119,15 @@ fn support(context: &Context, runner: &Executable) -> BTreeMap<String, String> {
     }
     for (path, text) in course.texts(&format!("exercises/{id}")) {
         if module_of(&path) == "protocol" {
-            let path = if path == "protocol.rs" { "mod.rs" } else { &path };
-            add(&format!("protocol/{path}"), rewriter.rewrite(&text, Origin::Protocol));
+            let path = if path == "protocol.rs" {
+                "mod.rs"
+            } else {
+                &path
+            };
+            add(
+                &format!("protocol/{path}"),
+                rewriter.rewrite(&text, Origin::Protocol),
+            );
         }
     }
 
@@ -132,7 +149,10 @@ fn support(context: &Context, runner: &Executable) -> BTreeMap<String, String> {
         .cloned()
     {
         let text = unused.remove(&path).unwrap_or_default();
-        add(&format!("runner/{path}"), rewriter.rewrite(&text, Origin::Runner));
+        add(
+            &format!("runner/{path}"),
+            rewriter.rewrite(&text, Origin::Runner),
+        );
         if !path.contains('/') {
             root += &format!("pub mod {};\n", module_of(&path));
         }
@@ -175,17 +195,27 @@ impl TestProgram {
             let mut limits = exercise.limits.limits();
             limits.wall = Duration::from_secs(GENEROUS_SECONDS.into());
             limits.cpu = limits.wall;
-            let mut job = Job::new(&tests.program.path, workdir.scratch("run")?, limits, Profile::Run);
+            let mut job = Job::new(
+                &tests.program.path,
+                workdir.scratch("run")?,
+                limits,
+                Profile::Run,
+            );
             job.args = ["--exact", &name, "--test-threads=1", "--color=never"]
                 .map(Into::into)
                 .into();
             (job.env, job.network) = (env, exercise.network);
             job.children = exercise.starts_programs();
             let outcome = context.sandbox().run(&job)?;
-            let output = String::from_utf8_lossy(&[outcome.stdout, outcome.stderr].concat()).into_owned();
-            let agrees =
-                output.contains("running 1 test") && outcome.termination.success() == (verdict == Verdict::Passed);
-            Ok(if agrees { Ok(()) } else { Err(plain(output.trim(), 600)) })
+            let output =
+                String::from_utf8_lossy(&[outcome.stdout, outcome.stderr].concat()).into_owned();
+            let agrees = output.contains("running 1 test")
+                && outcome.termination.success() == (verdict == Verdict::Passed);
+            Ok(if agrees {
+                Ok(())
+            } else {
+                Err(plain(output.trim(), 600))
+            })
         };
         context.job(Stage::Checks, job).await
     }

@@ -141,11 +141,16 @@ impl ClassPage {
             (row.has_report, row.is_awaiting) = (true, card.automatic_only);
             row.adjustments.clone_from(&card.adjustments);
             (row.mark, row.passed) = (card.mark.filter(|_| !card.automatic_only), card.passed);
-            row.is_undecided = !card.passed && row.student.mark_at_most.is_some_and(|bound| bound >= card.pass_mark);
+            row.is_undecided = !card.passed
+                && row
+                    .student
+                    .mark_at_most
+                    .is_some_and(|bound| bound >= card.pass_mark);
             for exercise in &card.exercises {
                 let stats = self.exercises.entry(exercise.id.clone()).or_default();
                 stats.add(self.rows.len(), card, exercise);
-                checks::decided(exercise).for_each(|check| row.checks.record(check.verdict.earns()));
+                checks::decided(exercise)
+                    .for_each(|check| row.checks.record(check.verdict.earns()));
                 let (state, mark) = (exercise.state, card.scale.mark(&exercise.exact));
                 row.cells.insert(exercise.id.clone(), Cell { state, mark });
             }

@@ -43,7 +43,8 @@ impl Submission {
     /// Takes the fields from the variables that the service's runner sets. Those that `variable` does
     /// not return get placeholders.
     pub fn new(mut variable: impl FnMut(&'static str) -> Option<String>) -> Self {
-        let mut field = |name, placeholder: &str| variable(name).unwrap_or_else(|| placeholder.to_owned());
+        let mut field =
+            |name, placeholder: &str| variable(name).unwrap_or_else(|| placeholder.to_owned());
         let commit = field("COMMIT_URL", "unknown");
         Self {
             classroom: field("CLASSROOM", "unknown"),
@@ -61,15 +62,29 @@ impl Submission {
 /// Renders one test per exercise, and one without points for the result. An incomplete grading
 /// scores 0 of 0, like the service's own errors.
 pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
-    let maximum = card.mark.map_or(0, |_| max_score.hundredths().div_ceil(100) as u32);
+    let maximum = card
+        .mark
+        .map_or(0, |_| max_score.hundredths().div_ceil(100) as u32);
     let score = card.mark.map_or(0, |mark| whole_score(card, mark, maximum));
-    let weights = Vec::from_iter(card.exercises.iter().map(|exercise| Exact::from(exercise.weight)));
+    let weights = Vec::from_iter(
+        card.exercises
+            .iter()
+            .map(|exercise| Exact::from(exercise.weight)),
+    );
     let unit = Exact::from(maximum).over(&weights.iter().cloned().sum());
-    let maxima = apportion(maximum, weights.iter().map(|weight| (weight.times(&unit), maximum)));
+    let maxima = apportion(
+        maximum,
+        weights.iter().map(|weight| (weight.times(&unit), maximum)),
+    );
     let shares = card.exercises.iter().zip(&maxima);
     let scores = apportion(
         score,
-        shares.map(|(exercise, &most)| (exercise.exact.times(&most.into()).over(&Exact::full()), most)),
+        shares.map(|(exercise, &most)| {
+            (
+                exercise.exact.times(&most.into()).over(&Exact::full()),
+                most,
+            )
+        }),
     );
     let tests = card.exercises.iter().zip(scores.into_iter().zip(maxima));
     let mut tests = Vec::from_iter(tests.map(|(exercise, (score, max_score))| {
@@ -91,13 +106,19 @@ pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> S
     .concat();
     tests.push(Test {
         test_name: tr!("github-result"),
-        passed: card.passed && !card.provisional && card.withheld_until.is_none() && card.unmet_gates().is_none(),
+        passed: card.passed
+            && !card.provisional
+            && card.withheld_until.is_none()
+            && card.unmet_gates().is_none(),
         score: 0,
         max_score: 0,
         output: Vec::from_iter(lines.iter().map(|line| escape::markdown_prose(line))).join("\n\n"),
     });
     // The runner replaces this with the commit date.
-    let time = card.submitted_at.as_ref().unwrap_or(&card.timing.started_at);
+    let time = card
+        .submitted_at
+        .as_ref()
+        .unwrap_or(&card.timing.started_at);
     let time: Timestamp = time.parse().unwrap_or_default();
     let mut result = json!(submission);
     result["schema"] = json!("classroom50/result/v1");
@@ -123,7 +144,8 @@ fn apportion(total: u32, ideals_and_limits: impl Iterator<Item = (Exact, u32)>) 
     let mut parts = vec![0; wanted.len()];
     for _ in 0..total {
         let open = (0..parts.len()).filter(|&at| parts[at] < wanted[at].1);
-        if let Some(at) = open.min_by_key(|&at| Reverse(wanted[at].0 - 100 * i64::from(parts[at]))) {
+        if let Some(at) = open.min_by_key(|&at| Reverse(wanted[at].0 - 100 * i64::from(parts[at])))
+        {
             parts[at] += 1;
         }
     }

@@ -28,7 +28,10 @@ pub struct Marks {
 
 impl Marks {
     /// Returns the exercises whose marks differ from those of `other`.
-    pub fn changed_exercises<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a ExerciseId> {
+    pub fn changed_exercises<'a>(
+        &'a self,
+        other: &'a Self,
+    ) -> impl Iterator<Item = &'a ExerciseId> {
         differences(&self.exercises, &other.exercises).map(|(id, ..)| id)
     }
 }
@@ -66,15 +69,22 @@ pub fn explained_classes(
     for (id, before, after) in differences(old, new) {
         let id = escape::line(id);
         match (before, after) {
-            (Some(before), Some(after)) => {
-                changed.push((gain(before.overall, after.overall).unwrap_or(0.0), id, before, after))
-            }
+            (Some(before), Some(after)) => changed.push((
+                gain(before.overall, after.overall).unwrap_or(0.0),
+                id,
+                before,
+                after,
+            )),
             (Some(_), None) => lines.push(format!("{id}: only in the old class")),
             (None, _) => lines.push(format!("{id}: only in the new class")),
         }
     }
     changed.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let width = changed.iter().map(|(_, id, ..)| id.chars().count()).max().unwrap_or(0);
+    let width = changed
+        .iter()
+        .map(|(_, id, ..)| id.chars().count())
+        .max()
+        .unwrap_or(0);
     for (_, id, before, after) in &changed {
         let reason = reasons.get(id).map(|reason| format!("  because: {reason}"));
         lines.push(format!(
@@ -131,12 +141,20 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
     if old.seed != new.seed {
         lines.push("The seeds differ.".to_owned());
     }
-    sanitize(&format!("Mark: {}\n{}", overall(&before, &after), lines.join("\n")))
+    sanitize(&format!(
+        "Mark: {}\n{}",
+        overall(&before, &after),
+        lines.join("\n")
+    ))
 }
 
 fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
     if old.state != new.state {
-        return vec![format!("  {} -> {}", view::summary(old), view::summary(new))];
+        return vec![format!(
+            "  {} -> {}",
+            view::summary(old),
+            view::summary(new)
+        )];
     }
     let mut lines = Vec::new();
     for (id, from, to) in differences(&verdicts(old), &verdicts(new)) {
@@ -144,16 +162,31 @@ fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
         lines.push(format!("  {id}: {from} -> {to}"));
     }
     if old.weight != new.weight {
-        lines.push(format!("  weight: {} -> {}", old.weight.number(), new.weight.number()));
+        lines.push(format!(
+            "  weight: {} -> {}",
+            old.weight.number(),
+            new.weight.number()
+        ));
     }
-    lines.extend(line_changes(&view::lost_points(old), &view::lost_points(new)));
+    lines.extend(line_changes(
+        &view::lost_points(old),
+        &view::lost_points(new),
+    ));
     lines
 }
 
 fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
-    let counted = exercise.checks.iter().map(|check| (&check.id, check.verdict.as_str()));
+    let counted = exercise
+        .checks
+        .iter()
+        .map(|check| (&check.id, check.verdict.as_str()));
     counted
-        .chain(exercise.voided.iter().map(|voided| (&voided.check.id, "voided")))
+        .chain(
+            exercise
+                .voided
+                .iter()
+                .map(|voided| (&voided.check.id, "voided")),
+        )
         .collect()
 }
 
@@ -193,7 +226,13 @@ fn overall(old: &Marks, new: &Marks) -> String {
     {
         text += &format!(", {from} -> {to}");
     }
-    text + crossing(old, new).map_or("", |passes| if passes { ", NOW PASSES" } else { ", NOW FAILS" })
+    text + crossing(old, new).map_or("", |passes| {
+        if passes {
+            ", NOW PASSES"
+        } else {
+            ", NOW FAILS"
+        }
+    })
 }
 
 fn exercises(old: &Marks, new: &Marks) -> String {
@@ -217,7 +256,8 @@ fn gain(old: Option<Points>, new: Option<Points>) -> Option<f64> {
 }
 
 fn transition(old: Option<Points>, new: Option<Points>) -> String {
-    let [from, to] = [old, new].map(|mark| mark.map_or("no mark".to_owned(), |mark| format!("{:.2}", mark.number())));
+    let [from, to] = [old, new]
+        .map(|mark| mark.map_or("no mark".to_owned(), |mark| format!("{:.2}", mark.number())));
     let gain = gain(old, new).map(|gain| format!(" ({gain:+.2})"));
     format!("{from} -> {to}{}", gain.unwrap_or_default())
 }
@@ -245,7 +285,10 @@ mod tests {
 
     #[test]
     fn losses_come_first_and_a_missing_mark_is_not_a_failure() {
-        let old = class(["a", "b", "c", "d", "e"], [40.0, 50.0, 60.0, 70.0, 80.0].map(Some));
+        let old = class(
+            ["a", "b", "c", "d", "e"],
+            [40.0, 50.0, 60.0, 70.0, 80.0].map(Some),
+        );
         let new = class(
             ["a", "b", "c", "d", "f"],
             [Some(55.0), Some(49.0), None, Some(70.0), None],

@@ -32,7 +32,8 @@ fn push_escaped(shown: &mut String, c: char) {
 
 /// Returns whether `c` can change how the surrounding text is displayed.
 pub fn is_harmful(c: char) -> bool {
-    let invisible = matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}');
+    let invisible =
+        matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}');
     c.is_control()
         || invisible
         || matches!(c, '\u{61c}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
@@ -67,7 +68,13 @@ pub fn markdown_prose(text: &str) -> String {
     let text = line(text);
     let parts: Vec<&str> = text.split('`').collect();
     let paired = parts.len() % 2 == 1;
-    if !paired || parts.iter().skip(1).step_by(2).any(|code| code.trim().is_empty()) {
+    if !paired
+        || parts
+            .iter()
+            .skip(1)
+            .step_by(2)
+            .any(|code| code.trim().is_empty())
+    {
         return markdown(&text);
     }
     let part = |(at, part): (usize, &&str)| {
@@ -89,7 +96,9 @@ pub fn markdown(text: &str) -> String {
             '>' => shown.push_str("&gt;"),
             '&' => shown.push_str("&amp;"),
             '@' => shown.push_str("&#64;"),
-            '\\' | '`' | '*' | '_' | '[' | ']' | '(' | ')' | '#' | '|' | '~' | '!' | '$' => shown.extend(['\\', c]),
+            '\\' | '`' | '*' | '_' | '[' | ']' | '(' | ')' | '#' | '|' | '~' | '!' | '$' => {
+                shown.extend(['\\', c])
+            }
             _ => shown.push(c),
         }
     }
@@ -98,7 +107,11 @@ pub fn markdown(text: &str) -> String {
 
 /// Returns a Markdown code block whose fence is longer than any run of backticks in `content`.
 pub fn fenced(language: &str, content: &[String]) -> String {
-    let longest = content.iter().map(|line| longest_run(line)).max().unwrap_or_default();
+    let longest = content
+        .iter()
+        .map(|line| longest_run(line))
+        .max()
+        .unwrap_or_default();
     let fence = "`".repeat(3.max(longest + 1));
     let mut block = format!("{fence}{language}\n");
     for line in content {
@@ -111,12 +124,17 @@ pub fn fenced(language: &str, content: &[String]) -> String {
 }
 
 fn longest_run(line: &str) -> usize {
-    line.split(|c| c != '`').map(str::len).max().unwrap_or_default()
+    line.split(|c| c != '`')
+        .map(str::len)
+        .max()
+        .unwrap_or_default()
 }
 
 /// Escapes the message of a workflow command.
 pub fn command(text: &str) -> String {
-    text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
+    text.replace('%', "%25")
+        .replace('\r', "%0D")
+        .replace('\n', "%0A")
 }
 
 /// Escapes a property value of a workflow command.
@@ -145,7 +163,10 @@ mod tests {
 
     #[test]
     fn a_block_of_code_cannot_be_ended_by_its_content() {
-        assert_eq!(fenced("rust", &["a ```` b".to_owned()]), "`````rust\na ```` b\n`````\n");
+        assert_eq!(
+            fenced("rust", &["a ```` b".to_owned()]),
+            "`````rust\na ```` b\n`````\n"
+        );
     }
 
     #[test]
@@ -166,7 +187,10 @@ mod tests {
     #[test]
     fn no_line_of_a_report_is_a_workflow_command() {
         let report = "a ::b\n  ::error title=x::y\n\t##[group]z\n";
-        assert_eq!(disarm(report), "a ::b\n  : :error title=x::y\n\t# #[group]z\n");
+        assert_eq!(
+            disarm(report),
+            "a ::b\n  : :error title=x::y\n\t# #[group]z\n"
+        );
     }
 
     #[test]

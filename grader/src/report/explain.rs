@@ -24,7 +24,9 @@ const MAX_UNDOCUMENTED: usize = 3;
 #[derive(Debug, thiserror::Error)]
 pub enum ExplainError {
     /// The exercise was not part of the grading.
-    #[error("the scorecard does not include {0}; grade it first, or give another scorecard with `--scorecard`")]
+    #[error(
+        "the scorecard does not include {0}; grade it first, or give another scorecard with `--scorecard`"
+    )]
     Exercise(ExerciseId),
     /// No check has the given name.
     #[error("the scorecard has no check `{name}`; {advice}")]
@@ -51,7 +53,10 @@ pub fn explain(
 ) -> Result<String, ExplainError> {
     let card = &*card.in_language(locale::current());
     let exercises = match exercise {
-        Some(id) => vec![card.exercise(id).ok_or_else(|| ExplainError::Exercise(id.clone()))?],
+        Some(id) => vec![
+            card.exercise(id)
+                .ok_or_else(|| ExplainError::Exercise(id.clone()))?,
+        ],
         None => view::submitted(card).collect(),
     };
     let mut page = Page::new(options);
@@ -95,7 +100,10 @@ pub fn find_checks<'c>(
     let ids: Vec<String> = all.map(|(_, check)| check.id.to_string()).collect();
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
     let close = similar::get_close_matches(name, &ids, 1, 0.6);
-    let advice = match close.first().or_else(|| ids.iter().find(|id| id.contains(name))) {
+    let advice = match close
+        .first()
+        .or_else(|| ids.iter().find(|id| id.contains(name)))
+    {
         Some(id) => format!("did you mean `{id}`?"),
         None => "`moulinette explain` lists the failed checks".to_owned(),
     };
@@ -113,7 +121,9 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     let mut sections = failures::sections(exercise);
     // The failures that cap the mark cost the most, so they come first.
     for section in &mut sections {
-        section.failures.sort_by_key(|failure| !failure.is_critical());
+        section
+            .failures
+            .sort_by_key(|failure| !failure.is_critical());
     }
     sections.sort_by_key(|section| !section.failures[0].is_critical());
     for section in &sections {
@@ -147,7 +157,10 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         page.text(
             0,
             DIM,
-            &tr!("one-check-in-full", command = view::explain_command(exercise, options)),
+            &tr!(
+                "one-check-in-full",
+                command = view::explain_command(exercise, options)
+            ),
         );
         page.blank();
     }
@@ -155,15 +168,29 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
 /// Writes the hints of the further requirements that a section's checks test, unless they have a
 /// section of their own.
-fn write_other_hints(page: &mut Page, exercise: &ExerciseScore, section: &Section<'_>, all: &[Section<'_>]) {
-    let is_tested = |id| section.failures.iter().any(|it| it.first().requirements.contains(id));
+fn write_other_hints(
+    page: &mut Page,
+    exercise: &ExerciseScore,
+    section: &Section<'_>,
+    all: &[Section<'_>],
+) {
+    let is_tested = |id| {
+        section
+            .failures
+            .iter()
+            .any(|it| it.first().requirements.contains(id))
+    };
     let others = exercise.requirements.iter().filter(|requirement| {
         is_tested(&requirement.id)
             && !requirement.hint.is_empty()
             && all.iter().all(|it| it.requirement != Some(requirement))
     });
     for requirement in others.take(MAX_OTHER_HINTS) {
-        let text = tr!("hint-for", requirement = requirement.id, text = requirement.hint);
+        let text = tr!(
+            "hint-for",
+            requirement = requirement.id,
+            text = requirement.hint
+        );
         page.text(2, WARNING, &text);
     }
 }
@@ -177,7 +204,10 @@ fn write_steps(page: &mut Page, check: &CheckScore) {
             .counterexample
             .iter()
             .flat_map(|example| example.steps.iter().cloned());
-        let plain = lines.map(|line| CounterexampleStep { expected: None, ..line });
+        let plain = lines.map(|line| CounterexampleStep {
+            expected: None,
+            ..line
+        });
         steps = plain.flat_map(|line| view::step(&line)).collect();
     }
     if steps.len() > MAX_STEP_LINES + 1 {
@@ -188,9 +218,22 @@ fn write_steps(page: &mut Page, check: &CheckScore) {
     steps.iter().for_each(|line| page.text(6, PLAIN, line));
 }
 
-fn write_check(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore, options: &Options) {
+fn write_check(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+    options: &Options,
+) {
     page.text(0, BOLD, &view::name(exercise));
-    write_failure(page, card, exercise, &Failure { checks: vec![check] });
+    write_failure(
+        page,
+        card,
+        exercise,
+        &Failure {
+            checks: vec![check],
+        },
+    );
     check
         .counterexample
         .iter()
@@ -200,7 +243,9 @@ fn write_check(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, chec
         write_errors(page, exercise);
         return write_findings(page, exercise);
     }
-    if let Some((label, command)) = replay::suggestion(exercise, check, options.card_file.as_deref()) {
+    if let Some((label, command)) =
+        replay::suggestion(exercise, check, options.card_file.as_deref())
+    {
         page.text(4, DIM, &label);
         page.code(6, PLAIN, &command);
     }
@@ -255,7 +300,12 @@ fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
     page.blank();
 }
 
-fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) {
+fn write_failure(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+) {
     let check = failure.first();
     let (symbol, style) = match check.verdict {
         Verdict::Passed => ('✓', PASSED),
@@ -263,7 +313,11 @@ fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, fa
         _ => ('✗', FAILED),
     };
     // A student's scorecard omits the points of hidden checks, and then no sum is shown.
-    let points: Option<Points> = failure.checks.iter().map(|check| Some(check.points?.possible)).sum();
+    let points: Option<Points> = failure
+        .checks
+        .iter()
+        .map(|check| Some(check.points?.possible))
+        .sum();
     let points = points
         .map(|points| format!(" ({})", view::points(points)))
         .unwrap_or_default();
@@ -271,6 +325,13 @@ fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, fa
     if !failure.is_labelled() {
         page.text(4, PLAIN, &check.summary);
     }
-    failure.reason_lines().iter().for_each(|line| page.text(4, style, line));
-    page.text(4, PLAIN, &view::measurement(card, exercise, check).unwrap_or_default());
+    failure
+        .reason_lines()
+        .iter()
+        .for_each(|line| page.text(4, style, line));
+    page.text(
+        4,
+        PLAIN,
+        &view::measurement(card, exercise, check).unwrap_or_default(),
+    );
 }

@@ -36,10 +36,19 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     if exercise.state != State::Graded {
         return failures;
     }
-    for check in exercise.checks.iter().filter(|check| check.verdict != Verdict::Passed) {
-        match failures.iter_mut().find(|failure| same_cause(failure.first(), check)) {
+    for check in exercise
+        .checks
+        .iter()
+        .filter(|check| check.verdict != Verdict::Passed)
+    {
+        match failures
+            .iter_mut()
+            .find(|failure| same_cause(failure.first(), check))
+        {
             Some(failure) => failure.checks.push(check),
-            None => failures.push(Failure { checks: vec![check] }),
+            None => failures.push(Failure {
+                checks: vec![check],
+            }),
         }
     }
     failures
@@ -53,12 +62,15 @@ pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     failures.sort_by_key(|failure| {
         let check = failure.first();
         // Among counterexamples with equally many steps, the shorter text has fewer calls.
-        let length = check.counterexample.as_ref().map_or((usize::MAX, 0), |example| {
-            (
-                example.steps.len(),
-                example.steps.iter().map(|step| step.call.len()).sum(),
-            )
-        });
+        let length = check
+            .counterexample
+            .as_ref()
+            .map_or((usize::MAX, 0), |example| {
+                (
+                    example.steps.len(),
+                    example.steps.iter().map(|step| step.call.len()).sum(),
+                )
+            });
         (
             failure.is_inconclusive(),
             check.verdict == Verdict::NotRun,
@@ -147,14 +159,20 @@ fn is_todo(check: &CheckScore) -> bool {
 fn location(check: &CheckScore) -> Option<(&str, u32)> {
     let (_, location) = reason(check).strip_suffix(')')?.rsplit_once(" (")?;
     let (file, line) = location.split_once(':')?;
-    file.starts_with("src/").then_some((file, line.parse().ok()?))
+    file.starts_with("src/")
+        .then_some((file, line.parse().ok()?))
 }
 
 /// Returns the message of a panic in the submission, which public and hidden checks word
 /// differently.
 fn panic_message(check: &CheckScore) -> Option<&str> {
     match location(check) {
-        Some(_) => Some(reason(check).rsplit_once(" (")?.0.trim_start_matches("panicked: ")),
+        Some(_) => Some(
+            reason(check)
+                .rsplit_once(" (")?
+                .0
+                .trim_start_matches("panicked: "),
+        ),
         None => reason(check).strip_prefix("panicked: "),
     }
 }
@@ -168,7 +186,10 @@ impl<'c> Failure<'c> {
     /// Returns the first requirement of the representative check.
     pub fn requirement(&self, exercise: &'c ExerciseScore) -> Option<&'c RequirementScore> {
         let id = self.first().requirements.first()?;
-        exercise.requirements.iter().find(|requirement| requirement.id == *id)
+        exercise
+            .requirements
+            .iter()
+            .find(|requirement| requirement.id == *id)
     }
 
     /// Returns the failure message, which may span several lines.

@@ -23,8 +23,12 @@ pub(super) fn verdict(card: &Scorecard) -> Option<String> {
 /// Returns one line for the gates that were met, then one for each other gate.
 pub(super) fn lines(card: &Scorecard) -> Vec<(GateOutcome, String)> {
     let met = names(card, GateOutcome::Met);
-    let met = (!met.is_empty()).then(|| (GateOutcome::Met, tr!("gates-met", gates = met.join(", "))));
-    let others = card.gates.iter().filter(|result| result.outcome != GateOutcome::Met);
+    let met =
+        (!met.is_empty()).then(|| (GateOutcome::Met, tr!("gates-met", gates = met.join(", "))));
+    let others = card
+        .gates
+        .iter()
+        .filter(|result| result.outcome != GateOutcome::Met);
     let others = others.map(|result| {
         let line = tr!("gate", gate = result.gate, text = reason(card, result));
         (result.outcome, line)
@@ -43,7 +47,11 @@ fn names(card: &Scorecard, outcome: GateOutcome) -> Vec<String> {
 }
 
 fn reason(card: &Scorecard, result: &GateResult) -> String {
-    let causes = result.causes.iter().take(MAX_CAUSES).map(|one| cause(card, one));
+    let causes = result
+        .causes
+        .iter()
+        .take(MAX_CAUSES)
+        .map(|one| cause(card, one));
     let names = causes.collect::<Vec<_>>().join(", ");
     let names = match result.causes.len().saturating_sub(MAX_CAUSES) {
         0 => names,
@@ -54,7 +62,10 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
         (GateOutcome::NotApplicable, _) => tr!("gate-no-checks"),
         (GateOutcome::Undecided, Gate::FailUnder(_)) => tr!("gate-undecided-mark"),
         (GateOutcome::Undecided, _) => tr!("gate-undecided", names = names),
-        (_, Gate::FailUnder(threshold)) => tr!("gate-mark-below", threshold = card.scale.gate_threshold(threshold)),
+        (_, Gate::FailUnder(threshold)) => tr!(
+            "gate-mark-below",
+            threshold = card.scale.gate_threshold(threshold)
+        ),
         (_, Gate::FailUnderEach(threshold)) => tr!(
             "gate-each-below",
             threshold = card.scale.gate_threshold(threshold),

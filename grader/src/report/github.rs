@@ -54,13 +54,18 @@ pub fn render(card: &Scorecard, directory: &str) -> String {
             &tr!("github-missing"),
             overall::missing(card).into_iter().collect(),
         )],
-        vec![general("warning", &tr!("github-notes"), overall::notices(card))],
+        vec![general(
+            "warning",
+            &tr!("github-notes"),
+            overall::notices(card),
+        )],
     ];
     groups.extend(view::submitted(card).map(|exercise| annotate(card, exercise, directory)));
 
     let mut output = String::new();
     for level in ["error", "warning", "notice"] {
-        let is_shown = |annotation: &&Annotation| annotation.level == level && !annotation.message.is_empty();
+        let is_shown =
+            |annotation: &&Annotation| annotation.level == level && !annotation.message.is_empty();
         let mut queue: Vec<_> = groups
             .iter()
             .flat_map(|group| group.iter().filter(is_shown).enumerate())
@@ -93,7 +98,10 @@ fn summarize(level: &'static str, omitted: &[(usize, &Annotation)]) -> Annotatio
     }
     let mut message = vec![tr!("github-omitted", count = omitted.len(), level = level)];
     for (subject, (count, first)) in by_subject {
-        message.push(format!("{subject} ({count}): {}", escape::truncate(first, 90)));
+        message.push(format!(
+            "{subject} ({count}): {}",
+            escape::truncate(first, 90)
+        ));
     }
     general(level, &tr!("github-summary"), message)
 }
@@ -115,7 +123,13 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         add("warning", &tr!("is-capped"), "", (0, 0), vec![cap]);
     }
     if let Some(late) = &exercise.late {
-        add("warning", &tr!("late"), "", (0, 0), vec![view::lateness(late)]);
+        add(
+            "warning",
+            &tr!("late"),
+            "",
+            (0, 0),
+            vec![view::lateness(late)],
+        );
     }
     for error in &exercise.errors {
         add(
@@ -127,10 +141,22 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         );
     }
     for failure in failures::by_priority(exercise) {
-        let level = if failure.is_inconclusive() { "warning" } else { "error" };
-        let title = failure.requirement(exercise).map_or("", |requirement| &requirement.id);
+        let level = if failure.is_inconclusive() {
+            "warning"
+        } else {
+            "error"
+        };
+        let title = failure
+            .requirement(exercise)
+            .map_or("", |requirement| &requirement.id);
         let (file, line) = failure.location().unwrap_or_default();
-        add(level, title, file, (line, 0), view::failure(card, exercise, &failure));
+        add(
+            level,
+            title,
+            file,
+            (line, 0),
+            view::failure(card, exercise, &failure),
+        );
     }
     for finding in view::findings(exercise) {
         let level = match (finding.kind, view::costs_points(exercise, finding)) {

@@ -41,8 +41,13 @@ struct Test {
 /// Renders the results, scaled so that the tests' maximum scores add up to `max_score`.
 pub fn render(card: &Scorecard, max_score: Points) -> String {
     let maximum = Exact::from(max_score);
-    let converted = card.mark.map(|mark| card.scale.convert(mark, card.pass_mark, &maximum));
-    let is_adjusted = card.adjustments.iter().any(|applied| applied.exercise.is_none());
+    let converted = card
+        .mark
+        .map(|mark| card.scale.convert(mark, card.pass_mark, &maximum));
+    let is_adjusted = card
+        .adjustments
+        .iter()
+        .any(|applied| applied.exercise.is_none());
     let mut tests = weighted_tests(card, &maximum, converted.filter(|_| !is_adjusted));
     let score = converted.unwrap_or_else(|| tests.iter().map(|test| test.score).sum());
     let note = |name, status, visibility| Test {
@@ -86,7 +91,10 @@ fn summary(card: &Scorecard) -> String {
     lines.extend(gates::texts(card));
     lines.extend(overall::notices(card));
     lines.extend((card.incomplete || card.provisional).then(|| tr!("gradescope-not-final")));
-    let lines: Vec<_> = lines.iter().map(|line| escape::markdown_prose(line)).collect();
+    let lines: Vec<_> = lines
+        .iter()
+        .map(|line| escape::markdown_prose(line))
+        .collect();
     lines.join("\n\n")
 }
 
@@ -96,10 +104,24 @@ fn summary(card: &Scorecard) -> String {
 /// Rounding the running totals keeps both sums exact. Starting with the best exercises gives each
 /// perfect one exactly its maximum.
 fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> Vec<Test> {
-    let unit = maximum.over(&card.exercises.iter().map(|exercise| Exact::from(exercise.weight)).sum());
+    let unit = maximum.over(
+        &card
+            .exercises
+            .iter()
+            .map(|exercise| Exact::from(exercise.weight))
+            .sum(),
+    );
     let mut exercises: Vec<&ExerciseScore> = card.exercises.iter().collect();
-    exercises.sort_by_key(|exercise| (exercise.percentage != Points::FULL, Reverse(&exercise.exact)));
-    let scoring = exercises.iter().filter(|exercise| exercise.exact > Exact::ZERO).count();
+    exercises.sort_by_key(|exercise| {
+        (
+            exercise.percentage != Points::FULL,
+            Reverse(&exercise.exact),
+        )
+    });
+    let scoring = exercises
+        .iter()
+        .filter(|exercise| exercise.exact > Exact::ZERO)
+        .count();
     let (mut earned, mut possible, mut tests) = (Exact::ZERO, Exact::ZERO, Vec::new());
     let mut before = (Points::ZERO, Points::ZERO);
     for (at, exercise) in exercises.into_iter().enumerate() {

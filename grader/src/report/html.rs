@@ -41,7 +41,8 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     let max_rows = max_rows(&sections);
     // Browsers run no script but ours, even if some text were not escaped.
     let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
-    let policy = format!("default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-{hash}'");
+    let policy =
+        format!("default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-{hash}'");
     let page = html! {
         (DOCTYPE)
         html lang=(locale::current().code()) {
@@ -78,7 +79,10 @@ fn subject(heading: &Heading) -> Markup {
         (tr!("html-upload"), heading.upload.clone()),
         (
             tr!("html-submitted"),
-            heading.submitted_at.clone().unwrap_or_else(|| tr!("html-time-unknown")),
+            heading
+                .submitted_at
+                .clone()
+                .unwrap_or_else(|| tr!("html-time-unknown")),
         ),
     ];
     html! { dl.reason { @for (term, value) in facts { dt { (term) } dd { (escape::line(&value)) } } } }
@@ -95,7 +99,13 @@ fn max_rows(sections: &[Section<'_>]) -> usize {
             },
         )
         .collect();
-    let fits = |limit: &usize| lengths.iter().map(|length| length.min(limit)).sum::<usize>() <= PAGE_ROWS;
+    let fits = |limit: &usize| {
+        lengths
+            .iter()
+            .map(|length| length.min(limit))
+            .sum::<usize>()
+            <= PAGE_ROWS
+    };
     (MIN_ROWS..=PAGE_ROWS).rev().find(fits).unwrap_or(MIN_ROWS)
 }
 
@@ -159,7 +169,10 @@ fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
 }
 
 fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize) -> Markup {
-    let findings: Vec<String> = view::findings(exercise).into_iter().map(view::finding).collect();
+    let findings: Vec<String> = view::findings(exercise)
+        .into_iter()
+        .map(view::finding)
+        .collect();
     html! {
         details.exercise id=(exercise.id) open[view::has_details(exercise)] {
             summary { h2 { (prose(&view::exercise_headline(card, exercise))) } }

@@ -25,7 +25,11 @@ const ERROR: Option<NonSuccessKind> = Some(NonSuccessKind::Error);
 pub fn render(card: &Scorecard, directory: &str) -> String {
     let mut report = Report::new("moulinette");
     report.set_time(duration(card.timing.wall_ms));
-    report.add_test_suites(card.exercises.iter().map(|exercise| suite(card, exercise, directory)));
+    report.add_test_suites(
+        card.exercises
+            .iter()
+            .map(|exercise| suite(card, exercise, directory)),
+    );
     let headline = vec![overall::headline(card)];
     let result = match card.unmet_gates() {
         _ if card.incomplete => case("result", ERROR, &headline),
@@ -78,7 +82,9 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
 /// Returns one case per check, then `submission` and `notes`.
 fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
     let checks = exercise.checks.iter();
-    let mut cases: Vec<_> = checks.map(|check| check_case(card, exercise, check)).collect();
+    let mut cases: Vec<_> = checks
+        .map(|check| check_case(card, exercise, check))
+        .collect();
     let missing = exercise.missing_checks.iter();
     cases.extend(missing.map(|id| case(&id.to_string(), FAILED, &[view::summary(exercise)])));
     let findings = view::findings(exercise).into_iter().map(view::finding);
@@ -86,12 +92,22 @@ fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
     remarks.extend(view::deductions(exercise));
     let submission = if exercise.state == State::Graded {
         remarks.extend(findings);
-        let kind = if exercise.is_cap_undecided() { ERROR } else { FAILED };
+        let kind = if exercise.is_cap_undecided() {
+            ERROR
+        } else {
+            FAILED
+        };
         let cap = view::cap(exercise);
         case("submission", kind.filter(|_| cap.is_some()), cap.as_slice())
     } else {
         let mut lines = vec![view::summary(exercise)];
-        lines.extend(exercise.errors.iter().flat_map(view::compile_error).chain(findings));
+        lines.extend(
+            exercise
+                .errors
+                .iter()
+                .flat_map(view::compile_error)
+                .chain(findings),
+        );
         if view::submitted(card).next().is_none() {
             lines.extend(card.notes.iter().map(translate_stored));
         }
@@ -111,10 +127,20 @@ fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) ->
         Verdict::Passed => PASSED,
         _ if exercise.state == State::Unfinished => ERROR,
         Verdict::Inconclusive | Verdict::Crashed => ERROR,
-        Verdict::Failed | Verdict::TimedOut | Verdict::Exhausted | Verdict::NotCompiled | Verdict::NotRun => FAILED,
+        Verdict::Failed
+        | Verdict::TimedOut
+        | Verdict::Exhausted
+        | Verdict::NotCompiled
+        | Verdict::NotRun => FAILED,
     };
     let lines = match exercise.state {
-        State::Graded => view::failure(card, exercise, &Failure { checks: vec![check] }),
+        State::Graded => view::failure(
+            card,
+            exercise,
+            &Failure {
+                checks: vec![check],
+            },
+        ),
         _ => vec![view::summary(exercise)],
     };
     let mut case = case(&check.id.to_string(), kind, &lines);

@@ -40,7 +40,10 @@ pub fn render(card: &Scorecard) -> String {
             view::state(exercise)
         );
     }
-    for line in overall::missing(card).into_iter().chain(overall::trust(card)) {
+    for line in overall::missing(card)
+        .into_iter()
+        .chain(overall::trust(card))
+    {
         text += &format!("\n{line}\n");
     }
     for exercise in view::submitted(card).filter(|exercise| view::has_details(exercise)) {
@@ -97,7 +100,10 @@ pub fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
                     .map(|example| fenced("rust", &view::steps(example).collect::<Vec<_>>())),
             );
         }
-        if let Some(requirement) = section.requirement.filter(|requirement| !requirement.hint.is_empty()) {
+        if let Some(requirement) = section
+            .requirement
+            .filter(|requirement| !requirement.hint.is_empty())
+        {
             blocks.push(markdown_prose(&view::hint(card, exercise, requirement).join(" ")) + "\n");
         }
     }
@@ -124,8 +130,16 @@ pub fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
 }
 
 fn describe(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
-    let ids: Vec<String> = failure.checks.iter().map(|check| format!("`{}`", check.id)).collect();
-    let mut text = tr!("failure-title", checks = ids.join(", "), outcome = failure.outcome());
+    let ids: Vec<String> = failure
+        .checks
+        .iter()
+        .map(|check| format!("`{}`", check.id))
+        .collect();
+    let mut text = tr!(
+        "failure-title",
+        checks = ids.join(", "),
+        outcome = failure.outcome()
+    );
     if let [reason] = failure.reason_lines().as_slice() {
         text = tr!("labelled", label = text, text = reason);
     }

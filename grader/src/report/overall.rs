@@ -15,15 +15,27 @@ const MAX_IGNORED: usize = 10;
 /// States the overall mark, or that there is none. Unmet gates take the place of "passed".
 pub fn headline(card: &Scorecard) -> String {
     let Some(mark) = card.mark else {
-        return tr!(if card.incomplete { "no-mark" } else { "no-mark-preview" });
+        return tr!(if card.incomplete {
+            "no-mark"
+        } else {
+            "no-mark-preview"
+        });
     };
-    let label = if card.automatic_only { "mark-automatic" } else { "mark" };
+    let label = if card.automatic_only {
+        "mark-automatic"
+    } else {
+        "mark"
+    };
     let mut parts = vec![tr!(
         label,
         mark = view::range((mark, card.mark_at_most)),
         scale = card.scale
     )];
-    parts.extend(card.letter.iter().map(|letter| tr!("mark-letter", letter = letter)));
+    parts.extend(
+        card.letter
+            .iter()
+            .map(|letter| tr!("mark-letter", letter = letter)),
+    );
     let outcome = match (card.passed, card.is_pass_undecided()) {
         (true, _) => "mark-passed",
         (false, true) => "mark-undecided",
@@ -42,9 +54,9 @@ pub fn headline(card: &Scorecard) -> String {
 
 /// Lists the exercises that were not submitted, with long runs written as ranges.
 pub fn missing(card: &Scorecard) -> Option<String> {
-    let runs = card
-        .exercises
-        .chunk_by(|a, b| a.state == b.state && a.id.number().is_some_and(|n| b.id.number() == Some(n + 1)));
+    let runs = card.exercises.chunk_by(|a, b| {
+        a.state == b.state && a.id.number().is_some_and(|n| b.id.number() == Some(n + 1))
+    });
     let mut names = Vec::new();
     for run in runs.filter(|run| run[0].state == State::Missing) {
         match run {
@@ -83,17 +95,22 @@ pub fn notices(card: &Scorecard) -> Vec<String> {
             .iter()
             .map(|warning| tr!("warning", text = translate_stored(warning))),
     );
-    lines.extend(
-        card.notes
-            .iter()
-            .map(|note| tr!("note", text = escape::truncate(&translate_stored(note), 400))),
-    );
+    lines.extend(card.notes.iter().map(|note| {
+        tr!(
+            "note",
+            text = escape::truncate(&translate_stored(note), 400)
+        )
+    }));
     if !card.ignored.is_empty() {
         let names = card.ignored.iter().take(MAX_IGNORED);
         let names: Vec<String> = names
             .map(|name| escape::truncate(name, view::MAX_INLINE_CHARS))
             .collect();
-        let more = if card.ignored.len() > MAX_IGNORED { ", ..." } else { "" };
+        let more = if card.ignored.len() > MAX_IGNORED {
+            ", ..."
+        } else {
+            ""
+        };
         lines.push(tr!("ignored", names = names.join(", ") + more));
     }
     for exercise in &card.exercises {
@@ -108,7 +125,11 @@ pub fn notices(card: &Scorecard) -> Vec<String> {
     }
     lines.extend(hand_marks::lines(card));
     lines.extend(adjustments(card));
-    lines.extend(card.withheld_until.iter().map(|time| tr!("withheld", time = time)));
+    lines.extend(
+        card.withheld_until
+            .iter()
+            .map(|time| tr!("withheld", time = time)),
+    );
     if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) {
         lines.push(tr!("scale-notice", scale = card.scale));
     }
@@ -130,7 +151,12 @@ pub fn adjustments(card: &Scorecard) -> Vec<String> {
                 after = after,
                 reason = reason
             ),
-            None => tr!("adjusted-mark", before = before, after = after, reason = reason),
+            None => tr!(
+                "adjusted-mark",
+                before = before,
+                after = after,
+                reason = reason
+            ),
         }
     });
     lines.collect()
@@ -138,7 +164,10 @@ pub fn adjustments(card: &Scorecard) -> Vec<String> {
 
 /// Totals the points by who measured them. Only scorecards for instructors have this data.
 pub fn trust(card: &Scorecard) -> Option<String> {
-    let graded = card.exercises.iter().filter(|exercise| exercise.state == State::Graded);
+    let graded = card
+        .exercises
+        .iter()
+        .filter(|exercise| exercise.state == State::Graded);
     let known: Vec<TrustScore> = graded.filter_map(|exercise| exercise.trust).collect();
     let total = |level: fn(&TrustScore) -> Score| {
         let earned: Points = known.iter().map(|trust| level(trust).earned).sum();

@@ -55,7 +55,11 @@ impl Page {
 
     /// Adds a line that is cut off at the right margin.
     pub fn clipped(&mut self, indent: usize, style: Style, text: &str) {
-        self.code(indent, style, &clip(&escape::line(text), self.width - indent));
+        self.code(
+            indent,
+            style,
+            &clip(&escape::line(text), self.width - indent),
+        );
     }
 
     /// Adds wrapped text with a hanging indent. Empty text adds nothing.

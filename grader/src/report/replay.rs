@@ -42,7 +42,10 @@ pub(super) fn suggestion(
     let card = card_file.map(|file| format!(" {file}")).unwrap_or_default();
     Some((
         label,
-        format!("moulinette replay{card} -e {} --check {}", exercise.id, check.id),
+        format!(
+            "moulinette replay{card} -e {} --check {}",
+            exercise.id, check.id
+        ),
     ))
 }
 
@@ -83,7 +86,10 @@ pub fn render(
             page.code(5, DIM, &tr!("replay-omitted", count = omitted));
         }
         for line in &lines[omitted..] {
-            page.row(&[(DIM, "     | "), (WARNING, &escape::truncate(line, MAX_OUTPUT_CHARS))]);
+            page.row(&[
+                (DIM, "     | "),
+                (WARNING, &escape::truncate(line, MAX_OUTPUT_CHARS)),
+            ]);
         }
         if !call.result.is_empty() {
             page.text(5, DIM, &format!("-> {}", call.result));
@@ -112,7 +118,10 @@ pub fn render(
         criterion: None,
         points: None,
     };
-    let reason = Failure { checks: vec![&current] }.reason_lines();
+    let reason = Failure {
+        checks: vec![&current],
+    }
+    .reason_lines();
     reason.iter().for_each(|line| page.text(2, style, line));
     page.finish()
 }
@@ -122,7 +131,9 @@ pub fn rejected(results: &RunResults, options: &Options) -> String {
     let mut page = Page::new(options);
     page.text(0, FAILED, &tr!("replay-rejected"));
     let lines = match results {
-        RunResults::BuildFailed { errors, .. } => errors.iter().flat_map(view::compile_error).collect(),
+        RunResults::BuildFailed { errors, .. } => {
+            errors.iter().flat_map(view::compile_error).collect()
+        }
         RunResults::Refused { findings } => findings.iter().map(view::finding).collect(),
         _ => Vec::new(),
     };

@@ -98,12 +98,18 @@ fn row(entry: &TermEntry, rules: &CourseRules) -> Markup {
             ..
         } => {
             late = days_late;
-            remarks.extend((kept_percent < Points::FULL).then(|| tr!("term-kept", percent = kept_percent)));
-            remarks.extend((before != mark).then(|| tr!("term-without-free-days", mark = decimal(before))));
+            remarks.extend(
+                (kept_percent < Points::FULL).then(|| tr!("term-kept", percent = kept_percent)),
+            );
+            remarks.extend(
+                (before != mark).then(|| tr!("term-without-free-days", mark = decimal(before))),
+            );
             remarks.extend(adjustments.iter().map(describe));
         }
         Work::Missing => remarks.push(tr!("state-missing")),
-        Work::Excused(ref reason) => remarks.push(tr!("term-excused", reason = escape::line(reason))),
+        Work::Excused(ref reason) => {
+            remarks.push(tr!("term-excused", reason = escape::line(reason)))
+        }
         Work::Pending => remarks.push(tr!("term-pending")),
     }
     remarks.extend(entry.is_dropped.then(|| tr!("term-dropped")));
@@ -141,7 +147,12 @@ fn formula(entries: &[&TermEntry], total: Points) -> String {
     let (products, weights): (Vec<_>, Vec<_>) = entries
         .iter()
         .filter_map(|entry| entry.counted())
-        .map(|(mark, factor)| (format!("{} × {}", weight(factor), decimal(mark)), weight(factor)))
+        .map(|(mark, factor)| {
+            (
+                format!("{} × {}", weight(factor), decimal(mark)),
+                weight(factor),
+            )
+        })
         .unzip();
     format!(
         "({}) ÷ ({}) = {}",

@@ -39,7 +39,11 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
         page.excerpt(
             0,
             BOLD,
-            &tr!("labelled", label = exercise.id, text = heading(exercise, &failures)),
+            &tr!(
+                "labelled",
+                label = exercise.id,
+                text = heading(exercise, &failures)
+            ),
             2,
         );
         page.text(2, WARNING, &view::cap(exercise).unwrap_or_default());
@@ -57,7 +61,10 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
         page.text(
             0,
             DIM,
-            &tr!("details-and-hints", command = view::explain_command(exercise, options)),
+            &tr!(
+                "details-and-hints",
+                command = view::explain_command(exercise, options)
+            ),
         );
     }
     for (outcome, line) in gates::lines(card) {
@@ -92,17 +99,28 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
     else {
         return;
     };
-    let [name, mark, checks] = ["column-exercise", "column-mark", "column-checks"].map(|id| tr!(id));
+    let [name, mark, checks] =
+        ["column-exercise", "column-mark", "column-checks"].map(|id| tr!(id));
     let late = format!(", {}", tr!("late"));
     let marks = exercises
         .iter()
         .map(|exercise| view::short_mark(card, exercise).chars().count() + 1);
     let mark_width = marks.fold(MARK_COLUMNS, usize::max);
     let results = mark_width + STATE_COLUMNS;
-    let width = longest.min(page.width.saturating_sub(results)).max(name.len());
+    let width = longest
+        .min(page.width.saturating_sub(results))
+        .max(name.len());
     let has_bars = width + BAR_CELLS + 2 + results <= page.width;
-    let left = if has_bars { width + BAR_CELLS + 2 } else { width };
-    page.code(0, DIM, &format!("{name:left$}{mark:>mark_width$}  {checks}"));
+    let left = if has_bars {
+        width + BAR_CELLS + 2
+    } else {
+        width
+    };
+    page.code(
+        0,
+        DIM,
+        &format!("{name:left$}{mark:>mark_width$}  {checks}"),
+    );
     for exercise in exercises {
         let style = match exercise.state {
             State::Unfinished => WARNING,
@@ -117,7 +135,10 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
             String::new()
         };
         page.row(&[
-            (BOLD, &format!("{:width$}", page::clip(&view::name(exercise), width))),
+            (
+                BOLD,
+                &format!("{:width$}", page::clip(&view::name(exercise), width)),
+            ),
             (
                 style,
                 &format!("{bar}{:>mark_width$}  ", view::short_mark(card, exercise)),
@@ -136,14 +157,19 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
 }
 
 fn bar(mark: Points) -> String {
-    let full = (mark.min(Points::FULL).hundredths() * BAR_CELLS as u64 / Points::FULL.hundredths()) as usize;
+    let full = (mark.min(Points::FULL).hundredths() * BAR_CELLS as u64 / Points::FULL.hundredths())
+        as usize;
     format!("  {}{}", "█".repeat(full), "░".repeat(BAR_CELLS - full))
 }
 
 /// Names the first thing to fix.
 pub(super) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
     if let Some(error) = exercise.errors.first() {
-        return tr!("labelled", label = tr!("state-build-failed"), text = error.message);
+        return tr!(
+            "labelled",
+            label = tr!("state-build-failed"),
+            text = error.message
+        );
     }
     match failures.first() {
         Some(failure) => match failure.location() {
@@ -164,22 +190,38 @@ pub(super) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Str
     }
 }
 
-pub(super) fn write_first_fix(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failures: &[Failure<'_>]) {
+pub(super) fn write_first_fix(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failures: &[Failure<'_>],
+) {
     // The errors and failures may be those of the wrong file.
-    let misplaced = exercise.findings.iter().find(|finding| finding.rule == MISPLACED_ENTRY);
-    if let Some(finding) = misplaced.filter(|_| !exercise.errors.is_empty() || !failures.is_empty()) {
+    let misplaced = exercise
+        .findings
+        .iter()
+        .find(|finding| finding.rule == MISPLACED_ENTRY);
+    if let Some(finding) = misplaced.filter(|_| !exercise.errors.is_empty() || !failures.is_empty())
+    {
         page.excerpt(2, PLAIN, &view::finding(finding), MAX_CODE_LINES);
     }
     let (total, others) = if let Some(error) = exercise.errors.first() {
         // The heading already has the first line.
-        for line in view::compile_error(error).iter().skip(1).take(MAX_CODE_LINES) {
+        for line in view::compile_error(error)
+            .iter()
+            .skip(1)
+            .take(MAX_CODE_LINES)
+        {
             page.clipped(2, PLAIN, line);
         }
         (exercise.errors.len(), "other-errors")
     } else if let Some(failure) = failures.first() {
         write_failure(page, card, exercise, failure);
         (
-            failures.iter().filter(|failure| !failure.is_inconclusive()).count(),
+            failures
+                .iter()
+                .filter(|failure| !failure.is_inconclusive())
+                .count(),
             "other-failures",
         )
     } else {
@@ -204,7 +246,12 @@ pub(super) fn write_first_fix(page: &mut Page, card: &Scorecard, exercise: &Exer
     }
 }
 
-fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) {
+fn write_failure(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+) {
     let check = failure.first();
     let reason = failure.reason_lines();
     if failure.is_todo() {
@@ -213,17 +260,33 @@ fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, fa
     if !failure.is_labelled() {
         page.excerpt(2, PLAIN, &check.summary, 2);
     }
-    let style = if failure.is_inconclusive() { WARNING } else { FAILED };
+    let style = if failure.is_inconclusive() {
+        WARNING
+    } else {
+        FAILED
+    };
     // The turns of a race follow the message.
-    let is_shown = |(at, line): &(usize, &String)| *at < MAX_REASON_LINES || line.starts_with("thread ");
+    let is_shown =
+        |(at, line): &(usize, &String)| *at < MAX_REASON_LINES || line.starts_with("thread ");
     for (_, line) in reason.iter().enumerate().filter(is_shown) {
         page.excerpt(2, style, line, if reason.len() == 1 { 3 } else { 2 });
     }
-    page.text(2, PLAIN, &view::measurement(card, exercise, check).unwrap_or_default());
+    page.text(
+        2,
+        PLAIN,
+        &view::measurement(card, exercise, check).unwrap_or_default(),
+    );
     // The message has the failing call and its values, so only a short script adds to it. The turns
     // of a race need the step that starts its threads.
-    let steps = check.counterexample.as_ref().map_or(&[][..], |example| &example.steps);
-    if (2..=MAX_CODE_LINES + 1).contains(&steps.len()) || reason.iter().any(|line| line.starts_with("thread ")) {
-        steps.iter().for_each(|step| page.text(4, PLAIN, &step.call));
+    let steps = check
+        .counterexample
+        .as_ref()
+        .map_or(&[][..], |example| &example.steps);
+    if (2..=MAX_CODE_LINES + 1).contains(&steps.len())
+        || reason.iter().any(|line| line.starts_with("thread "))
+    {
+        steps
+            .iter()
+            .for_each(|step| page.text(4, PLAIN, &step.call));
     }
 }

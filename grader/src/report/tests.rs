@@ -88,7 +88,8 @@ fn github() {
 #[test]
 fn html() {
     let page = render(&student(), Format::Html);
-    let body = &page[page.find("<body>").expect("a body")..page.rfind("<script>").expect("a script")];
+    let body =
+        &page[page.find("<body>").expect("a body")..page.rfind("<script>").expect("a script")];
     assert_snapshot!(body.replace('>', ">\n"));
 }
 
@@ -133,7 +134,9 @@ fn colours_only_add_escape_sequences() {
         "\u{1b}[32m",
         "\u{1b}[33m",
     ];
-    let stripped = codes.iter().fold(colored, |text, code| text.replace(code, ""));
+    let stripped = codes
+        .iter()
+        .fold(colored, |text, code| text.replace(code, ""));
     let trimmed: Vec<&str> = stripped.lines().map(str::trim_end).collect();
     assert_eq!(trimmed.join("\n"), plain.trim_end());
 }
@@ -142,7 +145,10 @@ fn colours_only_add_escape_sequences() {
 fn submitted_text_is_escaped_in_every_format() {
     for format in FORMATS {
         let shown = render(&student(), format);
-        assert!(!shown.contains(HOSTILE) && !shown.contains("##["), "{format:?}");
+        assert!(
+            !shown.contains(HOSTILE) && !shown.contains("##["),
+            "{format:?}"
+        );
         for c in ['\u{1b}', '\r', '\u{202e}'] {
             assert!(!shown.contains(c), "{format:?}: {c:?}");
         }
@@ -209,6 +215,9 @@ fn student_reports_omit_hidden_points() {
     let student = card.for_audience(Audience::Student);
     for format in FORMATS {
         let shown = render(&student, format);
-        assert!(!shown.contains("77.77") && !shown.contains("Coût"), "{format:?}");
+        assert!(
+            !shown.contains("77.77") && !shown.contains("Coût"),
+            "{format:?}"
+        );
     }
 }

@@ -7,7 +7,8 @@ use crate::model::ids::{CheckId, CheckKind};
 use crate::model::points::Points;
 use crate::model::run_results::{CompileError, Counterexample, CounterexampleStep, Measurement};
 use crate::model::scorecard::{
-    CheckScore, ConceptScore, ExerciseScore, Lateness, PenaltyScore, RequirementScore, Score, Scorecard, State,
+    CheckScore, ConceptScore, ExerciseScore, Lateness, PenaltyScore, RequirementScore, Score,
+    Scorecard, State,
 };
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
@@ -37,7 +38,11 @@ pub fn range((mark, at_most): (Points, Option<Points>)) -> String {
 
 /// Returns the reason why an exercise was not graded, with the remedy.
 pub fn ungraded_reason(exercise: &ExerciseScore) -> String {
-    exercise.reason.as_ref().map(translate_stored).unwrap_or_default()
+    exercise
+        .reason
+        .as_ref()
+        .map(translate_stored)
+        .unwrap_or_default()
 }
 
 /// Returns the escaped ID and title of an exercise. An adopted exercise may have its ID as a title.
@@ -55,7 +60,11 @@ pub fn state(exercise: &ExerciseScore) -> String {
         State::Unfinished => tr!("state-unfinished"),
         State::Refused => tr!("state-refused"),
         State::BuildFailed => tr!("state-build-failed"),
-        State::Graded => tr!("part-of", part = exercise.passed(), total = exercise.checks.len()),
+        State::Graded => tr!(
+            "part-of",
+            part = exercise.passed(),
+            total = exercise.checks.len()
+        ),
     }
 }
 
@@ -67,7 +76,11 @@ pub fn summary(exercise: &ExerciseScore) -> String {
             count = exercise.passed(),
             total = exercise.checks.len()
         ),
-        State::Unfinished => tr!("labelled", label = state(exercise), text = ungraded_reason(exercise)),
+        State::Unfinished => tr!(
+            "labelled",
+            label = state(exercise),
+            text = ungraded_reason(exercise)
+        ),
         State::Refused => tr!("summary-refused"),
         State::Missing | State::BuildFailed => state(exercise),
     }
@@ -90,7 +103,9 @@ pub fn exercise_headline(card: &Scorecard, exercise: &ExerciseScore) -> String {
 /// Returns whether there is more to report about an exercise than its [`summary`].
 pub fn has_details(exercise: &ExerciseScore) -> bool {
     !matches!(exercise.state, State::Missing | State::Unfinished)
-        && (exercise.passed() < exercise.checks.len() || !exercise.findings.is_empty() || exercise.late.is_some())
+        && (exercise.passed() < exercise.checks.len()
+            || !exercise.findings.is_empty()
+            || exercise.late.is_some())
 }
 
 /// Returns the command that shows the details of an exercise.
@@ -103,7 +118,11 @@ pub fn explain_command(exercise: &ExerciseScore, options: &Options) -> String {
 
 /// Returns the path of an exercise's `file` in the repository. Empty means the entry file.
 pub fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) -> String {
-    let file = if file.is_empty() { &exercise.entry } else { file };
+    let file = if file.is_empty() {
+        &exercise.entry
+    } else {
+        file
+    };
     let parts = [directory, &exercise.folder, file];
     parts
         .into_iter()
@@ -117,10 +136,9 @@ pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
     if exercise.state != State::Graded {
         return Vec::new();
     }
-    let criteria = exercise
-        .criteria
-        .iter()
-        .filter(|criterion| !criterion.manual && criterion.points.earned < criterion.points.possible);
+    let criteria = exercise.criteria.iter().filter(|criterion| {
+        !criterion.manual && criterion.points.earned < criterion.points.possible
+    });
     let lines = criteria.map(|criterion| {
         let bonus = if criterion.bonus { " (bonus)" } else { "" };
         let Score { earned, possible } = criterion.points;
@@ -131,9 +149,16 @@ pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
         if checks.any(|check| check.verdict == Verdict::Inconclusive) {
             share = tr!("at-least", text = share);
         }
-        tr!("labelled", label = format!("{}{bonus}", criterion.title), text = share)
+        tr!(
+            "labelled",
+            label = format!("{}{bonus}", criterion.title),
+            text = share
+        )
     });
-    lines.chain(cap(exercise)).chain(deductions(exercise)).collect()
+    lines
+        .chain(cap(exercise))
+        .chain(deductions(exercise))
+        .collect()
 }
 
 /// States the cap, the uncapped points and the critical checks that caused it.
@@ -154,7 +179,11 @@ pub fn cap(exercise: &ExerciseScore) -> Option<String> {
 
 /// Names the first few checks, and counts the others.
 pub fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
-    let names: Vec<String> = ids.by_ref().take(MAX_NAMED).map(ToString::to_string).collect();
+    let names: Vec<String> = ids
+        .by_ref()
+        .take(MAX_NAMED)
+        .map(ToString::to_string)
+        .collect();
     match ids.count() {
         0 => names.join(", "),
         others => tr!("and-more", names = names.join(", "), count = others),
@@ -175,10 +204,20 @@ pub fn penalty_cause(penalty: &PenaltyScore) -> String {
 /// Lists the penalties for findings and for lateness.
 pub fn deductions(exercise: &ExerciseScore) -> Vec<String> {
     let penalties = exercise.penalties.iter().map(|penalty| {
-        let message = if penalty.capped { "penalty-capped" } else { "penalty" };
-        tr!(message, cause = penalty_cause(penalty), points = points(penalty.lost))
+        let message = if penalty.capped {
+            "penalty-capped"
+        } else {
+            "penalty"
+        };
+        tr!(
+            message,
+            cause = penalty_cause(penalty),
+            points = points(penalty.lost)
+        )
     });
-    penalties.chain(exercise.late.iter().map(lateness)).collect()
+    penalties
+        .chain(exercise.late.iter().map(lateness))
+        .collect()
 }
 
 /// Describes a late penalty.
@@ -200,7 +239,10 @@ pub fn lateness(late: &Lateness) -> String {
 /// Returns whether a finding was penalised or got the exercise refused.
 pub fn costs_points(exercise: &ExerciseScore, finding: &Finding) -> bool {
     if exercise.state != State::Refused {
-        return exercise.penalties.iter().any(|penalty| penalty.kind == finding.kind);
+        return exercise
+            .penalties
+            .iter()
+            .any(|penalty| penalty.kind == finding.kind);
     }
     // The policy is checked only after loading succeeds, so findings from loading are then notes.
     let by_policy = exercise
@@ -264,18 +306,34 @@ pub fn requirement(requirement: &RequirementScore) -> String {
     tr!(
         "labelled",
         label = requirement.id,
-        text = requirement.text.split_whitespace().collect::<Vec<_>>().join(" ")
+        text = requirement
+            .text
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ")
     )
 }
 
 /// Returns the lines that point to the reading and the concepts to review, never to a solution.
-pub fn hint(card: &Scorecard, exercise: &ExerciseScore, requirement: &RequirementScore) -> Vec<String> {
+pub fn hint(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    requirement: &RequirementScore,
+) -> Vec<String> {
     let text = match requirement.hint.as_str() {
-        "" => tr!("hint-reread", requirement = requirement.id, exercise = exercise.id),
+        "" => tr!(
+            "hint-reread",
+            requirement = requirement.id,
+            exercise = exercise.id
+        ),
         text => text.to_owned(),
     };
     let mut lines = vec![tr!("hint", text = text)];
-    let concepts: Vec<String> = requirement.concepts.iter().map(|code| concept(card, code)).collect();
+    let concepts: Vec<String> = requirement
+        .concepts
+        .iter()
+        .map(|code| concept(card, code))
+        .collect();
     if !concepts.is_empty() {
         lines.push(tr!("hint-concepts", concepts = concepts.join(", ")));
     }
@@ -284,7 +342,11 @@ pub fn hint(card: &Scorecard, exercise: &ExerciseScore, requirement: &Requiremen
 
 /// Formats a concept as `title (code)`, or as its code if it has no title.
 pub fn concept(card: &Scorecard, code: &str) -> String {
-    match card.concepts.get(code).filter(|concept| !concept.title.is_empty()) {
+    match card
+        .concepts
+        .get(code)
+        .filter(|concept| !concept.title.is_empty())
+    {
         Some(concept) => format!("{} ({code})", concept.title),
         None => code.to_owned(),
     }
@@ -296,12 +358,16 @@ pub fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
     let failed = graded
         .flat_map(|exercise| &exercise.requirements)
         .filter(|score| score.passed < score.total);
-    let codes: BTreeSet<&String> = failed.flat_map(|requirement| &requirement.concepts).collect();
+    let codes: BTreeSet<&String> = failed
+        .flat_map(|requirement| &requirement.concepts)
+        .collect();
     let mut weak: Vec<_> = codes
         .into_iter()
         .filter_map(|code| Some((concept(card, code), card.concepts.get(code)?)))
         .collect();
-    weak.sort_by_key(|(_, score)| u64::from(score.passed) * 1_000_000 / u64::from(score.total.max(1)));
+    weak.sort_by_key(|(_, score)| {
+        u64::from(score.passed) * 1_000_000 / u64::from(score.total.max(1))
+    });
     weak
 }
 
@@ -327,7 +393,11 @@ pub fn short_mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
 }
 
 /// Describes the measured value and the limit of a performance budget.
-pub fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Option<String> {
+pub fn measurement(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+) -> Option<String> {
     if check.id.kind() != CheckKind::Budget {
         return None;
     }
@@ -351,7 +421,11 @@ pub fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScor
         "exponent" => tr!("unit-exponent"),
         other => other.to_owned(),
     };
-    let message = if low == high { "measured" } else { "measured-between" };
+    let message = if low == high {
+        "measured"
+    } else {
+        "measured-between"
+    };
     Some(tr!(
         message,
         value = decimal(*value),
@@ -394,8 +468,16 @@ pub fn step(line: &CounterexampleStep) -> Vec<String> {
             let expected = escape::line(expected);
             let mut lines = vec![call];
             if expected.chars().count().max(actual.chars().count()) <= MAX_INLINE_CHARS {
-                lines.push(format!("// {:9} {}", tr!("label-expected"), value_or_unit(&expected)));
-                lines.push(format!("// {:9} {}", tr!("label-actual"), value_or_unit(&actual)));
+                lines.push(format!(
+                    "// {:9} {}",
+                    tr!("label-expected"),
+                    value_or_unit(&expected)
+                ));
+                lines.push(format!(
+                    "// {:9} {}",
+                    tr!("label-actual"),
+                    value_or_unit(&actual)
+                ));
             } else {
                 lines.push(format!("// {}", tr!("diff-legend")));
                 lines.extend(diff(&expected, &actual));
@@ -436,7 +518,11 @@ mod tests {
 
     #[test]
     fn compile_error_gives_only_the_known_part_of_its_location() {
-        for (file, line, expected) in [("a.rs", 3, "at a.rs:3"), ("a.rs", 0, "at a.rs"), ("", 0, "")] {
+        for (file, line, expected) in [
+            ("a.rs", 3, "at a.rs:3"),
+            ("a.rs", 0, "at a.rs"),
+            ("", 0, ""),
+        ] {
             let error = CompileError {
                 file: file.to_owned(),
                 line,

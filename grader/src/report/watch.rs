@@ -37,7 +37,10 @@ impl Log {
                 };
                 let time = jiff::Zoned::now().strftime(" %T ").to_string();
                 let title = tr!("watch-started", exercise = id);
-                let rule = "─".repeat(page.width.saturating_sub(title.chars().count() + time.len() + 1));
+                let rule = "─".repeat(
+                    page.width
+                        .saturating_sub(title.chars().count() + time.len() + 1),
+                );
                 page.row(&[(BOLD, &title), (DIM, &(time + &rule))]);
             }
             Update::Errors(errors) => write_errors(&mut page, errors),
@@ -48,13 +51,29 @@ impl Log {
                 elapsed,
             } => {
                 self.phase_start = self.checked.len();
-                let passed = |records: &[CheckRecord]| records.iter().filter(|record| record.verdict.earns()).count();
-                let mut parts = vec![tr!("watch-public", passed = passed(public), total = public.len())];
+                let passed = |records: &[CheckRecord]| {
+                    records
+                        .iter()
+                        .filter(|record| record.verdict.earns())
+                        .count()
+                };
+                let mut parts = vec![tr!(
+                    "watch-public",
+                    passed = passed(public),
+                    total = public.len()
+                )];
                 if !replayed.is_empty() {
-                    parts.push(tr!("watch-replayed", passed = passed(replayed), total = replayed.len()));
+                    parts.push(tr!(
+                        "watch-replayed",
+                        passed = passed(replayed),
+                        total = replayed.len()
+                    ));
                 }
                 parts.push(format!("({} ms)", elapsed.as_millis()));
-                let all_pass = public.iter().chain(replayed).all(|record| record.verdict.earns());
+                let all_pass = public
+                    .iter()
+                    .chain(replayed)
+                    .all(|record| record.verdict.earns());
                 page.text(0, style(all_pass), &parts.join(" "));
             }
             Update::Finished(id, card) => {
@@ -99,16 +118,28 @@ impl Log {
         if listed == MAX_LISTED {
             page.row(&[(style, &format!("  {label:8}")), (DIM, "...")]);
         } else if listed < MAX_LISTED {
-            page.row(&[(style, &format!("  {label:8}")), (PLAIN, &record.id.to_string())]);
+            page.row(&[
+                (style, &format!("  {label:8}")),
+                (PLAIN, &record.id.to_string()),
+            ]);
             if change != Change::Fixed && listed == 0 {
-                for line in failures::reason_lines(&record.detail).iter().take(MAX_REASON_LINES) {
+                for line in failures::reason_lines(&record.detail)
+                    .iter()
+                    .take(MAX_REASON_LINES)
+                {
                     page.clipped(10, DIM, line);
                 }
             }
         }
     }
 
-    fn write_summary(&self, page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
+    fn write_summary(
+        &self,
+        page: &mut Page,
+        card: &Scorecard,
+        exercise: &ExerciseScore,
+        options: &Options,
+    ) {
         if view::has_details(exercise) && exercise.state != State::BuildFailed {
             let failures = failures::by_priority(exercise);
             page.excerpt(0, BOLD, &terminal::heading(exercise, &failures), 2);
@@ -116,7 +147,10 @@ impl Log {
             page.text(
                 2,
                 DIM,
-                &tr!("details-and-hints", command = view::explain_command(exercise, options)),
+                &tr!(
+                    "details-and-hints",
+                    command = view::explain_command(exercise, options)
+                ),
             );
             page.blank();
         }
@@ -128,7 +162,11 @@ impl Log {
             page.excerpt(
                 0,
                 PASSED,
-                &tr!("watch-all-fixed", count = fixed.len(), checks = fixed.join(", ")),
+                &tr!(
+                    "watch-all-fixed",
+                    count = fixed.len(),
+                    checks = fixed.join(", ")
+                ),
                 2,
             );
         }
@@ -136,13 +174,22 @@ impl Log {
             page.excerpt(
                 0,
                 FAILED,
-                &tr!("watch-all-broke", count = broke.len(), checks = broke.join(", ")),
+                &tr!(
+                    "watch-all-broke",
+                    count = broke.len(),
+                    checks = broke.join(", ")
+                ),
                 2,
             );
         }
         page.text(0, WARNING, &view::cap(exercise).unwrap_or_default());
-        let all_pass = exercise.state == State::Graded && exercise.passed() == exercise.checks.len();
-        page.text(0, style(all_pass).bold(), &view::exercise_headline(card, exercise));
+        let all_pass =
+            exercise.state == State::Graded && exercise.passed() == exercise.checks.len();
+        page.text(
+            0,
+            style(all_pass).bold(),
+            &view::exercise_headline(card, exercise),
+        );
     }
 }
 
@@ -154,7 +201,11 @@ fn write_errors(page: &mut Page, errors: &[CompileError]) {
         page.blank();
     }
     if errors.len() > MAX_ERRORS {
-        page.text(0, DIM, &tr!("watch-more-errors", count = errors.len() - MAX_ERRORS));
+        page.text(
+            0,
+            DIM,
+            &tr!("watch-more-errors", count = errors.len() - MAX_ERRORS),
+        );
     }
 }
 

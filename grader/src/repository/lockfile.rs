@@ -45,8 +45,14 @@ impl Package {
 impl Lockfile {
     /// Adds the third-party packages of `other` whose versions are not decided yet.
     fn extend(&mut self, mut other: Self) {
-        let locked: Vec<_> = self.package.iter().map(Package::compatibility_range).collect();
-        let is_new = |it: &Package| it.other.contains_key("source") && !locked.contains(&it.compatibility_range());
+        let locked: Vec<_> = self
+            .package
+            .iter()
+            .map(Package::compatibility_range)
+            .collect();
+        let is_new = |it: &Package| {
+            it.other.contains_key("source") && !locked.contains(&it.compatibility_range())
+        };
         other.package.retain(is_new);
         self.package.extend(other.package);
     }
@@ -94,7 +100,13 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> io::Res
 fn resolve(root: &Path, options: &[&str]) -> io::Result<()> {
     let mut cargo = Command::new("cargo");
     cargo
-        .args(["update", "--workspace", "--quiet", "--color=never", "--manifest-path"])
+        .args([
+            "update",
+            "--workspace",
+            "--quiet",
+            "--color=never",
+            "--manifest-path",
+        ])
         .arg(root.join("Cargo.toml"))
         .args(options)
         .envs([("RUSTUP_AUTO_INSTALL", "0"), ("CARGO_NET_RETRY", "1")]);

@@ -18,7 +18,11 @@ pub fn manifest(course: &Course, package: &Package) -> Manifest {
 }
 
 /// Returns the starter crate, statement, public tests and path crates, by path in the repository.
-pub(super) fn files(course: &Course, package: &Package, manifest: Manifest) -> io::Result<BTreeMap<String, Vec<u8>>> {
+pub(super) fn files(
+    course: &Course,
+    package: &Package,
+    manifest: Manifest,
+) -> io::Result<BTreeMap<String, Vec<u8>>> {
     let (id, language) = (&package.exercise.id, locale::current());
     let mut files = public_tests(package);
     let translation = Translation::read(course, id.as_str(), language).map_err(io::Error::other)?;
@@ -55,10 +59,15 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
         let name = manifest
             .get("package")
             .and_then(|package| package.get("name")?.as_str());
-        let is_other = catalog.rules.exercises.iter().any(|other| other.as_str() == folder);
+        let is_other = catalog
+            .rules
+            .exercises
+            .iter()
+            .any(|other| other.as_str() == folder);
         // A slug may be part of another exercise's ID, so only its package name counts.
         !is_other
-            && (name == Some(id.as_str()) || (id.number().is_some() && folder.to_lowercase().contains(id.as_str())))
+            && (name == Some(id.as_str())
+                || (id.number().is_some() && folder.to_lowercase().contains(id.as_str())))
     };
     let folders = workspace::existing(root).filter(holds_exercise);
     folders.map(|(folder, _)| folder).min()
@@ -82,7 +91,11 @@ pub fn public_tests(package: &Package) -> BTreeMap<String, Vec<u8>> {
             && let Some(at) = text.find(&format!("fn {}(", test.name))
         {
             let (before, rest) = text.split_at(text[..at].rfind('\n').map_or(0, |end| end + 1));
-            *bytes = format!("{before}#[ignore = {:?}]\n{rest}", tr!("extension-not-graded")).into_bytes();
+            *bytes = format!(
+                "{before}#[ignore = {:?}]\n{rest}",
+                tr!("extension-not-graded")
+            )
+            .into_bytes();
         }
     }
     files

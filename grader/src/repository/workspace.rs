@@ -43,8 +43,14 @@ pub fn separate(root: &Path, course: &Course, crates: &mut BTreeMap<&ExerciseId,
     }
     for (id, manifest) in crates {
         let is_shared = |name: &String| owners[name].len() > 1;
-        if claims.get(id).is_none_or(|names| names.iter().any(is_shared)) {
-            manifest.table.entry("workspace").or_insert(Table::new().into());
+        if claims
+            .get(id)
+            .is_none_or(|names| names.iter().any(is_shared))
+        {
+            manifest
+                .table
+                .entry("workspace")
+                .or_insert(Table::new().into());
         }
     }
 }
@@ -57,15 +63,22 @@ pub fn separate_folders(root: &Path) -> BTreeSet<String> {
 
 /// Returns the folders directly below `root` that have a manifest, with its contents.
 pub(super) fn existing(root: &Path) -> impl Iterator<Item = (String, Table)> {
-    root.read_dir().into_iter().flatten().flatten().filter_map(|entry| {
-        let text = fs_err::read_to_string(entry.path().join("Cargo.toml")).ok()?;
-        Some((entry.file_name().into_string().ok()?, text.parse().ok()?))
-    })
+    root.read_dir()
+        .into_iter()
+        .flatten()
+        .flatten()
+        .filter_map(|entry| {
+            let text = fs_err::read_to_string(entry.path().join("Cargo.toml")).ok()?;
+            Some((entry.file_name().into_string().ok()?, text.parse().ok()?))
+        })
 }
 
 /// Returns the names of the package and of the programs that its manifest declares.
 fn names(manifest: &Table) -> impl Iterator<Item = String> {
     let programs = manifest.get("bin").and_then(toml::Value::as_array);
-    let tables = programs.into_iter().flatten().chain(manifest.get("package"));
+    let tables = programs
+        .into_iter()
+        .flatten()
+        .chain(manifest.get("package"));
     tables.filter_map(|table| Some(table.get("name")?.as_str()?.to_owned()))
 }

@@ -40,7 +40,12 @@ pub struct Checking<'a> {
 
 impl Checking<'_> {
     pub(super) fn job(&self, arguments: &[&str]) -> Job {
-        let mut job = Job::new(self.program.path.clone(), self.scratch, self.limits, Profile::Run);
+        let mut job = Job::new(
+            self.program.path.clone(),
+            self.scratch,
+            self.limits,
+            Profile::Run,
+        );
         job.args = arguments.iter().map(Into::into).collect();
         job.network = self.network;
         job.children = self.children;

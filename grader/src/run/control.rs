@@ -62,20 +62,31 @@ fn build(context: &Context) -> Result<Executable, BuildError> {
             program,
             workdir: Arc::new(workdir),
         }),
-        Err(BuildError::Checks { text, .. }) => Err(failure(context, &format!("does not compile: {text}"))),
+        Err(BuildError::Checks { text, .. }) => {
+            Err(failure(context, &format!("does not compile: {text}")))
+        }
         Err(error) => Err(error),
     }
 }
 
 /// Starts the program in both ways that a runner is started: directly, and as a judge does.
 fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
-    let (exercise, workdir, sandbox) = (&context.package.exercise, context.workdir()?, context.sandbox());
+    let (exercise, workdir, sandbox) = (
+        &context.package.exercise,
+        context.workdir()?,
+        context.sandbox(),
+    );
     let limits = Limits {
         cpu: TIME_LIMIT,
         wall: TIME_LIMIT,
         ..exercise.limits.limits()
     };
-    let mut job = Job::new(&control.program.path, workdir.scratch("run")?, limits, Profile::Run);
+    let mut job = Job::new(
+        &control.program.path,
+        workdir.scratch("run")?,
+        limits,
+        Profile::Run,
+    );
     job.network = exercise.network;
     job.children = exercise.starts_programs();
     job.channel = Some(GREETING.to_vec());

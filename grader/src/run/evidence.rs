@@ -28,12 +28,20 @@ pub struct Attempt {
 impl Attempt {
     /// Wraps a record that the host cannot have affected.
     pub(super) fn settled(record: CheckRecord) -> Self {
-        Self { record, is_final: true }
+        Self {
+            record,
+            is_final: true,
+        }
     }
 
     /// Classifies the `record` that came from a job with this `outcome`. The job is the check's own
     /// process or its judge, and `limits` are those of the submission.
-    pub(super) fn new(record: CheckRecord, outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> Self {
+    pub(super) fn new(
+        record: CheckRecord,
+        outcome: &Outcome,
+        limits: &Limits,
+        sandbox: &dyn Sandbox,
+    ) -> Self {
         // A program that reads the clock can change its answers after a pause. CPU time cannot.
         let is_disturbed = outcome.paused && record.measurement.is_none();
         let is_final = !is_disturbed && has_evidence(&record, outcome, limits, sandbox);
@@ -41,22 +49,35 @@ impl Attempt {
     }
 }
 
-fn has_evidence(record: &CheckRecord, outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> bool {
+fn has_evidence(
+    record: &CheckRecord,
+    outcome: &Outcome,
+    limits: &Limits,
+    sandbox: &dyn Sandbox,
+) -> bool {
     match (record.verdict, record.resource) {
-        (Verdict::Passed | Verdict::Inconclusive | Verdict::NotCompiled | Verdict::NotRun, _) => true,
+        (Verdict::Passed | Verdict::Inconclusive | Verdict::NotCompiled | Verdict::NotRun, _) => {
+            true
+        }
         _ if os_error::is_reported(&outcome.stderr) => false,
         // A refused thread or socket can also be returned as an ordinary `Err`.
         (Verdict::Failed, _) => !os_error::is_mentioned(&format!("{record:?}")),
         // The sandbox's wall clock only ends a check whose monitor was held up.
         (Verdict::TimedOut, _) => {
-            outcome.termination != Termination::TimedOut(Clock::Wall) && isolation::has_exact_cpu_clock(sandbox)
+            outcome.termination != Termination::TimedOut(Clock::Wall)
+                && isolation::has_exact_cpu_clock(sandbox)
         }
         (Verdict::Crashed, _) => {
-            record.detail.contains(&judge::Termination::StackOverflow.to_string()) && has_room(limits)
+            record
+                .detail
+                .contains(&judge::Termination::StackOverflow.to_string())
+                && has_room(limits)
         }
         (Verdict::Exhausted, Some(Resource::Output)) => true,
         // A table that doubles its size needs three times its memory, so it fails at a third.
-        (Verdict::Exhausted, Some(Resource::Memory)) => outcome.max_rss >= limits.memory / 3 && has_room(limits),
+        (Verdict::Exhausted, Some(Resource::Memory)) => {
+            outcome.max_rss >= limits.memory / 3 && has_room(limits)
+        }
         (Verdict::Exhausted, _) => false,
     }
 }
@@ -124,8 +145,14 @@ mod tests {
     #[test]
     fn kills_refusals_and_pauses_are_not_final() {
         assert!(!is_final(Verdict::Crashed, "killed by signal 9", |_| ()));
-        assert!(!is_final(Verdict::Failed, "cannot spawn (os error 11)", |_| ()));
-        assert!(!is_final(Verdict::Exhausted, "", |outcome| outcome.max_rss = 1 << 20));
+        assert!(!is_final(
+            Verdict::Failed,
+            "cannot spawn (os error 11)",
+            |_| ()
+        ));
+        assert!(!is_final(Verdict::Exhausted, "", |outcome| outcome
+            .max_rss =
+            1 << 20));
         for verdict in [Verdict::Passed, Verdict::Failed, Verdict::TimedOut] {
             assert!(!is_final(verdict, "", |outcome| outcome.paused = true));
         }

@@ -54,7 +54,11 @@ impl Checking<'_> {
     }
 
     /// Converts a judge's events to the results of the checks `names`.
-    pub(super) fn hidden_attempts(&self, names: &[&str], judged: Judged) -> Result<Vec<Attempt>, JudgeError> {
+    pub(super) fn hidden_attempts(
+        &self,
+        names: &[&str],
+        judged: Judged,
+    ) -> Result<Vec<Attempt>, JudgeError> {
         let mut records = Vec::new();
         for event in judged.events {
             if let Event::Check {
@@ -78,7 +82,11 @@ impl Checking<'_> {
                 });
             }
         }
-        if !records.iter().map(|record| record.id.clone()).eq(ids(names)) {
+        if !records
+            .iter()
+            .map(|record| record.id.clone())
+            .eq(ids(names))
+        {
             return Err(JudgeError::Incomplete(self.kit.judge().to_owned()));
         }
         let attempt = |record| Attempt::new(record, &judged.outcome, &self.limits, self.sandbox);
@@ -87,5 +95,7 @@ impl Checking<'_> {
 }
 
 fn ids(names: &[&str]) -> impl Iterator<Item = CheckId> {
-    names.iter().map(|name| CheckId::new(CheckKind::Hidden, *name))
+    names
+        .iter()
+        .map(|name| CheckId::new(CheckKind::Hidden, *name))
 }

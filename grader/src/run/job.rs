@@ -41,7 +41,11 @@ pub(super) async fn check_job<T: Send + 'static>(
 
 impl CheckJob<'_> {
     /// Runs public checks in order, so that the limits of each depend only on the checks before it.
-    pub fn public(&self, ids: &[CheckId], mut hangs: Hangs) -> Result<(Vec<CheckRecord>, Hangs), RunError> {
+    pub fn public(
+        &self,
+        ids: &[CheckId],
+        mut hangs: Hangs,
+    ) -> Result<(Vec<CheckRecord>, Hangs), RunError> {
         let records = self.settle_public(ids, |testing, id| testing.run(id, &mut hangs))?;
         Ok((records, hangs))
     }
@@ -56,7 +60,11 @@ impl CheckJob<'_> {
         evidence::settle(self.context, ids, |ids| {
             let testing = Testing {
                 context: self.context,
-                tests: self.programs.tests.as_ref().expect("public checks were built"),
+                tests: self
+                    .programs
+                    .tests
+                    .as_ref()
+                    .expect("public checks were built"),
                 options: self.options,
                 workdir: &self.context.workdir()?,
                 // A retry must not wait for a job that is building the reference.

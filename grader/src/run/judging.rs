@@ -119,15 +119,19 @@ pub(super) fn run(
     let outcome = sandbox.run(&job)?;
     let failed = |termination: String| {
         let stderr = String::from_utf8_lossy(&outcome.stderr);
-        let start = stderr.char_indices().rev().nth(2000).map_or(0, |(at, _)| at);
+        let start = stderr
+            .char_indices()
+            .rev()
+            .nth(2000)
+            .map_or(0, |(at, _)| at);
         JudgeError::Failed {
             program: judge.to_owned(),
             termination,
             stderr: stderr[start..].trim().to_owned(),
         }
     };
-    if let termination @ (Termination::Suspended | Termination::Signalled(SIGKILL | SIGTERM | SIGINT | SIGHUP)) =
-        outcome.termination
+    if let termination @ (Termination::Suspended
+    | Termination::Signalled(SIGKILL | SIGTERM | SIGINT | SIGHUP)) = outcome.termination
     {
         return Err(JudgeError::Interrupted {
             program: judge.to_owned(),
@@ -143,7 +147,10 @@ pub(super) fn run(
         .split(|byte| *byte == b'\n')
         .filter(|line| !line.is_empty())
     {
-        events.push(serde_json::from_slice(line).map_err(|error| failed(format!("printed invalid output ({error})")))?);
+        events.push(
+            serde_json::from_slice(line)
+                .map_err(|error| failed(format!("printed invalid output ({error})")))?,
+        );
     }
     match events.pop() {
         Some(Event::Done) => Ok(Judged { events, outcome }),
@@ -178,7 +185,10 @@ pub(super) fn counterexample(found: judge::Counterexample) -> Counterexample {
         diagram: found.diagram.map(|diagram| *diagram),
         script: found
             .script
-            .map(|judge::StoredScript { part, steps }| StoredScript { property: part, steps }),
+            .map(|judge::StoredScript { part, steps }| StoredScript {
+                property: part,
+                steps,
+            }),
         test: found.test,
     }
 }

@@ -20,7 +20,8 @@ use sandbox::{Job, Profile, Sandbox};
 /// Keeps freed memory in the process. By default glibc may return it after every operation, and the
 /// time then goes into page faults, whose cost depends on the host. These are the values to which
 /// glibc raises the thresholds by itself in a long-running program (`mallopt(3)`).
-const MALLOC_TUNABLES: &str = "glibc.malloc.mmap_threshold=33554432:glibc.malloc.trim_threshold=67108864";
+const MALLOC_TUNABLES: &str =
+    "glibc.malloc.mmap_threshold=33554432:glibc.malloc.trim_threshold=67108864";
 
 /// The programs and environment for measuring the budgets of one exercise.
 pub struct Measuring<'a> {
@@ -69,7 +70,11 @@ impl Measuring<'_> {
             .map(|budget| {
                 let id = CheckId::new(CheckKind::Budget, budget.id.clone());
                 match lost(budget) {
-                    Some(loss) => Ok(Attempt::settled(record(id, Verdict::NotCompiled, &loss.message))),
+                    Some(loss) => Ok(Attempt::settled(record(
+                        id,
+                        Verdict::NotCompiled,
+                        &loss.message,
+                    ))),
                     None => measured
                         .next()
                         .filter(|attempt| attempt.record.id == id)
@@ -83,7 +88,11 @@ impl Measuring<'_> {
             .collect()
     }
 
-    fn run_judge(&self, budgets: Vec<wire::Budget>, hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
+    fn run_judge(
+        &self,
+        budgets: Vec<wire::Budget>,
+        hangs: Hangs,
+    ) -> Result<Vec<Attempt>, JudgeError> {
         let mut limits = self.limits;
         limits.cpu *= 60;
         limits.wall = limits.cpu * 4;
@@ -92,7 +101,8 @@ impl Measuring<'_> {
             job.network = self.network;
             job.children = self.children;
             job.env = env.to_vec();
-            job.env.push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
+            job.env
+                .push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
             self.sandbox.launcher(&job)
         };
         let candidate = bench(&self.candidate.path, self.scratch[0], self.env)?;
@@ -108,14 +118,22 @@ impl Measuring<'_> {
             timeouts: timeouts(&self.limits),
             hangs,
         };
-        match judging::run(self.sandbox, self.judge, self.scratch[2], &request, &self.limits) {
+        match judging::run(
+            self.sandbox,
+            self.judge,
+            self.scratch[2],
+            &request,
+            &self.limits,
+        ) {
             Ok(Judged { events, outcome }) => {
                 let records = events.into_iter().filter_map(to_record);
                 Ok(records
                     .map(|record| Attempt::new(record, &outcome, &self.limits, self.sandbox))
                     .collect())
             }
-            Err(error) => judging::blame_submission(error, self.sandbox, self.children, ids.into_iter()),
+            Err(error) => {
+                judging::blame_submission(error, self.sandbox, self.children, ids.into_iter())
+            }
         }
     }
 }

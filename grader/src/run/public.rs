@@ -69,7 +69,11 @@ impl Testing<'_> {
         } else {
             None
         };
-        let run = self.execute(test, program, cost.map_or(full, |cost| hangs.timeouts(full, cost)))?;
+        let run = self.execute(
+            test,
+            program,
+            cost.map_or(full, |cost| hangs.timeouts(full, cost)),
+        )?;
         let attempt = self.attempt(test, program, &run);
         if let Some(hang @ (Hang::Busy | Hang::Idle)) = run.hang
             && attempt.is_final
@@ -90,8 +94,16 @@ impl Testing<'_> {
             Ok(found) => found,
             Err(settled) => return Ok((*settled, String::new())),
         };
-        let run = self.execute(test, program, timeouts(&self.context.package.exercise.limits.limits()))?;
-        let output = if test.is_secret { String::new() } else { run.printed() };
+        let run = self.execute(
+            test,
+            program,
+            timeouts(&self.context.package.exercise.limits.limits()),
+        )?;
+        let output = if test.is_secret {
+            String::new()
+        } else {
+            run.printed()
+        };
         Ok((self.attempt(test, program, &run), output))
     }
 
@@ -106,7 +118,11 @@ impl Testing<'_> {
         let settled = |verdict, detail: &str| {
             let detail = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
             let detail = if test.is_secret { WITHHELD } else { &detail };
-            Err(Box::new(Attempt::settled(record(id.clone(), verdict, detail))))
+            Err(Box::new(Attempt::settled(record(
+                id.clone(),
+                verdict,
+                detail,
+            ))))
         };
         match test.program.map(|index| &self.tests.programs[&index]) {
             None => settled(Verdict::Passed, ""),
@@ -123,7 +139,11 @@ impl Testing<'_> {
         // These names change with every submission or grading.
         let alias = harness::alias(self.tests.admitted.sources());
         record.detail = units::clean(&record.detail, &alias);
-        for folder in [&program.root, self.workdir.path(), self.tests.workdir.path()] {
+        for folder in [
+            &program.root,
+            self.workdir.path(),
+            self.tests.workdir.path(),
+        ] {
             record.detail = record.detail.replace(&format!("{}/", folder.display()), "");
         }
         let limits = &self.context.package.exercise.limits;
@@ -160,11 +180,17 @@ impl Testing<'_> {
         Ok(self.start(self.job(test, &path, &folder), limits)?.cost())
     }
 
-    fn execute(&self, test: &Test, program: &TestProgram, limits: Timeouts) -> Result<Execution, RunError> {
+    fn execute(
+        &self,
+        test: &Test,
+        program: &TestProgram,
+        limits: Timeouts,
+    ) -> Result<Execution, RunError> {
         let folder = self.folder("run", test)?;
         let mut job = self.job(test, &program.path, &folder);
         job.reads.push(program.root.clone());
-        job.reads.extend(self.tests.crates.programs.values().cloned());
+        job.reads
+            .extend(self.tests.crates.programs.values().cloned());
         job.env.extend(self.tests.crates.variables());
         job.env.extend_from_slice(&self.options.env);
         self.start(job, limits)
@@ -206,8 +232,10 @@ impl Testing<'_> {
             .map(|(name, value)| (name.into(), value.into()))
             .collect();
         job.env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
-        job.env
-            .push(("PROPTEST_RNG_SEED".into(), self.options.seed.to_string().into()));
+        job.env.push((
+            "PROPTEST_RNG_SEED".into(),
+            self.options.seed.to_string().into(),
+        ));
         // A failure that proptest saves would be replayed in later tests. The setting also stops it
         // from reading, so it is left out for a course that has saved cases of its own.
         let mut files = self.context.package.suite.files.keys();

@@ -43,7 +43,11 @@ pub async fn counterexamples(
     check_job(context, programs, options, move |job| {
         let ids: Vec<_> = cases.iter().map(|(id, _)| id.clone()).collect();
         job.settle(&ids, |checking, ids| {
-            let cases: Vec<_> = cases.iter().filter(|(id, _)| ids.contains(id)).cloned().collect();
+            let cases: Vec<_> = cases
+                .iter()
+                .filter(|(id, _)| ids.contains(id))
+                .cloned()
+                .collect();
             Ok(checking.replay(&cases, None)?.0)
         })
     })
@@ -77,7 +81,8 @@ pub async fn with_output(
         let ids = slice::from_ref(&id);
         let mut records = if let Some(script) = script {
             let reference = prebuilt::runner(context)?;
-            let reference = reference.ok_or_else(|| JudgeError::Incomplete(context.kit.judge().to_owned()))?;
+            let reference =
+                reference.ok_or_else(|| JudgeError::Incomplete(context.kit.judge().to_owned()))?;
             job.settle(ids, |checking, _| {
                 let workdir = context.workdir()?;
                 let reference = Checking {
@@ -87,7 +92,8 @@ pub async fn with_output(
                     ..*checking
                 };
                 let attempts;
-                (attempts, calls) = checking.replay(&[(id.clone(), script.clone())], Some(&reference))?;
+                (attempts, calls) =
+                    checking.replay(&[(id.clone(), script.clone())], Some(&reference))?;
                 Ok(attempts)
             })?
         } else {
@@ -133,7 +139,13 @@ impl Checking<'_> {
         let launcher = self.script_launcher()?;
         let reference = reference.map(Checking::script_launcher).transpose()?;
         let convert = |(id, StoredScript { property, steps }): (CheckId, _)| {
-            (id.name().to_owned(), judge::StoredScript { part: property, steps })
+            (
+                id.name().to_owned(),
+                judge::StoredScript {
+                    part: property,
+                    steps,
+                },
+            )
         };
         let request = Request::Replay {
             launcher: judging::argv(&launcher)?,

@@ -67,9 +67,15 @@ impl ResultCache {
 
     /// Returns a cell shared by everyone in this process who is grading `key` right now.
     pub fn in_flight(&self, key: Key) -> Arc<OnceCell<RunResults>> {
-        let mut cells = self.in_flight.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut cells = self
+            .in_flight
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
         cells.retain(|_, cell| cell.strong_count() > 0);
-        let cell = cells.get(&key.0).and_then(Weak::upgrade).unwrap_or_default();
+        let cell = cells
+            .get(&key.0)
+            .and_then(Weak::upgrade)
+            .unwrap_or_default();
         cells.insert(key.0, Arc::downgrade(&cell));
         cell
     }
@@ -97,7 +103,10 @@ impl ResultCache {
     /// Returns the files of the entries that were written at least `age` ago.
     pub fn older_than(&self, age: Duration) -> Vec<PathBuf> {
         let age_of = |path: &Path| fs::metadata(path).ok()?.modified().ok()?.elapsed().ok();
-        let entries = WalkDir::new(&self.directory).min_depth(2).into_iter().flatten();
+        let entries = WalkDir::new(&self.directory)
+            .min_depth(2)
+            .into_iter()
+            .flatten();
         entries
             .map(walkdir::DirEntry::into_path)
             .filter(|path| age_of(path) >= Some(age))

@@ -60,17 +60,24 @@ impl Streaming<'_> {
             Ok(())
         };
         let (hangs, ()) = tokio::try_join!(jobs, forward)?;
-        Ok(hangs.into_iter().find(|hangs| hangs.any()).unwrap_or_default())
+        Ok(hangs
+            .into_iter()
+            .find(|hangs| hangs.any())
+            .unwrap_or_default())
     }
 
     /// Runs hidden checks. `hangs` comes from the public checks.
     pub async fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<(), RunError> {
-        let jobs = ids.chunks(HIDDEN_BATCH).map(<[_]>::to_vec).map(|batch| async move {
-            let job = check_job(self.context, self.programs, self.options, move |job| {
-                job.hidden(&batch, hangs)
+        let jobs = ids
+            .chunks(HIDDEN_BATCH)
+            .map(<[_]>::to_vec)
+            .map(|batch| async move {
+                let job = check_job(self.context, self.programs, self.options, move |job| {
+                    job.hidden(&batch, hangs)
+                });
+                job.await
+                    .map(|records| records.into_iter().for_each(self.report))
             });
-            job.await.map(|records| records.into_iter().for_each(self.report))
-        });
         try_join_all(jobs).await.map(drop)
     }
 }

@@ -16,7 +16,10 @@ pub fn adjust(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRu
     }
     let scale = rules.scale;
     let mut apply = |exercise: Option<&ExerciseId>, mut low: Exact, mut high: Option<Exact>| {
-        for adjustment in adjustments.iter().filter(|it| it.exercise.as_ref() == exercise) {
+        for adjustment in adjustments
+            .iter()
+            .filter(|it| it.exercise.as_ref() == exercise)
+        {
             let before = scale.mark(&low);
             low = adjustment.change.apply(low, scale);
             high = high.map(|high| adjustment.change.apply(high, scale));
@@ -29,7 +32,11 @@ pub fn adjust(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRu
         }
         (low, high)
     };
-    for exercise in card.exercises.iter_mut().filter(|it| it.state != State::Unfinished) {
+    for exercise in card
+        .exercises
+        .iter_mut()
+        .filter(|it| it.state != State::Unfinished)
+    {
         let (low, high) = apply(
             Some(&exercise.id),
             exercise.exact.clone(),
@@ -42,7 +49,8 @@ pub fn adjust(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRu
         let (low, high) = apply(None, low, card.provisional.then_some(high));
         let mark = scale.mark(&low);
         (card.mark, card.mark_at_most) = (Some(mark), high.map(|high| scale.mark(&high)));
-        card.letter = super::letter(rules, mark, card.mark_at_most.unwrap_or(mark)).filter(|_| !card.automatic_only);
+        card.letter = super::letter(rules, mark, card.mark_at_most.unwrap_or(mark))
+            .filter(|_| !card.automatic_only);
         card.passed = mark >= card.pass_mark;
     }
 }
@@ -54,10 +62,13 @@ mod tests {
     use crate::model::run_results::RunResults;
     use crate::model::verdict::Verdict;
     use crate::score::score;
-    use crate::score::support::{check_id, criterion, exercise_id, points, record, session, subject};
+    use crate::score::support::{
+        check_id, criterion, exercise_id, points, record, session, subject,
+    };
 
     fn card(results: RunResults) -> Scorecard {
-        let [first, second] = ["ex00", "ex01"].map(|id| subject(id, vec![criterion("all", 100.0, &["spec/a"])]));
+        let [first, second] =
+            ["ex00", "ex01"].map(|id| subject(id, vec![criterion("all", 100.0, &["spec/a"])]));
         let results = [first.with(results), second.with(RunResults::Missing)];
         score(&results, &CourseRules::default(), &session())
     }
@@ -92,7 +103,11 @@ mod tests {
         });
         for (count, low, high) in [(1, 7.5, 57.5), (3, 52.5, 52.5)] {
             let mut adjusted = original.clone();
-            adjust(&mut adjusted, &adjustments()[..count], &CourseRules::default());
+            adjust(
+                &mut adjusted,
+                &adjustments()[..count],
+                &CourseRules::default(),
+            );
             assert_eq!(
                 (adjusted.mark, adjusted.mark_at_most),
                 (Some(points(low)), Some(points(high)))

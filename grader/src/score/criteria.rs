@@ -24,19 +24,33 @@ pub type Hand<'a> = Option<&'a BTreeMap<CriterionId, HandMark>>;
 /// Sums the points that each criterion `earned`. While hand marks are awaited, those of the checks are
 /// rescaled to 100, apart from bonuses.
 pub fn total(rubric: &Rubric, hand: Hand<'_>, earned: impl IntoIterator<Item = Exact>) -> Exact {
-    let factor = hand.map_or_else(|| Exact::full().over(&rubric.automatic_points()), |_| Exact::ONE);
-    let rescale =
-        |(criterion, earned): (&Criterion, Exact)| if criterion.bonus { earned } else { earned.times(&factor) };
+    let factor = hand.map_or_else(
+        || Exact::full().over(&rubric.automatic_points()),
+        |_| Exact::ONE,
+    );
+    let rescale = |(criterion, earned): (&Criterion, Exact)| {
+        if criterion.bonus {
+            earned
+        } else {
+            earned.times(&factor)
+        }
+    };
     rubric.criteria().iter().zip(earned).map(rescale).sum()
 }
 
 /// Marks one criterion.
-pub fn mark(criterion: &Criterion, hand: Hand<'_>, verdict: impl Fn(&CheckId) -> Verdict) -> Marked {
+pub fn mark(
+    criterion: &Criterion,
+    hand: Hand<'_>,
+    verdict: impl Fn(&CheckId) -> Verdict,
+) -> Marked {
     let earns = earns(criterion, verdict);
-    let checks = shares(criterion).zip(&criterion.checks).map(|(possible, (id, _))| {
-        let earned = if earns(id) { possible } else { Points::ZERO };
-        (id.clone(), Score { earned, possible })
-    });
+    let checks = shares(criterion)
+        .zip(&criterion.checks)
+        .map(|(possible, (id, _))| {
+            let earned = if earns(id) { possible } else { Points::ZERO };
+            (id.clone(), Score { earned, possible })
+        });
     let checks = checks.collect();
     let by_hand = hand
         .and_then(|marks| marks.get(&criterion.id))
@@ -50,8 +64,12 @@ pub fn mark(criterion: &Criterion, hand: Hand<'_>, verdict: impl Fn(&CheckId) ->
 }
 
 /// Returns a function that tells whether a check earns its share under the criterion's rule.
-pub fn earns(criterion: &Criterion, verdict: impl Fn(&CheckId) -> Verdict) -> impl Fn(&CheckId) -> bool {
-    let is_lost = criterion.rule == Rule::AllOrNothing && !criterion.checks.iter().all(|(id, _)| verdict(id).earns());
+pub fn earns(
+    criterion: &Criterion,
+    verdict: impl Fn(&CheckId) -> Verdict,
+) -> impl Fn(&CheckId) -> bool {
+    let is_lost = criterion.rule == Rule::AllOrNothing
+        && !criterion.checks.iter().all(|(id, _)| verdict(id).earns());
     move |id: &CheckId| !is_lost && verdict(id).earns()
 }
 

@@ -12,8 +12,8 @@ use crate::model::result::ExerciseResult;
 use crate::model::rubric::{Penalties, Penalty, Rubric};
 use crate::model::run_results::{CheckRecord, RunResults};
 use crate::model::scorecard::{
-    CapScore, CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, Score, State, Trust,
-    TrustScore, VoidedCheck,
+    CapScore, CheckScore, CriterionScore, ExerciseScore, PenaltyScore, RequirementScore, Score,
+    State, Trust, TrustScore, VoidedCheck,
 };
 use crate::model::verdict::{Finding, FindingKind, Verdict};
 
@@ -27,7 +27,10 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
         check.critical = result.rubric.critical().checks.contains(&check.id);
     }
     let voided = remove_voided(&mut checks, result.rubric.voided());
-    let verdicts: BTreeMap<CheckId, Verdict> = checks.iter().map(|check| (check.id.clone(), check.verdict)).collect();
+    let verdicts: BTreeMap<CheckId, Verdict> = checks
+        .iter()
+        .map(|check| (check.id.clone(), check.verdict))
+        .collect();
     let verdict = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
     let mut by_check: BTreeMap<CheckId, (CriterionId, Score)> = BTreeMap::new();
     let (mut scores, mut earned) = (Vec::new(), Vec::new());
@@ -44,7 +47,12 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
             manual: criterion.manual,
             awaiting: criterion.manual && hand.is_none(),
             comment: by_hand.map(|mark| mark.comment.clone()).unwrap_or_default(),
-            passed: tally(criterion.checks.iter().filter(|(id, _)| verdict(id).earns())),
+            passed: tally(
+                criterion
+                    .checks
+                    .iter()
+                    .filter(|(id, _)| verdict(id).earns()),
+            ),
             total: tally(criterion.checks.iter()),
             points: Score {
                 earned: marked.earned.round(),
@@ -70,17 +78,28 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
     let mut findings = findings(&result.results);
     // A course that does not price documentation does not ask for it.
     let price = result.rubric.penalties().missing_docs;
-    findings.retain(|finding| finding.kind != FindingKind::MissingDocs || price.each.min(price.cap) > Points::ZERO);
+    findings.retain(|finding| {
+        finding.kind != FindingKind::MissingDocs || price.each.min(price.cap) > Points::ZERO
+    });
     let penalties = if state == State::Graded {
         penalties(result.rubric.penalties(), &findings)
     } else {
         Vec::new()
     };
-    let lost: Exact = penalties.iter().map(|penalty| Exact::from(penalty.lost)).sum();
+    let lost: Exact = penalties
+        .iter()
+        .map(|penalty| Exact::from(penalty.lost))
+        .sum();
     let cap = cap(&checks, &earned, result.rubric.critical().cap);
-    let provisional = checks.iter().any(|check| check.verdict == Verdict::Inconclusive);
-    let exact = cap.as_ref().map_or(earned, |cap| cap.limit.into()).less(&lost);
-    let exact_at_most = provisional.then(|| best_case(result.rubric, hand, &checks, verdict).less(&lost));
+    let provisional = checks
+        .iter()
+        .any(|check| check.verdict == Verdict::Inconclusive);
+    let exact = cap
+        .as_ref()
+        .map_or(earned, |cap| cap.limit.into())
+        .less(&lost);
+    let exact_at_most =
+        provisional.then(|| best_case(result.rubric, hand, &checks, verdict).less(&lost));
     ExerciseScore {
         id: result.exercise.id.clone(),
         title: result.exercise.title.base().to_owned(),
@@ -125,7 +144,12 @@ pub fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
 }
 
 /// Returns the points before penalties if every inconclusive check passed.
-fn best_case(rubric: &Rubric, hand: Hand<'_>, checks: &[CheckScore], verdict: impl Fn(&CheckId) -> Verdict) -> Exact {
+fn best_case(
+    rubric: &Rubric,
+    hand: Hand<'_>,
+    checks: &[CheckScore],
+    verdict: impl Fn(&CheckId) -> Verdict,
+) -> Exact {
     let verdict = |id: &CheckId| match verdict(id) {
         Verdict::Inconclusive => Verdict::Passed,
         verdict => verdict,
@@ -135,7 +159,10 @@ fn best_case(rubric: &Rubric, hand: Hand<'_>, checks: &[CheckScore], verdict: im
         .iter()
         .map(|criterion| criteria::mark(criterion, hand, verdict).earned);
     let earned = criteria::total(rubric, hand, marks);
-    if checks.iter().any(|check| check.critical && !verdict(&check.id).earns()) {
+    if checks
+        .iter()
+        .any(|check| check.critical && !verdict(&check.id).earns())
+    {
         earned.min(rubric.critical().cap.into())
     } else {
         earned
@@ -145,7 +172,9 @@ fn best_case(rubric: &Rubric, hand: Hand<'_>, checks: &[CheckScore], verdict: im
 /// Returns the cap if it lowers the points. A check that did not compile or run triggers it too, so
 /// removing faulty code does not help.
 fn cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> Option<CapScore> {
-    let failed = checks.iter().filter(|check| check.critical && !check.verdict.earns());
+    let failed = checks
+        .iter()
+        .filter(|check| check.critical && !check.verdict.earns());
     let checks: Vec<CheckId> = failed.map(|check| check.id.clone()).collect();
     (*uncapped > limit.into() && !checks.is_empty()).then_some(CapScore {
         limit,
@@ -154,7 +183,10 @@ fn cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> Option<CapScor
     })
 }
 
-fn remove_voided(checks: &mut Vec<CheckScore>, reasons: &BTreeMap<CheckId, Text>) -> Vec<VoidedCheck> {
+fn remove_voided(
+    checks: &mut Vec<CheckScore>,
+    reasons: &BTreeMap<CheckId, Text>,
+) -> Vec<VoidedCheck> {
     let voided = checks.extract_if(.., |check| reasons.contains_key(&check.id));
     voided
         .map(|check| VoidedCheck {
@@ -176,7 +208,11 @@ fn state(results: &RunResults) -> State {
 }
 
 /// Sums the points by trust level.
-fn trust(rubric: &Rubric, exercise: &Exercise, verdict: impl Fn(&CheckId) -> Verdict) -> TrustScore {
+fn trust(
+    rubric: &Rubric,
+    exercise: &Exercise,
+    verdict: impl Fn(&CheckId) -> Verdict,
+) -> TrustScore {
     let sum = |trust: Trust| {
         let has_level = |id: &CheckId| trust_level(id, exercise) == trust;
         let (mut earned, mut possible) = (Exact::ZERO, Exact::ZERO);
@@ -199,8 +235,9 @@ fn trust(rubric: &Rubric, exercise: &Exercise, verdict: impl Fn(&CheckId) -> Ver
 /// Allocations and counts come from the submission's process, so they are no more trusted than
 /// public checks.
 fn trust_level(id: &CheckId, exercise: &Exercise) -> Trust {
-    let counted =
-        |budget: &Budget| budget.id == id.name() && matches!(budget.kind, BudgetUnit::Allocations | BudgetUnit::Count);
+    let counted = |budget: &Budget| {
+        budget.id == id.name() && matches!(budget.kind, BudgetUnit::Allocations | BudgetUnit::Count)
+    };
     match id.kind() {
         CheckKind::Spec => Trust::Inside,
         CheckKind::Budget if exercise.budgets.iter().any(counted) => Trust::Inside,
@@ -220,8 +257,13 @@ fn outcomes(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
     match &result.results {
         RunResults::Missing => all(Verdict::NotRun, "the exercise was not submitted"),
         RunResults::Unfinished { reason } => all(Verdict::NotRun, reason.text.as_str()),
-        RunResults::Refused { .. } => all(Verdict::NotRun, "the submission was refused; see its findings"),
-        RunResults::BuildFailed { .. } => all(Verdict::NotCompiled, "the submission does not compile"),
+        RunResults::Refused { .. } => all(
+            Verdict::NotRun,
+            "the submission was refused; see its findings",
+        ),
+        RunResults::BuildFailed { .. } => {
+            all(Verdict::NotCompiled, "the submission does not compile")
+        }
         RunResults::Graded { checks, .. } => {
             let records = worst(checks);
             result
@@ -255,7 +297,10 @@ fn recorded(info: &CheckInfo, record: Option<&CheckRecord>) -> CheckScore {
         return outcome(info, Verdict::NotRun, "the check gave no verdict");
     };
     CheckScore {
-        command: info.command.clone().filter(|_| record.verdict != Verdict::Passed),
+        command: info
+            .command
+            .clone()
+            .filter(|_| record.verdict != Verdict::Passed),
         counterexample: record.counterexample.clone(),
         resource: record.resource,
         ..outcome(info, record.verdict, &record.detail)
@@ -322,7 +367,12 @@ fn penalties(prices: &Penalties, findings: &[Finding]) -> Vec<PenaltyScore> {
 fn requirements(result: &ExerciseResult<'_>, checks: &[CheckScore]) -> Vec<RequirementScore> {
     let score = |requirement: &Requirement| {
         let about = |check: &&CheckScore| check.requirements.contains(&requirement.id);
-        let passed = tally(checks.iter().filter(about).filter(|check| check.verdict.earns()));
+        let passed = tally(
+            checks
+                .iter()
+                .filter(about)
+                .filter(|check| check.verdict.earns()),
+        );
         let total = tally(checks.iter().filter(about));
         let text = Text::from_fn(|language| requirement.summary(language));
         let hint = requirement

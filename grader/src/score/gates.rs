@@ -15,7 +15,10 @@ pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
     GateResult {
         gate: Gate::FailUnder(threshold),
         outcome: card.mark.map_or(GateOutcome::Undecided, |mark| {
-            reaches((mark, card.mark_at_most), card.scale.gate_threshold(threshold))
+            reaches(
+                (mark, card.mark_at_most),
+                card.scale.gate_threshold(threshold),
+            )
         }),
         causes: Vec::new(),
     }
@@ -24,7 +27,10 @@ pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
 /// Requires every exercise to reach `threshold`, a percentage.
 pub fn fail_under_each(card: &Scorecard, threshold: f64) -> GateResult {
     let each = card.exercises.iter().map(|exercise| {
-        let outcome = reaches(card.marks_of(exercise), card.scale.gate_threshold(threshold));
+        let outcome = reaches(
+            card.marks_of(exercise),
+            card.scale.gate_threshold(threshold),
+        );
         (outcome, &exercise.id, None)
     });
     combine(Gate::FailUnderEach(threshold), each.collect())
@@ -32,7 +38,10 @@ pub fn fail_under_each(card: &Scorecard, threshold: f64) -> GateResult {
 
 /// Requires every critical check to pass, whether or not the cap lowers the mark. A missing
 /// exercise fails those of its `rubric`, so that removing faulty work does not help.
-pub fn fail_on_critical<'r>(card: &Scorecard, rubric: impl Fn(&ExerciseId) -> &'r Rubric) -> GateResult {
+pub fn fail_on_critical<'r>(
+    card: &Scorecard,
+    rubric: impl Fn(&ExerciseId) -> &'r Rubric,
+) -> GateResult {
     let mut each = Vec::new();
     for exercise in &card.exercises {
         let rubric = rubric(&exercise.id);
@@ -48,8 +57,13 @@ pub fn fail_on_critical<'r>(card: &Scorecard, rubric: impl Fn(&ExerciseId) -> &'
 pub fn baseline(card: &Scorecard, baseline: &Scorecard) -> GateResult {
     let mut each = Vec::new();
     for before in &baseline.exercises {
-        let Some(now) = card.exercise(&before.id) else { continue };
-        let passed = before.checks.iter().filter(|check| check.verdict == Verdict::Passed);
+        let Some(now) = card.exercise(&before.id) else {
+            continue;
+        };
+        let passed = before
+            .checks
+            .iter()
+            .filter(|check| check.verdict == Verdict::Passed);
         each.extend(passed.map(|check| (passes(now, &check.id), &before.id, Some(&check.id))));
     }
     combine(Gate::Baseline, each)
@@ -82,7 +96,10 @@ fn combine(gate: Gate, mut each: Vec<(GateOutcome, &ExerciseId, Option<&CheckId>
     each.retain(|(own, ..)| *own == outcome && outcome > GateOutcome::Met);
     let causes = each.chunk_by(|a, b| a.1 == b.1).map(|group| GateCause {
         exercise: group[0].1.clone(),
-        checks: group.iter().filter_map(|(.., check)| check.cloned()).collect(),
+        checks: group
+            .iter()
+            .filter_map(|(.., check)| check.cloned())
+            .collect(),
     });
     GateResult {
         gate,

@@ -1,6 +1,8 @@
 //! Tests of criteria that are marked by hand.
 
-use super::support::{Subject, check_id, criterion, exercise_id, findings, points, session, subject};
+use super::support::{
+    Subject, check_id, criterion, exercise_id, findings, points, session, subject,
+};
 use super::*;
 use crate::model::adjustment::HandMark;
 use crate::model::rubric::{Criterion, Critical};
@@ -9,7 +11,10 @@ use crate::model::verdict::FindingKind;
 
 /// Has 60 + 20 points for checks, 20 by hand, and a bonus of 5 for a check.
 fn mixed() -> Subject {
-    let (mut design, mut extra) = (criterion("design", 20.0, &[]), criterion("extra", 5.0, &["spec/d"]));
+    let (mut design, mut extra) = (
+        criterion("design", 20.0, &[]),
+        criterion("extra", 5.0, &["spec/d"]),
+    );
     (design.manual, extra.bonus) = (true, true);
     let checks = [
         criterion("main", 60.0, &["spec/a", "spec/b"]),
@@ -24,7 +29,11 @@ fn card(result: ExerciseResult<'_>, design: Option<f64>) -> Scorecard {
             points: points(number),
             comment: "Clear".to_owned(),
         };
-        [(exercise_id("ex00"), [("design".parse().unwrap(), mark)].into())].into()
+        [(
+            exercise_id("ex00"),
+            [("design".parse().unwrap(), mark)].into(),
+        )]
+        .into()
     });
     let session = Session {
         hand_marks: marks,
@@ -36,7 +45,13 @@ fn card(result: ExerciseResult<'_>, design: Option<f64>) -> Scorecard {
 #[test]
 fn automatic_part_is_rescaled_until_hand_marks_exist() {
     let mixed = mixed();
-    let result = |cost| mixed.graded(Verdict::Passed, &[("spec/c", cost)], findings(FindingKind::Warning, 2));
+    let result = |cost| {
+        mixed.graded(
+            Verdict::Passed,
+            &[("spec/c", cost)],
+            findings(FindingKind::Warning, 2),
+        )
+    };
     for (cost, design, mark, at_most) in [
         (Verdict::Failed, None, 79.0, None),
         (Verdict::Failed, Some(0.0), 64.0, None),
@@ -71,8 +86,12 @@ fn cap_includes_hand_points() {
 #[test]
 fn missing_exercise_awaits_nothing_but_takes_hand_points() {
     let mixed = mixed();
-    let [without, with] = [None, Some(12.0)].map(|design| card(mixed.with(RunResults::Missing), design));
-    assert_eq!((without.mark, without.automatic_only), (Some(Points::ZERO), false));
+    let [without, with] =
+        [None, Some(12.0)].map(|design| card(mixed.with(RunResults::Missing), design));
+    assert_eq!(
+        (without.mark, without.automatic_only),
+        (Some(Points::ZERO), false)
+    );
     assert_eq!(
         (with.mark, &*with.exercises[0].criteria[0].comment),
         (Some(points(12.0)), "Clear")
@@ -85,5 +104,8 @@ fn dropping_checks_keeps_the_points_of_manual_criteria() {
     let smaller = rubric.without(&[check_id("spec/c")]).unwrap();
     let possible = Vec::from_iter(smaller.criteria().iter().map(Criterion::possible));
     assert_eq!(possible, [80.0, 20.0, 5.0].map(points));
-    assert_eq!(rubric.without(&["spec/a", "spec/b", "spec/c"].map(check_id)), None);
+    assert_eq!(
+        rubric.without(&["spec/a", "spec/b", "spec/c"].map(check_id)),
+        None
+    );
 }

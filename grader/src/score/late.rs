@@ -17,7 +17,9 @@ pub fn assess(
 ) -> Option<Lateness> {
     let policy = &rules.late;
     let due = rules.due(exercise)?;
-    if submitted_at.duration_since(due) <= SignedDuration::from_mins(i64::from(policy.grace_minutes)) {
+    if submitted_at.duration_since(due)
+        <= SignedDuration::from_mins(i64::from(policy.grace_minutes))
+    {
         return None;
     }
     let days = started_days(due, submitted_at, &rules.time_zone);
@@ -50,9 +52,10 @@ pub fn kept_share(policy: &LatePolicy, days: u32) -> Exact {
 /// 25 hours when the clocks change.
 fn started_days(due: Timestamp, submitted_at: Timestamp, zone: &TimeZone) -> u32 {
     let [due, submitted_at] = [due, submitted_at].map(|time| time.to_zoned(zone.clone()));
-    due.until((Unit::Day, &submitted_at)).map_or(u32::MAX, |span| {
-        span.get_days().unsigned_abs() + u32::from(!span.days(0).is_zero())
-    })
+    due.until((Unit::Day, &submitted_at))
+        .map_or(u32::MAX, |span| {
+            span.get_days().unsigned_abs() + u32::from(!span.days(0).is_zero())
+        })
 }
 
 #[cfg(test)]

@@ -30,19 +30,29 @@ fn time(second: i64) -> Timestamp {
 }
 
 fn offset(second: i64) -> i64 {
-    if WINTER.contains(&second) { HOUR } else { 2 * HOUR }
+    if WINTER.contains(&second) {
+        HOUR
+    } else {
+        2 * HOUR
+    }
 }
 
 #[test]
 fn every_combination_of_date_keys_matches_the_model() {
     let (id, first) = (exercise_id("ex00"), WINTER.end - 1);
     for combination in 0..3i64.pow(6) {
-        let date = |key: u32| Some(first - 1 + combination / 3i64.pow(key) % 3).filter(|date| *date >= first);
-        let line = |name: &str, key| {
-            let local = date(key).map(|date| time(date + offset(date)).to_string().replace('Z', ""));
-            local.map(|local| format!("{name} = {local}\n")).unwrap_or_default()
+        let date = |key: u32| {
+            Some(first - 1 + combination / 3i64.pow(key) % 3).filter(|date| *date >= first)
         };
-        let mut text = "[late]\ngrace_minutes = 0\npercent_per_day = 1\nmax_days = 1\nfloor = 0\n".to_owned();
+        let line = |name: &str, key| {
+            let local =
+                date(key).map(|date| time(date + offset(date)).to_string().replace('Z', ""));
+            local
+                .map(|local| format!("{name} = {local}\n"))
+                .unwrap_or_default()
+        };
+        let mut text =
+            "[late]\ngrace_minutes = 0\npercent_per_day = 1\nmax_days = 1\nfloor = 0\n".to_owned();
         text += &(line("due", 4) + &line("exercises.ex00", 5));
         for key in [0, 2] {
             text += &format!("[[assignment]]\nname = '{key}'\nexercises = ['ex00']\n");
@@ -57,7 +67,11 @@ fn every_combination_of_date_keys_matches_the_model() {
         assert_eq!(rules.is_some(), is_possible(0) && is_possible(2), "{text}");
         let Some(mut rules) = rules else { continue };
 
-        let dated = Vec::from_iter([0, 2].into_iter().filter(|key| date(*key).or(date(key + 1)).is_some()));
+        let dated = Vec::from_iter(
+            [0, 2]
+                .into_iter()
+                .filter(|key| date(*key).or(date(key + 1)).is_some()),
+        );
         let is_clear = dated.iter().all(|key| due(*key) == due(dated[0]));
         assert_eq!(rules.require_one_due_date(&id).is_ok(), is_clear, "{text}");
         let expected = due(dated.first().copied().unwrap_or(0));
@@ -96,7 +110,12 @@ fn late_days_match_the_model_around_clock_changes() {
             .flat_map(|edge| [-HOUR, -1, 0, 1, HOUR].map(|it| edge + it))
         {
             let expected = (1..).find(|days| submitted <= end(*days));
-            let late = late::assess(&rules, &exercise_id("ex00"), &Exact::full(), time(submitted));
+            let late = late::assess(
+                &rules,
+                &exercise_id("ex00"),
+                &Exact::full(),
+                time(submitted),
+            );
             assert_eq!(
                 late.map(|late| i64::from(late.days)),
                 expected.filter(|_| submitted > due + HOUR / 2),
@@ -131,7 +150,10 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
         ["spec/d", "spec/e", "spec/f"],
         ["spec/g", "spec/h", "spec/i"],
     ];
-    let (first, cap) = (pick(random, &[10, 25, 30, 45]), pick(random, &[4281, 4998, 10_000]));
+    let (first, cap) = (
+        pick(random, &[10, 25, 30, 45]),
+        pick(random, &[4281, 4998, 10_000]),
+    );
     let is_voided = pick(random, &[false, false, true]);
     let mut text = format!(
         "exercise = '{id}'\ncritical = ['spec/d']\ncritical_cap = {}\n",
@@ -146,8 +168,14 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
             pick(random, &[0, 0, 9]),
             pick(random, &["proportional", "proportional", "all-or-nothing"]),
         );
-        text += &format!("[[criterion]]\nid = 'c{at}'\ntitle = 'x'\nchecks = {checks:?}\nrule = '{rule}'\n");
-        text += &format!("points = {}\ncap = {points}\nbonus = {}\n", points + spare, at == 2);
+        text += &format!(
+            "[[criterion]]\nid = 'c{at}'\ntitle = 'x'\nchecks = {checks:?}\nrule = '{rule}'\n"
+        );
+        text += &format!(
+            "points = {}\ncap = {points}\nbonus = {}\n",
+            points + spare,
+            at == 2
+        );
         let (mut passed, mut total) = (0, 0);
         for check in checks {
             let tenths: i128 = pick(random, &[1, 2, 3, 5]);
@@ -171,7 +199,8 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
         sum = sum.min(UNIT * cap / 100);
     }
     let mut subject = subject(id, vec![criterion("all", 100.0, CHECKS.as_flattened())]);
-    subject.rubric = config::rubric("", &text, &subject.exercise.id, &subject.checks, rules).unwrap();
+    subject.rubric =
+        config::rubric("", &text, &subject.exercise.id, &subject.checks, rules).unwrap();
     let warnings = pick(random, &[0, 0, 1, 5]);
     Sample {
         subject,
@@ -187,7 +216,10 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
     let mut halves = 0;
     for _ in 0..1000 {
         let random = &mut random;
-        let (scale, limit) = (pick(random, &[6, 20, 100]), pick(random, &["none", "exercise", "mark"]));
+        let (scale, limit) = (
+            pick(random, &[6, 20, 100]),
+            pick(random, &["none", "exercise", "mark"]),
+        );
         let (weight, rate) = (pick(random, &[1, 10, 30]), pick(random, &[33, 100, 125]));
         let days: i64 = pick(random, &[0, 0, 0, 1, 3, 6, 7]);
         let rules = parse(&format!(
@@ -203,17 +235,25 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
         let samples = ["ex00", "ex01"].map(|id| sample(id, &rules, random));
         let results = samples.each_ref().map(|sample| {
             let findings = findings(FindingKind::Warning, sample.warnings);
-            sample.subject.graded(Verdict::Passed, &sample.failed, findings)
+            sample
+                .subject
+                .graded(Verdict::Passed, &sample.failed, findings)
         });
         let card = score(&results, &rules, &session);
 
-        let most = if limit == "exercise" { 100 * UNIT } else { i128::MAX };
+        let most = if limit == "exercise" {
+            100 * UNIT
+        } else {
+            i128::MAX
+        };
         let kept = if days > 6 {
             0
         } else {
             (1000 - rate * i128::from(days)).max(305)
         };
-        let [first, second] = samples.each_ref().map(|sample| sample.points.min(most) * kept);
+        let [first, second] = samples
+            .each_ref()
+            .map(|sample| sample.points.min(most) * kept);
         let (mut above, below) = (first * weight + second * 10, UNIT * 1000 * (weight + 10));
         if limit == "mark" {
             above = above.min(100 * below);
@@ -226,7 +266,13 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
             "{card:#?}"
         );
         assert_eq!(card.passed, 2 * mark >= 100 * scale);
-        assert_eq!(card.letter.as_deref() == Some("A"), 10 * mark >= 825 * scale);
+        assert_eq!(
+            card.letter.as_deref() == Some("A"),
+            10 * mark >= 825 * scale
+        );
     }
-    assert!(halves >= 10, "only {halves} marks are halfway between two hundredths");
+    assert!(
+        halves >= 10,
+        "only {halves} marks are halfway between two hundredths"
+    );
 }

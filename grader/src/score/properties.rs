@@ -35,42 +35,53 @@ fn subjects() -> impl Strategy<Value = Subject> {
         proptest::collection::vec(any::<prop::sample::Index>(), 0..4),
         0u64..=10_000,
     );
-    (proptest::collection::vec(shape, 1..5), 1u64..900, critical).prop_map(|(shapes, bonus, (critical, cap))| {
-        let mut left = Points::FULL.hundredths();
-        let count = shapes.len();
-        let mut criteria: Vec<Criterion> = Vec::new();
-        for (at, (weights, all, over, part)) in shapes.into_iter().enumerate() {
-            let possible = if at + 1 == count {
-                left
-            } else {
-                part.min(left - (count - at - 1) as u64)
-            };
-            left -= possible;
-            let names: Vec<String> = (0..weights.len()).map(|n| format!("hidden/c{at}_{n}")).collect();
-            let names: Vec<&str> = names.iter().map(String::as_str).collect();
-            let mut made = criterion(&format!("c{at}"), 1.0, &names);
-            made.points = Points::from_hundredths(possible + over);
-            made.cap = (over > 0).then(|| Points::from_hundredths(possible));
-            made.rule = if all { Rule::AllOrNothing } else { Rule::Proportional };
-            for (check, weight) in made.checks.iter_mut().zip(weights) {
-                check.1 = Weight::new(weight).expect("a weight");
+    (proptest::collection::vec(shape, 1..5), 1u64..900, critical).prop_map(
+        |(shapes, bonus, (critical, cap))| {
+            let mut left = Points::FULL.hundredths();
+            let count = shapes.len();
+            let mut criteria: Vec<Criterion> = Vec::new();
+            for (at, (weights, all, over, part)) in shapes.into_iter().enumerate() {
+                let possible = if at + 1 == count {
+                    left
+                } else {
+                    part.min(left - (count - at - 1) as u64)
+                };
+                left -= possible;
+                let names: Vec<String> = (0..weights.len())
+                    .map(|n| format!("hidden/c{at}_{n}"))
+                    .collect();
+                let names: Vec<&str> = names.iter().map(String::as_str).collect();
+                let mut made = criterion(&format!("c{at}"), 1.0, &names);
+                made.points = Points::from_hundredths(possible + over);
+                made.cap = (over > 0).then(|| Points::from_hundredths(possible));
+                made.rule = if all {
+                    Rule::AllOrNothing
+                } else {
+                    Rule::Proportional
+                };
+                for (check, weight) in made.checks.iter_mut().zip(weights) {
+                    check.1 = Weight::new(weight).expect("a weight");
+                }
+                made.checks[0].1 = Weight::ONE;
+                criteria.push(made);
             }
-            made.checks[0].1 = Weight::ONE;
-            criteria.push(made);
-        }
-        let extra = Criterion {
-            points: Points::from_hundredths(bonus),
-            bonus: true,
-            ..criterion("extra", 1.0, &["spec/x", "spec/y"])
-        };
-        criteria.push(extra);
-        let mut subject = subject("ex00", criteria);
-        subject.rubric = subject.rubric.with_critical(Critical {
-            checks: critical.iter().map(|at| at.get(&subject.checks).id.clone()).collect(),
-            cap: Points::from_hundredths(cap),
-        });
-        subject
-    })
+            let extra = Criterion {
+                points: Points::from_hundredths(bonus),
+                bonus: true,
+                ..criterion("extra", 1.0, &["spec/x", "spec/y"])
+            };
+            criteria.push(extra);
+            let mut subject = subject("ex00", criteria);
+            subject.rubric = subject.rubric.with_critical(Critical {
+                checks: critical
+                    .iter()
+                    .map(|at| at.get(&subject.checks).id.clone())
+                    .collect(),
+                cap: Points::from_hundredths(cap),
+            });
+            subject
+        },
+    )
 }
 
 fn found() -> impl Strategy<Value = Vec<Finding>> {
@@ -92,7 +103,10 @@ fn found() -> impl Strategy<Value = Vec<Finding>> {
 fn graded_subjects() -> impl Strategy<Value = (Subject, Vec<Verdict>, Vec<Finding>)> {
     (subjects(), found()).prop_flat_map(|(subject, found)| {
         // Most checks pass, so that the points often exceed the cap.
-        let verdict = prop_oneof![Just(Verdict::Passed), proptest::sample::select(&VERDICTS[..])];
+        let verdict = prop_oneof![
+            Just(Verdict::Passed),
+            proptest::sample::select(&VERDICTS[..])
+        ];
         let verdicts = proptest::collection::vec(verdict, subject.checks.len());
         (Just(subject), verdicts, Just(found))
     })
@@ -107,7 +121,13 @@ fn records(subject: &Subject, verdicts: &[Verdict]) -> Vec<CheckRecord> {
         .collect()
 }
 
-type Shuffled = (Subject, Vec<CheckRecord>, Vec<CheckRecord>, Vec<Finding>, Vec<Finding>);
+type Shuffled = (
+    Subject,
+    Vec<CheckRecord>,
+    Vec<CheckRecord>,
+    Vec<Finding>,
+    Vec<Finding>,
+);
 
 /// Generates an exercise with the same results in two orders.
 fn shuffled() -> impl Strategy<Value = Shuffled> {

@@ -45,7 +45,10 @@ pub fn criterion(id: &str, worth: f64, checks: &[&str]) -> Criterion {
         manual: false,
         visibility: Visibility::Public,
         rule: Rule::Proportional,
-        checks: checks.iter().map(|check| (check_id(check), Weight::ONE)).collect(),
+        checks: checks
+            .iter()
+            .map(|check| (check_id(check), Weight::ONE))
+            .collect(),
     }
 }
 
@@ -143,7 +146,12 @@ impl Subject {
     }
 
     /// Every check with one verdict, except some.
-    pub fn graded(&self, usual: Verdict, except: &[(&str, Verdict)], findings: Vec<Finding>) -> ExerciseResult<'_> {
+    pub fn graded(
+        &self,
+        usual: Verdict,
+        except: &[(&str, Verdict)],
+        findings: Vec<Finding>,
+    ) -> ExerciseResult<'_> {
         let verdict = |id: &CheckId| {
             except
                 .iter()

@@ -9,7 +9,10 @@ use crate::model::term::{Statement, TermEntry};
 /// which is never worse for the student, and then the earlier. Nothing is dropped while a mark is
 /// pending.
 pub fn total(entries: Vec<TermEntry>, drop_lowest: u32) -> Statement {
-    let mut statement = Statement { entries, total: None };
+    let mut statement = Statement {
+        entries,
+        total: None,
+    };
     if statement.is_pending() || statement.counted().next().is_none() {
         return statement;
     }
@@ -23,7 +26,9 @@ pub fn total(entries: Vec<TermEntry>, drop_lowest: u32) -> Statement {
     for entry in marked.into_iter().take(drop_lowest as usize) {
         entry.is_dropped = true;
     }
-    let marks = statement.counted().map(|(mark, weight)| (Exact::from(mark), weight));
+    let marks = statement
+        .counted()
+        .map(|(mark, weight)| (Exact::from(mark), weight));
     statement.total = Some(Exact::mean(marks).round());
     statement
 }

@@ -1,7 +1,9 @@
 //! Worked examples of scoring.
 
 use super::score;
-use super::support::{check_id, criterion, exercise_id, findings, points, record, session, subject};
+use super::support::{
+    check_id, criterion, exercise_id, findings, points, record, session, subject,
+};
 use crate::model::points::{Points, Weight};
 use crate::model::result::ExerciseResult;
 use crate::model::rubric::{Criterion, Penalties, Rubric, RubricError, Rule};
@@ -31,8 +33,14 @@ fn two_criteria() -> Vec<Criterion> {
 #[test]
 fn all_checks_earn_all_points_and_none_earn_none() {
     let subject = subject("ex00", two_criteria());
-    assert_eq!(single(subject.graded(PASSED, &[], vec![])).percentage, Points::FULL);
-    assert_eq!(single(subject.graded(FAILED, &[], vec![])).percentage, Points::ZERO);
+    assert_eq!(
+        single(subject.graded(PASSED, &[], vec![])).percentage,
+        Points::FULL
+    );
+    assert_eq!(
+        single(subject.graded(FAILED, &[], vec![])).percentage,
+        Points::ZERO
+    );
 }
 
 #[test]
@@ -61,7 +69,10 @@ fn checks_share_the_points_of_their_criterion_by_weight() {
 
 #[test]
 fn thirds_of_points_add_up_to_the_whole() {
-    let subject = subject("ex00", vec![criterion("all", 100.0, &["spec/a", "spec/b", "spec/c"])]);
+    let subject = subject(
+        "ex00",
+        vec![criterion("all", 100.0, &["spec/a", "spec/b", "spec/c"])],
+    );
     let score = single(subject.graded(PASSED, &[], vec![]));
     let parts: Vec<String> = score
         .checks
@@ -85,7 +96,10 @@ fn a_group_of_all_or_nothing_earns_nothing_if_one_check_fails() {
         single(subject.graded(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
         points(70.0)
     );
-    assert_eq!(single(subject.graded(PASSED, &[], vec![])).percentage, Points::FULL);
+    assert_eq!(
+        single(subject.graded(PASSED, &[], vec![])).percentage,
+        Points::FULL
+    );
 }
 
 #[test]
@@ -98,7 +112,10 @@ fn a_cap_forgives_a_few_checks() {
         Points::FULL
     );
     let two = [("spec/b", FAILED), ("spec/c", FAILED)];
-    assert_eq!(single(subject.graded(PASSED, &two, vec![])).percentage, points(90.0));
+    assert_eq!(
+        single(subject.graded(PASSED, &two, vec![])).percentage,
+        points(90.0)
+    );
 }
 
 #[test]
@@ -109,7 +126,10 @@ fn a_bonus_is_on_top_of_the_hundred() {
         ..criterion("extra", 8.0, &["hidden/extra"])
     });
     let subject = subject("ex00", criteria);
-    assert_eq!(single(subject.graded(PASSED, &[], vec![])).percentage, points(108.0));
+    assert_eq!(
+        single(subject.graded(PASSED, &[], vec![])).percentage,
+        points(108.0)
+    );
     assert_eq!(
         single(subject.graded(PASSED, &[("hidden/extra", FAILED)], vec![])).percentage,
         Points::FULL
@@ -145,7 +165,10 @@ fn one_finding_reported_twice_costs_once() {
     let subject = subject("ex00", two_criteria());
     let mut found = findings(FindingKind::Warning, 1);
     found.extend(findings(FindingKind::Warning, 1));
-    assert_eq!(single(subject.graded(PASSED, &[], found)).percentage, points(99.5));
+    assert_eq!(
+        single(subject.graded(PASSED, &[], found)).percentage,
+        points(99.5)
+    );
 }
 
 #[test]
@@ -160,7 +183,10 @@ fn an_inconclusive_check_makes_the_mark_a_range() {
     assert!(result.is_pass_undecided() && !result.passed && result.letter.is_none());
     assert!(result.provisional && result.exercises[0].provisional);
     let order = &result.exercises[0].criteria[1];
-    assert_eq!((order.passed, order.total, order.points.earned), (0, 2, Points::ZERO));
+    assert_eq!(
+        (order.passed, order.total, order.points.earned),
+        (0, 2, Points::ZERO)
+    );
     assert_eq!(result.concepts["5.4.4.a"].passed, 3);
 }
 
@@ -215,7 +241,10 @@ fn missing_duplicate_and_unknown_records_never_pass() {
         record(&b, FAILED),
         record(&b, PASSED),
     ];
-    assert_eq!(single(subject.with(results(twice))).percentage, points(50.0));
+    assert_eq!(
+        single(subject.with(results(twice))).percentage,
+        points(50.0)
+    );
     let doubtful = vec![
         record(&a, PASSED),
         record(&b, PASSED),
@@ -224,13 +253,22 @@ fn missing_duplicate_and_unknown_records_never_pass() {
     assert!(single(subject.with(results(doubtful))).provisional);
     let strange = vec![record(&check_id("spec/z"), PASSED)];
     let strange = single(subject.with(results(strange)));
-    assert_eq!((strange.percentage, strange.checks.len()), (Points::ZERO, 2));
+    assert_eq!(
+        (strange.percentage, strange.checks.len()),
+        (Points::ZERO, 2)
+    );
 }
 
 #[test]
 fn the_mark_is_the_weighted_mean_over_all_exercises() {
-    let (first, second) = (subject("ex00", two_criteria()), subject("ex01", two_criteria()));
-    let results = [second.with(RunResults::Missing), first.graded(PASSED, &[], vec![])];
+    let (first, second) = (
+        subject("ex00", two_criteria()),
+        subject("ex01", two_criteria()),
+    );
+    let results = [
+        second.with(RunResults::Missing),
+        first.graded(PASSED, &[], vec![]),
+    ];
     let even = card(&results);
     assert_eq!(
         (even.mark, even.letter.as_deref(), even.passed),
@@ -252,7 +290,10 @@ fn the_mark_is_the_weighted_mean_over_all_exercises() {
 
 #[test]
 fn incomplete_grading_gives_no_mark() {
-    let (first, second) = (subject("ex00", two_criteria()), subject("ex01", two_criteria()));
+    let (first, second) = (
+        subject("ex00", two_criteria()),
+        subject("ex01", two_criteria()),
+    );
     let card = card(&[
         first.graded(PASSED, &[], vec![]),
         second.with(RunResults::Unfinished {
@@ -268,7 +309,10 @@ fn incomplete_grading_gives_no_mark() {
         .map(|exercise| (exercise.state, exercise.percentage));
     assert_eq!(
         states.collect::<Vec<_>>(),
-        [(State::Graded, Points::FULL), (State::Unfinished, Points::ZERO)]
+        [
+            (State::Graded, Points::FULL),
+            (State::Unfinished, Points::ZERO)
+        ]
     );
 }
 
@@ -291,26 +335,51 @@ fn lateness_is_counted_in_started_days_after_a_grace() {
     let at = |time: &str| {
         let mut session = session();
         session.submitted_at = Some(time.parse().expect("a time"));
-        let result = subject.graded(PASSED, &[("hidden/d", FAILED), ("budget/e", PASSED)], vec![]);
+        let result = subject.graded(
+            PASSED,
+            &[("hidden/d", FAILED), ("budget/e", PASSED)],
+            vec![],
+        );
         let card = score(&[result], &rules, &session);
         (
-            card.exercises[0].late.as_ref().map(|late| (late.days, late.lost)),
+            card.exercises[0]
+                .late
+                .as_ref()
+                .map(|late| (late.days, late.lost)),
             card.mark.expect("nothing interrupts"),
         )
     };
     assert_eq!(at("2026-11-01T00:00:00Z"), (None, points(65.0)));
     assert_eq!(at("2026-11-20T12:30:00Z"), (None, points(65.0)));
-    assert_eq!(at("2026-11-20T12:30:00.001Z"), (Some((1, points(6.5))), points(58.5)));
-    assert_eq!(at("2026-11-21T12:00:00Z"), (Some((1, points(6.5))), points(58.5)));
-    assert_eq!(at("2026-11-21T12:00:01Z"), (Some((2, points(13.0))), points(52.0)));
+    assert_eq!(
+        at("2026-11-20T12:30:00.001Z"),
+        (Some((1, points(6.5))), points(58.5))
+    );
+    assert_eq!(
+        at("2026-11-21T12:00:00Z"),
+        (Some((1, points(6.5))), points(58.5))
+    );
+    assert_eq!(
+        at("2026-11-21T12:00:01Z"),
+        (Some((2, points(13.0))), points(52.0))
+    );
     // The floor keeps 65 percent until the last day, and nothing after it.
-    assert_eq!(at("2026-11-25T12:00:00Z"), (Some((5, points(22.75))), points(42.25)));
-    assert_eq!(at("2026-11-25T12:00:01Z"), (Some((6, points(65.0))), Points::ZERO));
+    assert_eq!(
+        at("2026-11-25T12:00:00Z"),
+        (Some((5, points(22.75))), points(42.25))
+    );
+    assert_eq!(
+        at("2026-11-25T12:00:01Z"),
+        (Some((6, points(65.0))), Points::ZERO)
+    );
 }
 
 #[test]
 fn each_exercise_may_have_its_own_due_date() {
-    let (first, second) = (subject("ex00", two_criteria()), subject("ex01", two_criteria()));
+    let (first, second) = (
+        subject("ex00", two_criteria()),
+        subject("ex01", two_criteria()),
+    );
     let time = |text: &str| text.parse().expect("a time");
     let exercises = [(exercise_id("ex01"), time("2026-12-01T00:00:00Z"))].into();
     let late = LatePolicy {
@@ -327,7 +396,10 @@ fn each_exercise_may_have_its_own_due_date() {
     let mut session = session();
     session.submitted_at = Some(time("2026-11-01T06:00:00Z"));
     let card = score(
-        &[first.graded(PASSED, &[], vec![]), second.graded(PASSED, &[], vec![])],
+        &[
+            first.graded(PASSED, &[], vec![]),
+            second.graded(PASSED, &[], vec![]),
+        ],
         &rules,
         &session,
     );
@@ -344,7 +416,8 @@ fn letters_start_at_their_mark() {
         letter: letter.to_owned(),
         from: points(from),
     };
-    let letters = Letters::new(vec![letter("A", 90.0), letter("B", 50.0), letter("F", 0.0)]).expect("a scale");
+    let letters = Letters::new(vec![letter("A", 90.0), letter("B", 50.0), letter("F", 0.0)])
+        .expect("a scale");
     let rules = CourseRules {
         letters,
         ..CourseRules::default()
@@ -357,7 +430,9 @@ fn letters_start_at_their_mark() {
 
 #[test]
 fn contradictory_rubrics_are_refused() {
-    let refused = |criteria| Rubric::new(exercise_id("ex00"), criteria, Penalties::default()).expect_err("refused");
+    let refused = |criteria| {
+        Rubric::new(exercise_id("ex00"), criteria, Penalties::default()).expect_err("refused")
+    };
     assert_eq!(refused(vec![]), [RubricError::Sum(Points::ZERO)]);
     assert_eq!(
         refused(vec![criterion("a", 95.0, &["spec/a"])]),
@@ -397,7 +472,13 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
     let shown: Vec<(String, bool, bool)> = exercise
         .checks
         .iter()
-        .map(|check| (check.id.to_string(), check.criterion.is_some(), check.points.is_some()))
+        .map(|check| {
+            (
+                check.id.to_string(),
+                check.criterion.is_some(),
+                check.points.is_some(),
+            )
+        })
         .collect();
     let expected = [
         ("spec/a", true, true),
@@ -427,7 +508,10 @@ fn a_voided_check_neither_counts_nor_caps() {
         let mut critical = subject.rubric.critical().clone();
         critical.checks.insert("spec/a".parse().unwrap());
         let void = void.iter().map(|id| (id.parse().unwrap(), "Unfair".into()));
-        subject.rubric = subject.rubric.with_critical(critical).void(void.collect())?;
+        subject.rubric = subject
+            .rubric
+            .with_critical(critical)
+            .void(void.collect())?;
         let failed = [("spec/a", Verdict::Failed), ("spec/b", Verdict::Failed)];
         let result = subject.graded(Verdict::Passed, &failed, Vec::new());
         Some(super::exercise::score(&result, None).percentage.number())

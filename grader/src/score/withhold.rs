@@ -32,9 +32,14 @@ pub fn before_due(
     let parts: Vec<_> = parts.collect();
     let visible = results.iter().zip(&parts).map(|(result, part)| {
         let mut result = result.clone();
-        let Some((rubric, checks)) = part else { return result };
+        let Some((rubric, checks)) = part else {
+            return result;
+        };
         result.checks = checks;
-        if let RunResults::Graded { checks: records, .. } = &mut result.results {
+        if let RunResults::Graded {
+            checks: records, ..
+        } = &mut result.results
+        {
             records.retain(|record| checks.iter().any(|check| check.id == record.id));
         }
         match rubric {

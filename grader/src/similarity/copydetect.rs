@@ -60,14 +60,19 @@ impl Copydetect {
         let (count, pairs) = (corpus.authors.len().to_string(), pairs.to_string());
         let output = self
             .run(&[corpus.folder.as_ref(), count.as_ref(), pairs.as_ref()])
-            .map_err(|error| io::Error::other(format!("copydetect failed on {}: {error}", corpus.exercise)))?;
+            .map_err(|error| {
+                io::Error::other(format!("copydetect failed on {}: {error}", corpus.exercise))
+            })?;
         Ok(serde_json::from_slice(&output)?)
     }
 
     fn run(&self, args: &[&OsStr]) -> io::Result<Vec<u8>> {
         let mut command = Command::new(&self.python);
         // Fingerprints use Python's `hash`, which is random by default.
-        command.arg(&self.script).args(args).env("PYTHONHASHSEED", "0");
+        command
+            .arg(&self.script)
+            .args(args)
+            .env("PYTHONHASHSEED", "0");
         let finished = async { command.kill_on_drop(true).output().await };
         let output = scheduler::block_on(signals::token().run_until_cancelled(finished));
         let output = output.ok_or(io::ErrorKind::Interrupted)??;
@@ -78,7 +83,9 @@ impl Copydetect {
             .lines()
             .last()
             .map(str::to_owned);
-        Err(io::Error::other(reason.unwrap_or_else(|| output.status.to_string())))
+        Err(io::Error::other(
+            reason.unwrap_or_else(|| output.status.to_string()),
+        ))
     }
 }
 

@@ -45,7 +45,8 @@ impl Corpus {
         let original = library(course.texts(&format!("templates/{exercise}")));
         let mut starter = original.clone();
         for language in Language::ALL {
-            let translation = Translation::read(course, exercise.as_str(), language).map_err(io::Error::other)?;
+            let translation =
+                Translation::read(course, exercise.as_str(), language).map_err(io::Error::other)?;
             let mut translated = translation.apply_all(original.clone());
             translated.retain(|path, text| original[path] != *text);
             starter.extend(
@@ -56,20 +57,29 @@ impl Corpus {
         }
         // Students often paste the public tests into their library. Nothing in the starter is ever
         // shown, but the reference is, so its tests must stay out of it: they may be secret.
-        let (mut reference, mut tests) = (course.texts(&format!("reference/{exercise}")), Document::new());
+        let (mut reference, mut tests) = (
+            course.texts(&format!("reference/{exercise}")),
+            Document::new(),
+        );
         tests.extend(reference.extract_if(.., |path, _| !path.starts_with("src/")));
         tests.retain(|path, _| path.starts_with("tests/") && path.ends_with(".rs"));
         let spec = format!("exercises/{exercise}/spec.rs");
         tests.extend(course.text(&spec).map(|text| (spec, text.into_owned())));
         starter.extend(tests);
-        fs::write(corpus.folder.join("starter.json"), serde_json::to_vec(&starter)?)?;
+        fs::write(
+            corpus.folder.join("starter.json"),
+            serde_json::to_vec(&starter)?,
+        )?;
         corpus.add(Author::Reference, reference)?;
         Ok(corpus)
     }
 
     fn add(&mut self, author: Author, files: Document) -> io::Result<()> {
         let document = library(files);
-        let number = *self.numbers.entry(digest(&document)).or_insert(self.authors.len());
+        let number = *self
+            .numbers
+            .entry(digest(&document))
+            .or_insert(self.authors.len());
         if number == self.authors.len() {
             fs::write(self.path(number), serde_json::to_vec(&document)?)?;
             self.authors.push(Vec::new());
@@ -88,7 +98,9 @@ impl Corpus {
 }
 
 fn library(mut files: Document) -> Document {
-    files.retain(|path, _| path.ends_with(".rs") && path != "build.rs" && !path.starts_with("tests/"));
+    files.retain(|path, _| {
+        path.ends_with(".rs") && path != "build.rs" && !path.starts_with("tests/")
+    });
     files
 }
 
@@ -114,19 +126,25 @@ pub(super) fn collect(
     let mut corpora = corpora.collect::<io::Result<Vec<_>>>()?;
     let mut uploads = BTreeMap::new();
     for student in &class.manifest.students {
-        let Some(upload) = &student.upload else { continue };
+        let Some(upload) = &student.upload else {
+            continue;
+        };
         // Some platforms give each member of a team a copy of the upload.
         let owner = if student.team.is_empty() {
             &upload.name
         } else {
             &student.team
         };
-        let (_, names) = uploads.entry((owner, &upload.key)).or_insert((upload, Vec::new()));
-        names.push(if student.name.is_empty() || student.name == student.id.as_str() {
-            student.id.to_string()
-        } else {
-            format!("{} ({})", student.name, student.id)
-        });
+        let (_, names) = uploads
+            .entry((owner, &upload.key))
+            .or_insert((upload, Vec::new()));
+        names.push(
+            if student.name.is_empty() || student.name == student.id.as_str() {
+                student.id.to_string()
+            } else {
+                format!("{} ({})", student.name, student.id)
+            },
+        );
     }
     let mut unread = Vec::new();
     for (upload, names) in uploads.into_values() {

@@ -13,7 +13,10 @@ use crate::report::class::layout::{column, document, share, text};
 const NAMED: usize = 3;
 
 pub(super) fn index(results: &[Compared], unread: &[Author], limit: u16) -> String {
-    let exercises: Vec<&str> = results.iter().map(|result| result.corpus.exercise.as_str()).collect();
+    let exercises: Vec<&str> = results
+        .iter()
+        .map(|result| result.corpus.exercise.as_str())
+        .collect();
     let body = html! {
         nav { a href="../index.html" { "Class results" } }
         p {
@@ -48,7 +51,10 @@ pub(super) fn index(results: &[Compared], unread: &[Author], limit: u16) -> Stri
 }
 
 fn identical(results: &[Compared]) -> Markup {
-    if results.iter().all(|result| result.identical().next().is_none()) {
+    if results
+        .iter()
+        .all(|result| result.identical().next().is_none())
+    {
         return html! { p { "None, apart from starter code." } };
     }
     html! {
@@ -94,7 +100,10 @@ pub(super) fn pair(corpus: &Corpus, pair: &[Side; 2]) -> io::Result<String> {
         nav { a href="index.html" { "All pairs" } }
         div.sides { @for side in pair { (listing(corpus, side)?) } }
     };
-    Ok(document(&format!("Matching passages in {}", corpus.exercise), &body))
+    Ok(document(
+        &format!("Matching passages in {}", corpus.exercise),
+        &body,
+    ))
 }
 
 fn listing(corpus: &Corpus, side: &Side) -> io::Result<Markup> {

@@ -55,7 +55,9 @@ pub enum ArchiveError {
     #[error("it is damaged or encrypted ({0}); create it again, without a password")]
     Damaged(String),
     /// The [`Budget`] ran out.
-    #[error("it is too large or has too many files; submit the source code only, without `target/`")]
+    #[error(
+        "it is too large or has too many files; submit the source code only, without `target/`"
+    )]
     TooLarge,
     /// The archive could not be read, or the destination could not be written.
     #[error(transparent)]
@@ -83,7 +85,11 @@ pub fn stem(name: &str) -> Option<&str> {
 /// # Errors
 ///
 /// See [`ArchiveError`]. The destination may then contain part of the archive.
-pub fn extract(archive: &Path, destination: &Path, budget: &mut Budget) -> Result<usize, ArchiveError> {
+pub fn extract(
+    archive: &Path,
+    destination: &Path,
+    budget: &mut Budget,
+) -> Result<usize, ArchiveError> {
     // A plain file keeps the error codes that `damaged` needs.
     let (file, _) = File::open(archive)?.into_parts();
     spend(&mut budget.read_bytes, file.metadata()?.len())?;
@@ -154,7 +160,10 @@ impl Extractor<'_> {
         for entry in archive.entries().map_err(damaged)? {
             let mut entry = entry.map_err(damaged)?;
             spend(&mut self.budget.entries, 1)?;
-            spend(&mut self.budget.read_bytes, MAX_HEADER_BYTES - allowance.get())?;
+            spend(
+                &mut self.budget.read_bytes,
+                MAX_HEADER_BYTES - allowance.get(),
+            )?;
             spend(&mut self.budget.read_bytes, entry.size())?;
             allowance.set(entry.size());
             let kind = entry.header().entry_type();
@@ -175,7 +184,12 @@ impl Extractor<'_> {
         }
     }
 
-    fn write(&mut self, name: &Path, is_file: bool, content: &mut impl Read) -> Result<(), ArchiveError> {
+    fn write(
+        &mut self,
+        name: &Path,
+        is_file: bool,
+        content: &mut impl Read,
+    ) -> Result<(), ArchiveError> {
         if is_generated(name) {
             return Ok(());
         }
@@ -215,7 +229,11 @@ struct Limited<'a, R> {
 
 impl<R: Read> Read for Limited<'_, R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let length = self.reader.by_ref().take(self.allowance.get()).read(buffer)?;
+        let length = self
+            .reader
+            .by_ref()
+            .take(self.allowance.get())
+            .read(buffer)?;
         self.allowance.set(self.allowance.get() - length as u64);
         Ok(length)
     }
@@ -224,7 +242,11 @@ impl<R: Read> Read for Limited<'_, R> {
 /// Returns whether a tool created the entry. Below `src/`, `target` may be a module.
 fn is_generated(name: &Path) -> bool {
     let mut folders = name.iter().take_while(|part| *part != "src");
-    folders.any(|part| ["target", ".git", "__MACOSX"].map(OsStr::new).contains(&part))
+    folders.any(|part| {
+        ["target", ".git", "__MACOSX"]
+            .map(OsStr::new)
+            .contains(&part)
+    })
 }
 
 /// Returns `name` as a relative path, unless it is empty, too deep or has a `..` component.
@@ -237,7 +259,9 @@ fn enclosed(name: &Path) -> Option<PathBuf> {
             Component::ParentDir | Component::Prefix(_) => return None,
         }
     }
-    (1..=MAX_PATH_DEPTH).contains(&path.iter().count()).then_some(path)
+    (1..=MAX_PATH_DEPTH)
+        .contains(&path.iter().count())
+        .then_some(path)
 }
 
 fn is_caused_by_name(error: &io::Error) -> bool {
@@ -249,7 +273,9 @@ fn is_caused_by_name(error: &io::Error) -> bool {
 }
 
 fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
-    *remaining = remaining.checked_sub(amount).ok_or(ArchiveError::TooLarge)?;
+    *remaining = remaining
+        .checked_sub(amount)
+        .ok_or(ArchiveError::TooLarge)?;
     Ok(())
 }
 

@@ -24,17 +24,33 @@ impl Cfg {
             ("target_arch", consts::ARCH),
             (
                 "target_endian",
-                if cfg!(target_endian = "big") { "big" } else { "little" },
+                if cfg!(target_endian = "big") {
+                    "big"
+                } else {
+                    "little"
+                },
             ),
-            ("target_env", if triple.contains("musl") { "musl" } else { "gnu" }),
+            (
+                "target_env",
+                if triple.contains("musl") {
+                    "musl"
+                } else {
+                    "gnu"
+                },
+            ),
             ("target_family", consts::FAMILY),
             ("target_os", consts::OS),
             ("target_pointer_width", &width),
-            ("target_vendor", triple.split('-').nth(1).unwrap_or_default()),
+            (
+                "target_vendor",
+                triple.split('-').nth(1).unwrap_or_default(),
+            ),
         ];
         pairs.extend(["8", "16", "32", "64", "ptr"].map(|size| ("target_has_atomic", size)));
         pairs.extend(features.iter().map(|feature| ("feature", *feature)));
-        let pairs = pairs.iter().map(|(key, value)| format!("{key}=\"{value}\""));
+        let pairs = pairs
+            .iter()
+            .map(|(key, value)| format!("{key}=\"{value}\""));
         let names = ["true", consts::FAMILY]
             .into_iter()
             .chain(debug_assertions.then_some("debug_assertions"));
@@ -88,7 +104,10 @@ impl Cfg {
         while at < tokens.len() {
             let (start, mut disabled) = (at, false);
             let inner = tokens.punct(at + 1, '!');
-            while let Some((name, end)) = tokens.attribute(at).filter(|_| tokens.punct(at + 1, '!') == inner) {
+            while let Some((name, end)) = tokens
+                .attribute(at)
+                .filter(|_| tokens.punct(at + 1, '!') == inner)
+            {
                 disabled |= self.disables(&tokens, name, 0);
                 if tokens.word(name) == Some("cfg_attr") && !self.evaluate(&tokens, name + 2, 0) {
                     removed.push(at..end);
@@ -97,13 +116,18 @@ impl Cfg {
             }
             if disabled {
                 at = if inner {
-                    tokens.siblings(at).last().map_or(at, |last| tokens.after(last))
+                    tokens
+                        .siblings(at)
+                        .last()
+                        .map_or(at, |last| tokens.after(last))
                 } else {
                     item_end(&tokens, at)
                 };
                 removed.push(start..at);
             } else if at == start {
-                if tokens.word(at) == Some("cfg_select") && tokens.punct(at + 1, '!') && tokens.group(at + 2).is_some()
+                if tokens.word(at) == Some("cfg_select")
+                    && tokens.punct(at + 1, '!')
+                    && tokens.group(at + 2).is_some()
                 {
                     removed.extend(self.unselected_arms(&tokens, at + 3));
                 }
@@ -122,7 +146,9 @@ impl Cfg {
             arms.push(at..end);
             at = end + usize::from(tokens.punct(end, ','));
         }
-        let is_true = |arm: &Range<usize>| tokens.word(arm.start) == Some("_") || self.evaluate(tokens, arm.start, 0);
+        let is_true = |arm: &Range<usize>| {
+            tokens.word(arm.start) == Some("_") || self.evaluate(tokens, arm.start, 0)
+        };
         if let Some(selected) = arms.iter().position(is_true) {
             arms.remove(selected);
         }
@@ -136,10 +162,13 @@ pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
     let path = tokens
         .siblings(at)
         .take_while(|at| tokens.word(*at).is_some() || tokens.punct(*at, ':'));
-    path.last().and_then(|at| tokens.word(at)).is_some_and(|name| {
-        let known = "test test_case test_matrix rstest proptest property_test quickcheck gtest bench";
-        known.split(' ').any(|known| known == name)
-    })
+    path.last()
+        .and_then(|at| tokens.word(at))
+        .is_some_and(|name| {
+            let known =
+                "test test_case test_matrix rstest proptest property_test quickcheck gtest bench";
+            known.split(' ').any(|known| known == name)
+        })
 }
 
 /// Returns the index after the item, statement, field, argument or match arm that starts at
@@ -154,12 +183,17 @@ fn item_end(tokens: &Tokens, start: usize) -> usize {
             Some(Kind::Punct(';', _)) => break,
             _ if is_let => {}
             Some(Kind::Punct('<', _)) => angles += 1,
-            Some(Kind::Punct('>', _)) if !tokens.punct(at - 1, '-') => angles = angles.saturating_sub(1),
+            Some(Kind::Punct('>', _)) if !tokens.punct(at - 1, '-') => {
+                angles = angles.saturating_sub(1)
+            }
             Some(Kind::Punct(',', _)) if angles == 0 && !in_where => break,
             Some(Kind::Open(Delimiter::Brace, _)) => {
                 // The braces may belong to a pattern or to the first part of an expression.
                 let continues = matches!(tokens.keyword(end), Some("else" | "in"))
-                    || matches!(tokens.kind(end), Some(Kind::Punct('=' | '.' | '|' | '?' | '>', _)));
+                    || matches!(
+                        tokens.kind(end),
+                        Some(Kind::Punct('=' | '.' | '|' | '?' | '>', _))
+                    );
                 if !continues {
                     break;
                 }

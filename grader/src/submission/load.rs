@@ -54,7 +54,8 @@ impl Submission {
             // The advice to rename the folders would be wrong.
             self.notes.clear();
         }
-        self.notes.push(msg!("note-unpublished", exercises = ids.join(", ")));
+        self.notes
+            .push(msg!("note-unpublished", exercises = ids.join(", ")));
     }
 }
 
@@ -90,7 +91,11 @@ fn read_layout(
     let search = misplaced::Search::new(layout, limits);
     for (id, candidates) in &layout.exercises {
         let loaded = match candidates.as_slice() {
-            [folder] => search.annotate(read::exercise(&folder.path, &course[id], limits)?, folder, &course[id]),
+            [folder] => search.annotate(
+                read::exercise(&folder.path, &course[id], limits)?,
+                folder,
+                &course[id],
+            ),
             several => LoadOutcome::Malformed(vec![ambiguous(id, several)]),
         };
         exercises.insert(id.clone(), loaded);

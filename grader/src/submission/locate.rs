@@ -44,7 +44,9 @@ pub enum LoadError {
         source: io::Error,
     },
     /// The host failed to read a part of the submission, which therefore cannot be graded.
-    #[error("cannot read `{path}`: {source}; no mark is given, so check the disk and the permissions, and try again")]
+    #[error(
+        "cannot read `{path}`: {source}; no mark is given, so check the disk and the permissions, and try again"
+    )]
     Read {
         /// The file or folder.
         path: PathBuf,
@@ -103,8 +105,18 @@ pub fn locate(
 }
 
 /// Like [`locate`] with all of `course` wanted, but opens every archive to find every copy.
-pub fn locate_copies(upload: &Path, course: &Sought, known: &[ExerciseId]) -> Result<Layout, LoadError> {
-    find(upload, course, known, &Vec::from_iter(course.keys().cloned()), true)
+pub fn locate_copies(
+    upload: &Path,
+    course: &Sought,
+    known: &[ExerciseId],
+) -> Result<Layout, LoadError> {
+    find(
+        upload,
+        course,
+        known,
+        &Vec::from_iter(course.keys().cloned()),
+        true,
+    )
 }
 
 fn find(
@@ -114,10 +126,12 @@ fn find(
     wanted: &[ExerciseId],
     opens_all: bool,
 ) -> Result<Layout, LoadError> {
-    let path = upload.canonicalize().map_err(|source| LoadError::Unreadable {
-        path: upload.to_owned(),
-        source,
-    })?;
+    let path = upload
+        .canonicalize()
+        .map_err(|source| LoadError::Unreadable {
+            path: upload.to_owned(),
+            source,
+        })?;
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let mut graded = Vec::from_iter(course.keys().cloned());
     let known = [&graded, known].concat();
@@ -132,7 +146,11 @@ fn find(
     if let [id] = wanted {
         assume_exercise(&mut search.folders, id);
     }
-    let mut candidates: Vec<&Folder> = search.folders.iter().filter(|folder| is_candidate(folder)).collect();
+    let mut candidates: Vec<&Folder> = search
+        .folders
+        .iter()
+        .filter(|folder| is_candidate(folder))
+        .collect();
     let found = candidates
         .iter()
         .filter_map(|folder| Some(folder.label.as_ref()?.id.clone()));
@@ -140,11 +158,19 @@ fn find(
     // With `--exercise`, the folders of other exercises are expected and not worth reporting.
     candidates.retain(|folder| !wanted.is_empty() || graded.iter().any(|id| holds(folder, id)));
     let wrappers = ancestors(&candidates);
-    candidates.retain(|folder| folder.contents != Contents::Empty || !wrappers.contains(Path::new(&folder.name)));
+    candidates.retain(|folder| {
+        folder.contents != Contents::Empty || !wrappers.contains(Path::new(&folder.name))
+    });
 
-    let is_unassigned = |folder: &&Folder| folder.label.as_ref().is_none_or(|label| label.depth == 0);
+    let is_unassigned =
+        |folder: &&Folder| folder.label.as_ref().is_none_or(|label| label.depth == 0);
     let mut layout = Layout {
-        unassigned: search.folders.iter().filter(is_unassigned).cloned().collect(),
+        unassigned: search
+            .folders
+            .iter()
+            .filter(is_unassigned)
+            .cloned()
+            .collect(),
         ignored: ignored(&search.folders, &candidates),
         others,
         notes: search.notes,
@@ -194,7 +220,8 @@ fn search(
     } else {
         search.walk(root)?;
     }
-    let is_final = |folder: &Folder| folder.contents == Contents::Crate && !is_spare_copy(&folder.name);
+    let is_final =
+        |folder: &Folder| folder.contents == Contents::Crate && !is_spare_copy(&folder.name);
     if opens_all
         || !graded.iter().all(|id| {
             search
@@ -214,7 +241,10 @@ fn search(
 /// resemble its ID then no longer count.
 fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
     let mut found = BTreeSet::new();
-    for folder in folders.iter_mut().filter(|folder| folder.contents == Contents::Crate) {
+    for folder in folders
+        .iter_mut()
+        .filter(|folder| folder.contents == Contents::Crate)
+    {
         // The folder that an archive was extracted to has a name of our own.
         let path = if folder.archived {
             Path::new(&folder.name)
@@ -243,7 +273,10 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
 fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
     let has_code = |folder: &Folder| folder.contents != Contents::Empty;
     let is_named = |folder: &Folder| folder.label.as_ref().is_some_and(|label| label.depth > 0);
-    if folders.iter().any(|folder| has_code(folder) && is_named(folder)) {
+    if folders
+        .iter()
+        .any(|folder| has_code(folder) && is_named(folder))
+    {
         return;
     }
     for folder in folders.iter_mut().filter(|folder| has_code(folder)) {
@@ -261,11 +294,16 @@ fn holds(folder: &Folder, id: &ExerciseId) -> bool {
 
 /// The less code a folder has, the more clearly it must be named to count as an exercise.
 fn is_candidate(folder: &Folder) -> bool {
-    folder.label.as_ref().is_some_and(|label| match folder.contents {
-        Contents::Crate => true,
-        Contents::Partial => label.depth == folder.depth,
-        Contents::Empty => label.depth == folder.depth && folder.depth > 0 && label.quality <= Match::Prefix,
-    })
+    folder
+        .label
+        .as_ref()
+        .is_some_and(|label| match folder.contents {
+            Contents::Crate => true,
+            Contents::Partial => label.depth == folder.depth,
+            Contents::Empty => {
+                label.depth == folder.depth && folder.depth > 0 && label.quality <= Match::Prefix
+            }
+        })
 }
 
 /// Orders the candidates for one exercise, best first.
@@ -296,7 +334,10 @@ fn rank(folder: &Folder) -> impl Ord + use<> {
 impl Layout {
     /// Records the best candidates for `id`, with a note if the choice is not obvious.
     fn choose(&mut self, id: &ExerciseId, candidates: &[&Folder], known: &[ExerciseId]) {
-        let matching = candidates.iter().copied().filter(|folder| holds(folder, id));
+        let matching = candidates
+            .iter()
+            .copied()
+            .filter(|folder| holds(folder, id));
         let Some(top) = matching.clone().map(rank).min() else {
             return;
         };
@@ -307,7 +348,8 @@ impl Layout {
             .collect();
         copies.sort_by_key(rank);
         self.copies.insert(id.clone(), copies);
-        let (best, mut others): (Vec<_>, Vec<_>) = matching.cloned().partition(|folder| rank(folder) == top);
+        let (best, mut others): (Vec<_>, Vec<_>) =
+            matching.cloned().partition(|folder| rank(folder) == top);
         if let [chosen] = best.as_slice()
             && chosen.depth > 0
         {
@@ -320,11 +362,20 @@ impl Layout {
                     folder = name,
                     others = names(&others)
                 ));
-            } else if chosen.label.as_ref().is_some_and(|label| label.quality > Match::Prefix) {
-                self.notes
-                    .push(msg!("note-renamed-folder", exercise = id.as_str(), folder = name));
+            } else if chosen
+                .label
+                .as_ref()
+                .is_some_and(|label| label.quality > Match::Prefix)
+            {
+                self.notes.push(msg!(
+                    "note-renamed-folder",
+                    exercise = id.as_str(),
+                    folder = name
+                ));
             }
-            if let Some(other) = identify::by_package(&chosen.path, known).filter(|other| other != id) {
+            if let Some(other) =
+                identify::by_package(&chosen.path, known).filter(|other| other != id)
+            {
                 let note = msg!(
                     "note-other-package",
                     exercise = id.as_str(),
@@ -350,9 +401,13 @@ fn ancestors<'a>(folders: &[&'a Folder]) -> BTreeSet<&'a Path> {
 fn ignored(folders: &[Folder], candidates: &[&Folder]) -> Vec<String> {
     let mut wrappers = ancestors(candidates);
     wrappers.insert(Path::new(""));
-    let used: BTreeSet<&Path> = candidates.iter().map(|folder| Path::new(&folder.name)).collect();
+    let used: BTreeSet<&Path> = candidates
+        .iter()
+        .map(|folder| Path::new(&folder.name))
+        .collect();
     let is_ignored = |name: &Path| {
-        name.parent().is_some_and(|parent| wrappers.contains(parent))
+        name.parent()
+            .is_some_and(|parent| wrappers.contains(parent))
             && !wrappers.contains(name)
             && !name.ancestors().any(|folder| used.contains(folder))
     };
@@ -365,7 +420,10 @@ fn ignored(folders: &[Folder], candidates: &[&Folder]) -> Vec<String> {
 
 /// Formats the first few folder names for a message.
 pub fn names(folders: &[Folder]) -> String {
-    let mut names: Vec<String> = folders.iter().map(|folder| format!("`{}`", folder.name)).collect();
+    let mut names: Vec<String> = folders
+        .iter()
+        .map(|folder| format!("`{}`", folder.name))
+        .collect();
     truncate(&mut names, MAX_NAMED);
     names.join(", ")
 }

@@ -81,7 +81,9 @@ pub(super) fn sets_profile_of(workspace: &str, member: &Path) -> bool {
                 .zip(member)
                 .all(|(part, name)| WildMatch::new(part).matches(&name.to_string_lossy()))
     };
-    listed.is_some_and(|it| it.members.iter().any(matches) && !it.exclude.iter().any(|path| member.starts_with(path)))
+    listed.is_some_and(|it| {
+        it.members.iter().any(matches) && !it.exclude.iter().any(|path| member.starts_with(path))
+    })
 }
 
 /// Keeps `cargo_toml` from reading the disk.
@@ -105,15 +107,20 @@ impl Manifest {
                     .and_then(|text| cargo_toml::Manifest::from_str(text).ok());
                 // An exercise may be uploaded without its workspace. Inherited values then get
                 // defaults.
-                let _ = parsed
-                    .complete_from_abstract_filesystem(NoFiles, root.as_ref().map(|root| (root, Path::new(".."))));
+                let _ = parsed.complete_from_abstract_filesystem(
+                    NoFiles,
+                    root.as_ref().map(|root| (root, Path::new(".."))),
+                );
                 if let Some(root) = root {
                     parsed.profile = root.profile;
                 }
                 (Some(Box::new(parsed)), None)
             }
             Err(error) => {
-                let message = msg!("files-invalid-manifest", reason = plain(error.message(), 200));
+                let message = msg!(
+                    "files-invalid-manifest",
+                    reason = plain(error.message(), 200)
+                );
                 let line = line_of(&text, error.span());
                 (
                     None,
@@ -124,7 +131,11 @@ impl Manifest {
                 )
             }
         };
-        Self { text, parsed, error }
+        Self {
+            text,
+            parsed,
+            error,
+        }
     }
 
     fn package(&self) -> Option<&cargo_toml::Package> {
@@ -182,7 +193,8 @@ impl Manifest {
 
     /// Returns whether the edition is inherited from a workspace that was not found.
     pub fn lacks_workspace(&self) -> bool {
-        self.package().is_some_and(|package| package.edition.get().is_err())
+        self.package()
+            .is_some_and(|package| package.edition.get().is_err())
     }
 
     /// Returns whether the library is a procedural macro.
@@ -202,7 +214,12 @@ impl Manifest {
         let profiles = &self.parsed.as_ref()?.profile;
         let general = || profiles.test.iter().chain(&profiles.dev);
         let own = |profile: &cargo_toml::Profile| {
-            get(&profile.package.get(&self.package()?.name)?.clone().try_into().ok()?)
+            get(&profile
+                .package
+                .get(&self.package()?.name)?
+                .clone()
+                .try_into()
+                .ok()?)
         };
         general().find_map(own).or_else(|| general().find_map(&get))
     }
@@ -210,14 +227,34 @@ impl Manifest {
     /// Returns every value reachable from the `default` feature, `dep:x` and `x/y` included.
     fn enabled(&self) -> BTreeSet<&str> {
         let mut enabled = BTreeSet::new();
-        let Some(parsed) = &self.parsed else { return enabled };
-        let mut pending = Vec::from_iter(parsed.features.contains_key("default").then_some("default"));
+        let Some(parsed) = &self.parsed else {
+            return enabled;
+        };
+        let mut pending =
+            Vec::from_iter(parsed.features.contains_key("default").then_some("default"));
         while let Some(value) = pending.pop() {
             if enabled.insert(value) {
-                pending.extend(parsed.features.get(value).into_iter().flatten().map(String::as_str));
+                pending.extend(
+                    parsed
+                        .features
+                        .get(value)
+                        .into_iter()
+                        .flatten()
+                        .map(String::as_str),
+                );
                 // `x/y` also enables the optional dependency `x`; `x?/y` does not.
-                let is_optional = |name: &&str| parsed.dependencies.get(*name).is_none_or(Dependency::optional);
-                pending.extend(value.split_once('/').map(|(name, _)| name).filter(is_optional));
+                let is_optional = |name: &&str| {
+                    parsed
+                        .dependencies
+                        .get(*name)
+                        .is_none_or(Dependency::optional)
+                };
+                pending.extend(
+                    value
+                        .split_once('/')
+                        .map(|(name, _)| name)
+                        .filter(is_optional),
+                );
             }
         }
         enabled
@@ -225,14 +262,24 @@ impl Manifest {
 
     /// Returns the features of the crate that are enabled by default.
     pub fn features(&self) -> Vec<&str> {
-        let is_name =
-            |name: &&str| name.len() <= MAX_NAME && name.chars().all(|c| c.is_alphanumeric() || "_-+.".contains(c));
-        self.enabled().into_iter().filter(is_name).take(MAX_ITEMS).collect()
+        let is_name = |name: &&str| {
+            name.len() <= MAX_NAME
+                && name
+                    .chars()
+                    .all(|c| c.is_alphanumeric() || "_-+.".contains(c))
+        };
+        self.enabled()
+            .into_iter()
+            .filter(is_name)
+            .take(MAX_ITEMS)
+            .collect()
     }
 
     /// Returns the dependencies that cargo would link to the library on the target `triple`.
     pub fn dependencies(&self, triple: &str) -> Vec<ActiveDependency<'_>> {
-        let Some(parsed) = &self.parsed else { return Vec::new() };
+        let Some(parsed) = &self.parsed else {
+            return Vec::new();
+        };
         let (enabled, cfg) = (self.enabled(), Cfg::new(triple, &[], true));
         let mut tables = vec![(vec!["dependencies"], &parsed.dependencies)];
         for (key, target) in parsed.target.iter().take(MAX_ITEMS) {
@@ -240,17 +287,23 @@ impl Manifest {
                 tables.push((vec!["target", key, "dependencies"], &target.dependencies));
             }
         }
-        let entries = tables
-            .iter()
-            .flat_map(|(keys, table)| table.iter().map(move |(key, entry)| (keys, key.as_str(), entry)));
-        let is_enabled = |key: &str| enabled.contains(key) || enabled.contains(&*format!("dep:{key}"));
+        let entries = tables.iter().flat_map(|(keys, table)| {
+            table
+                .iter()
+                .map(move |(key, entry)| (keys, key.as_str(), entry))
+        });
+        let is_enabled =
+            |key: &str| enabled.contains(key) || enabled.contains(&*format!("dep:{key}"));
         entries
             .filter(|(_, key, entry)| is_crate_name(key) && (!entry.optional() || is_enabled(key)))
             .take(MAX_ITEMS)
             .map(|(keys, key, entry)| {
-                let forwarded = enabled
-                    .iter()
-                    .filter_map(|value| value.strip_prefix(key)?.trim_start_matches('?').strip_prefix('/'));
+                let forwarded = enabled.iter().filter_map(|value| {
+                    value
+                        .strip_prefix(key)?
+                        .trim_start_matches('?')
+                        .strip_prefix('/')
+                });
                 ActiveDependency {
                     name: key.replace('-', "_"),
                     package: entry.package().unwrap_or(key).replace('-', "_"),
@@ -279,11 +332,20 @@ impl Manifest {
                 .and_then(|field| field.get().ok().cloned())
                 .unwrap_or_default()
         };
-        let path = |path: Option<&Path>| path.map(|path| path.display().to_string()).unwrap_or_default();
+        let path = |path: Option<&Path>| {
+            path.map(|path| path.display().to_string())
+                .unwrap_or_default()
+        };
         let library = self.library().and_then(|library| library.name.as_ref());
-        let license_file = package.license_file.as_ref().and_then(|file| file.get().ok());
+        let license_file = package
+            .license_file
+            .as_ref()
+            .and_then(|file| file.get().ok());
         let variables = [
-            ("CARGO_CRATE_NAME", library.unwrap_or(&package.name).replace('-', "_")),
+            (
+                "CARGO_CRATE_NAME",
+                library.unwrap_or(&package.name).replace('-', "_"),
+            ),
             ("CARGO_PKG_NAME", package.name.clone()),
             ("CARGO_PKG_VERSION", version.to_string()),
             ("CARGO_PKG_VERSION_MAJOR", version.major.to_string()),
@@ -302,7 +364,10 @@ impl Manifest {
             ("CARGO_PKG_HOMEPAGE", text(&package.homepage)),
             ("CARGO_PKG_REPOSITORY", text(&package.repository)),
             ("CARGO_PKG_LICENSE", text(&package.license)),
-            ("CARGO_PKG_LICENSE_FILE", path(license_file.map(AsRef::as_ref))),
+            (
+                "CARGO_PKG_LICENSE_FILE",
+                path(license_file.map(AsRef::as_ref)),
+            ),
             ("CARGO_PKG_RUST_VERSION", text(&package.rust_version)),
             (
                 "CARGO_PKG_README",
@@ -333,12 +398,18 @@ impl Manifest {
 fn is_crate_name(name: &str) -> bool {
     name.len() <= MAX_NAME
         && name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
-        && name.chars().all(|c| c.is_ascii_alphanumeric() || "_-".contains(c))
+        && name
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || "_-".contains(c))
 }
 
 fn line_of(text: &str, span: Option<Range<usize>>) -> u32 {
     span.map_or(0, |span| {
-        let newlines = text.bytes().take(span.start).filter(|byte| *byte == b'\n').count();
+        let newlines = text
+            .bytes()
+            .take(span.start)
+            .filter(|byte| *byte == b'\n')
+            .count();
         u32::try_from(newlines + 1).unwrap_or(u32::MAX)
     })
 }

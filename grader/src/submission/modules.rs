@@ -77,7 +77,8 @@ pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Mod
         };
         let root = reader.open(String::new(), entry.to_owned(), parent(entry).to_owned());
         reader.pending.extend(root);
-        let modules = std::iter::from_fn(|| reader.pending.pop().map(|module| reader.module(&module)));
+        let modules =
+            std::iter::from_fn(|| reader.pending.pop().map(|module| reader.module(&module)));
         (Vec::from_iter(modules), reader.used_names)
     };
     with_lexer(|| match read_tree(TEST_NAMES.into()) {
@@ -144,8 +145,12 @@ impl Reader<'_> {
             let (names, first) = attributes(tokens, at, false);
             let keyword = skip_qualifiers(tokens, first);
             let next = item_end(tokens, keyword).max(tokens.after(at));
-            if !names.iter().any(|name| self.test_cfg.disables(tokens, *name, 0)) {
-                let bytes = tokens.span(at).byte_range().start..tokens.span(next - 1).byte_range().end;
+            if !names
+                .iter()
+                .any(|name| self.test_cfg.disables(tokens, *name, 0))
+            {
+                let bytes =
+                    tokens.span(at).byte_range().start..tokens.span(next - 1).byte_range().end;
                 let item = self.item(module, bytes, &names, first..keyword);
                 if !(module.is_test || item.is_test || item.keyword == "mod") {
                     let paths = (keyword..next).filter(|at| tokens.separator(at + 1));
@@ -166,7 +171,13 @@ impl Reader<'_> {
     }
 
     /// Reads an item, given the indices of its attributes' names and of its qualifiers.
-    fn item(&mut self, module: &Pending, bytes: Range<usize>, names: &[usize], qualifiers: Range<usize>) -> Item {
+    fn item(
+        &mut self,
+        module: &Pending,
+        bytes: Range<usize>,
+        names: &[usize],
+        qualifiers: Range<usize>,
+    ) -> Item {
         let (tokens, at) = (&*module.tokens, qualifiers.end);
         let keyword = tokens.word(at).unwrap_or_default();
         let name = match keyword {
@@ -183,16 +194,23 @@ impl Reader<'_> {
             is_test: names.iter().any(|name| self.cfg.disables(tokens, *name, 0)),
             is_test_function: names.iter().any(|name| is_test_attribute(tokens, *name)),
             defines_macros: keyword == "macro_rules"
-                || names.iter().any(|name| tokens.word(*name) == Some("macro_use")),
+                || names
+                    .iter()
+                    .any(|name| tokens.word(*name) == Some("macro_use")),
             file: None,
         };
         if keyword == "mod"
             && let Some(mut child) = self.submodule(module, &item.name, names, at + 2)
         {
             let (inner, _) = attributes(&child.tokens, child.open.map_or(0, |open| open + 1), true);
-            let is_disabled = |cfg: &Cfg| inner.iter().any(|name| cfg.disables(&child.tokens, *name, 0));
+            let is_disabled = |cfg: &Cfg| {
+                inner
+                    .iter()
+                    .any(|name| cfg.disables(&child.tokens, *name, 0))
+            };
             // A public module may have this name for another reason.
-            item.is_test |= is_disabled(self.cfg) || qualifiers.is_empty() && self.test_names.contains(&*item.name);
+            item.is_test |= is_disabled(self.cfg)
+                || qualifiers.is_empty() && self.test_names.contains(&*item.name);
             item.file = child.open.is_none().then(|| child.file.clone());
             child.is_test = module.is_test || item.is_test;
             self.pending.push(child);
@@ -202,7 +220,13 @@ impl Reader<'_> {
 
     /// Finds a submodule by the rules of the Rust Reference, "Module source filenames". `body` is
     /// the index of the token after its name.
-    fn submodule(&mut self, module: &Pending, name: &str, attributes: &[usize], body: usize) -> Option<Pending> {
+    fn submodule(
+        &mut self,
+        module: &Pending,
+        name: &str,
+        attributes: &[usize],
+        body: usize,
+    ) -> Option<Pending> {
         let tokens = &module.tokens;
         let path = match &*module.path {
             "" => name.to_owned(),
@@ -213,7 +237,9 @@ impl Reader<'_> {
             _ => None,
         });
         let folder = match explicit {
-            Some(explicit) if module.open.is_none() => format!("{}{explicit}/", parent(&module.file)),
+            Some(explicit) if module.open.is_none() => {
+                format!("{}{explicit}/", parent(&module.file))
+            }
             _ => format!("{}{}/", module.folder, explicit.unwrap_or(name)),
         };
         if path.len().max(folder.len()) > MAX_PATH_BYTES {
@@ -242,7 +268,10 @@ impl Reader<'_> {
 /// Returns the indices of the names of the inner or outer attributes at `at`, and the index after.
 fn attributes(tokens: &Tokens, mut at: usize, inner: bool) -> (Vec<usize>, usize) {
     let mut names = Vec::new();
-    while let Some((name, end)) = tokens.attribute(at).filter(|_| tokens.punct(at + 1, '!') == inner) {
+    while let Some((name, end)) = tokens
+        .attribute(at)
+        .filter(|_| tokens.punct(at + 1, '!') == inner)
+    {
         names.push(name);
         at = end;
     }
@@ -252,7 +281,10 @@ fn attributes(tokens: &Tokens, mut at: usize, inner: bool) -> (Vec<usize>, usize
 /// Returns the index of the first token that is not a visibility or a qualifier such as `async`.
 fn skip_qualifiers(tokens: &Tokens, start: usize) -> usize {
     let is_qualifier = |at: &usize| match tokens.keyword(*at) {
-        Some("const") => matches!(tokens.keyword(at + 1), Some("fn" | "unsafe" | "async" | "extern")),
+        Some("const") => matches!(
+            tokens.keyword(at + 1),
+            Some("fn" | "unsafe" | "async" | "extern")
+        ),
         Some(word) => matches!(word, "pub" | "async" | "unsafe" | "extern"),
         None => matches!(
             tokens.kind(*at),
@@ -265,7 +297,10 @@ fn skip_qualifiers(tokens: &Tokens, start: usize) -> usize {
 
 /// Returns the index after the item whose keyword is at `start`.
 fn item_end(tokens: &Tokens, start: usize) -> usize {
-    let needs_semicolon = matches!(tokens.keyword(start), Some("use" | "const" | "static" | "type"));
+    let needs_semicolon = matches!(
+        tokens.keyword(start),
+        Some("use" | "const" | "static" | "type")
+    );
     let mut end = start;
     for at in tokens.siblings(start) {
         end = tokens.after(at);

@@ -61,7 +61,11 @@ impl Admitted {
     /// Returns the policy violations in the `compiled` files, ignoring code that `cfg` disables.
     pub fn scan_code(&self, compiled: &[String], cfg: &Cfg) -> Vec<Finding> {
         with_lexer(|| {
-            let files = self.sources.files.iter().filter(|(path, _)| compiled.contains(path));
+            let files = self
+                .sources
+                .files
+                .iter()
+                .filter(|(path, _)| compiled.contains(path));
             let (mut stripped, mut findings) = (Vec::new(), Vec::new());
             for (path, text) in files {
                 let all = Tokens::read(text);
@@ -83,9 +87,11 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     sources.findings.extend(manifest.error.clone());
     if manifest.is_proc_macro() {
         let line = manifest.line(&["lib", "proc-macro"]);
-        sources
-            .findings
-            .push(rules::PROC_MACRO.finding(manifest::FILE, (line, 0), "`proc-macro = true`".into()));
+        sources.findings.push(rules::PROC_MACRO.finding(
+            manifest::FILE,
+            (line, 0),
+            "`proc-macro = true`".into(),
+        ));
         return Admission::Refused(sources.findings);
     }
     if let Some(entry) = manifest
@@ -93,7 +99,9 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         .filter(|entry| *entry != exercise.entry)
     {
         let message = msg!("files-renamed-entry", entry = exercise.entry.as_str());
-        sources.findings.push(note("entry-renamed", &entry, message));
+        sources
+            .findings
+            .push(note("entry-renamed", &entry, message));
     }
     Admission::Admitted(Admitted {
         sources: Box::new(sources),

@@ -34,8 +34,14 @@ pub fn neutralize_attributes(text: &str) -> String {
     edits.sort_by_key(|(range, _)| range.start);
     let (mut result, mut copied) = (String::new(), 0);
     for (range, replacement) in edits {
-        if let (Some(before), Some(replaced)) = (text.get(copied..range.start), text.get(range.clone())) {
-            result.extend([before, replacement].into_iter().chain(replaced.matches('\n')));
+        if let (Some(before), Some(replaced)) =
+            (text.get(copied..range.start), text.get(range.clone()))
+        {
+            result.extend(
+                [before, replacement]
+                    .into_iter()
+                    .chain(replaced.matches('\n')),
+            );
             copied = range.end;
         }
     }
@@ -44,9 +50,14 @@ pub fn neutralize_attributes(text: &str) -> String {
 
 /// Renames the macros for item-level assembly, so that any use of them fails to compile.
 pub fn disable_assembly(text: &str) -> String {
-    ["global", "naked"].iter().fold(text.to_owned(), |text, kind| {
-        text.replace(&format!("{kind}_asm"), &format!("{kind}_asm_is_not_allowed"))
-    })
+    ["global", "naked"]
+        .iter()
+        .fold(text.to_owned(), |text, kind| {
+            text.replace(
+                &format!("{kind}_asm"),
+                &format!("{kind}_asm_is_not_allowed"),
+            )
+        })
 }
 
 #[cfg(test)]
@@ -56,17 +67,27 @@ mod tests {
     #[test]
     fn only_attributes_change_and_lines_are_kept() {
         for (code, expected) in [
-            ("/* é */ #![deny(\nwarnings)] x", "/* é */ #![warn(clippy::all)\n] x"),
-            ("#!/bin/é '\n#[expect(a)]", "#!/bin/é '\n#[warn(clippy::all)]"),
+            (
+                "/* é */ #![deny(\nwarnings)] x",
+                "/* é */ #![warn(clippy::all)\n] x",
+            ),
+            (
+                "#!/bin/é '\n#[expect(a)]",
+                "#!/bin/é '\n#[warn(clippy::all)]",
+            ),
             (
                 "#[cfg_attr(unix, inline, allow(a))]",
                 "#[cfg_attr(unix, inline, warn(clippy::all))]",
             ),
-            ("#![doc = include_str!(\"a\")]", "#![doc = stringify!(\"a\")]"),
+            (
+                "#![doc = include_str!(\"a\")]",
+                "#![doc = stringify!(\"a\")]",
+            ),
         ] {
             assert_eq!(neutralize_attributes(code), expected);
         }
-        let code = "/// #[allow(a)]\nfn f() { allow(x).expect(\"#[deny(a)]\"); include_str!(\"a\") }";
+        let code =
+            "/// #[allow(a)]\nfn f() { allow(x).expect(\"#[deny(a)]\"); include_str!(\"a\") }";
         assert_eq!(neutralize_attributes(code), code);
     }
 }

@@ -41,7 +41,11 @@ impl Sources {
             hash_file(&mut hasher, path, bytes);
         }
         for (path, reason) in &self.skipped {
-            hash_file(&mut hasher, &format!("/skipped/{path}"), reason.text.as_bytes());
+            hash_file(
+                &mut hasher,
+                &format!("/skipped/{path}"),
+                reason.text.as_bytes(),
+            );
         }
         for finding in &self.findings {
             let location = format!("{}:{}:{}", finding.file, finding.line, finding.column);

@@ -6,10 +6,14 @@ use proc_macro2::{Delimiter, Spacing, Span, TokenStream, TokenTree};
 
 /// Runs `work` on a short-lived thread: proc-macro2 keeps every lexed text until its thread ends.
 pub(crate) fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
-    thread::scope(|scope| match thread::Builder::new().spawn_scoped(scope, &work) {
-        Ok(lexer) => lexer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
-        Err(_) => work(),
-    })
+    thread::scope(
+        |scope| match thread::Builder::new().spawn_scoped(scope, &work) {
+            Ok(lexer) => lexer
+                .join()
+                .unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+            Err(_) => work(),
+        },
+    )
 }
 
 /// One token.
@@ -91,7 +95,10 @@ impl Tokens {
                     let kind = match before {
                         Some(Kind::Punct('\'', _)) => Kind::Lifetime,
                         Some(Kind::Punct('$', _)) if name != "crate" => Kind::Var,
-                        _ => Kind::Word { name: name.into(), raw },
+                        _ => Kind::Word {
+                            name: name.into(),
+                            raw,
+                        },
                     };
                     if matches!(before, Some(Kind::Punct('\'' | '$', _))) {
                         list.pop();
@@ -132,7 +139,9 @@ impl Tokens {
 
     /// Returns the span of a token.
     pub(crate) fn span(&self, at: usize) -> Span {
-        self.list.get(at).map_or_else(Span::call_site, |token| token.span)
+        self.list
+            .get(at)
+            .map_or_else(Span::call_site, |token| token.span)
     }
 
     /// Returns the kind of a token.

@@ -7,7 +7,10 @@ use std::collections::BTreeSet;
 use syn::{Fields, ImplItem, Item, TraitItem, Visibility};
 
 /// Returns the public names in `reference` that do not occur in `checks`.
-pub(super) fn unused<'s>(reference: impl Iterator<Item = &'s str>, checks: &[String]) -> BTreeSet<String> {
+pub(super) fn unused<'s>(
+    reference: impl Iterator<Item = &'s str>,
+    checks: &[String],
+) -> BTreeSet<String> {
     let words = |text: &String| -> Vec<String> {
         text.split(|c: char| !c.is_alphanumeric() && c != '_')
             .filter(|word| !word.is_empty())
@@ -32,15 +35,25 @@ fn is_public(visibility: &Visibility) -> bool {
 fn collect(items: &[Item], names: &mut BTreeSet<String>) {
     for item in items {
         match item {
-            Item::Fn(function) if is_public(&function.vis) => drop(names.insert(function.sig.ident.to_string())),
+            Item::Fn(function) if is_public(&function.vis) => {
+                drop(names.insert(function.sig.ident.to_string()))
+            }
             Item::Struct(item) if is_public(&item.vis) => {
                 if let Fields::Named(fields) = &item.fields {
                     let public = fields.named.iter().filter(|field| is_public(&field.vis));
-                    names.extend(public.filter_map(|field| field.ident.as_ref()).map(ToString::to_string));
+                    names.extend(
+                        public
+                            .filter_map(|field| field.ident.as_ref())
+                            .map(ToString::to_string),
+                    );
                 }
             }
             Item::Enum(item) if is_public(&item.vis) => {
-                names.extend(item.variants.iter().map(|variant| variant.ident.to_string()));
+                names.extend(
+                    item.variants
+                        .iter()
+                        .map(|variant| variant.ident.to_string()),
+                );
             }
             Item::Trait(item) if is_public(&item.vis) => {
                 names.extend(item.items.iter().filter_map(|item| match item {
@@ -50,7 +63,9 @@ fn collect(items: &[Item], names: &mut BTreeSet<String>) {
             }
             Item::Impl(item) if item.trait_.is_none() => {
                 names.extend(item.items.iter().filter_map(|item| match item {
-                    ImplItem::Fn(method) if is_public(&method.vis) => Some(method.sig.ident.to_string()),
+                    ImplItem::Fn(method) if is_public(&method.vis) => {
+                        Some(method.sig.ident.to_string())
+                    }
                     _ => None,
                 }));
             }

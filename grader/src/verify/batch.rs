@@ -58,8 +58,12 @@ impl<'a> Batch<'a> {
         loop {
             let all = members.iter().map(|member| (member.number, member.sources));
             let versions = Metamutant::of(base, &package.exercise.entry, all);
-            let (alike, others): (Vec<_>, Vec<_>) = members.iter().partition(|member| versions.has(member.number));
-            let groups = alike.chunks(MAX_MEMBERS).filter(|members| members.len() >= MIN_MEMBERS);
+            let (alike, others): (Vec<_>, Vec<_>) = members
+                .iter()
+                .partition(|member| versions.has(member.number));
+            let groups = alike
+                .chunks(MAX_MEMBERS)
+                .filter(|members| members.len() >= MIN_MEMBERS);
             batches.extend(groups.map(|members| Self {
                 grader,
                 package,
@@ -77,12 +81,20 @@ impl<'a> Batch<'a> {
 
     /// Runs the public and hidden checks in `scope` on case `number`. Returns `None` if the case is
     /// not in this batch or must be compiled separately.
-    pub async fn check(&self, number: usize, scope: &Scope, seed: u64) -> Result<Option<RunResults>, RunError> {
+    pub async fn check(
+        &self,
+        number: usize,
+        scope: &Scope,
+        seed: u64,
+    ) -> Result<Option<RunResults>, RunError> {
         let Some(member) = self.members.iter().find(|member| member.number == number) else {
             return Ok(None);
         };
         let binary = self.binary.get_or_try_init(|| self.build()).await?.as_ref();
-        let Some(Binary { context, programs, .. }) = binary.filter(|binary| binary.versions.has(number)) else {
+        let Some(Binary {
+            context, programs, ..
+        }) = binary.filter(|binary| binary.versions.has(number))
+        else {
             return Ok(None);
         };
         let Some(findings) = self.findings(context, member).await? else {
@@ -95,7 +107,11 @@ impl<'a> Batch<'a> {
         };
         match run::run_checks(context, programs, scope, &options).await? {
             // A check that did not compile may have been broken by another member.
-            RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict != Verdict::NotCompiled) => {
+            RunResults::Graded { checks, .. }
+                if checks
+                    .iter()
+                    .all(|check| check.verdict != Verdict::NotCompiled) =>
+            {
                 Ok(Some(RunResults::Graded { checks, findings }))
             }
             _ => Ok(None),
@@ -113,7 +129,11 @@ impl<'a> Batch<'a> {
     }
 
     /// Returns the member's own findings, or `None` if it is refused or does not compile alone.
-    async fn findings(&self, context: &Context, member: &Member<'_>) -> Result<Option<Vec<Finding>>, RunError> {
+    async fn findings(
+        &self,
+        context: &Context,
+        member: &Member<'_>,
+    ) -> Result<Option<Vec<Finding>>, RunError> {
         if member.checks.is_some() {
             return Ok(Some(Vec::new()));
         }
@@ -131,9 +151,13 @@ impl<'a> Batch<'a> {
     async fn build(&self) -> Result<Option<Binary<'a>>, RunError> {
         let env = &self.grader.env;
         let context = Context::prepare(env, self.package, &env.scheduler.queue()).await?;
-        let members = self.members.iter().map(|member| (member.number, member.sources));
+        let members = self
+            .members
+            .iter()
+            .map(|member| (member.number, member.sources));
         let mut versions = Metamutant::of(self.base, &self.package.exercise.entry, members);
-        let checks: Option<Vec<&[CheckId]>> = self.members.iter().map(|member| member.checks).collect();
+        let checks: Option<Vec<&[CheckId]>> =
+            self.members.iter().map(|member| member.checks).collect();
         let scope = checks.map_or(Scope::Unmeasured, |checks| Scope::Only(checks.concat()));
         while versions.len() >= MIN_MEMBERS {
             let Ok(admitted) = self

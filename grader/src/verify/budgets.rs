@@ -48,10 +48,16 @@ impl fmt::Display for BudgetReport {
 
 /// Measures the budgets of the correct samples `runs` times, and those that catch a mutant or a
 /// sample a tenth as often.
-pub async fn run(grader: &Grader, package: &Package, runs: usize) -> Result<BudgetReport, RunError> {
+pub async fn run(
+    grader: &Grader,
+    package: &Package,
+    runs: usize,
+) -> Result<BudgetReport, RunError> {
     let (course, mut report) = (&grader.env.course, BudgetReport::default());
     let mutants = mutants::read(course, package).unwrap_or_else(|found| {
-        let messages = found.iter().map(|(location, message)| format!("{location}: {message}"));
+        let messages = found
+            .iter()
+            .map(|(location, message)| format!("{location}: {message}"));
         report.problems.extend(messages);
         Vec::new()
     });
@@ -63,7 +69,9 @@ pub async fn run(grader: &Grader, package: &Package, runs: usize) -> Result<Budg
         .chain(samples::slow_cases(course, package))
         .map(|case| (case, false, runs.div_ceil(RUNS_PER_MUTANT_RUN)));
     let cases: Vec<_> = correct.chain(slow).collect();
-    let measured = cases.iter().map(|(case, _, runs)| repeat(grader, package, case, *runs));
+    let measured = cases
+        .iter()
+        .map(|(case, _, runs)| repeat(grader, package, case, *runs));
     for ((case, passes, _), records) in cases.iter().zip(try_join_all(measured).await?) {
         match records {
             Some(mut records) => {
@@ -72,7 +80,9 @@ pub async fn run(grader: &Grader, package: &Package, runs: usize) -> Result<Budg
                     report.add(&case.location, records, *passes);
                 }
             }
-            None => report.problems.push(format!("{}: it does not compile", case.location)),
+            None => report
+                .problems
+                .push(format!("{}: it does not compile", case.location)),
         }
     }
     Ok(report)
@@ -82,21 +92,28 @@ impl BudgetReport {
     /// Adds the records of one budget, which must all pass or all fail.
     fn add(&mut self, location: &str, records: &[CheckRecord], passes: bool) {
         let name = format!("{location}: {}", records[0].id);
-        let decided = records.iter().filter(|record| record.verdict != Verdict::Inconclusive);
+        let decided = records
+            .iter()
+            .filter(|record| record.verdict != Verdict::Inconclusive);
         self.measurements += records.len();
         self.inconclusive += records.len() - decided.clone().count();
-        let measurements = records.iter().filter_map(|record| record.measurement.as_ref());
+        let measurements = records
+            .iter()
+            .filter_map(|record| record.measurement.as_ref());
         if let Some(first) = measurements.clone().next() {
             let values = measurements.map(|measurement| measurement.value);
             let (low, high) = (
                 values.clone().fold(first.value, f64::min),
                 values.fold(first.value, f64::max),
             );
-            self.ranges
-                .push(format!("{name}: {low:.2} to {high:.2}, limit {}", first.limit));
+            self.ranges.push(format!(
+                "{name}: {low:.2} to {high:.2}, limit {}",
+                first.limit
+            ));
         }
-        let is_wrong =
-            |record: &&CheckRecord| record.verdict.earns() != passes || record.verdict == Verdict::NotCompiled;
+        let is_wrong = |record: &&CheckRecord| {
+            record.verdict.earns() != passes || record.verdict == Verdict::NotCompiled
+        };
         if let [first, ..] = decided.clone().filter(is_wrong).collect::<Vec<_>>()[..] {
             let count = decided.filter(is_wrong).count();
             self.problems.push(format!(
@@ -155,7 +172,11 @@ impl Bench {
     }
 
     /// Measures the budgets `ids` once.
-    pub async fn measure(&self, ids: &[CheckId], options: &RunOptions) -> Result<Vec<CheckRecord>, RunError> {
+    pub async fn measure(
+        &self,
+        ids: &[CheckId],
+        options: &RunOptions,
+    ) -> Result<Vec<CheckRecord>, RunError> {
         let scope = Scope::Only(ids.to_vec());
         Ok(
             match run::run_checks(&self.context, &self.programs, &scope, options).await? {

@@ -94,7 +94,9 @@ impl fmt::Display for BugReport {
             Kind::Safety => format!("{right}/{total} safety bugs capped"),
         });
         f.write_str(&counts.collect::<Vec<_>>().join(", "))?;
-        self.problems.iter().try_for_each(|problem| write!(f, "\n  {problem}"))
+        self.problems
+            .iter()
+            .try_for_each(|problem| write!(f, "\n  {problem}"))
     }
 }
 
@@ -118,7 +120,8 @@ pub async fn run(
     } else {
         samples::files(course, &format!("{id}/perfect"))
     };
-    let solution = super::samples::to_sources(solution.map_err(|error| BugsError::Input(error.to_string()))?);
+    let solution =
+        super::samples::to_sources(solution.map_err(|error| BugsError::Input(error.to_string()))?);
     let mut versions = Vec::new();
     if folder.is_dir() {
         versions.push(("solution".to_owned(), Kind::Valid, solution.clone()));
@@ -132,14 +135,17 @@ pub async fn run(
     }
     versions.retain(|(name, ..)| selection.matches(name));
     let ids = package.checks.iter().map(|check| check.id.clone());
-    let (functional, budgets): (Vec<_>, Vec<_>) = ids.partition(|id| Scope::Unmeasured.contains(id));
+    let (functional, budgets): (Vec<_>, Vec<_>) =
+        ids.partition(|id| Scope::Unmeasured.contains(id));
     let kinds: Vec<Kind> = versions.iter().map(|(_, kind, _)| *kind).collect();
     let to_case = |(location, kind, sources)| VerifyCase {
         location,
         sources,
         scope: match kind {
             Kind::Bug => Scope::FailFast(functional.clone()),
-            Kind::Safety => Scope::FailFast(package.rubric.critical().checks.iter().cloned().collect()),
+            Kind::Safety => {
+                Scope::FailFast(package.rubric.critical().checks.iter().cloned().collect())
+            }
             Kind::Valid | Kind::Harmless => Scope::All,
         },
         compiles: true,
@@ -164,14 +170,21 @@ pub async fn run(
         }
         let (right, total) = report.counts.entry(kind).or_default();
         (*right, *total) = (*right + usize::from(found.is_empty()), *total + 1);
-        let problem = found.first().map(|message| format!("{}: {message}", case.location));
+        let problem = found
+            .first()
+            .map(|message| format!("{}: {message}", case.location));
         report.problems.extend(problem);
     }
     Ok(report)
 }
 
 /// Describes a mark below `least`, with the checks that did not pass.
-fn check_mark(package: &Package, rules: &CourseRules, results: &RunResults, least: f64) -> Vec<String> {
+fn check_mark(
+    package: &Package,
+    rules: &CourseRules,
+    results: &RunResults,
+    least: f64,
+) -> Vec<String> {
     let RunResults::Graded { checks, .. } = results else {
         return super::mutants::check_caught(results, &[], "");
     };
@@ -181,7 +194,9 @@ fn check_mark(package: &Package, rules: &CourseRules, results: &RunResults, leas
     }
     let failed = checks.iter().filter(|check| !check.verdict.earns());
     let failed: Vec<String> = failed.map(|check| check.id.to_string()).collect();
-    let cap = score.cap.map(|cap| format!(", capped by `{}`", cap.checks[0]));
+    let cap = score
+        .cap
+        .map(|cap| format!(", capped by `{}`", cap.checks[0]));
     vec![format!(
         "it gets {}{}; failed: {}",
         score.percentage,
@@ -191,12 +206,18 @@ fn check_mark(package: &Package, rules: &CourseRules, results: &RunResults, leas
 }
 
 fn plant(bug: &Bug, mut sources: Sources) -> Result<Sources, String> {
-    for Edit { file, find, replace } in [&bug.edit].into_iter().chain(&bug.also) {
+    for Edit {
+        file,
+        find,
+        replace,
+    } in [&bug.edit].into_iter().chain(&bug.also)
+    {
         let text = sources
             .files
             .get_mut(file)
             .filter(|text| text.matches(find).count() == 1);
-        let text = text.ok_or_else(|| format!("bug `{}`: `find` must occur once in `{file}`", bug.name))?;
+        let text =
+            text.ok_or_else(|| format!("bug `{}`: `find` must occur once in `{file}`", bug.name))?;
         *text = text.replacen(find, replace, 1);
     }
     Ok(sources)
@@ -211,7 +232,9 @@ fn check_caught(results: &RunResults, missed: &str) -> Vec<String> {
         )
     };
     match results {
-        RunResults::Graded { checks, .. } if checks.iter().any(|check| catches(check.verdict)) => Vec::new(),
+        RunResults::Graded { checks, .. } if checks.iter().any(|check| catches(check.verdict)) => {
+            Vec::new()
+        }
         RunResults::Graded { .. } => vec![missed.to_owned()],
         other => super::mutants::check_caught(other, &[], ""),
     }

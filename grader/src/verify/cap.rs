@@ -28,7 +28,10 @@ pub(super) fn problems(
     mutants: &[Mutant],
 ) -> Vec<(String, String)> {
     let (exercise, mut found) = (&package.exercise, Vec::new());
-    let harmless: Vec<&Mutant> = mutants.iter().filter(|mutant| mutant.declared.harmless).collect();
+    let harmless: Vec<&Mutant> = mutants
+        .iter()
+        .filter(|mutant| mutant.declared.harmless)
+        .collect();
     for mutant in &harmless {
         if !costs_points(package, rules, &mutant.declared.caught_by) {
             let message = "it loses no points; give one of its `caught_by` a weight in the rubric";
@@ -39,15 +42,20 @@ pub(super) fn problems(
     let mut known = core_api::names(&reference::sources(course, package));
     known.extend(core_api::names(&starter(course, package)));
     for name in exercise.core.iter().filter(|name| !known.contains(*name)) {
-        let message = format!("`core` lists `{name}`, which is not in the API; write `Type::method` or `function`");
+        let message = format!(
+            "`core` lists `{name}`, which is not in the API; write `Type::method` or `function`"
+        );
         found.push((settings.clone(), message));
     }
     if exercise.invariants.is_empty() {
         return found;
     }
-    let is_unlisted = |check: &&CheckInfo| check.invariants.is_empty() && critical(package).contains(&check.id);
+    let is_unlisted =
+        |check: &&CheckInfo| check.invariants.is_empty() && critical(package).contains(&check.id);
     for CheckInfo { id, .. } in package.checks.iter().filter(is_unlisted) {
-        let message = format!("`{id}` is critical, but the statement does not say why; add it to an `[[invariant]]`");
+        let message = format!(
+            "`{id}` is critical, but the statement does not say why; add it to an `[[invariant]]`"
+        );
         found.push((settings.clone(), message));
     }
     if harmless.len() < MIN_HARMLESS && !critical(package).is_empty() {
@@ -63,7 +71,11 @@ pub(super) fn problems(
 pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<VerifyCase<'p>> {
     let core = &package.exercise.core;
     (!core.is_empty() && !critical(package).is_empty()).then(|| {
-        let sources = core_api::stub_others(&reference::sources(course, package), &starter(course, package), core);
+        let sources = core_api::stub_others(
+            &reference::sources(course, package),
+            &starter(course, package),
+            core,
+        );
         let location = format!("exercises/{}/exercise.toml: core", package.exercise.id);
         uncapped_case(
             package,
@@ -76,7 +88,11 @@ pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<Verify
 
 /// Returns the cases that harmless mutants pass all critical checks, and that safety mutants fail
 /// one with only their core operations.
-pub(super) fn mutant_cases<'p>(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<VerifyCase<'p>> {
+pub(super) fn mutant_cases<'p>(
+    course: &Course,
+    package: &Package,
+    mutants: &[Mutant],
+) -> Vec<VerifyCase<'p>> {
     let (starter, core) = (starter(course, package), &package.exercise.core);
     let mut cases = Vec::new();
     for mutant in mutants {
@@ -89,9 +105,16 @@ pub(super) fn mutant_cases<'p>(course: &Course, package: &Package, mutants: &[Mu
                 "a harmless mutant must not be capped",
             ));
         } else if mutant.declared.safety && !core.is_empty() {
-            let first = mutant.critical_checks(package).into_iter().take(1).collect();
+            let first = mutant
+                .critical_checks(package)
+                .into_iter()
+                .take(1)
+                .collect();
             cases.push(VerifyCase {
-                location: format!("{} with `todo!()` outside the core operations", mutant.location),
+                location: format!(
+                    "{} with `todo!()` outside the core operations",
+                    mutant.location
+                ),
                 sources: core_api::stub_others(&mutant.sources, &starter, core),
                 ..mutant.case_for_any(first)
             });
@@ -100,8 +123,16 @@ pub(super) fn mutant_cases<'p>(course: &Course, package: &Package, mutants: &[Mu
     cases
 }
 
-fn uncapped_case<'p>(package: &Package, location: String, sources: Sources, rule: &'static str) -> VerifyCase<'p> {
-    let wanted = critical(package).into_iter().map(|id| (id, Verdict::Passed)).collect();
+fn uncapped_case<'p>(
+    package: &Package,
+    location: String,
+    sources: Sources,
+    rule: &'static str,
+) -> VerifyCase<'p> {
+    let wanted = critical(package)
+        .into_iter()
+        .map(|id| (id, Verdict::Passed))
+        .collect();
     VerifyCase {
         location,
         sources,
@@ -121,7 +152,9 @@ fn costs_points(package: &Package, rules: &CourseRules, failed: &[CheckId]) -> b
     };
     let checks = package.checks.iter().map(|check| &check.id);
     let results = RunResults::Graded {
-        checks: checks.map(|id| record(id.clone(), verdict(id), "")).collect(),
+        checks: checks
+            .map(|id| record(id.clone(), verdict(id), ""))
+            .collect(),
         findings: Vec::new(),
     };
     score_results(package, rules, &results).percentage < Points::FULL

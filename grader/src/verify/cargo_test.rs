@@ -15,16 +15,31 @@ use crate::run::RunError;
 use crate::run::result_cache::Key;
 
 /// Returns a message for each difference. The reference must have passed all checks.
-pub(super) async fn differences(grader: &Grader, package: &Package) -> Result<Vec<String>, RunError> {
+pub(super) async fn differences(
+    grader: &Grader,
+    package: &Package,
+) -> Result<Vec<String>, RunError> {
     let sources = reference::sources(&grader.env.course, package);
     let results = grader.cache_key(package, &sources, &Scope::All).to_string();
     let key = Key::new(sources.digest(), &["cargo test", &results]);
-    if grader.cache.as_ref().is_some_and(|cache| cache.get(key).is_some()) {
+    if grader
+        .cache
+        .as_ref()
+        .is_some_and(|cache| cache.get(key).is_some())
+    {
         return Ok(Vec::new());
     }
     let (env, own) = (Arc::clone(&grader.env), package.clone());
     let run = move || env.kit.cargo_test(&env.course, &own, &env.toolchain);
-    let found = compare(package, &grader.env.scheduler.queue().run_now(Stage::Kit, run).await?);
+    let found = compare(
+        package,
+        &grader
+            .env
+            .scheduler
+            .queue()
+            .run_now(Stage::Kit, run)
+            .await?,
+    );
     if let Some(cache) = grader.cache.as_ref().filter(|_| found.is_empty()) {
         let (checks, findings) = Default::default();
         cache.insert(key, &RunResults::Graded { checks, findings });
@@ -43,15 +58,14 @@ fn compare(package: &Package, cargo: &CargoTests) -> Vec<String> {
         return vec![format!("`cargo test` fails:\n{log}")];
     }
     let programs = package.suite.listing.programs.iter();
-    let (doctests, others): (Vec<_>, Vec<_>) = programs.partition(|listed| listed.kind == TargetKind::Doc);
+    let (doctests, others): (Vec<_>, Vec<_>) =
+        programs.partition(|listed| listed.kind == TargetKind::Doc);
     let ours: BTreeSet<_> = others.iter().flat_map(|listed| &listed.tests).collect();
     let theirs: BTreeSet<_> = cargo.tests.iter().collect();
     let path = Listing::path(&package.exercise.id);
-    found.extend(
-        theirs
-            .difference(&ours)
-            .map(|name| format!("`cargo test` runs `{name}`, which `{path}` lacks, so it is not graded")),
-    );
+    found.extend(theirs.difference(&ours).map(|name| {
+        format!("`cargo test` runs `{name}`, which `{path}` lacks, so it is not graded")
+    }));
     found.extend(
         ours.difference(&theirs)
             .map(|name| format!("`{path}` lists `{name}`, which `cargo test` does not run")),

@@ -55,7 +55,8 @@ impl Parts {
             .iter()
             .map(|check| check.id.clone())
             .filter(|id| scope.contains(id));
-        let (budgets, others): (Vec<_>, Vec<_>) = selected.partition(|id| id.kind() == CheckKind::Budget);
+        let (budgets, others): (Vec<_>, Vec<_>) =
+            selected.partition(|id| id.kind() == CheckKind::Budget);
         Self {
             functional: match scope {
                 Scope::All | Scope::Unmeasured => Some(Scope::Unmeasured),
@@ -84,12 +85,20 @@ pub(super) async fn run(
     cases: &[VerifyCase<'_>],
 ) -> Result<Vec<Outcome>, RunError> {
     let key = |case: &VerifyCase<'_>| grader.cache_key(package, &case.sources, &case.scope);
-    let cached: Vec<_> = cases.iter().map(|case| grader.cache.as_ref()?.get(key(case))).collect();
-    let parts: Vec<_> = cases.iter().map(|case| Parts::of(&case.scope, package)).collect();
+    let cached: Vec<_> = cases
+        .iter()
+        .map(|case| grader.cache.as_ref()?.get(key(case)))
+        .collect();
+    let parts: Vec<_> = cases
+        .iter()
+        .map(|case| Parts::of(&case.scope, package))
+        .collect();
     let members = (0..cases.len())
         // A batch rewrites the library, which would hide its unit tests and programs.
         .filter(|_| package.suite.is_library_with_integration_tests())
-        .filter(|&number| cached[number].is_none() && cases[number].compiles && parts[number].functional.is_some())
+        .filter(|&number| {
+            cached[number].is_none() && cases[number].compiles && parts[number].functional.is_some()
+        })
         .map(|number| Member {
             number,
             sources: &cases[number].sources,
@@ -104,7 +113,15 @@ pub(super) async fn run(
         let found = if let Some(results) = &cached[number] {
             (case.judge)(results)
         } else {
-            let results = run_case(grader, package, &batches, number, &case.sources, &parts[number]).await?;
+            let results = run_case(
+                grader,
+                package,
+                &batches,
+                number,
+                &case.sources,
+                &parts[number],
+            )
+            .await?;
             if let Some(cache) = &grader.cache {
                 cache.insert(key(case), &results);
             }
@@ -145,14 +162,20 @@ async fn run_case(
         .budgets
         .as_ref()
         .map(|scope| grader.check(package, sources.clone(), scope));
-    let (functional, budgets) = tokio::join!(biased; OptionFuture::from(functional), OptionFuture::from(budgets));
+    let (functional, budgets) =
+        tokio::join!(biased; OptionFuture::from(functional), OptionFuture::from(budgets));
     Ok(match (functional.transpose()?, budgets.transpose()?) {
-        (Some(RunResults::Graded { checks, findings }), Some(RunResults::Graded { checks: budgets, .. })) => {
-            RunResults::Graded {
-                checks: [checks, budgets].concat(),
-                findings,
-            }
-        }
-        (functional, budgets) => functional.or(budgets).expect("every scope has at least one part"),
+        (
+            Some(RunResults::Graded { checks, findings }),
+            Some(RunResults::Graded {
+                checks: budgets, ..
+            }),
+        ) => RunResults::Graded {
+            checks: [checks, budgets].concat(),
+            findings,
+        },
+        (functional, budgets) => functional
+            .or(budgets)
+            .expect("every scope has at least one part"),
     })
 }

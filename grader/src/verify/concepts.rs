@@ -28,7 +28,10 @@ impl Coverage {
             .values()
             .flat_map(|package| &package.exercise.requirements);
         let named = requirements.flat_map(|requirement| &requirement.concepts);
-        Self::between(&catalog.rules.concepts, &named.map(String::as_str).collect())
+        Self::between(
+            &catalog.rules.concepts,
+            &named.map(String::as_str).collect(),
+        )
     }
 
     fn between(concepts: &Concepts, named: &BTreeSet<&str>) -> Self {
@@ -62,13 +65,18 @@ impl Coverage {
     }
 
     fn report(&mut self, code: &str, message: &str) {
-        self.problems.push(format!("rubrics/concepts.toml: `{code}` {message}"));
+        self.problems
+            .push(format!("rubrics/concepts.toml: `{code}` {message}"));
     }
 }
 
 impl fmt::Display for Coverage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "concepts: {} of {} have checks", self.checked, self.total)?;
+        write!(
+            f,
+            "concepts: {} of {} have checks",
+            self.checked, self.total
+        )?;
         for (code, title, reason) in &self.unchecked {
             write!(f, "\n  {code} {title}: {reason}")?;
         }
@@ -100,7 +108,10 @@ mod tests {
             ("5.4.1.c".to_owned(), concept(None)),
             ("5.4.1.d".to_owned(), concept(Some("a name"))),
         ]);
-        let coverage = Coverage::between(&concepts, &BTreeSet::from(["5.4.1.a", "5.4.1.d", "5.4.9.z"]));
+        let coverage = Coverage::between(
+            &concepts,
+            &BTreeSet::from(["5.4.1.a", "5.4.1.d", "5.4.9.z"]),
+        );
         assert_eq!((coverage.checked, coverage.total), (1, 4));
         assert_eq!(coverage.unchecked.len(), 1);
         let about: Vec<&str> = coverage

@@ -30,7 +30,8 @@ pub(super) fn names(sources: &Sources) -> BTreeSet<String> {
 pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String]) -> Sources {
     let mut others = BTreeSet::new();
     for text in starter.files.values() {
-        let is_other = |it: &Function| text[it.body.clone()].contains("todo!") && !core.contains(&it.name);
+        let is_other =
+            |it: &Function| text[it.body.clone()].contains("todo!") && !core.contains(&it.name);
         others.extend(
             functions(text)
                 .into_iter()
@@ -45,7 +46,10 @@ pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String])
             if others.contains(&(function.name, function.of_trait)) {
                 // Only the old body gives an `impl Trait` its type.
                 let body = if function.returns_impl_trait {
-                    format!("{{ if true {{ {stub} }} {} }}", &text[function.body.clone()])
+                    format!(
+                        "{{ if true {{ {stub} }} {} }}",
+                        &text[function.body.clone()]
+                    )
                 } else {
                     format!("{{ {stub} }}")
                 };
@@ -67,15 +71,24 @@ fn functions(text: &str) -> Vec<Function> {
 
 fn collect(items: &[Item], found: &mut Vec<Function>) {
     let is_public = |visibility: &Visibility| matches!(visibility, Visibility::Public(_));
-    let last_name = |path: &syn::Path| path.segments.last().map(|segment| segment.ident.to_string());
+    let last_name = |path: &syn::Path| {
+        path.segments
+            .last()
+            .map(|segment| segment.ident.to_string())
+    };
     for item in items {
         match item {
             Item::Fn(function) if is_public(&function.vis) => {
                 found.push(describe(None, None, &function.sig, &function.block));
             }
-            Item::Mod(module) => collect(module.content.as_ref().map_or(&[], |(_, items)| items), found),
+            Item::Mod(module) => collect(
+                module.content.as_ref().map_or(&[], |(_, items)| items),
+                found,
+            ),
             Item::Impl(block) => {
-                let Type::Path(owner) = &*block.self_ty else { continue };
+                let Type::Path(owner) = &*block.self_ty else {
+                    continue;
+                };
                 let of_trait = block.trait_.as_ref().and_then(|(path, _)| last_name(path));
                 for item in &block.items {
                     if let ImplItem::Fn(method) = item
@@ -95,7 +108,12 @@ fn collect(items: &[Item], found: &mut Vec<Function>) {
                     if let TraitItem::Fn(method) = item
                         && let Some(body) = &method.default
                     {
-                        found.push(describe(Some(block.ident.to_string()), None, &method.sig, body));
+                        found.push(describe(
+                            Some(block.ident.to_string()),
+                            None,
+                            &method.sig,
+                            body,
+                        ));
                     }
                 }
             }
@@ -104,7 +122,12 @@ fn collect(items: &[Item], found: &mut Vec<Function>) {
     }
 }
 
-fn describe(owner: Option<String>, of_trait: Option<String>, signature: &Signature, body: &Block) -> Function {
+fn describe(
+    owner: Option<String>,
+    of_trait: Option<String>,
+    signature: &Signature,
+    body: &Block,
+) -> Function {
     let braces = body.brace_token.span;
     Function {
         name: owner.map(|owner| owner + "::").unwrap_or_default() + &signature.ident.to_string(),
@@ -136,11 +159,18 @@ mod tests {
             mod log { impl<T> Log<T> { pub fn push(&self) { 2; } pub fn len(&self) -> u8 { 3 }
                 pub fn iter(&self) -> impl Iterator { 4..5 } } }
             impl Debug for Id { fn fmt(&self) { 6; } } impl Display for Id { fn fmt(&self) { 7; } }";
-        let stubbed = stub_others(&sources(solution), &sources(&starter), &["Log::push".to_owned()]);
+        let stubbed = stub_others(
+            &sources(solution),
+            &sources(&starter),
+            &["Log::push".to_owned()],
+        );
         let stub = |name: &str| format!("{{ todo!(\"`{name}` is not a core operation\") }}");
         let expected = solution
             .replace("{ 3 }", &stub("Log::len"))
-            .replace("{ 4..5 }", &format!("{{ if true {} {{ 4..5 }} }}", stub("Log::iter")))
+            .replace(
+                "{ 4..5 }",
+                &format!("{{ if true {} {{ 4..5 }} }}", stub("Log::iter")),
+            )
             .replace("{ 7; }", &stub("Id::fmt"));
         assert_eq!(stubbed.files["src/lib.rs"], expected);
         assert!(names(&sources(&starter)).contains("given"));

@@ -14,7 +14,13 @@ use crate::model::rules::CourseRules;
 const REQUIRED: &[&str] = &["exercise.toml", "statement.md"];
 
 /// The files that an exercise with a judge has, its own or by default. Budgets add `workload.rs`.
-const OF_JUDGE: &[&str] = &["Cargo.toml", "protocol.rs", "driver.rs", "judge.rs", "main.rs"];
+const OF_JUDGE: &[&str] = &[
+    "Cargo.toml",
+    "protocol.rs",
+    "driver.rs",
+    "judge.rs",
+    "main.rs",
+];
 
 /// The other files and folders that an exercise may have.
 const OPTIONAL: &[&str] = &[
@@ -41,20 +47,32 @@ pub fn check_layout(course: &Course, package: &Package) -> Vec<(String, &'static
     if !package.exercise.budgets.is_empty() {
         names.push("workload.rs");
     }
-    let mut required: Vec<String> = names.iter().map(|name| format!("exercises/{id}/{name}")).collect();
+    let mut required: Vec<String> = names
+        .iter()
+        .map(|name| format!("exercises/{id}/{name}"))
+        .collect();
     required.push(format!("reference/{id}/{}", package.exercise.entry));
     required.push(format!("templates/{id}/Cargo.toml"));
     required.push(format!("rubrics/{id}.toml"));
-    if !course.entries(&format!("{}/{id}", samples::FOLDER)).is_empty() {
+    if !course
+        .entries(&format!("{}/{id}", samples::FOLDER))
+        .is_empty()
+    {
         let path = |name| format!("{}/{id}/{name}/{}", samples::FOLDER, samples::EXPECTED);
         required.extend(REQUIRED_SAMPLES.iter().map(path));
     }
     required.retain(|path| course.bytes(path).is_none());
-    let mut found: Vec<_> = required.into_iter().map(|path| (path, "is missing")).collect();
+    let mut found: Vec<_> = required
+        .into_iter()
+        .map(|path| (path, "is missing"))
+        .collect();
     let translations = Language::ALL.map(|language| statement::translation_path(id, language));
     for name in course.entries(&format!("exercises/{id}")) {
         let path = format!("exercises/{id}/{name}");
-        if !names.contains(&name.as_str()) && !OPTIONAL.contains(&name.as_str()) && !translations.contains(&path) {
+        if !names.contains(&name.as_str())
+            && !OPTIONAL.contains(&name.as_str())
+            && !translations.contains(&path)
+        {
             found.push((path, "is not used; remove it"));
         }
     }
@@ -140,7 +158,9 @@ fn requirements(package: &Package, report: &mut impl FnMut(String, String)) {
 fn steps(course: &Course, package: &Package, report: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
     let location = format!("exercises/{id}/protocol.rs");
-    let Some(text) = course.text(&location) else { return };
+    let Some(text) = course.text(&location) else {
+        return;
+    };
     let names = match discovery::protocol_steps(&location, &text) {
         Ok(names) => names,
         Err(problem) => return report(location, problem.message),
@@ -168,7 +188,10 @@ fn steps(course: &Course, package: &Package, report: &mut impl FnMut(String, Str
         .filter(|check| check.id.kind() == CheckKind::Hidden)
         .count();
     if hidden == 0 {
-        report(format!("exercises/{id}/judge.rs"), "has no hidden check".to_owned());
+        report(
+            format!("exercises/{id}/judge.rs"),
+            "has no hidden check".to_owned(),
+        );
     }
 }
 
@@ -177,12 +200,18 @@ fn steps(course: &Course, package: &Package, report: &mut impl FnMut(String, Str
 fn items(course: &Course, package: &Package, report: &mut impl FnMut(String, String)) {
     let id = &package.exercise.id;
     let below = |folder: &str| -> Vec<String> {
-        let rust = course.below(folder).filter(|(path, _)| path.ends_with(".rs"));
+        let rust = course
+            .below(folder)
+            .filter(|(path, _)| path.ends_with(".rs"));
         rust.map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned())
             .collect()
     };
     let reference = below(&format!("reference/{id}/src"));
-    let mut checks: Vec<String> = package.driver.iter().map(|(_, text)| text.clone()).collect();
+    let mut checks: Vec<String> = package
+        .driver
+        .iter()
+        .map(|(_, text)| text.clone())
+        .collect();
     checks.extend(
         package
             .suite
@@ -192,7 +221,9 @@ fn items(course: &Course, package: &Package, report: &mut impl FnMut(String, Str
     );
     checks.extend(package.workload.clone());
     for name in super::api::unused(reference.iter().map(String::as_str), &checks) {
-        let message = format!("no public check, step or workload uses `{name}`; use it in one, or make it private");
+        let message = format!(
+            "no public check, step or workload uses `{name}`; use it in one, or make it private"
+        );
         report(format!("reference/{id}"), message);
     }
 }

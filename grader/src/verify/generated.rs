@@ -47,7 +47,9 @@ struct Listed {
 #[derive(Debug, thiserror::Error)]
 pub enum GeneratedError {
     /// The program is missing or failed.
-    #[error("cannot list mutants with cargo-mutants: {0}; install it with `cargo install --locked cargo-mutants`")]
+    #[error(
+        "cannot list mutants with cargo-mutants: {0}; install it with `cargo install --locked cargo-mutants`"
+    )]
     List(String),
     /// Grading failed.
     #[error(transparent)]
@@ -62,7 +64,10 @@ impl Generated {
     }
 
     fn permitted(&self) -> usize {
-        self.survivors.iter().filter(|(_, reason)| reason.is_some()).count()
+        self.survivors
+            .iter()
+            .filter(|(_, reason)| reason.is_some())
+            .count()
     }
 }
 
@@ -87,7 +92,9 @@ impl fmt::Display for Generated {
             write!(
                 f,
                 "\n  survives: {name}\n    {}",
-                reason.as_deref().unwrap_or("no reason is given in mutants.toml")
+                reason
+                    .as_deref()
+                    .unwrap_or("no reason is given in mutants.toml")
             )?;
         }
         Ok(())
@@ -112,7 +119,9 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
     for mutant in &listed {
         let sources = mutate(&reference, package, mutant)?;
         let judge = |results: &RunResults| match results {
-            RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
+            RunResults::Graded { checks, .. }
+                if checks.iter().all(|check| check.verdict.earns()) =>
+            {
                 vec!["survives".to_owned()]
             }
             RunResults::BuildFailed { .. } => vec!["unviable".to_owned()],
@@ -155,7 +164,10 @@ fn find_reason(reasons: &BTreeMap<String, String>, name: &str) -> Option<String>
 }
 
 fn list(grader: &Grader, package: &Package) -> Result<Vec<Listed>, GeneratedError> {
-    let folder = grader.env.kit.folder(&grader.env.course, &package.exercise.id);
+    let folder = grader
+        .env
+        .kit
+        .folder(&grader.env.course, &package.exercise.id);
     let failed = |text: &dyn fmt::Display| GeneratedError::List(text.to_string());
     let output = Command::new("cargo")
         .args([
@@ -178,7 +190,11 @@ fn list(grader: &Grader, package: &Package) -> Result<Vec<Listed>, GeneratedErro
     serde_json::from_slice(&output.stdout).map_err(|error| failed(&error))
 }
 
-fn mutate(reference: &Sources, package: &Package, mutant: &Listed) -> Result<Sources, GeneratedError> {
+fn mutate(
+    reference: &Sources,
+    package: &Package,
+    mutant: &Listed,
+) -> Result<Sources, GeneratedError> {
     let root = format!("reference/{}/", package.exercise.id);
     let file = mutant.file.strip_prefix(&root).unwrap_or(&mutant.file);
     let wrong = |text: String| GeneratedError::List(format!("{}: {text}", mutant.name));

@@ -41,7 +41,11 @@ type Lines = (usize, String, Range<u32>);
 impl<'r> Metamutant<'r> {
     /// Batches the versions that differ from the base only in function bodies. `entry` is the crate
     /// root.
-    pub fn of<'m>(base: &'r Sources, entry: &'r str, versions: impl IntoIterator<Item = (usize, &'m Sources)>) -> Self {
+    pub fn of<'m>(
+        base: &'r Sources,
+        entry: &'r str,
+        versions: impl IntoIterator<Item = (usize, &'m Sources)>,
+    ) -> Self {
         let outlines = base
             .files
             .iter()
@@ -91,11 +95,14 @@ impl<'r> Metamutant<'r> {
         let (mut sources, mut lines) = (self.base.clone(), Vec::new());
         for (file, text) in &mut sources.files {
             let all = self.changes.iter();
-            let all = all.flat_map(|(number, changes)| changes.iter().map(move |change| (*number, change)));
-            let mut changes: Vec<(usize, &Change)> = all.filter(|(_, change)| change.file == *file).collect();
+            let all = all
+                .flat_map(|(number, changes)| changes.iter().map(move |change| (*number, change)));
+            let mut changes: Vec<(usize, &Change)> =
+                all.filter(|(_, change)| change.file == *file).collect();
             changes.sort_by_key(|(_, change)| change.location.bytes.start);
             let (mut out, mut done) = (String::new(), 0);
-            for versions in changes.chunk_by(|(_, one), (_, other)| one.location == other.location) {
+            for versions in changes.chunk_by(|(_, one), (_, other)| one.location == other.location)
+            {
                 let location = &versions[0].1.location;
                 out.push_str(&text[done..location.bytes.start]);
                 out.push_str("{ match crate::moulinette_version() {\n");
@@ -107,8 +114,12 @@ impl<'r> Metamutant<'r> {
                 }
                 // An error in the base's arm rules out every version that changes this function.
                 let first = line(&out);
-                writeln!(out, "{} }} }}", arm(location, "_", &text[location.bytes.clone()]))
-                    .expect("writing to a String cannot fail");
+                writeln!(
+                    out,
+                    "{} }} }}",
+                    arm(location, "_", &text[location.bytes.clone()])
+                )
+                .expect("writing to a String cannot fail");
                 let all = versions
                     .iter()
                     .map(|(number, _)| (*number, file.clone(), first..line(&out)));
@@ -201,7 +212,9 @@ mod tests {
             })
             .collect();
         let all = Metamutant::of(&reference, "src/lib.rs", mutants.iter().enumerate());
-        (0..mutants.len()).filter(|number| all.has(*number)).collect()
+        (0..mutants.len())
+            .filter(|number| all.has(*number))
+            .collect()
     }
 
     #[test]
@@ -242,7 +255,11 @@ mod tests {
         let mut all = Metamutant::of(&reference, "src/lib.rs", mutants.iter().enumerate());
         let text = all.sources().files.remove("src/lib.rs").unwrap();
         syn::parse_file(&text).unwrap();
-        let wrong = text.lines().position(|line| line.contains("x * 3")).unwrap() + 1;
+        let wrong = text
+            .lines()
+            .position(|line| line.contains("x * 3"))
+            .unwrap()
+            + 1;
         let error = |line| CompileError {
             file: "src/lib.rs".to_owned(),
             line,

@@ -77,14 +77,22 @@ pub(super) struct Mutant {
 }
 
 /// Returns the mutants of an exercise, or the problems in its mutants.toml.
-pub(super) fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<(String, String)>> {
+pub(super) fn read(
+    course: &Course,
+    package: &Package,
+) -> Result<Vec<Mutant>, Vec<(String, String)>> {
     let path = format!("exercises/{}/mutants.toml", package.exercise.id);
     let text = course.text(&path).unwrap_or_default();
-    let file: File = toml::from_str(&text).map_err(|error| vec![(path.clone(), error.to_string())])?;
+    let file: File =
+        toml::from_str(&text).map_err(|error| vec![(path.clone(), error.to_string())])?;
     let reference = reference::sources(course, package);
     let (mut mutants, mut problems) = (Vec::new(), Vec::new());
     for declared in file.mutant {
-        let kind = if declared.race { "race mutant" } else { "mutant" };
+        let kind = if declared.race {
+            "race mutant"
+        } else {
+            "mutant"
+        };
         let location = format!("{path}: {kind} `{}`", declared.name);
         match validate(&declared, package).and_then(|()| apply(&declared, reference.clone())) {
             Ok(sources) => mutants.push(Mutant {
@@ -105,7 +113,9 @@ pub(super) fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Ve
 fn validate(mutant: &Declaration, package: &Package) -> Result<(), String> {
     let is_unknown = |id: &&CheckId| package.checks.iter().all(|check| check.id != **id);
     if let Some(id) = mutant.caught_by.iter().find(is_unknown) {
-        return Err(format!("`caught_by` names `{id}`, which the exercise does not have"));
+        return Err(format!(
+            "`caught_by` names `{id}`, which the exercise does not have"
+        ));
     }
     if mutant.caught_by.is_empty() {
         return Err("`caught_by` is empty; name the checks that must fail".to_owned());
@@ -126,7 +136,10 @@ fn validate(mutant: &Declaration, package: &Package) -> Result<(), String> {
 
 fn apply(
     Declaration {
-        file, find, replace, ..
+        file,
+        find,
+        replace,
+        ..
     }: &Declaration,
     mut sources: Sources,
 ) -> Result<Sources, String> {
@@ -134,7 +147,11 @@ fn apply(
     let text = text.ok_or_else(|| format!("the reference has no file `{file}`"))?;
     match text.matches(find).count() {
         1 => *text = text.replacen(find, replace, 1),
-        count => return Err(format!("`find` occurs {count} times in `{file}`; it must occur once")),
+        count => {
+            return Err(format!(
+                "`find` occurs {count} times in `{file}`; it must occur once"
+            ));
+        }
     }
     Ok(sources)
 }
@@ -142,7 +159,10 @@ fn apply(
 impl Mutant {
     /// Returns the case that every check of `caught_by` fails.
     pub fn case<'p>(&self) -> VerifyCase<'p> {
-        let (caught_by, mistake) = (self.declared.caught_by.clone(), self.declared.mistake.clone());
+        let (caught_by, mistake) = (
+            self.declared.caught_by.clone(),
+            self.declared.mistake.clone(),
+        );
         VerifyCase {
             location: self.location.clone(),
             sources: self.sources.clone(),
@@ -158,7 +178,9 @@ impl Mutant {
         VerifyCase {
             scope: Scope::Only(checks.clone()),
             judge: Box::new(move |results| {
-                let each = checks.chunks(1).map(|id| check_caught(results, id, &mistake));
+                let each = checks
+                    .chunks(1)
+                    .map(|id| check_caught(results, id, &mistake));
                 each.min_by_key(Vec::len).unwrap_or_default()
             }),
             ..self.case()
@@ -174,18 +196,25 @@ impl Mutant {
 }
 
 /// Describes each check of `caught_by` that does not fail.
-pub(super) fn check_caught(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
+pub(super) fn check_caught(
+    results: &RunResults,
+    caught_by: &[CheckId],
+    mistake: &str,
+) -> Vec<String> {
     match results {
         RunResults::Graded { checks, .. } => {
             let passes = |id: &&CheckId| {
-                checks
-                    .iter()
-                    .any(|check| check.id == **id && (check.verdict.earns() || check.verdict == Verdict::Inconclusive))
+                checks.iter().any(|check| {
+                    check.id == **id
+                        && (check.verdict.earns() || check.verdict == Verdict::Inconclusive)
+                })
             };
             // A mutant may remove an item that a check needs, but budgets must still compile.
             let unmeasured = checks
                 .iter()
-                .filter(|check| check.id.kind() == CheckKind::Budget && check.verdict == Verdict::NotCompiled)
+                .filter(|check| {
+                    check.id.kind() == CheckKind::Budget && check.verdict == Verdict::NotCompiled
+                })
                 .map(|check| format!("the mutant does not compile: {}", check.detail));
             let missed: Vec<_> = caught_by.iter().filter(passes).collect();
             missed
@@ -218,8 +247,14 @@ mod tests {
         for (id, mut package) in Catalog::read(&course, &[]).unwrap().packages {
             assert_eq!(read(&course, &package).err(), None);
             package.rubric = package.rubric.with_critical(Critical::default());
-            let problems = read(&course, &package).err().unwrap_or_else(|| panic!("{id}"));
-            assert!(problems.iter().all(|(_, message)| message.contains("is not capped")));
+            let problems = read(&course, &package)
+                .err()
+                .unwrap_or_else(|| panic!("{id}"));
+            assert!(
+                problems
+                    .iter()
+                    .all(|(_, message)| message.contains("is not capped"))
+            );
         }
     }
 }

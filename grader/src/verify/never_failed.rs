@@ -14,7 +14,11 @@ use crate::model::verdict::Verdict;
 
 /// Returns the location and message of a problem for each hidden check that no mutant has in its
 /// `caught_by` and that no sample lists as failing.
-pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<(String, String)> {
+pub(super) fn problems(
+    course: &Course,
+    package: &Package,
+    mutants: &[Mutant],
+) -> Vec<(String, String)> {
     // The built-in course has its samples only in a checkout.
     if *course.origin() == Origin::Embedded && !course.has_samples() {
         return Vec::new();
@@ -66,12 +70,24 @@ mod tests {
         let mut mutants = mutants::read(&course, package).unwrap();
         let ids = package.checks.iter().map(|check| check.id.clone());
         let hidden: Vec<_> = ids.filter(|id| id.kind() == CheckKind::Hidden).collect();
-        let [failed, timed_out, passed, not_compiled, unlisted, caught @ ..] = hidden.as_slice() else {
+        let [
+            failed,
+            timed_out,
+            passed,
+            not_compiled,
+            unlisted,
+            caught @ ..,
+        ] = hidden.as_slice()
+        else {
             panic!("{hidden:?}");
         };
         mutants.truncate(1);
         mutants[0].declared.caught_by = caught.to_vec();
-        assert_eq!(problems(&course, package, &mutants), [], "the samples are unknown");
+        assert_eq!(
+            problems(&course, package, &mutants),
+            [],
+            "the samples are unknown"
+        );
 
         course.insert(
             format!("{}/ex00/slips/{}", samples::FOLDER, samples::EXPECTED),
@@ -81,7 +97,9 @@ mod tests {
             ),
         );
         let found = problems(&course, package, &mutants);
-        let named = found.iter().filter_map(|(_, message)| message.split('`').nth(1));
+        let named = found
+            .iter()
+            .filter_map(|(_, message)| message.split('`').nth(1));
         assert_eq!(
             named.collect::<Vec<_>>(),
             [passed, not_compiled, unlisted].map(ToString::to_string)

@@ -40,12 +40,24 @@ impl<'t> Outline<'t> {
 
     /// Returns the file's tokens without bodies and comments.
     pub fn outside(&self) -> String {
-        let starts = [0].into_iter().chain(self.bodies.iter().map(|body| body.bytes.end));
-        let ends = self.bodies.iter().map(|body| body.bytes.start).chain([self.text.len()]);
-        let pieces: Vec<&str> = starts.zip(ends).map(|(start, end)| &self.text[start..end]).collect();
+        let starts = [0]
+            .into_iter()
+            .chain(self.bodies.iter().map(|body| body.bytes.end));
+        let ends = self
+            .bodies
+            .iter()
+            .map(|body| body.bytes.start)
+            .chain([self.text.len()]);
+        let pieces: Vec<&str> = starts
+            .zip(ends)
+            .map(|(start, end)| &self.text[start..end])
+            .collect();
         let tokens = pieces.join("{}").parse::<TokenStream>();
         // A file that cannot be tokenized only matches an identical file.
-        tokens.map_or_else(|_| self.text.to_owned(), |tokens| strip_docs(tokens).to_string())
+        tokens.map_or_else(
+            |_| self.text.to_owned(),
+            |tokens| strip_docs(tokens).to_string(),
+        )
     }
 }
 
@@ -56,7 +68,9 @@ fn strip_docs(tokens: TokenStream) -> TokenStream {
         match token {
             TokenTree::Group(group) if is_comment(&group) => {
                 for mark in ['!', '#'] {
-                    kept.pop_if(|last| matches!(last, TokenTree::Punct(last) if last.as_char() == mark));
+                    kept.pop_if(
+                        |last| matches!(last, TokenTree::Punct(last) if last.as_char() == mark),
+                    );
                 }
             }
             TokenTree::Group(group) => {
@@ -72,7 +86,8 @@ fn strip_docs(tokens: TokenStream) -> TokenStream {
 /// Whether it is `[doc = ..]`.
 fn is_comment(group: &Group) -> bool {
     let first = group.stream().into_iter().next();
-    group.delimiter() == Delimiter::Bracket && matches!(first, Some(TokenTree::Ident(name)) if name == "doc")
+    group.delimiter() == Delimiter::Bracket
+        && matches!(first, Some(TokenTree::Ident(name)) if name == "doc")
 }
 
 #[derive(Default)]

@@ -41,12 +41,21 @@ pub struct Range {
 impl Expected {
     /// Returns the expected verdict of every check. Fails if an unknown check is listed.
     pub fn verdicts(&self, package: &Package) -> Result<BTreeMap<CheckId, Verdict>, String> {
-        let default = self.verdicts.get("default").copied().unwrap_or(Verdict::Passed);
-        let mut all: BTreeMap<CheckId, Verdict> =
-            package.checks.iter().map(|check| (check.id.clone(), default)).collect();
+        let default = self
+            .verdicts
+            .get("default")
+            .copied()
+            .unwrap_or(Verdict::Passed);
+        let mut all: BTreeMap<CheckId, Verdict> = package
+            .checks
+            .iter()
+            .map(|check| (check.id.clone(), default))
+            .collect();
         for (name, verdict) in self.verdicts.iter().filter(|(name, _)| *name != "default") {
             let known = name.parse::<CheckId>().ok().and_then(|id| all.get_mut(&id));
-            *known.ok_or_else(|| format!("`{name}` is not a check of {}", package.exercise.id))? = *verdict;
+            *known
+                .ok_or_else(|| format!("`{name}` is not a check of {}", package.exercise.id))? =
+                *verdict;
         }
         Ok(all)
     }
@@ -73,7 +82,10 @@ pub(super) fn to_sources(files: samples::Files) -> Sources {
 /// Selects the checks to run. Budgets need a slow optimized build, so they are only measured if
 /// expected.toml lists one or expects full marks.
 fn scope(wanted: &BTreeMap<CheckId, Verdict>, expected: &Expected) -> Scope {
-    let of_budgets = expected.verdicts.keys().any(|name| name.starts_with("budget/"));
+    let of_budgets = expected
+        .verdicts
+        .keys()
+        .any(|name| name.starts_with("budget/"));
     if of_budgets || wanted.values().all(|verdict| *verdict == Verdict::Passed) {
         Scope::All
     } else {
@@ -86,7 +98,9 @@ fn with_budgets(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> Ru
     let mut results = results.clone();
     if let RunResults::Graded { checks, .. } = &mut results {
         let measured: BTreeSet<CheckId> = checks.iter().map(|check| check.id.clone()).collect();
-        let budgets = wanted.iter().filter(|(id, _)| id.kind() == CheckKind::Budget);
+        let budgets = wanted
+            .iter()
+            .filter(|(id, _)| id.kind() == CheckKind::Budget);
         let missing = budgets.filter(|(id, _)| !measured.contains(id));
         checks.extend(missing.map(|(id, verdict)| record(id.clone(), *verdict, "")));
     }
@@ -114,12 +128,15 @@ pub(super) fn cases<'p>(
         let read = course
             .text(&location)
             .ok_or_else(|| "is missing; list the sample's expected verdicts in it".to_owned());
-        let read = read.and_then(|text| toml::from_str::<Expected>(&text).map_err(|error| error.to_string()));
+        let read = read
+            .and_then(|text| toml::from_str::<Expected>(&text).map_err(|error| error.to_string()));
         match read.and_then(|expected| Ok((expected.verdicts(package)?, expected))) {
             Ok((wanted, expected)) => {
                 let scope = scope(&wanted, &expected);
                 let points = expected.points;
-                let compiles = wanted.values().any(|verdict| *verdict != Verdict::NotCompiled);
+                let compiles = wanted
+                    .values()
+                    .any(|verdict| *verdict != Verdict::NotCompiled);
                 let judge = move |results: &RunResults| {
                     let mut found = differences(results, &wanted, "does not match expected.toml");
                     let score = score_results(package, rules, &with_budgets(results, &wanted));
@@ -148,7 +165,11 @@ pub(super) fn cases<'p>(
             Err(message) => problems.push((location, message)),
         }
     }
-    if problems.is_empty() { Ok(cases) } else { Err(problems) }
+    if problems.is_empty() {
+        Ok(cases)
+    } else {
+        Err(problems)
+    }
 }
 
 /// Returns the samples that must pass everything, as cases for the selected checks. Invalid
@@ -159,14 +180,19 @@ pub(super) fn correct_cases<'p>(
     selects: impl Fn(&CheckId) -> bool,
 ) -> Vec<VerifyCase<'p>> {
     selected_cases(course, package, Verdict::Passed, |expected, id| {
-        selects(id) && expected.verdicts.values().all(|verdict| *verdict == Verdict::Passed)
+        selects(id)
+            && expected
+                .verdicts
+                .values()
+                .all(|verdict| *verdict == Verdict::Passed)
     })
 }
 
 /// Returns the samples that list a failed budget, as cases for those budgets.
 pub(super) fn slow_cases<'p>(course: &Course, package: &Package) -> Vec<VerifyCase<'p>> {
     selected_cases(course, package, Verdict::Failed, |expected, id| {
-        id.kind() == CheckKind::Budget && expected.verdicts.get(&id.to_string()) == Some(&Verdict::Failed)
+        id.kind() == CheckKind::Budget
+            && expected.verdicts.get(&id.to_string()) == Some(&Verdict::Failed)
     })
 }
 
@@ -180,7 +206,8 @@ fn selected_cases<'p>(
     let id = &package.exercise.id;
     let case = |name: String| {
         let location = format!("{}/{id}/{name}", samples::FOLDER);
-        let expected: Expected = toml::from_str(&course.text(&format!("{location}/{}", samples::EXPECTED))?).ok()?;
+        let expected: Expected =
+            toml::from_str(&course.text(&format!("{location}/{}", samples::EXPECTED))?).ok()?;
         let ids = package.checks.iter().map(|check| check.id.clone());
         let selected: Vec<_> = ids.filter(|id| selects(&expected, id)).collect();
         let wanted = selected.iter().map(|id| (id.clone(), verdict)).collect();
@@ -189,7 +216,9 @@ fn selected_cases<'p>(
             sources: to_sources(samples::files(course, &format!("{id}/{name}")).ok()?),
             scope: Scope::Only(selected),
             compiles: true,
-            judge: Box::new(move |results| differences(results, &wanted, "does not match expected.toml")),
+            judge: Box::new(move |results| {
+                differences(results, &wanted, "does not match expected.toml")
+            }),
         })
     };
     course

@@ -39,22 +39,39 @@ impl fmt::Display for SeedReport {
             self.seeds,
             self.problems.len()
         )?;
-        self.problems.iter().try_for_each(|problem| write!(f, "\n  {problem}"))
+        self.problems
+            .iter()
+            .try_for_each(|problem| write!(f, "\n  {problem}"))
     }
 }
 
 /// Runs the safety mutants and correct samples of an exercise on the seeds 1 to `seeds`.
 ///
 /// With `races_only`, runs the race mutants instead, and the samples on the checks that catch them.
-pub async fn run(grader: &Grader, package: &Package, seeds: u64, races_only: bool) -> Result<SeedReport, RunError> {
+pub async fn run(
+    grader: &Grader,
+    package: &Package,
+    seeds: u64,
+    races_only: bool,
+) -> Result<SeedReport, RunError> {
     let course = &grader.env.course;
     let reference = reference::sources(course, package);
     let mut problems = Vec::new();
     let mut selected = mutants::read(course, package).unwrap_or_else(|found| {
-        problems.extend(found.iter().map(|(location, message)| format!("{location}: {message}")));
+        problems.extend(
+            found
+                .iter()
+                .map(|(location, message)| format!("{location}: {message}")),
+        );
         Vec::new()
     });
-    selected.retain(|Mutant { declared, .. }| if races_only { declared.race } else { declared.safety });
+    selected.retain(|Mutant { declared, .. }| {
+        if races_only {
+            declared.race
+        } else {
+            declared.safety
+        }
+    });
     let to_case = |mutant: &Mutant| {
         if races_only {
             mutant.case()
@@ -100,7 +117,10 @@ async fn run_case(
 ) -> Result<Option<String>, RunError> {
     let context = Context::prepare(&grader.env, package, &grader.env.scheduler.queue()).await?;
     let alone = tokio::sync::OnceCell::new();
-    let compile = async || match grader.admit(package, case.sources.clone(), &context.queue).await {
+    let compile = async || match grader
+        .admit(package, case.sources.clone(), &context.queue)
+        .await
+    {
         Ok(admitted) => programs::compile(&context, admitted, &case.scope).await,
         Err(refused) => Ok(Err(refused)),
     };

@@ -57,12 +57,18 @@ impl fmt::Display for SlowdownReport {
             self.inconclusive,
             marks.join(", ")
         )?;
-        self.problems.iter().try_for_each(|problem| write!(f, "\n  {problem}"))
+        self.problems
+            .iter()
+            .try_for_each(|problem| write!(f, "\n  {problem}"))
     }
 }
 
 /// Measures the time and growth budgets of the reference at each step.
-pub async fn run(grader: &Grader, package: &Package, rules: &CourseRules) -> Result<SlowdownReport, RunError> {
+pub async fn run(
+    grader: &Grader,
+    package: &Package,
+    rules: &CourseRules,
+) -> Result<SlowdownReport, RunError> {
     let mut report = SlowdownReport::default();
     let is_timed = |budget: &&Budget| matches!(budget.kind, BudgetUnit::Time | BudgetUnit::Growth);
     let budgets: Vec<&Budget> = package.exercise.budgets.iter().filter(is_timed).collect();
@@ -72,10 +78,17 @@ pub async fn run(grader: &Grader, package: &Package, rules: &CourseRules) -> Res
     let ids: Vec<CheckId> = budgets.iter().map(|budget| check_id(budget)).collect();
     let sources = reference::sources(&grader.env.course, package);
     let Some(bench) = Bench::compile(grader, package, sources, &ids).await? else {
-        report.problems.push("the reference does not compile".to_owned());
+        report
+            .problems
+            .push("the reference does not compile".to_owned());
         return Ok(report);
     };
-    let series = try_join_all(budgets.iter().map(|budget| slow_down(&bench, budget, &grader.options))).await?;
+    let series = try_join_all(
+        budgets
+            .iter()
+            .map(|budget| slow_down(&bench, budget, &grader.options)),
+    )
+    .await?;
     for (id, records) in ids.iter().zip(&series) {
         let verdicts: Vec<Verdict> = records.iter().map(|record| record.verdict).collect();
         report.measurements += verdicts.len();
@@ -92,7 +105,10 @@ pub async fn run(grader: &Grader, package: &Package, rules: &CourseRules) -> Res
         }
     }
     for step in 0..series.iter().map(Vec::len).max().unwrap_or_default() {
-        let others = package.checks.iter().filter(|check| !ids.contains(&check.id));
+        let others = package
+            .checks
+            .iter()
+            .filter(|check| !ids.contains(&check.id));
         let others = others.map(|check| record(check.id.clone(), Verdict::Passed, ""));
         let measured = series
             .iter()
@@ -112,17 +128,27 @@ fn check_id(budget: &Budget) -> CheckId {
 }
 
 /// Measures a budget with 0, 1, 5, 25... extra calls per operation at its largest size.
-async fn slow_down(bench: &Bench, budget: &Budget, options: &RunOptions) -> Result<Vec<CheckRecord>, RunError> {
+async fn slow_down(
+    bench: &Bench,
+    budget: &Budget,
+    options: &RunOptions,
+) -> Result<Vec<CheckRecord>, RunError> {
     let size = budget.size.or(budget.sizes.last().copied()).unwrap_or(1);
     let mut records: Vec<CheckRecord> = Vec::new();
     for extra in std::iter::once(0.0).chain((0..MAX_STEPS).map(|step| FACTOR.powi(step))) {
         let options = RunOptions {
-            env: vec![(runner::SLOWDOWN.into(), (extra / size as f64).to_string().into())],
+            env: vec![(
+                runner::SLOWDOWN.into(),
+                (extra / size as f64).to_string().into(),
+            )],
             ..options.clone()
         };
         records.extend(bench.measure(&[check_id(budget)], &options).await?);
         // A run that reached a limit has no figures.
-        if records.last().is_none_or(|record| record.measurement.is_none()) {
+        if records
+            .last()
+            .is_none_or(|record| record.measurement.is_none())
+        {
             break;
         }
     }
@@ -137,7 +163,9 @@ fn goes_from_passing_to_failing(verdicts: &[Verdict]) -> bool {
         Verdict::Inconclusive => 1,
         _ => 2,
     };
-    verdicts.first().map(rank) == Some(0) && verdicts.last().map(rank) == Some(2) && verdicts.is_sorted_by_key(rank)
+    verdicts.first().map(rank) == Some(0)
+        && verdicts.last().map(rank) == Some(2)
+        && verdicts.is_sorted_by_key(rank)
 }
 
 #[cfg(test)]
@@ -154,8 +182,18 @@ mod tests {
             Failed,
             TimedOut
         ]));
-        assert!(!goes_from_passing_to_failing(&[Passed, Failed, Inconclusive, TimedOut]));
-        assert!(!goes_from_passing_to_failing(&[Passed, Inconclusive, Passed, Failed]));
+        assert!(!goes_from_passing_to_failing(&[
+            Passed,
+            Failed,
+            Inconclusive,
+            TimedOut
+        ]));
+        assert!(!goes_from_passing_to_failing(&[
+            Passed,
+            Inconclusive,
+            Passed,
+            Failed
+        ]));
         assert!(!goes_from_passing_to_failing(&[Passed, Passed]));
         assert!(!goes_from_passing_to_failing(&[Failed, Failed]));
     }

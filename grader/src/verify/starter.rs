@@ -22,10 +22,15 @@ struct Locked {
 
 /// Returns a message for each difference between the `starter` manifest and the prebuilt crates.
 pub(super) fn check(course: &Course, exercise: &Exercise, starter: &str) -> Vec<String> {
-    compare(course, &exercise.crates, starter).unwrap_or_else(|error| vec![format!("cannot be checked: {error}")])
+    compare(course, &exercise.crates, starter)
+        .unwrap_or_else(|error| vec![format!("cannot be checked: {error}")])
 }
 
-fn compare(course: &Course, allowed: &[String], starter: &str) -> Result<Vec<String>, toml::de::Error> {
+fn compare(
+    course: &Course,
+    allowed: &[String],
+    starter: &str,
+) -> Result<Vec<String>, toml::de::Error> {
     let starter: Manifest = toml::from_str(starter)?;
     let root: Manifest = toml::from_str(&course.text("Cargo.toml").unwrap_or_default())?;
     let lockfile: Lockfile = toml::from_str(&course.text("Cargo.lock").unwrap_or_default())?;
@@ -46,7 +51,8 @@ fn compare(course: &Course, allowed: &[String], starter: &str) -> Result<Vec<Str
         .chain(&starter.dev_dependencies)
         .chain(&starter.build_dependencies)
     {
-        let is_published = |expected: &&Dependency| expected.detail().is_none_or(|detail| detail.path.is_none());
+        let is_published =
+            |expected: &&Dependency| expected.detail().is_none_or(|detail| detail.path.is_none());
         let Some(expected) = prebuilt.get(name).filter(is_published) else {
             continue;
         };
@@ -89,12 +95,16 @@ fn render(version: &str, dependency: &Dependency) -> String {
     let mut features = dependency.req_features().to_vec();
     features.sort();
     match (
-        dependency.detail().is_none_or(|detail| detail.default_features),
+        dependency
+            .detail()
+            .is_none_or(|detail| detail.default_features),
         features.is_empty(),
     ) {
         (true, true) => format!("{version:?}"),
         (true, false) => format!("{{ version = {version:?}, features = {features:?} }}"),
-        (false, _) => format!("{{ version = {version:?}, default-features = false, features = {features:?} }}"),
+        (false, _) => format!(
+            "{{ version = {version:?}, default-features = false, features = {features:?} }}"
+        ),
     }
 }
 
@@ -105,9 +115,17 @@ mod tests {
     #[test]
     fn other_versions_features_and_crates_are_reported() {
         let course = Course::embedded();
-        let starter = course.text("templates/ex21/Cargo.toml").expect("starter manifest");
-        let problems =
-            |text: &str| compare(&course, &["chrono", "tokio", "uuid"].map(String::from), text).expect("valid TOML");
+        let starter = course
+            .text("templates/ex21/Cargo.toml")
+            .expect("starter manifest");
+        let problems = |text: &str| {
+            compare(
+                &course,
+                &["chrono", "tokio", "uuid"].map(String::from),
+                text,
+            )
+            .expect("valid TOML")
+        };
         assert_eq!(problems(&starter), [""; 0]);
         for (from, to) in [
             ("default-features = false, ", ""),

@@ -17,12 +17,20 @@ use crate::model::rules::CourseRules;
 pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) -> Vec<Problem> {
     let id = &package.exercise.id;
     let mut found = check_settings(package, rules);
-    let original = course.text(&format!("exercises/{id}/statement.md")).unwrap_or_default();
+    let original = course
+        .text(&format!("exercises/{id}/statement.md"))
+        .unwrap_or_default();
     for language in Language::ALL {
         let path = statement::translation_path(id, language);
-        let is_required = rules.languages.iter().skip(1).any(|other| *other == language);
+        let is_required = rules
+            .languages
+            .iter()
+            .skip(1)
+            .any(|other| *other == language);
         let messages = match course.text(&path) {
-            Some(text) if is_required => compare_statements(&original, &text, &package.exercise.requirements),
+            Some(text) if is_required => {
+                compare_statements(&original, &text, &package.exercise.requirements)
+            }
             Some(_) => vec![format!(
                 "is not expected; list `{language}` after the first of `languages` in course.toml"
             )],
@@ -30,7 +38,11 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
             None => Vec::new(),
         };
         found.extend(messages.into_iter().map(|message| (path.clone(), message)));
-        if is_required || course.bytes(&translation::path(id.as_str(), language)).is_some() {
+        if is_required
+            || course
+                .bytes(&translation::path(id.as_str(), language))
+                .is_some()
+        {
             found.extend(check_starter(course, id.as_str(), language));
         }
     }
@@ -46,13 +58,16 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
 
 /// Returns the file and a message for each string of the TOML files that lacks a language.
 fn check_settings(package: &Package, rules: &CourseRules) -> Vec<(String, String)> {
-    let Package { exercise, rubric, .. } = package;
+    let Package {
+        exercise, rubric, ..
+    } = package;
     let mut found = Vec::new();
     let mut check = |file: &str, owner: &str, key: &str, text: &Text| {
         // A title such as "Raft" may be the same in all languages, but a sentence never is.
         let is_sentence = ["summary", "text", "hint"].contains(&key);
         for (index, language) in rules.languages.iter().enumerate() {
-            if !text.has(*language) || (is_sentence && index > 0 && matches!(text, Text::Plain(_))) {
+            if !text.has(*language) || (is_sentence && index > 0 && matches!(text, Text::Plain(_)))
+            {
                 found.push((
                     file.to_owned(),
                     format!("the {key} of `{owner}` has no `{language}` version; translate it"),
@@ -64,10 +79,16 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<(String, String
     check(&file, exercise.id.as_str(), "title", &exercise.title);
     check(&file, exercise.id.as_str(), "summary", &exercise.summary);
     for Requirement {
-        id, title, text, hint, ..
+        id,
+        title,
+        text,
+        hint,
+        ..
     } in &exercise.requirements
     {
-        title.iter().for_each(|title| check(&file, id, "title", title));
+        title
+            .iter()
+            .for_each(|title| check(&file, id, "title", title));
         check(&file, id, "text", text);
         hint.iter().for_each(|hint| check(&file, id, "hint", hint));
     }
@@ -86,14 +107,21 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<(String, String
         .iter()
         .flat_map(|requirement| &requirement.concepts)
         .collect();
-    for (code, concept) in codes.into_iter().filter_map(|code| rules.concepts.get_key_value(code)) {
+    for (code, concept) in codes
+        .into_iter()
+        .filter_map(|code| rules.concepts.get_key_value(code))
+    {
         check("rubrics/concepts.toml", code, "name", &concept.title);
         check("rubrics/concepts.toml", code, "topic", &concept.topic);
     }
     found
 }
 
-fn compare_statements(original: &str, translation: &str, requirements: &[Requirement]) -> Vec<String> {
+fn compare_statements(
+    original: &str,
+    translation: &str,
+    requirements: &[Requirement],
+) -> Vec<String> {
     let mut found = statement::validate(translation, requirements);
     let texts = [original, translation];
     for (part, [expected, actual]) in [
@@ -155,10 +183,18 @@ fn check_starter(course: &Course, id: &str, language: Language) -> Vec<(String, 
         let mut missing = String::new();
         for comment in comments::find(&path, &original) {
             let is_first = used.insert((path.clone(), comment.key.clone()));
-            if is_first && !comment.text.trim().is_empty() && translation.get(&path, &comment.key).is_none() {
+            if is_first
+                && !comment.text.trim().is_empty()
+                && translation.get(&path, &comment.key).is_none()
+            {
                 let entry = format!("{} = {}", comment.key, toml::Value::from(comment.text));
-                let message = format!("has no `{language}` version; translate this in [{path:?}] of {file}: {entry}");
-                found.push((format!("{folder}/{path}:{}", comment.lines.start + 1), message));
+                let message = format!(
+                    "has no `{language}` version; translate this in [{path:?}] of {file}: {entry}"
+                );
+                found.push((
+                    format!("{folder}/{path}:{}", comment.lines.start + 1),
+                    message,
+                ));
                 missing += &format!("{entry}\n");
             }
         }
@@ -166,18 +202,25 @@ fn check_starter(course: &Course, id: &str, language: Language) -> Vec<(String, 
             draft += &format!("\n[{path:?}]\n{missing}");
         }
         // A line inside a string can look like a comment.
-        let [expected, actual] = [&original, &translation.apply(&path, &original)].map(|text| code(&path, text));
+        let [expected, actual] =
+            [&original, &translation.apply(&path, &original)].map(|text| code(&path, text));
         if let Some(detail) = difference(&expected, &actual) {
-            found.push((file.clone(), format!("changes the code of `{path}`: {detail}")));
+            found.push((
+                file.clone(),
+                format!("changes the code of `{path}`: {detail}"),
+            ));
         }
     }
     if course.bytes(&file).is_none() && !draft.is_empty() {
-        let message = format!("is missing; create it from this text, and translate the strings:\n{draft}");
+        let message =
+            format!("is missing; create it from this text, and translate the strings:\n{draft}");
         return vec![(file, message)];
     }
     for (path, key, line) in translation.entries() {
         if !used.contains(&(path.to_owned(), key.to_owned())) {
-            let message = format!("`{key}` is stale: `{path}` no longer has that comment; update or remove it");
+            let message = format!(
+                "`{key}` is stale: `{path}` no longer has that comment; update or remove it"
+            );
             found.push((format!("{file}:{line}"), message));
         }
     }
@@ -190,7 +233,11 @@ fn code(path: &str, text: &str) -> Vec<String> {
         Some("rs" | "proto") => tokens(text),
         Some("toml") => {
             let table: toml::Table = text.parse().unwrap_or_default();
-            table.to_string().split_whitespace().map(str::to_owned).collect()
+            table
+                .to_string()
+                .split_whitespace()
+                .map(str::to_owned)
+                .collect()
         }
         _ => Vec::new(),
     }
@@ -203,7 +250,10 @@ fn tokens(code: &str) -> Vec<String> {
         Ok(stream) => flatten(stream, &mut tokens),
         // A statement may abbreviate its code, for example with an ellipsis.
         Err(_) => {
-            let lines: Vec<_> = code.lines().filter_map(|line| line.split("//").next()).collect();
+            let lines: Vec<_> = code
+                .lines()
+                .filter_map(|line| line.split("//").next())
+                .collect();
             let code = lines.join("\n");
             let parts = code.split("/*").filter_map(|part| part.rsplit("*/").next());
             tokens.extend(parts.flat_map(str::split_whitespace).map(str::to_owned));
@@ -239,9 +289,16 @@ fn flatten(stream: TokenStream, tokens: &mut Vec<String>) {
 /// Quotes both sequences around their first difference.
 fn difference(expected: &[String], actual: &[String]) -> Option<String> {
     const CONTEXT: usize = 5;
-    let at = (0..expected.len().max(actual.len())).find(|at| expected.get(*at) != actual.get(*at))?;
-    let quote = |words: &[String]| words[at.saturating_sub(CONTEXT)..words.len().min(at + CONTEXT)].join(" ");
-    Some(format!("expected `{}`, found `{}`", quote(expected), quote(actual)))
+    let at =
+        (0..expected.len().max(actual.len())).find(|at| expected.get(*at) != actual.get(*at))?;
+    let quote = |words: &[String]| {
+        words[at.saturating_sub(CONTEXT)..words.len().min(at + CONTEXT)].join(" ")
+    };
+    Some(format!(
+        "expected `{}`, found `{}`",
+        quote(expected),
+        quote(actual)
+    ))
 }
 
 #[cfg(test)]
@@ -254,7 +311,9 @@ mod tests {
         let course = Course::embedded();
         let Catalog { packages, rules } = Catalog::read(&course, &[]).unwrap();
         assert_eq!(rules.languages, Language::ALL);
-        let found = packages.values().flat_map(|package| problems(&course, package, &rules));
+        let found = packages
+            .values()
+            .flat_map(|package| problems(&course, package, &rules));
         let found: Vec<_> = found
             .map(|problem| format!("{}: {}", problem.location, problem.message))
             .collect();
@@ -271,10 +330,15 @@ mod tests {
         let (_, mut package) = packages.pop_first().unwrap();
         package.exercise.id = "untranslated".parse().unwrap();
         package.exercise.requirements[0].text = "Counters start at 0.".into();
-        package.exercise.requirements[1].title = Some(Text::Translated([(Language::English, "Merge".into())].into()));
+        package.exercise.requirements[1].title = Some(Text::Translated(
+            [(Language::English, "Merge".into())].into(),
+        ));
         let found = problems(&course, &package, &rules);
         assert_eq!(
-            found.iter().map(|problem| &problem.message).collect::<Vec<_>>(),
+            found
+                .iter()
+                .map(|problem| &problem.message)
+                .collect::<Vec<_>>(),
             [
                 "the text of `R1` has no `fr` version; translate it",
                 "the title of `R2` has no `fr` version; translate it",
@@ -293,7 +357,9 @@ mod tests {
         });
         let original = "prose R1\n```rust\n/// prose\nfn f(/* prose */) -> u8;\n```\n\
             ```rust\nfn g(… /* prose */); // prose\n```\n{{requirements}}\n{{points prose}}";
-        let compare = |from, to| compare_statements(original, &original.replace(from, to), &requirements).join("\n");
+        let compare = |from, to| {
+            compare_statements(original, &original.replace(from, to), &requirements).join("\n")
+        };
         assert_eq!(compare("prose", "l'énoncé"), "");
         assert!(compare("u8", "u16").contains("code blocks differ"));
         assert!(compare("fn g", "fn h").contains("code blocks differ"));
@@ -317,7 +383,10 @@ mod tests {
     /// Returns the text that `verify` proposes for a missing translation.
     fn draft(source: &str) -> String {
         let found = check(source, None).concat();
-        assert!(found.starts_with("templates/fr/lists.toml: is missing"), "{found}");
+        assert!(
+            found.starts_with("templates/fr/lists.toml: is missing"),
+            "{found}"
+        );
         found.split_once("\n\n").unwrap().1.to_owned()
     }
 
@@ -336,10 +405,16 @@ mod tests {
             "{missing}"
         );
         assert!(missing.ends_with("= \"Three\""), "{missing}");
-        let location = format!("templates/fr/lists.toml:{}: `f-", translated.lines().count());
+        let location = format!(
+            "templates/fr/lists.toml:{}: `f-",
+            translated.lines().count()
+        );
         assert!(stale.starts_with(&location), "{stale}");
 
-        assert_eq!(check(source, Some(&translated.replace("Deux", ""))).len(), 1);
+        assert_eq!(
+            check(source, Some(&translated.replace("Deux", ""))).len(),
+            1
+        );
         assert!(check(source, Some("[")).concat().contains("is invalid"));
     }
 

@@ -113,7 +113,10 @@ pub(super) async fn prove(
 
 fn key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
     let starter = format!("templates/{}/Cargo.toml", package.exercise.id);
-    let results = format!("test of {:?}", grader.cache_key(package, &case.sources, &case.scope));
+    let results = format!(
+        "test of {:?}",
+        grader.cache_key(package, &case.sources, &case.scope)
+    );
     Key::new(grader.env.course.digest(&[&starter]), &[&results])
 }
 
@@ -146,18 +149,28 @@ impl Prover<'_> {
         else {
             return Ok(None);
         };
-        let built = programs::compile(context, admitted, &Scope::Only(self.hidden_checks(case))).await?;
+        let built =
+            programs::compile(context, admitted, &Scope::Only(self.hidden_checks(case))).await?;
         Ok(built.ok().and_then(|programs| Some((programs.runner?, 0))))
     }
 
     fn hidden_checks(&self, case: &VerifyCase<'_>) -> Vec<CheckId> {
-        let all = self.context.package.checks.iter().map(|check| check.id.clone());
+        let all = self
+            .context
+            .package
+            .checks
+            .iter()
+            .map(|check| check.id.clone());
         all.filter(|id| id.kind() == CheckKind::Hidden && case.scope.contains(id))
             .collect()
     }
 
     /// Runs the checks that catch a mutant, with shrinking as in grading, until one offers a test.
-    async fn find_offer<'a>(&self, index: usize, mutant: Subject<'a>) -> Result<Option<Offer<'a>>, RunError> {
+    async fn find_offer<'a>(
+        &self,
+        index: usize,
+        mutant: Subject<'a>,
+    ) -> Result<Option<Offer<'a>>, RunError> {
         let case = mutant.0;
         if let Some(version) = self.build(mutant).await? {
             let programs = Programs {
@@ -170,8 +183,13 @@ impl Prover<'_> {
                 ..self.grader.options.clone()
             };
             for id in self.hidden_checks(case) {
-                let record = run::replay::whole_check(&self.context, &programs, id, &options).await?;
-                if let Some(body) = record.counterexample.as_ref().and_then(|example| example.test.clone()) {
+                let record =
+                    run::replay::whole_check(&self.context, &programs, id, &options).await?;
+                if let Some(body) = record
+                    .counterexample
+                    .as_ref()
+                    .and_then(|example| example.test.clone())
+                {
                     let name = format!("{}_{index}", record.id.name());
                     return Ok(Some(Offer {
                         case,
@@ -181,7 +199,12 @@ impl Prover<'_> {
                         body,
                     }));
                 }
-                tracing::debug!("{}: no test for {}: {}", case.location, record.id, record.detail);
+                tracing::debug!(
+                    "{}: no test for {}: {}",
+                    case.location,
+                    record.id,
+                    record.detail
+                );
             }
         }
         self.remember(case, None);
@@ -203,30 +226,45 @@ impl Prover<'_> {
                 offer.record.verdict,
                 "does not fail on the mutant",
             ));
-            runs.push((offer, reference, Verdict::Passed, "does not pass on the reference"));
+            runs.push((
+                offer,
+                reference,
+                Verdict::Passed,
+                "does not pass on the reference",
+            ));
         }
         runs.retain(|(_, version, ..)| Arc::ptr_eq(&version.0, runner));
-        let mut tests: Vec<_> = runs.iter().map(|(offer, ..)| (&*offer.name, &offer.record)).collect();
+        let mut tests: Vec<_> = runs
+            .iter()
+            .map(|(offer, ..)| (&*offer.name, &offer.record))
+            .collect();
         tests.dedup();
         let context = &self.context;
         let program = &TestCrate::new(context, runner, &tests)
             .compile(context, runner, "2024".to_owned())
             .await?;
-        let runs = runs.into_iter().map(|(offer, version, verdict, fault)| async move {
-            let problem = match program {
-                Ok(program) => {
-                    let output = program
-                        .confirm(context, &offer.name, verdict, select(version))
-                        .await?
-                        .err();
-                    output.map(|output| format!("the test for `{}` {fault}: {output}\n{}", offer.record.id, offer.body))
-                }
-                Err(error) => Some(format!(
-                    "the tests for counterexamples do not compile in the starter crate: {error}"
-                )),
-            };
-            Ok::<_, RunError>(problem.map(|message| (offer.case.location.clone(), message)))
-        });
+        let runs = runs
+            .into_iter()
+            .map(|(offer, version, verdict, fault)| async move {
+                let problem = match program {
+                    Ok(program) => {
+                        let output = program
+                            .confirm(context, &offer.name, verdict, select(version))
+                            .await?
+                            .err();
+                        output.map(|output| {
+                            format!(
+                                "the test for `{}` {fault}: {output}\n{}",
+                                offer.record.id, offer.body
+                            )
+                        })
+                    }
+                    Err(error) => Some(format!(
+                        "the tests for counterexamples do not compile in the starter crate: {error}"
+                    )),
+                };
+                Ok::<_, RunError>(problem.map(|message| (offer.case.location.clone(), message)))
+            });
         Ok(try_join_all(runs).await?.into_iter().flatten().collect())
     }
 }

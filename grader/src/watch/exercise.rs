@@ -49,9 +49,11 @@ impl<'a> Watched<'a> {
             current: RefCell::default(),
         };
         if let (Some(LoadOutcome::Received(sources)), Some(cache)) = (initial, &grader.cache)
-            && let Some(RunResults::Graded { checks, .. }) = cache.get(grader.cache_key(package, sources, &Scope::All))
+            && let Some(RunResults::Graded { checks, .. }) =
+                cache.get(grader.cache_key(package, sources, &Scope::All))
         {
-            let is_listed = |record: &&CheckRecord| package.checks.iter().any(|check| check.id == record.id);
+            let is_listed =
+                |record: &&CheckRecord| package.checks.iter().any(|check| check.id == record.id);
             for record in checks.iter().filter(is_listed) {
                 watched.remember(record);
             }
@@ -93,7 +95,12 @@ impl<'a> Watched<'a> {
                 }
                 let mut checks = self.current.take();
                 run::public::charge_uncompiled(&self.package.suite, &built, &mut checks);
-                checks.sort_by_cached_key(|record| self.package.checks.iter().position(|check| check.id == record.id));
+                checks.sort_by_cached_key(|record| {
+                    self.package
+                        .checks
+                        .iter()
+                        .position(|check| check.id == record.id)
+                });
                 RunResults::Graded {
                     checks,
                     findings: built.findings,
@@ -108,7 +115,12 @@ impl<'a> Watched<'a> {
     }
 
     /// Runs the public checks and the stored counterexamples, and then the hidden checks.
-    async fn run_functional(&self, context: &Context, programs: &Programs, started: Instant) -> Result<(), RunError> {
+    async fn run_functional(
+        &self,
+        context: &Context,
+        programs: &Programs,
+        started: Instant,
+    ) -> Result<(), RunError> {
         let options = &self.grader.options;
         let streaming = Streaming {
             context,
@@ -116,7 +128,12 @@ impl<'a> Watched<'a> {
             options,
             report: &|record| self.record(record),
         };
-        let stored = |record: &CheckRecord| Some((record.id.clone(), record.counterexample.as_ref()?.script.clone()?));
+        let stored = |record: &CheckRecord| {
+            Some((
+                record.id.clone(),
+                record.counterexample.as_ref()?.script.clone()?,
+            ))
+        };
         let cases: Vec<_> = self.history.borrow().values().filter_map(stored).collect();
         let replay = replay::counterexamples(context, programs, cases, options);
         let public = self.failures_first(CheckKind::Spec);
@@ -131,7 +148,9 @@ impl<'a> Watched<'a> {
             replayed: &replayed,
             elapsed: started.elapsed(),
         });
-        streaming.hidden(&self.failures_first(CheckKind::Hidden), hangs).await
+        streaming
+            .hidden(&self.failures_first(CheckKind::Hidden), hangs)
+            .await
     }
 
     fn failures_first(&self, kind: CheckKind) -> Vec<CheckId> {
@@ -165,7 +184,10 @@ impl<'a> Watched<'a> {
         if record.verdict == Verdict::Inconclusive {
             return None;
         }
-        let before = self.history.borrow_mut().insert(record.id.clone(), record.clone());
+        let before = self
+            .history
+            .borrow_mut()
+            .insert(record.id.clone(), record.clone());
         before.map(|before| before.verdict)
     }
 }

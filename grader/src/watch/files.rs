@@ -32,7 +32,9 @@ impl Files {
     pub fn watch(root: &Path, poll: bool) -> io::Result<Self> {
         let files = Self {
             root: root.to_owned(),
-            inotify: (!poll).then(|| AsyncFd::new(Inotify::init()?)).transpose()?,
+            inotify: (!poll)
+                .then(|| AsyncFd::new(Inotify::init()?))
+                .transpose()?,
         };
         files.add_folders()?;
         Ok(files)
@@ -60,19 +62,29 @@ impl Files {
                 read?;
             }
         }
-        if seen.intersects(EventMask::ISDIR | EventMask::Q_OVERFLOW | EventMask::MOVE_SELF | EventMask::IGNORED) {
+        if seen.intersects(
+            EventMask::ISDIR | EventMask::Q_OVERFLOW | EventMask::MOVE_SELF | EventMask::IGNORED,
+        ) {
             self.add_folders()?;
         }
         Ok(())
     }
 
     fn add_folders(&self) -> io::Result<()> {
-        let Some(inotify) = &self.inotify else { return Ok(()) };
-        let mask =
-            WatchMask::CLOSE_WRITE | WatchMask::CREATE | WatchMask::DELETE | WatchMask::MOVE | WatchMask::MOVE_SELF;
+        let Some(inotify) = &self.inotify else {
+            return Ok(());
+        };
+        let mask = WatchMask::CLOSE_WRITE
+            | WatchMask::CREATE
+            | WatchMask::DELETE
+            | WatchMask::MOVE
+            | WatchMask::MOVE_SELF;
         for folder in walk(&self.root).filter(|entry| entry.file_type().is_dir()) {
             if let Err(error) = inotify.get_ref().watches().add(folder.path(), mask)
-                && !matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::PermissionDenied)
+                && !matches!(
+                    error.kind(),
+                    io::ErrorKind::NotFound | io::ErrorKind::PermissionDenied
+                )
             {
                 return Err(error);
             }
@@ -84,7 +96,9 @@ impl Files {
 /// Returns when a Rust file in `folder` was last modified.
 pub(super) fn last_edit(folder: &Path) -> Option<SystemTime> {
     let sources = walk(folder).filter(|entry| entry.path().extension() == Some("rs".as_ref()));
-    sources.filter_map(|entry| entry.metadata().ok()?.modified().ok()).max()
+    sources
+        .filter_map(|entry| entry.metadata().ok()?.modified().ok())
+        .max()
 }
 
 fn walk(root: &Path) -> impl Iterator<Item = DirEntry> {
@@ -97,5 +111,8 @@ fn walk(root: &Path) -> impl Iterator<Item = DirEntry> {
 /// Matches build output, version control, and the swap and backup files of editors.
 fn is_ignored(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
-    name.starts_with(['.', '#']) || name.ends_with('~') || name == "target" || name == "node_modules"
+    name.starts_with(['.', '#'])
+        || name.ends_with('~')
+        || name == "target"
+        || name == "node_modules"
 }

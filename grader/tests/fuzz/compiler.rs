@@ -67,12 +67,17 @@ fn sensible(printed: &[u8]) -> Result<(), TestCaseError> {
             error
         );
         prop_assert!(error.rendered.chars().all(|c| c == '\n' || !c.is_control()));
-        prop_assert!(!error.message.contains(char::is_control) && error.file.split('/').all(|part| part != ".."));
+        prop_assert!(
+            !error.message.contains(char::is_control)
+                && error.file.split('/').all(|part| part != "..")
+        );
     }
     let findings = findings(&messages, Path::new("/here"));
     prop_assert!(findings.len() <= 200);
     for finding in findings {
-        prop_assert!(!finding.message.text.contains(char::is_control) && !finding.file.starts_with('/'));
+        prop_assert!(
+            !finding.message.text.contains(char::is_control) && !finding.file.starts_with('/')
+        );
     }
     Ok(())
 }

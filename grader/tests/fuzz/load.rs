@@ -76,12 +76,15 @@ fn plant(root: &Path, things: &[(Vec<Vec<u8>>, Thing)]) {
         // Entries that cannot be created are skipped.
         let inside = path.components().all(|part| part != Component::ParentDir);
         // Never write through an earlier link, which could lead out of the directory.
-        let mut folders = path.ancestors().skip(1).take_while(|folder| *folder != root);
+        let mut folders = path
+            .ancestors()
+            .skip(1)
+            .take_while(|folder| *folder != root);
         let straight = folders.all(|folder| !folder.is_symlink());
         let folder = straight
-            && path
-                .parent()
-                .is_some_and(|parent| parent.starts_with(root) && fs::create_dir_all(parent).is_ok());
+            && path.parent().is_some_and(|parent| {
+                parent.starts_with(root) && fs::create_dir_all(parent).is_ok()
+            });
         if inside && folder && path.symlink_metadata().is_err() {
             let _ = match thing {
                 Thing::File(bytes) => fs::write(&path, bytes),
@@ -112,19 +115,27 @@ fn sensible(submission: &Submission, limits: &LoadLimits) -> Result<(), TestCase
         match outcome {
             LoadOutcome::Received(sources) => {
                 // An upload of loose files has no `src` folder.
-                prop_assert!(sources.files.contains_key("src/lib.rs") || sources.files.contains_key("lib.rs"));
+                prop_assert!(
+                    sources.files.contains_key("src/lib.rs")
+                        || sources.files.contains_key("lib.rs")
+                );
                 prop_assert!(sources.files.len() <= limits.files);
                 let bytes: usize = sources.files.values().map(String::len).sum();
                 prop_assert!(bytes as u64 <= limits.total_bytes);
                 for path in sources.files.keys() {
                     prop_assert!(path.ends_with(".rs"), "{path}");
-                    prop_assert!(path.split('/').all(|part| part != ".." && !part.is_empty()), "{path}");
+                    prop_assert!(
+                        path.split('/').all(|part| part != ".." && !part.is_empty()),
+                        "{path}"
+                    );
                     // Distinct files must have distinct displayed names.
                     prop_assert!(!path.contains('\u{fffd}'), "{path}");
                 }
                 prop_assert!(sources.findings.len() <= 200, "{}", sources.findings.len());
             }
-            LoadOutcome::Malformed(findings) => prop_assert!(!findings.is_empty() && findings.len() <= 200),
+            LoadOutcome::Malformed(findings) => {
+                prop_assert!(!findings.is_empty() && findings.len() <= 200)
+            }
         }
     }
     prop_assert!(submission.ignored.len() <= 200);
@@ -171,7 +182,11 @@ fn the_number_of_files_is_bounded() {
         fs::write(src.join(format!("note{number}.txt")), "").unwrap();
         fs::write(root.path().join(format!("stray{number}")), "").unwrap();
     }
-    sensible(&read_all(root.path(), &LoadLimits::default()), &LoadLimits::default()).unwrap();
+    sensible(
+        &read_all(root.path(), &LoadLimits::default()),
+        &LoadLimits::default(),
+    )
+    .unwrap();
 }
 
 #[test]

@@ -21,13 +21,20 @@ fn cases(few: u32) -> ProptestConfig {
     };
     match std::env::var_os("PROPTEST_CASES") {
         Some(_) => usual,
-        None => ProptestConfig { cases: few, ..usual },
+        None => ProptestConfig {
+            cases: few,
+            ..usual
+        },
     }
 }
 
 /// Generates copies of a text with parts deleted, duplicated or replaced.
 fn damaged(text: &'static str, parts: &'static [&'static str]) -> impl Strategy<Value = String> {
-    let edit = (any::<prop::sample::Index>(), 0..40_usize, prop::sample::select(parts));
+    let edit = (
+        any::<prop::sample::Index>(),
+        0..40_usize,
+        prop::sample::select(parts),
+    );
     prop::collection::vec(edit, 0..6).prop_map(move |edits| {
         let mut text = text.to_owned();
         for (at, length, part) in edits {

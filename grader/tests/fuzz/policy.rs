@@ -12,7 +12,8 @@ use super::{cases, damaged};
 const TRIPLE: &str = "x86_64-unknown-linux-gnu";
 
 const PIECES: &[&str] = &[
-    "::", " use ", " as ", "*", "{}", "()", ",", ";", "#", "!", "<", ">", "=", "$", "é", "\n", "#[test]",
+    "::", " use ", " as ", "*", "{}", "()", ",", ";", "#", "!", "<", ">", "=", "$", "é", "\n",
+    "#[test]",
 ];
 
 const CODE: &str = "#![cfg_attr(unix, allow(\nunused))] use std::{fs as f, net::{self, *}};\n\
@@ -22,7 +23,8 @@ const MANIFEST: &str = "[package]\nname = 'x'\nversion.workspace = true\n[featur
                         [target.'cfg(unix)'.dependencies]\na = { version = '1', optional = true }\n";
 
 fn findings(code: &str, manifest: &str) -> Vec<Finding> {
-    let exercise = "id = 'ex00'\ntitle = 'T'\nsummary = 'S'\nentry = 'src/lib.rs'\nrequirement = []";
+    let exercise =
+        "id = 'ex00'\ntitle = 'T'\nsummary = 'S'\nentry = 'src/lib.rs'\nrequirement = []";
     let sources = Sources {
         files: [("src/lib.rs".to_owned(), code.to_owned())].into(),
         manifest: Some(manifest.to_owned()),

@@ -105,9 +105,20 @@ fn check_exercise(text: &str) -> Result<(), TestCaseError> {
 }
 
 fn check_rubric(text: &str) -> Result<(), TestCaseError> {
-    match rubric("rubric.toml", text, &id(), &checks(), &CourseRules::default()) {
+    match rubric(
+        "rubric.toml",
+        text,
+        &id(),
+        &checks(),
+        &CourseRules::default(),
+    ) {
         Ok(read) => {
-            let sum: Points = read.criteria().iter().filter(|c| !c.bonus).map(|c| c.possible()).sum();
+            let sum: Points = read
+                .criteria()
+                .iter()
+                .filter(|c| !c.bonus)
+                .map(|c| c.possible())
+                .sum();
             prop_assert_eq!(sum, Points::FULL);
             let owned: BTreeSet<_> = read
                 .criteria()
@@ -167,7 +178,16 @@ fn oversized_files_are_rejected() {
         (0..20_000).map(|n| format!("k{n} = 1\n")).collect(),
     ] {
         assert!(read_exercise(&text).is_err());
-        assert!(rubric("rubric.toml", &text, &id(), &checks(), &CourseRules::default()).is_err());
+        assert!(
+            rubric(
+                "rubric.toml",
+                &text,
+                &id(),
+                &checks(),
+                &CourseRules::default()
+            )
+            .is_err()
+        );
     }
     assert!(started.elapsed().as_secs() < 60, "{:?}", started.elapsed());
 }

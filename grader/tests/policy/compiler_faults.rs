@@ -7,7 +7,11 @@ use sandbox::{Clock, Sandbox, ScriptedSandbox, Termination};
 
 use crate::{Fixture, real_sandbox};
 
-fn compile_with(fixture: &Fixture, script: &'static str, wall_seconds: u64) -> Result<Compiled, BuildError> {
+fn compile_with(
+    fixture: &Fixture,
+    script: &'static str,
+    wall_seconds: u64,
+) -> Result<Compiled, BuildError> {
     let real = real_sandbox();
     let stand_in = ScriptedSandbox::new(move |job| {
         let mut job = job.clone();
@@ -24,7 +28,11 @@ fn compile_with(fixture: &Fixture, script: &'static str, wall_seconds: u64) -> R
 fn a_compiler_that_hits_a_limit_or_crashes_gives_a_verdict() {
     let fixture = Fixture::new();
     for (script, wall_seconds, expected) in [
-        ("exec sleep 60", 1, Termination::TimedOut(Clock::Wall).to_string()),
+        (
+            "exec sleep 60",
+            1,
+            Termination::TimedOut(Clock::Wall).to_string(),
+        ),
         ("kill -ABRT $$", 60, Termination::Signalled(6).to_string()),
         // Depending on the host, the allocation fails or the job is killed.
         (

@@ -47,7 +47,11 @@ fn crates_get_their_expected_results() {
             ("src/binary.rs", b"\0\xff"),
             ("src/draft.rs", b"use std::fs as _;"),
         ];
-        files.extend(case.files.iter().map(|(path, text)| (path.as_str(), text.as_bytes())));
+        files.extend(
+            case.files
+                .iter()
+                .map(|(path, text)| (path.as_str(), text.as_bytes())),
+        );
         let compiled = fixture.compile(&sandbox, &files).unwrap();
         let details = format!("{compiled:?}");
         if summarize(compiled) != case.expect {

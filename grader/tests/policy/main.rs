@@ -37,7 +37,11 @@ impl Fixture {
     }
 
     /// Loads and compiles a crate. Of two files with the same path, the later one is used.
-    fn compile(&self, sandbox: &dyn Sandbox, files: &[(&str, &[u8])]) -> Result<Compiled, BuildError> {
+    fn compile(
+        &self,
+        sandbox: &dyn Sandbox,
+        files: &[(&str, &[u8])],
+    ) -> Result<Compiled, BuildError> {
         let submission = TempDir::new().unwrap();
         for (path, bytes) in files {
             let path = submission.path().join("ex00").join(path);
@@ -48,7 +52,8 @@ impl Fixture {
                     allowed_lints = ['non_camel_case_types']";
         let exercise: Exercise = toml::from_str(text).unwrap();
         let course = BTreeMap::from([(exercise.id.clone(), exercise.clone())]);
-        let mut loaded = load::read(submission.path(), &course, &[], &[], &LoadLimits::default()).unwrap();
+        let mut loaded =
+            load::read(submission.path(), &course, &[], &[], &LoadLimits::default()).unwrap();
         let Some(LoadOutcome::Received(sources)) = loaded.exercises.remove(&exercise.id) else {
             panic!("not loaded")
         };

@@ -54,7 +54,9 @@ impl Fault {
     /// Returns all faults. Shortages vary most, so each is listed three times.
     pub fn all() -> Result<Vec<Self>> {
         if !geteuid().is_root() {
-            return Err("the fault campaign mounts disks and creates control groups; run it as root".into());
+            return Err(
+                "the fault campaign mounts disks and creates control groups; run it as root".into(),
+            );
         }
         let of_processes = [Self::Kill, Self::Stop, Self::Fail].map(|fault| Role::ALL.map(fault));
         let shortages = [Resource::Memory, Resource::Tasks, Resource::Disk].map(Self::Shortage);
@@ -77,7 +79,11 @@ impl Fault {
     }
 
     /// Grades `upload` under this fault, and describes the fault. Returns `None` if it came too late.
-    pub fn inject(self, upload: &Upload<'_>, random: &mut StdRng) -> Result<Option<(String, Ending)>> {
+    pub fn inject(
+        self,
+        upload: &Upload<'_>,
+        random: &mut StdRng,
+    ) -> Result<Option<(String, Ending)>> {
         let role = match self {
             Self::Kill(role) | Self::Stop(role) | Self::Fail(role) => role,
             Self::Shortage(resource) => return run_short(resource, upload, random),
@@ -91,7 +97,12 @@ impl Fault {
         Ok(detail.map(|detail| (detail, ending)))
     }
 
-    fn apply(self, pid: Pid, running: &mut Running<'_>, random: &mut StdRng) -> Result<Option<String>> {
+    fn apply(
+        self,
+        pid: Pid,
+        running: &mut Running<'_>,
+        random: &mut StdRng,
+    ) -> Result<Option<String>> {
         Ok(match self {
             Self::Kill(_) => {
                 let signals = [
@@ -106,7 +117,11 @@ impl Fault {
             }
             Self::Stop(_) if kill(pid, Signal::SIGSTOP).is_ok() => {
                 let short = Duration::from_millis(random.gen_range(50..3000));
-                let time = if random.gen_bool(0.3) { LONG_STOP } else { short };
+                let time = if random.gen_bool(0.3) {
+                    LONG_STOP
+                } else {
+                    short
+                };
                 running.wait_until(running.started.elapsed() + time)?;
                 // If the process was killed meanwhile, its ID may belong to another one by now.
                 if running
@@ -125,7 +140,9 @@ impl Fault {
                 // Root in a container may not change the limits of another user's process.
                 let mut prlimit = Command::new("prlimit");
                 prlimit.uid(owner.uid()).gid(owner.gid());
-                prlimit.args([&format!("--pid={pid}"), limit]).stderr(Stdio::null());
+                prlimit
+                    .args([&format!("--pid={pid}"), limit])
+                    .stderr(Stdio::null());
                 prlimit.status()?.success().then(|| limit.to_owned())
             }
             Self::Stop(_) | Self::Shortage(_) => None,
@@ -134,21 +151,36 @@ impl Fault {
 }
 
 /// Waits for a random process with `role`, and for a random moment of its life.
-fn wait_for(role: Role, subject: &Subject, running: &mut Running<'_>, random: &mut StdRng) -> Result<Option<Pid>> {
-    let usual: Vec<_> = subject.processes.iter().filter(|seen| seen.0 == role).collect();
+fn wait_for(
+    role: Role,
+    subject: &Subject,
+    running: &mut Running<'_>,
+    random: &mut StdRng,
+) -> Result<Option<Pid>> {
+    let usual: Vec<_> = subject
+        .processes
+        .iter()
+        .filter(|seen| seen.0 == role)
+        .collect();
     let skipped = random.gen_range(0..usual.len());
-    let delay = usual
-        .choose(random)
-        .map_or(Duration::ZERO, |seen| seen.1.mul_f64(random.gen_range(0.0..0.8)));
+    let delay = usual.choose(random).map_or(Duration::ZERO, |seen| {
+        seen.1.mul_f64(random.gen_range(0.0..0.8))
+    });
     let (mut seen, mut chosen) = (BTreeSet::new(), None);
     while let Some(processes) = running.poll()? {
-        let alive: Vec<Pid> = processes.iter().filter(|it| it.1 == role).map(|it| it.0).collect();
+        let alive: Vec<Pid> = processes
+            .iter()
+            .filter(|it| it.1 == role)
+            .map(|it| it.0)
+            .collect();
         let new = alive.iter().copied().filter(|pid| seen.insert(*pid)).last();
         match chosen {
             None if seen.len() > skipped => chosen = new.map(|pid| (pid, Instant::now())),
             None => {}
             // The chosen process has ended, so take any other.
-            Some((pid, _)) if !alive.contains(&pid) && !alive.is_empty() => return Ok(Some(alive[0])),
+            Some((pid, _)) if !alive.contains(&pid) && !alive.is_empty() => {
+                return Ok(Some(alive[0]));
+            }
             Some(_) => {}
         }
         if let Some((pid, since)) = chosen
@@ -162,7 +194,11 @@ fn wait_for(role: Role, subject: &Subject, running: &mut Running<'_>, random: &m
 }
 
 /// Grades under a shortage that starts at a random moment, and lasts briefly or to the end.
-fn run_short(resource: Resource, upload: &Upload<'_>, random: &mut StdRng) -> Result<Option<(String, Ending)>> {
+fn run_short(
+    resource: Resource,
+    upload: &Upload<'_>,
+    random: &mut StdRng,
+) -> Result<Option<(String, Ending)>> {
     let shortage = Shortage::prepare(resource, upload.directory())?;
     let amount = resource.choose_amount(random);
     let start = upload
@@ -179,5 +215,10 @@ fn run_short(resource: Resource, upload: &Upload<'_>, random: &mut StdRng) -> Re
         shortage.lift()?;
     }
     let ending = running.finish()?;
-    Ok(began.then(|| (format!("{amount} from {start:.1?} for {length:.1?}"), ending)))
+    Ok(began.then(|| {
+        (
+            format!("{amount} from {start:.1?} for {length:.1?}"),
+            ending,
+        )
+    }))
 }

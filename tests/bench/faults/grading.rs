@@ -96,7 +96,9 @@ impl Subject {
             text.insert_str(start + text[start..].find('{').ok_or("no body")? + 1, code);
         }
         let mut subject = Self {
-            name: edit.map_or(sample.to_owned(), |(_, code)| format!("{sample} + `{code:.24}`")),
+            name: edit.map_or(sample.to_owned(), |(_, code)| {
+                format!("{sample} + `{code:.24}`")
+            }),
             processes: Vec::new(),
             duration: Duration::ZERO,
             program: program.to_owned(),
@@ -122,11 +124,17 @@ impl Subject {
             }
         }
         let (duration, [stdout, stderr]) = (running.started.elapsed(), running.output()?);
-        let card: Value = serde_json::from_str(&stdout).map_err(|_| format!("{sample}: {stderr}"))?;
+        let card: Value =
+            serde_json::from_str(&stdout).map_err(|_| format!("{sample}: {stderr}"))?;
         if card["provisional"] == true {
             return Err(format!("the undisturbed mark of {sample} is provisional").into());
         }
-        eprintln!("{}: mark {}, {} processes", subject.name, card["mark"], seen.len());
+        eprintln!(
+            "{}: mark {}, {} processes",
+            subject.name,
+            card["mark"],
+            seen.len()
+        );
         (subject.results, subject.duration) = (results(&card), duration);
         subject.processes = seen
             .into_iter()
@@ -145,7 +153,11 @@ impl Subject {
             } else {
                 String::new()
             };
-            let path = directory.path().join("upload").join(&self.exercise).join(path);
+            let path = directory
+                .path()
+                .join("upload")
+                .join(&self.exercise)
+                .join(path);
             crate::stage::write(&path, format!("{text}{comment}").as_bytes())?;
         }
         Ok(Upload {
@@ -228,7 +240,8 @@ impl Running<'_> {
         Ok(match status.code() {
             _ if found == *wanted => Ending::Same,
             Some(0)
-                if card["provisional"] == true && differences(&found, wanted).all(|it| it.contains("inconclusive")) =>
+                if card["provisional"] == true
+                    && differences(&found, wanted).all(|it| it.contains("inconclusive")) =>
             {
                 Ending::NoMark("provisional".to_owned())
             }
@@ -257,7 +270,9 @@ impl Running<'_> {
 fn results(card: &Value) -> Value {
     let exercise = &card["exercises"][0];
     let checks = exercise["checks"].as_array().into_iter().flatten();
-    let verdicts: Vec<_> = checks.map(|check| json!([check["id"], check["verdict"]])).collect();
+    let verdicts: Vec<_> = checks
+        .map(|check| json!([check["id"], check["verdict"]]))
+        .collect();
     json!({ "mark": card["mark"], "state": exercise["state"], "verdicts": verdicts })
 }
 

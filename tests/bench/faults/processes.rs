@@ -33,16 +33,20 @@ impl Role {
         let line = String::from_utf8(fs::read(format!("/proc/{pid}/cmdline")).ok()?).ok()?;
         let mut words = line.split('\0');
         let program = words.next()?;
-        Some(match (Path::new(program).file_name()?.to_str()?, words.next()?) {
-            (_, "__sandbox") if words.next()?.contains("\"stage\":\"supervise\"") => Self::Supervisor,
-            ("rustc", "--crate-name") => Self::Compiler,
-            ("cc" | "collect2" | "ld" | "ld.lld" | "rust-lld", _) => Self::Linker,
-            (_, "--exact" | "--list" | "scripts" | "trace") => Self::Runner,
-            (_, "work") => Self::Bench,
-            (_, "grade") => Self::Grader,
-            (_, "") if program.contains(".judge/") => Self::Judge,
-            _ => return None,
-        })
+        Some(
+            match (Path::new(program).file_name()?.to_str()?, words.next()?) {
+                (_, "__sandbox") if words.next()?.contains("\"stage\":\"supervise\"") => {
+                    Self::Supervisor
+                }
+                ("rustc", "--crate-name") => Self::Compiler,
+                ("cc" | "collect2" | "ld" | "ld.lld" | "rust-lld", _) => Self::Linker,
+                (_, "--exact" | "--list" | "scripts" | "trace") => Self::Runner,
+                (_, "work") => Self::Bench,
+                (_, "grade") => Self::Grader,
+                (_, "") if program.contains(".judge/") => Self::Judge,
+                _ => return None,
+            },
+        )
     }
 }
 

@@ -46,7 +46,10 @@ impl Shortage {
     /// Creates the group or the disk, without a limit. `scratch` must have a unique name.
     pub fn prepare(resource: Resource, scratch: &Path) -> Result<Self> {
         let (controller, limits) = match resource {
-            Resource::Memory => ("memory", [("memory.limit_in_bytes", "-1"), ("memory.max", "max")]),
+            Resource::Memory => (
+                "memory",
+                [("memory.limit_in_bytes", "-1"), ("memory.max", "max")],
+            ),
             Resource::Tasks => ("pids", [("pids.max", "max"); 2]),
             Resource::Disk => {
                 let directory = scratch.join("disk");
@@ -58,7 +61,10 @@ impl Shortage {
                     MsFlags::empty(),
                     Some("size=128m,mode=1777"),
                 )?;
-                return Ok(Self { directory, limit: None });
+                return Ok(Self {
+                    directory,
+                    limit: None,
+                });
             }
         };
         let groups = fs::read_to_string("/proc/self/cgroup")?;
@@ -69,8 +75,12 @@ impl Shortage {
             Some((_, own)) => (format!("{CGROUPS}/{controller}{own}"), limits[0]),
             None => (CGROUPS.to_owned(), limits[1]),
         };
-        let directory = Path::new(&parent).join(format!("faults{}", scratch.file_name().unwrap_or_default().display()));
-        fs::create_dir(&directory).map_err(|error| format!("cannot create `{}`: {error}", directory.display()))?;
+        let directory = Path::new(&parent).join(format!(
+            "faults{}",
+            scratch.file_name().unwrap_or_default().display()
+        ));
+        fs::create_dir(&directory)
+            .map_err(|error| format!("cannot create `{}`: {error}", directory.display()))?;
         Ok(Self {
             directory,
             limit: Some(limit),
@@ -82,9 +92,14 @@ impl Shortage {
         let directory = self.directory.display().to_string();
         match self.limit {
             None => vec![format!("TMPDIR={directory}")],
-            Some(_) => ["sh", "-c", "echo 0 > \"$0/cgroup.procs\" && exec \"$@\"", &directory]
-                .map(String::from)
-                .into(),
+            Some(_) => [
+                "sh",
+                "-c",
+                "echo 0 > \"$0/cgroup.procs\" && exec \"$@\"",
+                &directory,
+            ]
+            .map(String::from)
+            .into(),
         }
     }
 

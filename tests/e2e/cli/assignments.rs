@@ -21,7 +21,10 @@ fn arg(path: &Path) -> &str {
 #[test]
 fn assignments_decide_which_exercises_count_and_when_they_are_due() {
     let (work, rubrics) = (scratch(), scratch());
-    copy(&Sample::named("ex00", "perfect").directory(), &work.path().join("ex00"));
+    copy(
+        &Sample::named("ex00", "perfect").directory(),
+        &work.path().join("ex00"),
+    );
     let course = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap()
         + "[[assignment]]\nname = 'one'\nexercises = ['ex00', 'ex01']\ndue = 2026-10-24T23:59:00\n"
         + "[[assignment]]\nname = 'two'\nexercises = ['ex02']\nrelease = 2026-11-01\n";
@@ -30,16 +33,26 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
         let mut command = command();
         command.args(["grade", arg(work.path()), "--rubrics", arg(rubrics.path())]);
         command.args(["-f", "json", "--submitted-at", "2026-10-25T22:30:00Z"]);
-        command.env("TZ", "Asia/Tokyo").args(options.split_whitespace());
+        command
+            .env("TZ", "Asia/Tokyo")
+            .args(options.split_whitespace());
         finish(command)
     };
     let card = run("--assignment one --fail-under 45").expect(0).json();
-    assert_eq!((&card["assignment"], &card["mark"]), (&json!("one"), &json!(45.0)));
-    let errors = run("--assignment one --fail-under-each 90").expect(1).stderr;
+    assert_eq!(
+        (&card["assignment"], &card["mark"]),
+        (&json!("one"), &json!(45.0))
+    );
+    let errors = run("--assignment one --fail-under-each 90")
+        .expect(1)
+        .stderr;
     assert!(errors.contains("below 90: ex01 (not submitted)\n"));
     let released = run("").expect(0).stdout;
     // JUnit reports need the IDs of their checks, which take half of this.
-    assert!(released.len() < 200_000, "missing exercises take little space");
+    assert!(
+        released.len() < 200_000,
+        "missing exercises take little space"
+    );
     let released: serde_json::Value = serde_json::from_str(&released).unwrap();
     let exercises = released["exercises"].as_array().unwrap();
     assert!(exercises.iter().all(|exercise| exercise["id"] != "ex02"));
@@ -75,6 +88,9 @@ fn switching_extensions_off_changes_marks_statements_and_public_tests() {
     moulinette(["init", arg(work.path()), "--course", arg(course.path())]).expect(0);
     let read = |name| fs::read_to_string(work.path().join(name)).unwrap();
     let statement = read("ex00/STATEMENT.md");
-    assert!(statement.contains("Encoding.** *(extension, 0 pt)*") && !statement.contains("| Byte encoding"));
+    assert!(
+        statement.contains("Encoding.** *(extension, 0 pt)*")
+            && !statement.contains("| Byte encoding")
+    );
     assert!(read("ex00/tests/spec.rs").contains("not graded\"]\nfn test_serialization_roundtrip"));
 }

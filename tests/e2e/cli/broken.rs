@@ -38,13 +38,19 @@ fn call(course: &Path) -> Outcome {
         .arg(course)
         .arg(Sample::named("ex00", "perfect").directory());
     let outcome = finish(command).expect(3);
-    assert_eq!(outcome.stdout, "", "nothing was graded, nothing is reported");
+    assert_eq!(
+        outcome.stdout, "",
+        "nothing was graded, nothing is reported"
+    );
     outcome
 }
 
 /// Returns the 1-based number and the text of the first line that contains `part`.
 fn line<'t>(text: &'t str, part: &str) -> (usize, &'t str) {
-    let found = text.lines().enumerate().find(|(_, line)| line.contains(part));
+    let found = text
+        .lines()
+        .enumerate()
+        .find(|(_, line)| line.contains(part));
     found
         .map(|(at, line)| (at + 1, line))
         .expect("the text has such a line")
@@ -76,7 +82,11 @@ fn an_invalid_value_is_shown_with_its_line() {
         "{}",
         outcome.stderr
     );
-    assert!(outcome.stderr.contains("network = \"internet\""), "{}", outcome.stderr);
+    assert!(
+        outcome.stderr.contains("network = \"internet\""),
+        "{}",
+        outcome.stderr
+    );
 }
 
 #[test]
@@ -100,13 +110,19 @@ fn a_rubric_with_an_unknown_check_shows_the_line() {
     let original = fs::read_to_string(repository().join("rubrics/ex00.toml")).expect("it is there");
     let (at, owner) = line(&original, "checks = [");
     let renamed = owner.replacen('[', "[\"spec/no_such_check\", ", 1);
-    let outcome = with_edited("rubrics/ex00.toml", |text| text.replacen(owner, &renamed, 1));
+    let outcome = with_edited("rubrics/ex00.toml", |text| {
+        text.replacen(owner, &renamed, 1)
+    });
     assert!(
         outcome.stderr.contains(&format!("rubrics/ex00.toml:{at}:")),
         "{}",
         outcome.stderr
     );
-    assert!(outcome.stderr.contains(renamed.trim()), "{}", outcome.stderr);
+    assert!(
+        outcome.stderr.contains(renamed.trim()),
+        "{}",
+        outcome.stderr
+    );
     assert!(outcome.stderr.contains("help:"), "{}", outcome.stderr);
 }
 
@@ -139,13 +155,27 @@ fn a_judge_that_does_not_compile_is_a_mistake_of_the_course() {
 fn an_invalid_rubrics_directory_is_refused() {
     let place = scratch();
     let sample = Sample::named("ex00", "does-not-compile");
-    let call = || grade(&sample, ["--rubrics", place.path().to_str().expect("a plain path")]).expect(2);
+    let call = || {
+        grade(
+            &sample,
+            ["--rubrics", place.path().to_str().expect("a plain path")],
+        )
+        .expect(2)
+    };
     assert!(call().stderr.contains("holds no rubric"));
     let rubric = repository().join("rubrics/ex00.toml");
     symlink(&rubric, place.path().join("EX00.toml")).expect("a link can be made");
     assert!(call().stderr.contains("EX00.toml` matches no rubric"));
-    fs::rename(place.path().join("EX00.toml"), place.path().join("ex00.toml")).expect("it can be renamed");
-    grade(&sample, ["--rubrics", place.path().to_str().expect("a plain path")]).expect(0);
+    fs::rename(
+        place.path().join("EX00.toml"),
+        place.path().join("ex00.toml"),
+    )
+    .expect("it can be renamed");
+    grade(
+        &sample,
+        ["--rubrics", place.path().to_str().expect("a plain path")],
+    )
+    .expect(0);
 }
 
 #[test]

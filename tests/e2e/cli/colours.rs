@@ -17,7 +17,15 @@ const ESCAPE: char = '\x1b';
 #[ignore = "grades many times"]
 fn the_report_and_the_progress_do_not_mix() {
     let sample = Sample::named("ex00", "does-not-compile");
-    for format in ["json", "terminal", "markdown", "junit", "github", "html", "gradescope"] {
+    for format in [
+        "json",
+        "terminal",
+        "markdown",
+        "junit",
+        "github",
+        "html",
+        "gradescope",
+    ] {
         let outcome = grade(&sample, ["--no-cache", "--format", format]).expect(0);
         let progress = |line: &str| line.starts_with("ex00: ") || line.starts_with("waiting for ");
         assert!(
@@ -26,7 +34,8 @@ fn the_report_and_the_progress_do_not_mix() {
             outcome.stderr
         );
         assert!(
-            !outcome.stdout.is_empty() && !outcome.stdout.lines().any(|line| line == "ex00: graded"),
+            !outcome.stdout.is_empty()
+                && !outcome.stdout.lines().any(|line| line == "ex00: graded"),
             "{format}: {}",
             outcome.stdout
         );
@@ -47,7 +56,10 @@ fn a_pipe_gets_colours_only_if_asked() {
     let json = grade(&sample, ["--color", "always", "--format", "json"])
         .expect(0)
         .stdout;
-    assert!(!json.contains(ESCAPE), "colours are for reports that people read");
+    assert!(
+        !json.contains(ESCAPE),
+        "colours are for reports that people read"
+    );
 }
 
 #[test]

@@ -4,7 +4,9 @@ use std::fs;
 
 use super::{grade, snapshot};
 use crate::schema;
-use crate::support::{Sample, command, exercises_below, finish, moulinette, names, repository, scratch};
+use crate::support::{
+    Sample, command, exercises_below, finish, moulinette, names, repository, scratch,
+};
 
 #[test]
 fn every_command_explains_itself() {
@@ -79,12 +81,19 @@ fn list_names_every_exercise_with_its_concepts() {
 fn show_gives_the_statement_and_the_checks_of_each_requirement() {
     for id in exercises_below("exercises") {
         let shown = moulinette(["show", &id]).expect(0).stdout;
-        let statement = fs::read_to_string(repository().join(format!("exercises/{id}/statement.md")))
-            .expect("an exercise has a statement");
+        let statement =
+            fs::read_to_string(repository().join(format!("exercises/{id}/statement.md")))
+                .expect("an exercise has a statement");
         for line in statement.lines() {
-            assert_eq!(shown.contains(line), !line.starts_with("{{"), "{id}: {line}");
+            assert_eq!(
+                shown.contains(line),
+                !line.starts_with("{{"),
+                "{id}: {line}"
+            );
         }
-        let (_, checks) = shown.split_once("Checks by requirement").expect("a list of checks");
+        let (_, checks) = shown
+            .split_once("Checks by requirement")
+            .expect("a list of checks");
         for part in ["\nR1 (", " 5.4.", "  spec/", "  hidden/"] {
             assert!(checks.contains(part), "{id}: {checks}");
         }
@@ -102,7 +111,9 @@ fn schema_prints_json_schemas() {
             "{kind}: {schema}"
         );
         assert!(
-            schema["properties"].as_object().is_some_and(|all| !all.is_empty()),
+            schema["properties"]
+                .as_object()
+                .is_some_and(|all| !all.is_empty()),
             "{kind}: {schema}"
         );
     }
@@ -137,7 +148,10 @@ fn doctor_says_what_the_machine_has() {
 fn kit_status_says_what_is_built() {
     let built = moulinette(["kit", "build", "ex00"]).expect(0);
     let status = moulinette(["kit", "status"]).expect(0).stdout;
-    assert!(status.lines().any(|line| line == "ex00  complete"), "{status}");
+    assert!(
+        status.lines().any(|line| line == "ex00  complete"),
+        "{status}"
+    );
     let directory = status
         .lines()
         .find_map(|line| line.strip_prefix("directory "))
@@ -159,7 +173,13 @@ fn starter_crates_are_written_once_and_earn_next_to_nothing() {
         finish(command).expect(0)
     };
     snapshot("init", &call(&["ex00"]), &[(&target, "[work]")]);
-    let crates = || Vec::from_iter(names(&target).into_iter().filter(|name| name.starts_with("ex")));
+    let crates = || {
+        Vec::from_iter(
+            names(&target)
+                .into_iter()
+                .filter(|name| name.starts_with("ex")),
+        )
+    };
     assert_eq!(crates(), ["ex00"]);
     assert!(target.join("ex00/STATEMENT.md").is_file());
     fs::write(target.join("ex00/src/lib.rs"), "// my work\n").expect("it can be written");
@@ -182,7 +202,10 @@ fn starter_crates_are_written_once_and_earn_next_to_nothing() {
         .args(["grade", "--exercise", "ex00", "--format", "json"])
         .arg(&target);
     let card = finish(grade).expect(0).json();
-    assert_eq!(card["exercises"][0]["state"], "graded", "a starter crate compiles");
+    assert_eq!(
+        card["exercises"][0]["state"], "graded",
+        "a starter crate compiles"
+    );
     assert!(
         card["mark"].as_f64().is_some_and(|mark| mark < 10.0),
         "{}",
@@ -201,7 +224,8 @@ fn the_card_is_also_written_to_a_file() {
         "standard output has the terminal report"
     );
     let card: serde_json::Value =
-        serde_json::from_str(&fs::read_to_string(&file).expect("it was written")).expect("it is JSON");
+        serde_json::from_str(&fs::read_to_string(&file).expect("it was written"))
+            .expect("it is JSON");
     assert_eq!(card["exercises"][0]["id"], "ex00");
     let shown = grade(&sample, ["--format", "json"]).expect(0).json();
     assert_eq!(card["exercises"], shown["exercises"]);

@@ -25,7 +25,11 @@ fn run(directory: &Path, arguments: &str) -> Outcome {
 
 #[test]
 fn the_last_line_names_the_failed_gate() {
-    for gate in ["--fail-under 71.5", "--fail-under-each 71.5", "--fail-on-critical"] {
+    for gate in [
+        "--fail-under 71.5",
+        "--fail-under-each 71.5",
+        "--fail-on-critical",
+    ] {
         for (options, passed) in [("--lang en", "passed"), ("--lang fr -q", "validé")] {
             let outcome = grade(&capped(), format!("{gate} {options}").split(' ')).expect(1);
             for line in [last_line(&outcome.stdout), last_line(&outcome.stderr)] {
@@ -36,7 +40,9 @@ fn the_last_line_names_the_failed_gate() {
     let json = grade(&capped(), ["--fail-on-critical", "-q", "-f", "json"]).expect(1);
     assert_eq!(json.json()["gates"][0]["outcome"], "failed");
     assert!(last_line(&json.stderr).ends_with("--fail-on-critical"));
-    let met = grade(&capped(), ["--fail-under", "pass-mark"]).expect(0).stdout;
+    let met = grade(&capped(), ["--fail-under", "pass-mark"])
+        .expect(0)
+        .stdout;
     assert!(met.contains("Gates met: --fail-under 50"), "{met}");
 }
 
@@ -44,7 +50,10 @@ fn the_last_line_names_the_failed_gate() {
 fn only_a_successful_run_replaces_its_baseline() {
     let place = scratch();
     let root = place.path();
-    copy(&Sample::named("ex00", "perfect").directory(), &root.join("good/ex00"));
+    copy(
+        &Sample::named("ex00", "perfect").directory(),
+        &root.join("good/ex00"),
+    );
     copy(&capped().directory(), &root.join("bad/ex00"));
     run(root, "grade good -e ex00 --baseline card.json -o card.json").expect(2);
     run(root, "grade good -e ex00 -o card.json").expect(0);
@@ -59,16 +68,24 @@ fn only_a_successful_run_replaces_its_baseline() {
         ("good -e ex01 -o card.json", 0),
         ("good -e ex00 --report junit=card.json", 2),
     ] {
-        let outcome = run(root, &format!("grade {arguments} -q --baseline card.json")).expect(status);
+        let outcome =
+            run(root, &format!("grade {arguments} -q --baseline card.json")).expect(status);
         assert!(
             outcome.stderr.contains("the baseline `card.json`"),
             "{}",
             outcome.stderr
         );
-        assert!(fs::read(root.join("card.json")).unwrap() == before, "{arguments}");
+        assert!(
+            fs::read(root.join("card.json")).unwrap() == before,
+            "{arguments}"
+        );
     }
     run(root, "grade bad -e ex00 --baseline card.json -o other.json").expect(1);
-    run(root, "grade good -e ex00 --baseline other.json -o other.json").expect(0);
+    run(
+        root,
+        "grade good -e ex00 --baseline other.json -o other.json",
+    )
+    .expect(0);
     run(root, "grade bad -e ex00 --baseline other.json").expect(1);
 }
 
@@ -88,7 +105,10 @@ fn the_generated_script_follows_the_pass_mark_and_fails_on_critical_checks() {
     for (options, end) in [
         ("-q", "the gate --fail-on-critical"),
         ("--rubrics later", "--fail-under 70, --fail-on-critical"),
-        ("--baseline target/moulinette/scorecard.json", "gate --fail-on-critical"),
+        (
+            "--baseline target/moulinette/scorecard.json",
+            "gate --fail-on-critical",
+        ),
     ] {
         let mut script = Command::new("bash");
         script.args([".moulinette/grade.sh", "-e", "ex00"]);
@@ -105,7 +125,10 @@ fn the_generated_script_follows_the_pass_mark_and_fails_on_critical_checks() {
 fn a_folder_selects_its_exercise_but_an_archive_does_not() {
     let place = scratch();
     let root = place.path();
-    copy(&Sample::named("ex00", "perfect").directory(), &root.join("ex00"));
+    copy(
+        &Sample::named("ex00", "perfect").directory(),
+        &root.join("ex00"),
+    );
     let folder = run(root, "grade ex00").expect(0).stdout;
     assert!(
         folder.contains("only ex00 counts") && folder.contains("Mark 100.00"),
@@ -117,10 +140,13 @@ fn a_folder_selects_its_exercise_but_an_archive_does_not() {
         ("ex00.tar", "ex00"),
     ] {
         let mut tar = Command::new("tar");
-        tar.args(["cf", name]).args(contents.split(' ')).current_dir(root);
+        tar.args(["cf", name])
+            .args(contents.split(' '))
+            .current_dir(root);
         finish(tar).expect(0);
         fs::copy(root.join(name), root.join("hw.tar")).unwrap();
-        let mark = |name| run(root, &format!("grade {name} -f json")).expect(0).json()["mark"].as_f64();
+        let mark =
+            |name| run(root, &format!("grade {name} -f json")).expect(0).json()["mark"].as_f64();
         assert_eq!(mark(name), mark("hw.tar"), "{name}: {contents}");
         assert!(mark(name) > Some(0.0) && mark(name) < Some(50.0));
     }

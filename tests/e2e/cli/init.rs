@@ -96,7 +96,12 @@ fn without_cargo_the_lockfile_is_completed_later() {
         .arg(work.path())
         .arg("ex00")
         .env("PATH", work.path());
-    assert!(finish(command).expect(0).stderr.contains("cargo update --workspace"));
+    assert!(
+        finish(command)
+            .expect(0)
+            .stderr
+            .contains("cargo update --workspace")
+    );
     init(work.path(), &["ex00"]).expect(0);
     assert_locked(work.path());
 }
@@ -112,9 +117,16 @@ fn a_workflow_needs_an_address_which_is_stored_verbatim() {
     );
     assert!(names(work.path()).is_empty());
     let url = "https://example.org/l'archive.tgz?a=$HOME&b";
-    init(work.path(), &["ex26", "--ci", "github", "--handout-url", url]).expect(0);
+    init(
+        work.path(),
+        &["ex26", "--ci", "github", "--handout-url", url],
+    )
+    .expect(0);
     let mut bash = Command::new("bash");
-    bash.args(["-c", r#". .moulinette/settings.sh; printf %s "$HANDOUT_URL""#])
-        .current_dir(work.path());
+    bash.args([
+        "-c",
+        r#". .moulinette/settings.sh; printf %s "$HANDOUT_URL""#,
+    ])
+    .current_dir(work.path());
     assert_eq!(finish(bash).expect(0).stdout, url);
 }

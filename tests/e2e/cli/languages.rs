@@ -42,21 +42,34 @@ fn a_french_starter_gets_one_scorecard_that_renders_in_both_languages() {
         starter,
         samples::base_files(checkout(), "ex00/starter.fr").unwrap()["src/lib.rs"]
     );
-    assert!(starter.contains("\n//! Remplacez chaque `todo!()`"), "{starter}");
+    assert!(
+        starter.contains("\n//! Remplacez chaque `todo!()`"),
+        "{starter}"
+    );
     assert!(read("README.md").starts_with("# Dépôt du cours"));
     assert!(read(".moulinette/settings.sh").contains("--lang fr"));
 
     let mut french = run("grade . -e ex00 -f json -o card.json --lang fr").json();
     let mut english = run("grade . -e ex00 -f json --lang en").json();
     french["timing"].take();
-    assert_eq!(english["timing"].take()["exercises"]["ex00"]["cached"], true);
+    assert_eq!(
+        english["timing"].take()["exercises"]["ex00"]["cached"],
+        true
+    );
     assert_eq!(french, english);
-    let [english, french] = ["en", "fr"].map(|code| run(&format!("explain card.json test_merge --lang {code}")).stdout);
-    for (original, translation) in [("Hint: ", "Indice : "), ("Lamport clock rules", "Règles de Lamport")] {
+    let [english, french] =
+        ["en", "fr"].map(|code| run(&format!("explain card.json test_merge --lang {code}")).stdout);
+    for (original, translation) in [
+        ("Hint: ", "Indice : "),
+        ("Lamport clock rules", "Règles de Lamport"),
+    ] {
         assert!(
             english.contains(original) && !english.contains(translation),
             "{english}"
         );
-        assert!(french.contains(translation) && !french.contains(original), "{french}");
+        assert!(
+            french.contains(translation) && !french.contains(original),
+            "{french}"
+        );
     }
 }

@@ -47,7 +47,10 @@ fn a_failing_reference_stops_every_command_but_verify() {
     let run = |arguments: &str| run(root, &format!("{arguments} --course course"));
     // This also fills the result cache, which must not bypass the check.
     let report = run("verify").expect(1).stdout;
-    assert!(report.contains("the reference must pass everything"), "{report}");
+    assert!(
+        report.contains("the reference must pass everything"),
+        "{report}"
+    );
     copy(&root.join("course/reference"), &root.join("same"));
     for command in [
         "grade class/example",
@@ -58,8 +61,16 @@ fn a_failing_reference_stops_every_command_but_verify() {
         "kit build",
     ] {
         let outcome = run(command).expect(3);
-        assert!(outcome.stderr.contains(FAILING), "{command}: {}", outcome.stderr);
-        assert!(!outcome.stdout.contains("/ 100"), "{command}: {}", outcome.stdout);
+        assert!(
+            outcome.stderr.contains(FAILING),
+            "{command}: {}",
+            outcome.stderr
+        );
+        assert!(
+            !outcome.stdout.contains("/ 100"),
+            "{command}: {}",
+            outcome.stdout
+        );
     }
     assert!(!root.join("handout/bin").exists());
 
@@ -82,7 +93,10 @@ fn a_test_that_does_not_compile_with_the_reference_is_named() {
         let errors = run(place.path(), &format!("{command} --course course"))
             .expect(3)
             .stderr;
-        assert!(errors.contains(FAILING) && !errors.contains("test_repeats"), "{errors}");
+        assert!(
+            errors.contains(FAILING) && !errors.contains("test_repeats"),
+            "{errors}"
+        );
     }
 }
 
@@ -105,8 +119,16 @@ fn a_passing_reference_is_checked_once() {
 fn a_reference_that_the_host_cannot_run_is_only_compiled() {
     let network = "crates = []\nnetwork = 'loopback'";
     let place = course_with("exercises/unique/exercise.toml", "crates = []", network);
-    let build = run(place.path(), "kit build --course course --sandbox-without namespaces").expect(0);
-    assert!(build.stderr.contains("compiled but not tested"), "{}", build.stderr);
+    let build = run(
+        place.path(),
+        "kit build --course course --sandbox-without namespaces",
+    )
+    .expect(0);
+    assert!(
+        build.stderr.contains("compiled but not tested"),
+        "{}",
+        build.stderr
+    );
 }
 
 /// Replaces the next runners, and control programs, by a program that fails.
@@ -116,7 +138,12 @@ impl Sandbox for FailingRunners {
     fn run(&self, job: &Job) -> Result<sandbox::Outcome, SandboxError> {
         let mut job = job.clone();
         let is_runner = job.profile == Profile::Run;
-        if is_runner && self.1.fetch_update(SeqCst, SeqCst, |left| left.checked_sub(1)).is_ok() {
+        if is_runner
+            && self
+                .1
+                .fetch_update(SeqCst, SeqCst, |left| left.checked_sub(1))
+                .is_ok()
+        {
             job.program = "/usr/bin/false".into();
         }
         self.0.run(&job)
@@ -137,13 +164,18 @@ impl Sandbox for FailingRunners {
 
 #[test]
 fn a_host_fault_is_neither_blamed_on_the_reference_nor_remembered() {
-    let sandbox = Arc::new(FailingRunners(in_process::sandbox(), AtomicU32::new(u32::MAX)));
+    let sandbox = Arc::new(FailingRunners(
+        in_process::sandbox(),
+        AtomicU32::new(u32::MAX),
+    ));
     let grader = in_process::grader(sandbox.clone());
     let catalog = Catalog::read(&grader.env.course, &["ex00".parse().unwrap()]).unwrap();
     let mut package = catalog.packages.into_values().next().unwrap();
     // No earlier check has this key.
     package.key = format!("{:016x}", RandomState::new().hash_one(0));
-    let error = block_on(grader.check_reference(&package)).unwrap_err().to_string();
+    let error = block_on(grader.check_reference(&package))
+        .unwrap_err()
+        .to_string();
     assert!(error.contains("also fails on this host"), "{error}");
     sandbox.1.store(1, SeqCst);
     block_on(grader.check_reference(&package)).unwrap();

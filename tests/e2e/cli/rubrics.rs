@@ -7,9 +7,14 @@ use crate::support::{Outcome, Sample, command, copy, finish, repository, scratch
 
 /// Writes `r/course.toml`: the shipped one, between `top` and `bottom`.
 fn write_course(root: &Path, top: &str, bottom: &str) {
-    let shipped = fs::read_to_string(repository().join("rubrics/course.toml")).expect("the file exists");
+    let shipped =
+        fs::read_to_string(repository().join("rubrics/course.toml")).expect("the file exists");
     fs::create_dir_all(root.join("r")).expect("a folder can be made");
-    fs::write(root.join("r/course.toml"), [top, &shipped, bottom].join("\n")).expect("a file can be written");
+    fs::write(
+        root.join("r/course.toml"),
+        [top, &shipped, bottom].join("\n"),
+    )
+    .expect("a file can be written");
 }
 
 fn run(root: &Path, arguments: &str) -> Outcome {
@@ -25,7 +30,8 @@ fn assert_contains(text: &str, parts: &[&str]) {
     }
 }
 
-const ASSIGNMENTS: &str = "[[assignment]]\nname = 'hw'\nexercises = ['ex00']\nrelease = 2027-01-18\ndue = 2027-01-31
+const ASSIGNMENTS: &str =
+    "[[assignment]]\nname = 'hw'\nexercises = ['ex00']\nrelease = 2027-01-18\ndue = 2027-01-31
     sections.b = 2027-02-02
     [[assignment]]\nname = 'resit'\nexercises = ['ex00', 'ex01']\ndue = 2027-06-30T12:00:00";
 
@@ -33,14 +39,22 @@ const ASSIGNMENTS: &str = "[[assignment]]\nname = 'hw'\nexercises = ['ex00']\nre
 fn rubric_check_lists_files_dates_and_worthless_checks() {
     let scratch = scratch();
     let root = scratch.path();
-    write_course(root, "", &format!("{ASSIGNMENTS}\n[late.exercises]\nex01 = 2027-02-01"));
-    let rubric = "exercise = 'ex00'\n[[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 100\nchecks = ['*']
+    write_course(
+        root,
+        "",
+        &format!("{ASSIGNMENTS}\n[late.exercises]\nex01 = 2027-02-01"),
+    );
+    let rubric =
+        "exercise = 'ex00'\n[[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 100\nchecks = ['*']
         weights = { 'spec/test_merge' = 0.001 }";
     for file in ["r/ex00.toml", "r/ex01.toml.txt"] {
         fs::write(root.join(file), rubric).unwrap();
     }
     let checked = run(root, "rubric check r").expect(0);
-    assert_contains(&checked.stderr, &["1 check worth 0.00 points: spec/test_merge"]);
+    assert_contains(
+        &checked.stderr,
+        &["1 check worth 0.00 points: spec/test_merge"],
+    );
     assert_contains(
         &checked.stdout,
         &[
@@ -55,9 +69,16 @@ fn rubric_check_lists_files_dates_and_worthless_checks() {
         ],
     );
 
-    write_course(root, "", "[[assignment]]\nname = 'hw'\nexercises = ['ex111']");
+    write_course(
+        root,
+        "",
+        "[[assignment]]\nname = 'hw'\nexercises = ['ex111']",
+    );
     let checked = run(root, "rubric check r --assignment sample").expect(3);
-    assert_contains(&checked.stderr, &["no exercise `ex111`", "did you mean `ex11`"]);
+    assert_contains(
+        &checked.stderr,
+        &["no exercise `ex111`", "did you mean `ex11`"],
+    );
 }
 
 #[test]
@@ -65,14 +86,24 @@ fn lateness_is_not_assessed_against_a_guessed_assignment() {
     let scratch = scratch();
     let root = scratch.path();
     write_course(root, "", ASSIGNMENTS);
-    copy(&Sample::named("ex00", "perfect").directory(), &root.join("in/ada/ex00"));
-    fs::write(root.join("roster.csv"), "id,submitted_at\nada,2027-03-01T00:00:00Z\n").unwrap();
+    copy(
+        &Sample::named("ex00", "perfect").directory(),
+        &root.join("in/ada/ex00"),
+    );
+    fs::write(
+        root.join("roster.csv"),
+        "id,submitted_at\nada,2027-03-01T00:00:00Z\n",
+    )
+    .unwrap();
     for arguments in [
         "grade in/ada --submitted-at 2027-03-01T00:00:00Z",
         "cohort in --output class --roster roster.csv",
     ] {
         let refused = run(root, &format!("{arguments} -e ex00 --rubrics r")).expect(2);
-        assert_contains(&refused.stderr, &["`hw`, `resit`; choose one with `--assignment`"]);
+        assert_contains(
+            &refused.stderr,
+            &["`hw`, `resit`; choose one with `--assignment`"],
+        );
     }
 }
 
@@ -88,13 +119,24 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
         &root.join("in/ada/ex00"),
     );
     let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
-    fs::write(root.join("r/ex00.toml"), format!("critical_cap = 49.98\n{rubric}")).unwrap();
+    fs::write(
+        root.join("r/ex00.toml"),
+        format!("critical_cap = 49.98\n{rubric}"),
+    )
+    .unwrap();
 
     let grade = "grade in/ada -e ex00 --rubrics r --fail-on-critical --format json --report gradescope=results.json";
     let shown = run(root, grade).expect(0).stdout;
     assert!(shown.contains("\"withheld_until\"") && !shown.contains("hidden/"));
-    assert_contains(&read("results.json"), &["\"score\": 10.0", "after_due_date"]);
-    let shown = run(root, &format!("{grade} --submitted-at 2999-02-01T00:00:00Z")).expect(1);
+    assert_contains(
+        &read("results.json"),
+        &["\"score\": 10.0", "after_due_date"],
+    );
+    let shown = run(
+        root,
+        &format!("{grade} --submitted-at 2999-02-01T00:00:00Z"),
+    )
+    .expect(1);
     assert!(shown.stdout.contains("hidden/"));
 
     let book = "Student,ID,SIS Login ID,Section,Lab (1)\nPoints Possible,,,,100\nAda,7,ada,A,\n";
@@ -110,7 +152,14 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     fs::write(root.join("class/adjustments.toml"), adjustment).unwrap();
     let rescore = "rescore class --rubrics r --apply";
     assert_contains(&run(root, rescore).expect(2).stderr, &["from 0 to 20"]);
-    fs::write(root.join("class/adjustments.toml"), adjustment.replace("75", "15")).unwrap();
+    fs::write(
+        root.join("class/adjustments.toml"),
+        adjustment.replace("75", "15"),
+    )
+    .unwrap();
     run(root, rescore).expect(0);
-    assert_contains(&read("class/reports/ada.html"), &["hidden/", "15.00 / 20, letter C"]);
+    assert_contains(
+        &read("class/reports/ada.html"),
+        &["hidden/", "15.00 / 20, letter C"],
+    );
 }

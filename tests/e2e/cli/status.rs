@@ -5,7 +5,9 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use super::{grade, snapshot};
-use crate::support::{Outcome, Sample, command, command_with_cache, copy, finish, moulinette, scratch};
+use crate::support::{
+    Outcome, Sample, command, command_with_cache, copy, finish, moulinette, scratch,
+};
 
 #[test]
 fn fail_under_exits_1_only_below_the_threshold() {
@@ -33,7 +35,10 @@ fn invalid_arguments_exit_2() {
     );
     let calls: &[(&str, &[&str])] = &[
         ("unknown-exercise", &["grade", dir, "--exercise", "ex99"]),
-        ("no-exercise-id", &["grade", dir, "--exercise", "vector/clock"]),
+        (
+            "no-exercise-id",
+            &["grade", dir, "--exercise", "vector/clock"],
+        ),
         ("unknown-option", &["grade", dir, "--exercize", "ex00"]),
         ("unknown-command", &["grad", dir]),
         ("unknown-format", &["grade", dir, "--format", "pdf"]),
@@ -60,7 +65,10 @@ fn invalid_arguments_exit_2() {
     for (name, arguments) in calls {
         let outcome = moulinette(*arguments);
         assert_eq!(outcome.code, 2, "{name}: {}", outcome.stderr);
-        assert_eq!(outcome.stdout, "", "{name}: nothing was graded, nothing is reported");
+        assert_eq!(
+            outcome.stdout, "",
+            "{name}: nothing was graded, nothing is reported"
+        );
         snapshot(
             &format!("usage-{name}"),
             &outcome,
@@ -80,14 +88,20 @@ fn an_output_error_does_not_lose_the_report() {
     command.args(["grade", ".", "--exercise", "ex00", "--output", "/dev/full"]);
     command.current_dir(submission.path());
     let full = finish(command).expect(70);
-    assert!(full.stdout.contains("Mark 0.00"), "the report is shown all the same");
+    assert!(
+        full.stdout.contains("Mark 0.00"),
+        "the report is shown all the same"
+    );
 }
 
 #[test]
 fn a_single_crate_is_not_graded_as_another_exercise() {
     let submission = scratch();
     let folder = submission.path().join("ex00");
-    copy(&Sample::named("ex00", "does-not-compile").directory(), &folder);
+    copy(
+        &Sample::named("ex00", "does-not-compile").directory(),
+        &folder,
+    );
     let card = |directory: &Path, arguments: &[&str]| {
         let directory = directory.to_str().expect("a plain path");
         moulinette(
@@ -100,11 +114,19 @@ fn a_single_crate_is_not_graded_as_another_exercise() {
         .json()
     };
     let states = |card: &serde_json::Value| {
-        let exercises = card["exercises"].as_array().expect("a card has exercises").iter();
-        exercises.map(|exercise| exercise["state"].clone()).collect::<Vec<_>>()
+        let exercises = card["exercises"]
+            .as_array()
+            .expect("a card has exercises")
+            .iter();
+        exercises
+            .map(|exercise| exercise["state"].clone())
+            .collect::<Vec<_>>()
     };
     assert_eq!(states(&card(&folder, &[])), ["build_failed"]);
-    assert_eq!(states(&card(submission.path(), &["--exercise", "ex01"])), ["missing"]);
+    assert_eq!(
+        states(&card(submission.path(), &["--exercise", "ex01"])),
+        ["missing"]
+    );
 }
 
 #[test]
@@ -122,9 +144,12 @@ fn a_grader_failure_exits_70_without_a_mark() {
             &[(place.path(), "[temporary]"), (&sample, "[sample]")],
         );
     };
-    let run = |change: &dyn for<'c> Fn(&'c mut Command) -> &'c mut Command, cache: Option<&Path>| {
+    let run = |change: &dyn for<'c> Fn(&'c mut Command) -> &'c mut Command,
+               cache: Option<&Path>| {
         let mut command = cache.map_or_else(command, command_with_cache);
-        command.args(["grade", "--quiet", "--exercise", "ex00"]).arg(&sample);
+        command
+            .args(["grade", "--quiet", "--exercise", "ex00"])
+            .arg(&sample);
         change(&mut command);
         finish(command)
     };
@@ -132,7 +157,10 @@ fn a_grader_failure_exits_70_without_a_mark() {
         "no-compiler",
         run(&|command| command.env("RUSTC", "/nonexistent/rustc"), None),
     );
-    failed("no-cache", run(&|command| command, Some(&file.join("below"))));
+    failed(
+        "no-cache",
+        run(&|command| command, Some(&file.join("below"))),
+    );
 }
 
 #[test]
@@ -147,7 +175,10 @@ fn a_write_error_exits_70_but_a_broken_pipe_does_not() {
             .expect("it starts");
         child.wait().expect("it ends").code()
     };
-    let full = fs::File::options().write(true).open("/dev/full").expect("Linux has it");
+    let full = fs::File::options()
+        .write(true)
+        .open("/dev/full")
+        .expect("Linux has it");
     assert_eq!(run(full.into()), Some(70));
     let (reader, writer) = std::io::pipe().expect("a pipe can be made");
     drop(reader);

@@ -73,13 +73,22 @@ fn grade_and_its_gate_use_the_rescaled_automatic_part() {
 fn marks_are_awaited_then_applied_and_exported() {
     let site = class();
     assert_eq!(marks(&site), "awaiting| awaiting| awaiting| absent|");
-    assert!(site.read("class/reports/ada.html").contains("Automatic part 0.00"));
-    assert!(site.read("class/index.html").contains("awaiting hand marks"));
+    assert!(
+        site.read("class/reports/ada.html")
+            .contains("Automatic part 0.00")
+    );
+    assert!(
+        site.read("class/index.html")
+            .contains("awaiting hand marks")
+    );
 
     edit(&site, "ada,,ada,,,", "ada,,ada,,21,");
     let written = site.read(SHEET);
     let error = site.run("rescore class --apply").expect(2).stderr;
-    assert!(error.contains("row 2, column E (`ex26/design (max 20)`)"), "{error}");
+    assert!(
+        error.contains("row 2, column E (`ex26/design (max 20)`)"),
+        "{error}"
+    );
     assert_eq!(site.read(SHEET), written);
 
     edit(&site, "21,", "\"17,5\",Clear <types>");
@@ -87,9 +96,13 @@ fn marks_are_awaited_then_applied_and_exported() {
         "book.csv",
         "Student,ID,SIS Login ID,Section,Lab (1)\nPoints Possible,,,,100\nA,7,ada,A,\nB,8,bob,A,\n",
     );
-    let outcome = site.run("rescore class --apply --canvas-gradebook book.csv").expect(0);
+    let outcome = site
+        .run("rescore class --apply --canvas-gradebook book.csv")
+        .expect(0);
     assert!(
-        outcome.stderr.contains("grade left as it was: awaiting hand marks"),
+        outcome
+            .stderr
+            .contains("grade left as it was: awaiting hand marks"),
         "{outcome:?}"
     );
     assert!(
@@ -97,7 +110,10 @@ fn marks_are_awaited_then_applied_and_exported() {
             .ends_with("ada,A,17.50\nB,8,bob,A,\n")
     );
     let report = site.read("class/reports/ada.html");
-    assert!(report.contains("Design: 17.5 of 20 points. Clear &lt;types&gt;") && !report.contains("Automatic"));
+    assert!(
+        report.contains("Design: 17.5 of 20 points. Clear &lt;types&gt;")
+            && !report.contains("Automatic")
+    );
 
     edit(&site, "cy\",,,\n", "cy\",,12,\ncy,,,,14,\n");
     edit(&site, "dee,,dee,,,", "dee,,dee,,3,");
@@ -120,7 +136,10 @@ fn marks_are_awaited_then_applied_and_exported() {
     site.run("history class --restore 1").expect(0);
     assert_eq!(marks(&site), "awaiting| awaiting| awaiting| absent|");
     assert_eq!(site.read(SHEET), filled);
-    assert!(site.read("class/restored-hand-marks.csv").contains("ada,,ada,,,\n"));
+    assert!(
+        site.read("class/restored-hand-marks.csv")
+            .contains("ada,,ada,,,\n")
+    );
 }
 
 #[test]
@@ -131,7 +150,10 @@ fn hand_marks_do_not_pass_to_other_work() {
     site.submit("ada", &broken(3));
     site.submit("eve", &broken(1));
     site.write("roster.csv", site.read("roster.csv") + "eve,\n");
-    let listed = site.run("cohort in -o class --roster roster.csv").expect(0).stdout;
+    let listed = site
+        .run("cohort in -o class --roster roster.csv")
+        .expect(0)
+        .stdout;
     assert!(
         listed.contains("row 2 of hand-marks.csv were given for other work"),
         "{listed}"
@@ -182,8 +204,14 @@ fn adjustments_apply_to_a_team_and_to_an_absentee() {
             { student = 'dee', exercise = 'ex26', mark = 70, reason = 'Handed in on paper' }]",
     );
     site.run("rescore class --apply").expect(0);
-    assert_eq!(marks(&site), "awaiting| graded|60.00 graded|55.00 graded|70.00");
-    assert!(site.read("class/reports/dee.html").contains("Handed in on paper"));
+    assert_eq!(
+        marks(&site),
+        "awaiting| graded|60.00 graded|55.00 graded|70.00"
+    );
+    assert!(
+        site.read("class/reports/dee.html")
+            .contains("Handed in on paper")
+    );
 
     site.submit("dee", &broken(1));
     assert!(
@@ -199,8 +227,15 @@ fn adjustments_apply_to_a_team_and_to_an_absentee() {
 fn rescore_and_restore_fail_like_cohort_while_a_student_is_pending() {
     let site = class();
     fs::remove_dir_all(site.path("class/results")).unwrap();
-    for command in ["rescore class", "rescore class --apply", "history class --restore 1"] {
+    for command in [
+        "rescore class",
+        "rescore class --apply",
+        "history class --restore 1",
+    ] {
         let error = site.run(&format!("{command} --confirm")).expect(70).stderr;
-        assert!(error.contains("3 of 4 students has no grade yet"), "{error}");
+        assert!(
+            error.contains("3 of 4 students has no grade yet"),
+            "{error}"
+        );
     }
 }

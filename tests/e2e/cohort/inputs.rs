@@ -18,7 +18,10 @@ fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
         writer.start_file(*name, options).expect("the name is new");
         writer.write_all(bytes).expect("memory can be written");
     }
-    writer.finish().expect("the archive is complete").into_inner()
+    writer
+        .finish()
+        .expect("the archive is complete")
+        .into_inner()
 }
 
 #[test]
@@ -29,14 +32,20 @@ fn damage_in_a_moodle_download_affects_one_student() {
             "Zoé Exemple_11_assignsubmission_file/tp.zip",
             &zip(&[("inner.zip", &work)]),
         ),
-        ("Zoé Exemple_11_assignsubmission_onlinetext/text.html", b"Bonjour"),
+        (
+            "Zoé Exemple_11_assignsubmission_onlinetext/text.html",
+            b"Bonjour",
+        ),
         ("Bob Exemple_12_assignsubmission_file_/tp.zip", &work[..100]),
         ("Eve Exemple_13_assignsubmission_file/tp.zip", b"DAMAGE"),
         // The group's number is also that of a participant.
         ("Équipe A_16_assignsubmission_file_tp.zip", &work),
         ("=1+1_99_assignsubmission_file/tp.zip", &work),
     ]);
-    let at = download.windows(6).position(|bytes| bytes == b"DAMAGE").unwrap();
+    let at = download
+        .windows(6)
+        .position(|bytes| bytes == b"DAMAGE")
+        .unwrap();
     download[at] ^= 1;
     site.write("in", download);
     site.write(
@@ -46,7 +55,10 @@ fn damage_in_a_moodle_download_affects_one_student() {
          Participant14,Léa Exemple,Équipe A\r\nParticipant15,Max Exemple,Équipe A\r\n\
          Participant16,Noé Exemple,\r\n",
     );
-    let summary = site.run(&format!("{GRADE} --roster sheet.csv")).expect(70).stdout;
+    let summary = site
+        .run(&format!("{GRADE} --roster sheet.csv"))
+        .expect(70)
+        .stdout;
     assert_eq!(
         site.grades("out", "id name status mark"),
         [
@@ -71,7 +83,11 @@ fn damage_in_a_moodle_download_affects_one_student() {
     assert!(!report.contains("Exemple") && !report.contains("Équipe"));
     let grades = site.read("out/grades.csv");
     site.run(GRADE).expect(70);
-    assert_eq!(site.read("out/grades.csv"), grades, "the roster is remembered");
+    assert_eq!(
+        site.read("out/grades.csv"),
+        grades,
+        "the roster is remembered"
+    );
 }
 
 #[test]
@@ -124,7 +140,10 @@ submission_5:
     site.write(
         "in",
         zip(&[
-            ("assignment_1_export/submission_metadata.yml", metadata.as_bytes()),
+            (
+                "assignment_1_export/submission_metadata.yml",
+                metadata.as_bytes(),
+            ),
             (
                 "assignment_1_export/submission_5/src/lib.rs",
                 source("perfect").as_bytes(),
@@ -200,7 +219,10 @@ fn a_moodle_group_gets_its_extension_its_grades_and_one_report() {
     };
     let heading = "Identifier,Full name,Status,Group,Grade,Maximum grade,Last modified (submission),\
         Last modified (grade),Feedback comments\n";
-    site.write("sheet.csv", [heading, &line(21, "Ada"), &line(22, "Bob")].concat());
+    site.write(
+        "sheet.csv",
+        [heading, &line(21, "Ada"), &line(22, "Bob")].concat(),
+    );
     let rules = include_str!("../../../rubrics/course.toml");
     site.write(
         "rubrics/course.toml",
@@ -213,9 +235,15 @@ fn a_moodle_group_gets_its_extension_its_grades_and_one_report() {
     assert_eq!(filled.matches("Q&A,20.00,20.00").count(), 2, "{filled}");
     assert!(!filled.contains("Well done"));
 
-    let mut zip = zip::ZipArchive::new(fs::File::open(site.path("out/moodle-feedback.zip")).unwrap()).unwrap();
+    let mut zip =
+        zip::ZipArchive::new(fs::File::open(site.path("out/moodle-feedback.zip")).unwrap())
+            .unwrap();
     assert_eq!(zip.len(), 1);
-    let shared = io::read_to_string(zip.by_name("Q A_7_assignsubmission_file_feedback.html").unwrap()).unwrap();
+    let shared = io::read_to_string(
+        zip.by_name("Q A_7_assignsubmission_file_feedback.html")
+            .unwrap(),
+    )
+    .unwrap();
     let own = site.read("out/reports/21.html");
     for text in [
         "Ada Example (21)",
@@ -236,7 +264,10 @@ fn bad_input_is_refused_before_grading() {
     site.write("date.csv", "id,due\nada,01/02/2027\n");
     site.write("mine/grades.csv", "kept");
     for (arguments, message) in [
-        ("in -o out --roster twice.csv", "line 3: `Ada` is listed twice"),
+        (
+            "in -o out --roster twice.csv",
+            "line 3: `Ada` is listed twice",
+        ),
         ("in -o out --roster date.csv", "line 2: invalid due"),
         ("in -o out --partition 1/2", "the same seed"),
         ("in -o out --partition 0/2", "from 1 to n"),
@@ -245,7 +276,10 @@ fn bad_input_is_refused_before_grading() {
         ("in/ada -o out", "looks like one submission"),
         ("mine -o out", "no uploads"),
     ] {
-        let stderr = site.run(&format!("cohort -e ex26 {arguments}")).expect(2).stderr;
+        let stderr = site
+            .run(&format!("cohort -e ex26 {arguments}"))
+            .expect(2)
+            .stderr;
         assert!(stderr.contains(message), "{stderr}");
     }
 }
@@ -261,7 +295,10 @@ fn classroom50_download_is_its_own_roster_and_its_times_are_flagged() {
          Ada-L,Ada,Example,,A,1,9,2027-01-30T12:00:00Z,submit/1,,,,\nbob,Bob,Example,,B,,,,,,,,\n",
     );
     let listed = site.run("cohort in -o class -e ex26").expect(0).stdout;
-    assert!(listed.contains("commit dates, which students can set"), "{listed}");
+    assert!(
+        listed.contains("commit dates, which students can set"),
+        "{listed}"
+    );
     assert_eq!(
         site.grades("class", "id name status mark submitted_at"),
         [
@@ -281,7 +318,10 @@ fn work_beside_src_needs_attention() {
         listed.contains("`src/lib.rs` was graded, and `lib.rs` was not"),
         "{listed}"
     );
-    assert_eq!(site.grades("out", "id mark attention"), ["ada|0.00|ignored"]);
+    assert_eq!(
+        site.grades("out", "id mark attention"),
+        ["ada|0.00|ignored"]
+    );
     let report = site.run("grade in/ada -e ex26").expect(0).stdout;
     assert!(report.contains("`lib.rs` was not"), "{report}");
 }

@@ -77,8 +77,10 @@ fn stale_rubrics_need_confirmation() {
     write_due_date(&site, "moved", "2026-10-20");
     let part = |index: u32, rubrics: &str| {
         let options = format!("--partition {index}/2 --rubrics {rubrics} --roster roster.csv");
-        site.run(&format!("cohort in -o part{index} -e ex26 --seed 0 {options}"))
-            .expect(0);
+        site.run(&format!(
+            "cohort in -o part{index} -e ex26 --seed 0 {options}"
+        ))
+        .expect(0);
     };
     part(1, "early");
     part(2, "early");
@@ -94,9 +96,13 @@ fn stale_rubrics_need_confirmation() {
             .contains("Changed: 0 of 1")
     );
     site.run("rubric export fresh ex26").expect(0);
-    let stderr = site.run("rescore out --rubrics fresh --apply").expect(2).stderr;
+    let stderr = site
+        .run("rescore out --rubrics fresh --apply")
+        .expect(2)
+        .stderr;
     assert!(
-        stderr.contains("course.toml: late.due: 2026-10-11 -> none") && stderr.contains("--confirm"),
+        stderr.contains("course.toml: late.due: 2026-10-11 -> none")
+            && stderr.contains("--confirm"),
         "{stderr}"
     );
 
@@ -116,7 +122,8 @@ fn stale_rubrics_need_confirmation() {
     );
     site.run("cohort in -o out --rubrics early").expect(2);
     assert_eq!(site.grades("out", "mark"), ["100.00"]);
-    site.run("cohort in -o out --rubrics early --confirm").expect(0);
+    site.run("cohort in -o out --rubrics early --confirm")
+        .expect(0);
     assert_eq!(site.grades("out", "mark"), ["70.00"]);
 }
 
@@ -131,7 +138,8 @@ fn regrading_ignores_stored_results_and_needs_no_download() {
     let key = site.json("out/class.json")["marks"]["ada"]["results"].take();
     let file = format!("out/results/{}.json", key.as_str().unwrap());
     let mut results = site.json(&file);
-    results["contents"]["graded"]["exercises"]["ex26"]["results"] = serde_json::json!({ "state": "missing" });
+    results["contents"]["graded"]["exercises"]["ex26"]["results"] =
+        serde_json::json!({ "state": "missing" });
     site.write(&file, results.to_string());
     site.run("rescore out --apply").expect(0);
 
@@ -141,7 +149,10 @@ fn regrading_ignores_stored_results_and_needs_no_download() {
             .stderr
             .contains("to grade: 1\n")
     );
-    assert_eq!(site.grades("out", "id status"), ["ada|graded", "bob|graded"]);
+    assert_eq!(
+        site.grades("out", "id status"),
+        ["ada|graded", "bob|graded"]
+    );
     assert_eq!(
         site.json("out/scorecards/ada.json")["timing"]["exercises"]["ex26"]["cached"],
         false
@@ -167,18 +178,30 @@ fn attention_is_printed_last_and_written_to_the_grades_and_the_page() {
         "[package]\nname = 'ex26'\n[lib]\nproc-macro = true\n",
     );
     site.write("roster.csv", "id\nada\nbob\ncy\n");
-    let stdout = site.run(&format!("{GRADE} --roster roster.csv")).expect(0).stdout;
+    let stdout = site
+        .run(&format!("{GRADE} --roster roster.csv"))
+        .expect(0)
+        .stdout;
     let (list, page) = (
         stdout.split_once("Needs attention:").unwrap().1,
         site.read("out/index.html"),
     );
     let top = page.split_once("<section id=\"marks\"").unwrap().0;
-    for line in ["unmatched: stranger", "refused: bob", "empty: ada", "absent: cy"] {
+    for line in [
+        "unmatched: stranger",
+        "refused: bob",
+        "empty: ada",
+        "absent: cy",
+    ] {
         let (kind, id) = line.split_once(": ").unwrap();
         assert!(list.contains(line), "{stdout}");
-        assert!(top.contains(kind) && top.contains(&format!("#student-{id}")), "{line}");
         assert!(
-            site.grades("out", "attention id").contains(&format!("{kind}|{id}")),
+            top.contains(kind) && top.contains(&format!("#student-{id}")),
+            "{line}"
+        );
+        assert!(
+            site.grades("out", "attention id")
+                .contains(&format!("{kind}|{id}")),
             "{line}"
         );
     }
@@ -193,6 +216,10 @@ fn replay_says_when_the_sources_are_not_the_graded_ones() {
     for (sources, code) in [("", 1), (" in/ada", 1), (" repaired", 0)] {
         let command = format!("replay out/scorecards/ada.json --check spec/test_ntp_sync{sources}");
         let stdout = site.run(&command).expect(code).stdout;
-        assert_eq!(stdout.contains("differ from the graded ones"), code == 0, "{stdout}");
+        assert_eq!(
+            stdout.contains("differ from the graded ones"),
+            code == 0,
+            "{stdout}"
+        );
     }
 }

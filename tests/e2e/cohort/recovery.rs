@@ -14,7 +14,11 @@ use crate::support::{self, finish, names};
 /// Returns the stored results of `out`. They contain timings, so grading again changes them.
 fn results(site: &Site) -> BTreeMap<String, String> {
     let folder = site.path("out/results");
-    let files = folder.exists().then(|| names(&folder)).into_iter().flatten();
+    let files = folder
+        .exists()
+        .then(|| names(&folder))
+        .into_iter()
+        .flatten();
     files
         .filter(|name| name.ends_with(".json"))
         .map(|name| (name.clone(), site.read(&format!("out/results/{name}"))))
@@ -56,7 +60,9 @@ fn kills_at_random_moments_change_nothing() {
         child.kill().unwrap();
         let (status, now) = (child.wait().unwrap(), results(&site));
         assert!(
-            finished.iter().all(|(name, text)| now.get(name) == Some(text)),
+            finished
+                .iter()
+                .all(|(name, text)| now.get(name) == Some(text)),
             "finished work was repeated or lost"
         );
         finished = now;
@@ -64,7 +70,10 @@ fn kills_at_random_moments_change_nothing() {
             assert_eq!(code, 0);
             break;
         }
-        eprintln!("seed {seed}: killed after {delay:?} with {} results", finished.len());
+        eprintln!(
+            "seed {seed}: killed after {delay:?} with {} results",
+            finished.len()
+        );
         kills += 1;
         limit = limit.mul_f64(1.5);
     }
@@ -77,14 +86,22 @@ fn only_missing_work_is_done() {
     let site = Site::new();
     // The uploads differ in a folder's name, and are in flight together.
     for student in ["ada", "bob", "cy"] {
-        site.write(&format!("in/{student}/ex26_{student}/src/lib.rs"), broken(0));
+        site.write(
+            &format!("in/{student}/ex26_{student}/src/lib.rs"),
+            broken(0),
+        );
     }
     site.run("cohort in -o out -e ex26").expect(0);
     let card = |student| site.json(&format!("out/scorecards/{student}.json"));
-    let cached = ["ada", "bob", "cy"].map(|student| card(student)["timing"]["exercises"]["ex26"]["cached"].take());
+    let cached = ["ada", "bob", "cy"]
+        .map(|student| card(student)["timing"]["exercises"]["ex26"]["cached"].take());
     assert_eq!(cached.iter().filter(|cached| **cached == false).count(), 1);
     let seed = card("ada")["seed"].take();
-    assert!(!site.read("out/reports/ada.html").contains(&seed.to_string()));
+    assert!(
+        !site
+            .read("out/reports/ada.html")
+            .contains(&seed.to_string())
+    );
 
     // A late upload and a replaced one arrive while the host has no room for temporary files.
     site.submit("di", &broken(1));
@@ -92,17 +109,39 @@ fn only_missing_work_is_done() {
     let mut command = site.command("cohort in -o out");
     command.env("TMPDIR", site.path("missing"));
     finish(command).expect(70);
-    assert_eq!(site.grades("out", "id mark"), ["ada|0.00", "bob|0.00", "cy|", "di|"]);
+    assert_eq!(
+        site.grades("out", "id mark"),
+        ["ada|0.00", "bob|0.00", "cy|", "di|"]
+    );
     assert!(site.grades("out", "notes")[3].contains("TMPDIR"));
     assert_eq!(names(&site.path("out/reports")), ["ada.html", "bob.html"]);
 
     let key = site.json("out/class.json")["marks"]["ada"]["results"].take();
-    site.write(&format!("out/results/{}.json", key.as_str().unwrap()), "{\"gra");
-    assert!(site.run("rescore out --apply").expect(70).stderr.contains("is damaged"));
+    site.write(
+        &format!("out/results/{}.json", key.as_str().unwrap()),
+        "{\"gra",
+    );
+    assert!(
+        site.run("rescore out --apply")
+            .expect(70)
+            .stderr
+            .contains("is damaged")
+    );
     assert_eq!(names(&site.path("out/reports")), ["ada.html", "bob.html"]);
-    assert!(site.run("cohort in -o out").expect(0).stderr.contains("to grade: 3\n"));
+    assert!(
+        site.run("cohort in -o out")
+            .expect(0)
+            .stderr
+            .contains("to grade: 3\n")
+    );
     assert_eq!(card("di")["seed"], seed);
-    assert!(!site.run("cohort in -o out").expect(0).stderr.contains("to grade"));
+    assert!(
+        !site
+            .run("cohort in -o out")
+            .expect(0)
+            .stderr
+            .contains("to grade")
+    );
     assert!(
         site.run("cohort in -o out --seed 1")
             .expect(2)
@@ -118,7 +157,8 @@ fn parts_merge_into_the_whole_class() {
     (0..30).for_each(|number| site.write(&format!("in/example-{number}/ex26_{number}/README"), ""));
     site.submit("ada", &source("perfect"));
     for options in ["all", "a --partition 1/2", "b --partition 2/2"] {
-        site.run(&format!("cohort in -e ex26 --seed 0 -o {options}")).expect(0);
+        site.run(&format!("cohort in -e ex26 --seed 0 -o {options}"))
+            .expect(0);
     }
     let [a, b] = ["a", "b"].map(|part| names(&site.path(part).join("results")).len());
     assert_eq!(a + b, 31);
@@ -132,12 +172,21 @@ fn parts_merge_into_the_whole_class() {
 
     for (field, value, message) in [
         ("/settings/seed", 1.into(), "the seed"),
-        ("/settings/exercises/ex26", "other".into(), "the course version"),
+        (
+            "/settings/exercises/ex26",
+            "other".into(),
+            "the course version",
+        ),
         ("/uploads/0/key", "other".into(), "the upload `ada`"),
     ] {
         let mut manifest = site.json("b/class.json");
         *manifest.pointer_mut(field).unwrap() = value;
         site.write("c/class.json", manifest.to_string());
-        assert!(site.run("merge a c -o out").expect(2).stderr.contains(message));
+        assert!(
+            site.run("merge a c -o out")
+                .expect(2)
+                .stderr
+                .contains(message)
+        );
     }
 }

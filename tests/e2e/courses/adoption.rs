@@ -13,14 +13,18 @@ const TESTS: &str = "#[test] fn zero() { assert_eq!(lab::double(0), 0); }
 
 fn write(root: &Path, files: &[(&str, &str)]) {
     for (name, text) in files {
-        fs::create_dir_all(root.join(name).parent().expect("it is in a folder")).expect("the folder is writable");
+        fs::create_dir_all(root.join(name).parent().expect("it is in a folder"))
+            .expect("the folder is writable");
         fs::write(root.join(name), text).expect("the file is writable");
     }
 }
 
 fn write_crate(root: &Path, folder: &str, package: &str, code: &str) {
     let manifest = format!("[package]\nname = '{package}'\nedition = '2021'\n");
-    write(&root.join(folder), &[("Cargo.toml", &manifest), ("src/lib.rs", code)]);
+    write(
+        &root.join(folder),
+        &[("Cargo.toml", &manifest), ("src/lib.rs", code)],
+    );
 }
 
 fn run(root: &Path, arguments: &str) -> Outcome {
@@ -38,14 +42,23 @@ fn adopt(root: &Path, options: &str) -> Outcome {
 
 /// Returns the folder and the percentage of each exercise.
 fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
-    let card = run(root, &format!("grade {submission} --course course --format json")).json();
+    let card = run(
+        root,
+        &format!("grade {submission} --course course --format json"),
+    )
+    .json();
     let mark = |it: &serde_json::Value| {
         (
             it["folder"].as_str().expect("a folder").to_owned(),
             it["percentage"].as_f64().expect("a number"),
         )
     };
-    card["exercises"].as_array().expect("a list").iter().map(mark).collect()
+    card["exercises"]
+        .as_array()
+        .expect("a list")
+        .iter()
+        .map(mark)
+        .collect()
 }
 
 #[track_caller]
@@ -96,7 +109,10 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         "wrong: the solution fails:\n    spec/two",
     ];
     assert_has(&summary, &lines);
-    assert_eq!(names(&root.join("course/reference")), ["week-1-lab", "week-2-lab"]);
+    assert_eq!(
+        names(&root.join("course/reference")),
+        ["week-1-lab", "week-2-lab"]
+    );
     run(root, "verify --course course").expect(0);
     assert_eq!(
         marks(root, "start"),
@@ -132,13 +148,19 @@ fn later_crates_are_added_to_a_course_and_change_none_of_its_files() {
         adopt(root, "")
     };
     add("one", SOLVED).expect(0);
-    let edited = ["rubrics/course.toml", "exercises/one/exercise.toml"].map(|name| root.join("course").join(name));
+    let edited = ["rubrics/course.toml", "exercises/one/exercise.toml"]
+        .map(|name| root.join("course").join(name));
     for path in &edited {
         fs::write(path, fs::read_to_string(path).unwrap() + "# edited\n").unwrap();
     }
-    assert_has(&add("two", SOLVED).expect(0).stdout, &["adopted 1 exercise"]);
     assert_has(
-        &add("three", &format!("{SOLVED}// changed")).expect(3).stdout,
+        &add("two", SOLVED).expect(0).stdout,
+        &["adopted 1 exercise"],
+    );
+    assert_has(
+        &add("three", &format!("{SOLVED}// changed"))
+            .expect(3)
+            .stdout,
         &["three: its crate `support` differs from the course's"],
     );
     assert!(
@@ -146,7 +168,10 @@ fn later_crates_are_added_to_a_course_and_change_none_of_its_files() {
             .iter()
             .all(|path| fs::read_to_string(path).unwrap().ends_with("# edited\n"))
     );
-    assert_eq!(marks(root, "done"), [("one".into(), 100.0), ("two".into(), 100.0)]);
+    assert_eq!(
+        marks(root, "done"),
+        [("one".into(), 100.0), ("two".into(), 100.0)]
+    );
 }
 
 #[test]
@@ -160,12 +185,16 @@ fn exercises_never_share_a_folder() {
         adopt(root, "")
     };
     let set_folder = |folder: &str| {
-        let settings =
-            format!("id = 'lab'\ntitle = 'Lab'\nsummary = 'A lab'\nentry = 'src/lib.rs'\nfolder = '{folder}'");
+        let settings = format!(
+            "id = 'lab'\ntitle = 'Lab'\nsummary = 'A lab'\nentry = 'src/lib.rs'\nfolder = '{folder}'"
+        );
         write(root, &[("course/exercises/lab/exercise.toml", &settings)]);
     };
     add("one/task").expect(0);
-    let refusals = ["one/task: work in `task` is graded as", "two/task: work in `task`"];
+    let refusals = [
+        "one/task: work in `task` is graded as",
+        "two/task: work in `task`",
+    ];
     assert_has(&add("two/task").expect(3).stdout, &refusals);
     set_folder("one/task");
     assert_has(&adopt(root, "").expect(0).stdout, &["adopted 1 exercise"]);
@@ -187,7 +216,8 @@ fn a_workspace_is_adopted_with_its_helper_profile_and_data() {
         [profile.dev.package.lab]\noverflow-checks = false";
     let member = "[package]\nname = 'lab'\nedition.workspace = true
         [dependencies]\nsupport = { workspace = true, features = ['b'] }";
-    let helper = "[package]\nname = 'support'\nedition.workspace = true\n[features]\na = []\nb = []";
+    let helper =
+        "[package]\nname = 'support'\nedition.workspace = true\n[features]\na = []\nb = []";
     let test = "#[test] fn wraps() {
         let n = std::fs::read_to_string(\"inputs/n.txt\").unwrap().parse().unwrap();
         assert_eq!(lab::double(n), 144);
@@ -208,7 +238,11 @@ fn a_workspace_is_adopted_with_its_helper_profile_and_data() {
         ];
         write(&root.join(side), &files);
     }
-    let files = [("tests/all.rs", test), ("inputs/n.txt", "200"), ("NOTES.md", "Private")];
+    let files = [
+        ("tests/all.rs", test),
+        ("inputs/n.txt", "200"),
+        ("NOTES.md", "Private"),
+    ];
     write(&root.join("done/exercises/01_double"), &files);
     let summary = adopt(root, "").expect(0).stdout;
     assert_has(
@@ -228,7 +262,12 @@ fn two_crates_are_adopted_with_the_tests_of_another_folder() {
     let place = scratch();
     let root = place.path();
     write_crate(root, "start", "lab", UNSOLVED);
-    write_crate(root, "done", "lab-solved", &format!("{SOLVED}#[test] fn own() {{}}"));
+    write_crate(
+        root,
+        "done",
+        "lab-solved",
+        &format!("{SOLVED}#[test] fn own() {{}}"),
+    );
     write(
         root,
         &[
@@ -236,10 +275,15 @@ fn two_crates_are_adopted_with_the_tests_of_another_folder() {
             ("checks/all.rs", TESTS),
         ],
     );
-    let summary = adopt(root, "--tests checks --include-ignored").expect(0).stdout;
+    let summary = adopt(root, "--tests checks --include-ignored")
+        .expect(0)
+        .stdout;
     assert_has(
         &summary,
-        &["lab: 3 tests; the starter passes 1", "the solutions need no settings"],
+        &[
+            "lab: 3 tests; the starter passes 1",
+            "the solutions need no settings",
+        ],
     );
     // Its title is its ID.
     let listed = run(root, "list --course course").expect(0).stdout;
@@ -250,9 +294,22 @@ fn two_crates_are_adopted_with_the_tests_of_another_folder() {
 fn unit_tests_are_taken_from_the_starter_on_request() {
     let place = scratch();
     let root = place.path();
-    write_crate(root, "start", "lab", &format!("{UNSOLVED}#[cfg(test)] mod tests;"));
-    write(root, &[("start/src/tests.rs", &TESTS.replace("lab::", "super::"))]);
-    write_crate(root, "done", "lab", &format!("{SOLVED}#[test] fn own() {{ panic!() }}"));
+    write_crate(
+        root,
+        "start",
+        "lab",
+        &format!("{UNSOLVED}#[cfg(test)] mod tests;"),
+    );
+    write(
+        root,
+        &[("start/src/tests.rs", &TESTS.replace("lab::", "super::"))],
+    );
+    write_crate(
+        root,
+        "done",
+        "lab",
+        &format!("{SOLVED}#[test] fn own() {{ panic!() }}"),
+    );
     assert_has(
         &adopt(root, "--tests start").expect(0).stdout,
         &["lab: 2 tests (and 1 ignored); the starter passes 1"],
@@ -263,7 +320,9 @@ fn unit_tests_are_taken_from_the_starter_on_request() {
 fn the_summary_explains_unit_tests_that_the_solution_changes() {
     let place = scratch();
     let root = place.path();
-    let test = |body: &str| format!("#[cfg(test)] mod tests {{ use super::*; #[test] fn two() {{ {body} }} }}");
+    let test = |body: &str| {
+        format!("#[cfg(test)] mod tests {{ use super::*; #[test] fn two() {{ {body} }} }}")
+    };
     let exercises = [
         (
             "blank",
@@ -278,8 +337,9 @@ fn the_summary_explains_unit_tests_that_the_solution_changes() {
         (
             "extra",
             format!("// Add `twice` too.\n{UNSOLVED}") + &test("assert_eq!(double(2), 4);"),
-            format!("{SOLVED} fn helper() -> u8 {{ 4 }} fn twice() -> u8 {{ helper() }} fn shift() -> u8 {{ 4 }}")
-                + &test("assert_eq!([double(2), twice(), shift()], [4; 3]);"),
+            format!(
+                "{SOLVED} fn helper() -> u8 {{ 4 }} fn twice() -> u8 {{ helper() }} fn shift() -> u8 {{ 4 }}"
+            ) + &test("assert_eq!([double(2), twice(), shift()], [4; 3]);"),
         ),
     ];
     for (name, starter, solution) in exercises {
@@ -330,9 +390,15 @@ fn nothing_is_written_for_bad_inputs_or_a_failure_of_the_host() {
     let place = scratch();
     let root = place.path();
     write_crate(root, "start/one", "one", UNSOLVED);
-    assert_has(&adopt(root, "").expect(2).stderr, &["`done` is not a folder"]);
+    assert_has(
+        &adopt(root, "").expect(2).stderr,
+        &["`done` is not a folder"],
+    );
     fs::create_dir(root.join("done")).unwrap();
-    assert_has(&adopt(root, "").expect(2).stderr, &["`done` holds no crate"]);
+    assert_has(
+        &adopt(root, "").expect(2).stderr,
+        &["`done` holds no crate"],
+    );
     write_crate(root, "done/two", "two", SOLVED);
     write_crate(root, "done/three", "three", SOLVED);
     assert_has(

@@ -62,16 +62,16 @@ quickcheck::quickcheck! {
 #[tokio::test] async fn async_last() { assert_eq!(last(&[1]), 1); }
 "#;
 
-const USE_FIRST: &str =
-    "row_first cases::case_2 values::function_2_first table::test_case_2_front any_first quick_first async_first";
-const USE_LAST: &str =
-    "row_last cases::case_1 values::function_1_last empty table::test_case_1_back any_last quick_last async_last";
+const USE_FIRST: &str = "row_first cases::case_2 values::function_2_first table::test_case_2_front any_first quick_first async_first";
+const USE_LAST: &str = "row_last cases::case_1 values::function_1_last empty table::test_case_1_back any_last quick_last async_last";
 const USE_PAIR: &str = "with_fixture any_pair quick_pair";
 
 /// Returns the expected verdicts, given those of the tests that use `last` and `Pair`.
 fn verdicts(last: &str, pair: &str) -> String {
     let groups = [(USE_FIRST, "passed"), (USE_LAST, last), (USE_PAIR, pair)];
-    let each = |(names, verdict): (&str, &str)| names.replace(' ', &format!("={verdict} ")) + &format!("={verdict} ");
+    let each = |(names, verdict): (&str, &str)| {
+        names.replace(' ', &format!("={verdict} ")) + &format!("={verdict} ")
+    };
     groups.map(each).concat()
 }
 
@@ -97,10 +97,18 @@ fn generated_tests_are_listed_run_and_partly_credited() {
     }
     assert!(incomplete.detail("quick_pair").contains("Debug"));
 
-    grade(&[FIRST, "pub fn last(_: &[u8]) -> u8 { todo!() }"]).assert_verdicts(&verdicts("failed", "not_compiled"));
+    grade(&[FIRST, "pub fn last(_: &[u8]) -> u8 { todo!() }"])
+        .assert_verdicts(&verdicts("failed", "not_compiled"));
 
     // The message has the random input. The comments keep the results from being cached.
-    let wrong = |comment| grade(&[FIRST, PAIR, "pub fn last(values: &[u8]) -> u8 { values[0] }", comment]);
+    let wrong = |comment| {
+        grade(&[
+            FIRST,
+            PAIR,
+            "pub fn last(values: &[u8]) -> u8 { values[0] }",
+            comment,
+        ])
+    };
     let (once, again) = (wrong("// 1"), wrong("// 2"));
     assert!(once.detail("any_last").contains("minimal failing input"));
     assert_eq!(once.detail("any_last"), again.detail("any_last"));

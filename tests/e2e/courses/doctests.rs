@@ -37,7 +37,8 @@ pub struct Id(u8);
 impl Id { pub fn new() -> Self { Self(0) } }
 "#;
 
-const TEST: &str = "#[macro_use] extern crate lists;\n#[test] fn imported() { assert_eq!(twice!(3), 6); }";
+const TEST: &str =
+    "#[macro_use] extern crate lists;\n#[test] fn imported() { assert_eq!(twice!(3), 6); }";
 
 #[test]
 fn examples_are_graded_one_by_one() {
@@ -46,9 +47,14 @@ fn examples_are_graded_one_by_one() {
         &[("src/lib.rs", REFERENCE), ("tests/all.rs", TEST)],
     );
     let verdicts = |verdicts: [&str; 7]| {
-        let names = ["crate::1", "half::1", "half::2", "Id::1", "Id::2", "Id::3"].map(|name| format!("doc::{name}"));
+        let names = ["crate::1", "half::1", "half::2", "Id::1", "Id::2", "Id::3"]
+            .map(|name| format!("doc::{name}"));
         let names = names.iter().map(String::as_str).chain(["imported"]);
-        String::from_iter(names.zip(verdicts).map(|(name, verdict)| format!("{name}={verdict} ")))
+        String::from_iter(
+            names
+                .zip(verdicts)
+                .map(|(name, verdict)| format!("{name}={verdict} ")),
+        )
     };
     let (pass, fail, missing) = ("passed", "failed", "not_compiled");
     course
@@ -70,5 +76,7 @@ fn examples_are_graded_one_by_one() {
 
     let unfinished = "pub fn half(_: u8) -> u8 { todo!() }";
     let graded = course.grade(&[("src/lib.rs", unfinished)]);
-    graded.assert_verdicts(&verdicts([missing, fail, fail, missing, missing, missing, missing]));
+    graded.assert_verdicts(&verdicts([
+        missing, fail, fail, missing, missing, missing, missing,
+    ]));
 }

@@ -11,8 +11,12 @@ use crate::watch::Watcher;
 /// Returns a command for the program of the handout in `folder`, which never needs cargo.
 pub fn handout_command(example: &Example, folder: &str, arguments: &str) -> Command {
     let mut command = Command::new(example.path().join(folder).join("bin/moulinette"));
-    command.args(arguments.split(' ')).current_dir(example.path());
-    command.env("MOULINETTE_CACHE", cache()).env("CARGO", "/nonexistent");
+    command
+        .args(arguments.split(' '))
+        .current_dir(example.path());
+    command
+        .env("MOULINETTE_CACHE", cache())
+        .env("CARGO", "/nonexistent");
     command
 }
 
@@ -24,7 +28,8 @@ pub fn student(example: &Example, arguments: &str) -> Outcome {
 /// Returns the files in the example's `folder` that contain `text`, one per line.
 pub fn search(example: &Example, folder: &str, text: &str) -> String {
     let mut grep = Command::new("grep");
-    grep.args(["-rlaF", text, folder]).current_dir(example.path());
+    grep.args(["-rlaF", text, folder])
+        .current_dir(example.path());
     let found = finish(grep);
     assert_eq!(found.stderr, "");
     found.stdout
@@ -40,7 +45,11 @@ pub fn cargo_test(folder: &Path) -> Outcome {
     cargo.env_remove("CARGO_TARGET_DIR").env_remove("RUSTFLAGS");
     let outcome = finish(cargo);
     let is_complaint = |line: &str| line.starts_with("warning") && !line.contains("build failed");
-    assert!(!outcome.stderr.lines().any(is_complaint), "{}", outcome.stderr);
+    assert!(
+        !outcome.stderr.lines().any(is_complaint),
+        "{}",
+        outcome.stderr
+    );
     outcome
 }
 
@@ -48,7 +57,10 @@ pub fn cargo_test(folder: &Path) -> Outcome {
 fn duplicate(example: &Example, id: &str) {
     let course = example.path().join("course");
     for part in ["exercises", "reference", "templates"] {
-        crate::support::copy(&course.join(part).join("lists"), &course.join(part).join(id));
+        crate::support::copy(
+            &course.join(part).join("lists"),
+            &course.join(part).join(id),
+        );
     }
     for path in ["rubrics/lists.toml", "exercises/lists/exercise.toml"] {
         let text = fs::read_to_string(course.join(path))
@@ -61,18 +73,25 @@ fn duplicate(example: &Example, id: &str) {
 #[test]
 fn a_repository_builds_with_path_crates_data_and_repeated_names() {
     const PACKAGE: &str = "[package]\nname = 'numbers'\nversion = '0.1.0'\nedition = '2021'\n";
-    let solution = |number: &str| format!("pub fn double(n: u32) -> u32 {{ support::add(n, n) }} // {number}\n");
+    let solution = |number: &str| {
+        format!("pub fn double(n: u32) -> u32 {{ support::add(n, n) }} // {number}\n")
+    };
     let dependencies = "[dependencies]\nsupport.workspace = true\n";
     let example = Example::new(
         "[tests]\ndata = ['inputs']\n",
         &[
             (
                 "Cargo.toml",
-                &format!("{PACKAGE}{dependencies}[dev-dependencies]\nparse.path = '../../crates/parse'\n"),
+                &format!(
+                    "{PACKAGE}{dependencies}[dev-dependencies]\nparse.path = '../../crates/parse'\n"
+                ),
             ),
             ("src/lib.rs", &solution("SOLUTION-MARKER")),
             ("inputs/number.txt", "21"),
-            ("tests/common/mod.rs", "pub const FILE: &str = \"inputs/number.txt\";\n"),
+            (
+                "tests/common/mod.rs",
+                "pub const FILE: &str = \"inputs/number.txt\";\n",
+            ),
             (
                 "tests/double.rs",
                 "mod common;\n#[test]\nfn doubles() { assert_eq!(numbers::double(parse::file(common::FILE)), 42); }\n",
@@ -98,7 +117,10 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
     duplicate(&example, "sets");
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", "SOLUTION-MARKER"), "");
-    assert_eq!(names(&example.path().join("handout/kit/lists")), ["index.json"]);
+    assert_eq!(
+        names(&example.path().join("handout/kit/lists")),
+        ["index.json"]
+    );
     let shown = student(&example, "show lists").expect(0).stdout;
     assert!(
         shown.contains("Allowed crates: support.") && shown.contains("Checks\n  spec/doubles"),
@@ -108,9 +130,17 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
     // The second crate cannot join the workspace of the first, whose name it has.
     assert_eq!(student(&example, "init work lists").expect(0).stderr, "");
     let warning = student(&example, "init work").expect(0).stderr;
-    assert!(warning.contains("`sets` is a cargo workspace of its own"), "{warning}");
+    assert!(
+        warning.contains("`sets` is a cargo workspace of its own"),
+        "{warning}"
+    );
     let work = example.path().join("work");
-    assert!(cargo_test(&work).expect(101).stderr.contains("expected expression"));
+    assert!(
+        cargo_test(&work)
+            .expect(101)
+            .stderr
+            .contains("expected expression")
+    );
     for (id, folder) in [("lists", ""), ("sets", "sets")] {
         example.write("work", &[(&format!("{id}/src/lib.rs"), &solution(id))]);
         assert!(
@@ -120,11 +150,17 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
                 .contains("test doubles ... ok")
         );
     }
-    let scorecard = student(&example, "grade work --format json").expect(0).json();
+    let scorecard = student(&example, "grade work --format json")
+        .expect(0)
+        .json();
     assert_eq!(scorecard["mark"], 100.0, "{scorecard:#}");
 
-    example.write("work/lists", &[("src/lib.rs", "pub fn double(n: u32) -> u32 { n }\n")]);
-    Watcher::piped(handout_command(&example, "handout", "watch work -e lists")).expect(&["spec/doubles", "Waiting"]);
+    example.write(
+        "work/lists",
+        &[("src/lib.rs", "pub fn double(n: u32) -> u32 { n }\n")],
+    );
+    Watcher::piped(handout_command(&example, "handout", "watch work -e lists"))
+        .expect(&["spec/doubles", "Waiting"]);
     student(&example, "grade work -e lists --output card.json").expect(0);
     let replayed = student(&example, "replay card.json work --check doubles")
         .expect(1)
@@ -134,17 +170,25 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
 
 #[test]
 fn a_program_with_unit_tests_is_handed_out_without_its_solution() {
-    let main =
-        |body: &str| format!("fn main() {{ println!(\"{{}}\", half(4)); }}\nfn half(n: u32) -> u32 {{ {body} }}\n");
+    let main = |body: &str| {
+        format!(
+            "fn main() {{ println!(\"{{}}\", half(4)); }}\nfn half(n: u32) -> u32 {{ {body} }}\n"
+        )
+    };
     let tests = "#[cfg(test)]\nmod tests {\n    #[test]\n    fn halves() { assert_eq!(super::half(8), 4); }\n}\n";
-    let solution = main("/* SOLUTION-MARKER */ n.checked_div(2).expect(\"SOLUTION-MARKER\")") + tests;
+    let solution =
+        main("/* SOLUTION-MARKER */ n.checked_div(2).expect(\"SOLUTION-MARKER\")") + tests;
     let example = Example::new("", &[("src/main.rs", &solution)]);
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", "SOLUTION-MARKER"), "");
     student(&example, "init work").expect(0);
     for (body, verdict) in [("n / 2", "passed"), ("n", "failed")] {
         example.write("work/lists", &[("src/main.rs", &main(body))]);
-        let graded = Graded(student(&example, "grade work --format json").expect(0).json());
+        let graded = Graded(
+            student(&example, "grade work --format json")
+                .expect(0)
+                .json(),
+        );
         graded.assert_verdicts(&format!("tests::halves={verdict}"));
     }
 }
@@ -164,8 +208,15 @@ const _: &str = \"SOLUTION-MARKER\";
     let example = Example::new("", &[("src/lib.rs", solution)]);
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", "SOLUTION-MARKER"), "");
-    example.write("work/lists", &[("src/lib.rs", "pub fn one() -> usize { 1 }\n")]);
-    let graded = Graded(student(&example, "grade work --format json").expect(0).json());
+    example.write(
+        "work/lists",
+        &[("src/lib.rs", "pub fn one() -> usize { 1 }\n")],
+    );
+    let graded = Graded(
+        student(&example, "grade work --format json")
+            .expect(0)
+            .json(),
+    );
     graded.assert_verdicts("is_one=passed doc::one::1=passed");
 }
 
@@ -173,7 +224,8 @@ const _: &str = \"SOLUTION-MARKER\";
 fn a_solution_that_depends_on_another_is_not_handed_out() {
     let example = Example::new("", &[("src/lib.rs", "")]);
     duplicate(&example, "sets");
-    let manifest = "[package]\nname = 'sets'\nedition = '2024'\n[dependencies]\nlists.path = '../lists'\n";
+    let manifest =
+        "[package]\nname = 'sets'\nedition = '2024'\n[dependencies]\nlists.path = '../lists'\n";
     example.write("course/reference/sets", &[("Cargo.toml", manifest)]);
     let message = example.run("handout handout").expect(70).stderr;
     assert!(

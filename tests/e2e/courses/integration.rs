@@ -4,7 +4,8 @@ use std::fs;
 
 use super::Example;
 
-const REFERENCE: &str = "pub fn first(values: &[u32]) -> u32 { *values.first().expect(\"the list is empty\") }";
+const REFERENCE: &str =
+    "pub fn first(values: &[u32]) -> u32 { *values.first().expect(\"the list is empty\") }";
 
 const KINDS: &str = r#"
 mod common;
@@ -33,7 +34,10 @@ row!(generated, 7);
 const FILES: &[(&str, &str)] = &[
     ("src/lib.rs", REFERENCE),
     ("tests/kinds.rs", KINDS),
-    ("tests/common/mod.rs", "pub fn values() -> Vec<u32> { vec![4, 5] }"),
+    (
+        "tests/common/mod.rs",
+        "pub fn values() -> Vec<u32> { vec![4, 5] }",
+    ),
     (
         "tests/more/main.rs",
         "#[test] fn plain() { assert_eq!(lists::first(&[1, 1]), 1); }",
@@ -43,7 +47,10 @@ const FILES: &[(&str, &str)] = &[
 const NAMES: &str = "kinds::plain more::plain group::nested panics explains fallible generated";
 
 fn all(verdict: &str) -> String {
-    NAMES.split(' ').map(|name| format!("{name}={verdict} ")).collect()
+    NAMES
+        .split(' ')
+        .map(|name| format!("{name}={verdict} "))
+        .collect()
 }
 
 #[test]
@@ -62,7 +69,11 @@ fn ordinary_tests_get_the_verdicts_of_cargo() {
         ("panics", "did not panic"),
         ("fallible", "returned an error: \"not two\""),
     ] {
-        assert!(last.detail(name).contains(text), "{name}: {}", last.detail(name));
+        assert!(
+            last.detail(name).contains(text),
+            "{name}: {}",
+            last.detail(name)
+        );
     }
 }
 
@@ -80,7 +91,9 @@ fn placeholders_missing_functions_and_early_exits_pass_nothing() {
             "crashed",
         ),
     ] {
-        course.grade(&[("src/lib.rs", library)]).assert_verdicts(&all(verdict));
+        course
+            .grade(&[("src/lib.rs", library)])
+            .assert_verdicts(&all(verdict));
     }
 }
 
@@ -122,7 +135,10 @@ fn tests_read_the_data_of_the_course() {
         ),
         ("values.txt", "3"),
     ];
-    assert_eq!(course.grade(&changed).checks()["of_the_starter"].0, "failed");
+    assert_eq!(
+        course.grade(&changed).checks()["of_the_starter"].0,
+        "failed"
+    );
 }
 
 #[test]
@@ -133,14 +149,20 @@ fn path_crates_editions_and_features_come_from_the_manifest() {
     let tests = "#[cfg(feature = \"on\")] #[test] fn on() { let gen = my_lists::one(); checks::is_one(gen); }
         #[cfg(feature = \"off\")] #[test] fn off() {}";
     let library = ("src/lib.rs", "pub fn one() -> u8 { support::ONE }");
-    let course = Example::new("", &[("Cargo.toml", manifest), library, ("tests/a.rs", tests)]);
+    let course = Example::new(
+        "",
+        &[("Cargo.toml", manifest), library, ("tests/a.rs", tests)],
+    );
     let crates = [
         (
             "support/Cargo.toml",
             "[package]\nname = 'support'\nedition = '2021'\n[workspace]",
         ),
         ("support/src/lib.rs", "pub const ONE: u8 = 1;"),
-        ("checks/Cargo.toml", "[package]\nname = 'checks'\nedition = '2021'"),
+        (
+            "checks/Cargo.toml",
+            "[package]\nname = 'checks'\nedition = '2021'",
+        ),
         (
             "checks/src/lib.rs",
             "pub fn is_one(value: u8) { assert_eq!(value, 1); }",
@@ -149,7 +171,8 @@ fn path_crates_editions_and_features_come_from_the_manifest() {
     course.write("course/crates", &crates);
     course.write("course/templates/lists", &[("Cargo.toml", manifest)]);
     course.grade(&[library]).assert_verdicts("on=passed");
-    let uses_test_crate = course.grade(&[("src/lib.rs", "pub fn one() -> u8 { checks::is_one(1); 1 }")]);
+    let uses_test_crate =
+        course.grade(&[("src/lib.rs", "pub fn one() -> u8 { checks::is_one(1); 1 }")]);
     assert_eq!(uses_test_crate.0["mark"], 0.0);
 
     fs::remove_dir_all(course.path().join("course/crates/checks")).unwrap();
@@ -175,7 +198,10 @@ fn a_list_that_lacks_a_test_is_an_error_of_the_course() {
         &[("name.txt", &course.path().display().to_string())],
     );
     let report = course.run("verify").expect(0).stdout;
-    assert!(report.contains("wrote exercises/lists/tests.lock"), "{report}");
+    assert!(
+        report.contains("wrote exercises/lists/tests.lock"),
+        "{report}"
+    );
     let path = course.path().join("course/exercises/lists/tests.lock");
     let text = fs::read_to_string(&path).unwrap();
     fs::write(&path, text.replace("    \"generated\",\n", "")).unwrap();
@@ -205,7 +231,11 @@ fn verify_names_the_differences_from_cargo() {
     let others = "#[test] fn forgotten() {}\n#[cfg(any())] #[test] fn off() {}";
     let course = Example::new(
         "",
-        &[("src/lib.rs", REFERENCE), ("tests/a.rs", tests), ("tests/b.rs", others)],
+        &[
+            ("src/lib.rs", REFERENCE),
+            ("tests/a.rs", tests),
+            ("tests/b.rs", others),
+        ],
     );
     course.write(
         "course/templates/lists",
@@ -233,7 +263,10 @@ fn verify_names_the_differences_from_cargo() {
 #[test]
 fn the_settings_that_a_build_script_prints_apply() {
     let script = r#"fn main() { println!("cargo::rustc-cfg=full\ncargo::rustc-env=WORD=one") }"#;
-    let library = ("src/lib.rs", "#[cfg(full)] pub const WORD: &str = env!(\"WORD\");");
+    let library = (
+        "src/lib.rs",
+        "#[cfg(full)] pub const WORD: &str = env!(\"WORD\");",
+    );
     let tests = "#[cfg(full)] #[test] fn gated() { assert_eq!(lists::WORD, \"one\"); }";
     let course = Example::new(
         "generated = true",
@@ -246,7 +279,10 @@ fn the_settings_that_a_build_script_prints_apply() {
 fn targets_whose_tests_cannot_be_graded_are_refused() {
     for (target, reason) in [
         ("[[example]]\nname = 'a'\ntest = true", "has `test = true`"),
-        ("[[test]]\nname = 'a'\nharness = false", "has `harness = false`"),
+        (
+            "[[test]]\nname = 'a'\nharness = false",
+            "has `harness = false`",
+        ),
         ("[lib]\nproc-macro = true", "procedural macro"),
     ] {
         let manifest = format!("{}{target}", super::MANIFEST);
@@ -264,14 +300,20 @@ fn targets_whose_tests_cannot_be_graded_are_refused() {
 #[test]
 fn verify_prints_the_findings_that_cost_the_reference_points() {
     let course = Example::new("", FILES);
-    let rubric = format!("{}[penalties]\nmissing_docs = {{ each = 1, cap = 5 }}", super::RUBRIC);
+    let rubric = format!(
+        "{}[penalties]\nmissing_docs = {{ each = 1, cap = 5 }}",
+        super::RUBRIC
+    );
     course.write("course/rubrics", &[("lists.toml", &rubric)]);
     let report = course.run("verify").expect(1).stdout;
     assert!(
         report.contains("src/lib.rs:1: missing documentation for a function"),
         "{report}"
     );
-    assert!(report.contains("1 ignored tests are not graded"), "{report}");
+    assert!(
+        report.contains("1 ignored tests are not graded"),
+        "{report}"
+    );
 }
 
 #[test]
@@ -281,17 +323,32 @@ fn results_of_secret_tests_can_be_withheld_until_the_due_date() {
     let late = "[late]\ndue = 2999-01-31T00:00:00Z\npercent_per_day = 10\ngrace_minutes = 0\nmax_days = 7\nfloor = 30";
     course.write(
         "course/rubrics",
-        &[("course.toml", &format!("hidden_results = 'after-due'\n{rules}{late}"))],
+        &[(
+            "course.toml",
+            &format!("hidden_results = 'after-due'\n{rules}{late}"),
+        )],
     );
     let graded = course.grade(&[("src/lib.rs", "pub fn first(_: &[u32]) -> u32 { 4 }")]);
-    assert!(graded.checks().contains_key("kinds::plain") && !graded.checks().contains_key("more::plain"));
-    assert!(graded.0.to_string().contains("cargo test slow -- --include-ignored"));
+    assert!(
+        graded.checks().contains_key("kinds::plain")
+            && !graded.checks().contains_key("more::plain")
+    );
+    assert!(
+        graded
+            .0
+            .to_string()
+            .contains("cargo test slow -- --include-ignored")
+    );
 }
 
 #[test]
 fn batches_of_tests_do_not_depend_on_the_number_of_jobs() {
     // Each test appends its number to a file, and shows the file if the submission returns false.
-    let test = |n| format!("#[test] fn t{n}() {{ let seen = append({n}); assert!(lists::ok(), \"<{{seen}}>\"); }}\n");
+    let test = |n| {
+        format!(
+            "#[test] fn t{n}() {{ let seen = append({n}); assert!(lists::ok(), \"<{{seen}}>\"); }}\n"
+        )
+    };
     let append = r#"fn append(n: u8) -> String {
         let seen = std::fs::read_to_string("log").unwrap_or_default() + &n.to_string();
         std::fs::write("log", &seen).unwrap();
@@ -300,14 +357,26 @@ fn batches_of_tests_do_not_depend_on_the_number_of_jobs() {
     let tests = (1..=7).map(test).collect::<String>() + append;
     let course = Example::new(
         "",
-        &[("src/lib.rs", "pub fn ok() -> bool { true }"), ("tests/a.rs", &tests)],
+        &[
+            ("src/lib.rs", "pub fn ok() -> bool { true }"),
+            ("tests/a.rs", &tests),
+        ],
     );
     let graded = course.grade(&[("src/lib.rs", "pub fn ok() -> bool { false }")]);
     for (name, seen) in [("t1", "<1>"), ("t6", "<246>"), ("t7", "<357>")] {
-        assert!(graded.detail(name).starts_with(seen), "{}", graded.detail(name));
+        assert!(
+            graded.detail(name).starts_with(seen),
+            "{}",
+            graded.detail(name)
+        );
     }
     for jobs in [1, 4] {
-        let again = course.run(&format!("grade student --format json --no-cache --jobs {jobs}"));
-        assert_eq!(super::Graded(again.expect(0).json()).checks(), graded.checks());
+        let again = course.run(&format!(
+            "grade student --format json --no-cache --jobs {jobs}"
+        ));
+        assert_eq!(
+            super::Graded(again.expect(0).json()).checks(),
+            graded.checks()
+        );
     }
 }

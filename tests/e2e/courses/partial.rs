@@ -48,7 +48,11 @@ fn errors_cost_the_tests_that_have_them_or_else_one() {
         graded.assert_verdicts(&format!(
             "a_first=passed a_last=passed built=passed {lost}=not_compiled"
         ));
-        assert!(graded.detail(lost).contains(reason), "{}", graded.detail(lost));
+        assert!(
+            graded.detail(lost).contains(reason),
+            "{}",
+            graded.detail(lost)
+        );
     }
     let without_bonus = course.grade(&[("src/lib.rs", &LIBRARY.replace("bonus", "other"))]);
     without_bonus.assert_verdicts("a_first=passed a_last=passed built=passed");
@@ -57,7 +61,10 @@ fn errors_cost_the_tests_that_have_them_or_else_one() {
 #[test]
 fn optional_fields_may_be_missing() {
     let course = Example::new("tests.optional_fields = true", &FILES[..3]);
-    let graded = course.grade(&[("src/lib.rs", "pub struct List {} pub fn first() -> u8 { 1 }")]);
+    let graded = course.grade(&[(
+        "src/lib.rs",
+        "pub struct List {} pub fn first() -> u8 { 1 }",
+    )]);
     graded.assert_verdicts("a_first=passed a_last=not_compiled built=passed");
 }
 

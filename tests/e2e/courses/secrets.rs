@@ -65,9 +65,11 @@ const SOLUTION: &str = "pub fn first(values: &[usize]) -> Option<usize> { values
 pub fn count(values: &[usize]) -> usize { values.len() }\n";
 
 /// Fails `compares`, and has a type with which `counts` does not compile.
-const MISTAKES: &str = "pub fn first(_: &[usize]) -> Option<usize> { None }\npub fn count(_: &[usize]) -> u8 { 0 }\n";
+const MISTAKES: &str =
+    "pub fn first(_: &[usize]) -> Option<usize> { None }\npub fn count(_: &[usize]) -> u8 { 0 }\n";
 
-const ALL_VERDICTS: &str = "public_reads=passed first=passed secret_reads=passed compares=failed counts=not_compiled";
+const ALL_VERDICTS: &str =
+    "public_reads=passed first=passed secret_reads=passed compares=failed counts=not_compiled";
 
 /// Returns the course, with a faulty submission in `student/`.
 fn example() -> Example {
@@ -80,7 +82,10 @@ fn example() -> Example {
             ("tests/expected.txt", "secret_marker data"),
         ],
     );
-    let library = LIBRARY.replace("COURSE", &example.path().join("course").display().to_string());
+    let library = LIBRARY.replace(
+        "COURSE",
+        &example.path().join("course").display().to_string(),
+    );
     example.write(
         "course/reference/lists",
         &[("src/lib.rs", &(library.clone() + SOLUTION))],
@@ -92,14 +97,25 @@ fn example() -> Example {
 #[test]
 fn no_output_of_a_grading_quotes_a_secret_test() {
     let example = example();
-    let formats = ["terminal", "json", "markdown", "html", "junit", "github", "gradescope"];
+    let formats = [
+        "terminal",
+        "json",
+        "markdown",
+        "html",
+        "junit",
+        "github",
+        "gradescope",
+    ];
     let reports = formats
         .map(|format| format!("--report {format}=out/{format}"))
         .join(" ");
     example.write("out", &[("printed", "")]);
     let graded = example.run(&format!("grade student --format json {reports}"));
     Graded(graded.clone().expect(0).json()).assert_verdicts(ALL_VERDICTS);
-    crate::support::copy(&example.path().join("student"), &example.path().join("uploads/example"));
+    crate::support::copy(
+        &example.path().join("student"),
+        &example.path().join("uploads/example"),
+    );
     let mut printed = format!("{graded:?}");
     for (arguments, status) in [
         ("replay out/json student --check compares", 1),
@@ -116,7 +132,10 @@ fn no_output_of_a_grading_quotes_a_secret_test() {
         printed.contains("this test is secret") && printed.contains("3 secret tests"),
         "{printed}"
     );
-    assert_eq!(names(&example.path().join("out/work/lists/tests")), ["basic.rs"]);
+    assert_eq!(
+        names(&example.path().join("out/work/lists/tests")),
+        ["basic.rs"]
+    );
 }
 
 #[test]
@@ -126,7 +145,11 @@ fn only_the_gradescope_archive_has_the_secret_tests() {
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", MARKER), "");
     assert_eq!(search(&example, "handout", "secret_reads"), "");
-    let graded = Graded(student(&example, "grade student --format json").expect(0).json());
+    let graded = Graded(
+        student(&example, "grade student --format json")
+            .expect(0)
+            .json(),
+    );
     graded.assert_verdicts("public_reads=passed first=passed");
     assert!(
         graded.0["notes"]
@@ -134,20 +157,31 @@ fn only_the_gradescope_archive_has_the_secret_tests() {
             .contains("leaves out the secret tests of lists")
     );
     let shown = student(&example, "show lists").expect(0).stdout;
-    assert_eq!(shown.matches("also counts 3 secret tests").count(), 1, "{shown}");
+    assert_eq!(
+        shown.matches("also counts 3 secret tests").count(),
+        1,
+        "{shown}"
+    );
 
     example.run("handout private --gradescope").expect(0);
     let private = example.path().join("private");
-    let mut archive = zip::ZipArchive::new(fs::File::open(private.join("autograder.zip")).unwrap()).unwrap();
+    let mut archive =
+        zip::ZipArchive::new(fs::File::open(private.join("autograder.zip")).unwrap()).unwrap();
     archive.extract(&private).unwrap();
     let mut tar = Command::new("tar");
     tar.args(["xzf", "handout.tar.gz"]).current_dir(&private);
     finish(tar).expect(0);
     assert_eq!(
-        search(&example, "private/moulinette-handout", MARKER).lines().count(),
+        search(&example, "private/moulinette-handout", MARKER)
+            .lines()
+            .count(),
         2
     );
-    let grade = handout_command(&example, "private/moulinette-handout", "grade student --format json");
+    let grade = handout_command(
+        &example,
+        "private/moulinette-handout",
+        "grade student --format json",
+    );
     let graded = Graded(finish(grade).expect(0).json());
     graded.assert_verdicts(ALL_VERDICTS);
     assert!(!graded.0.to_string().contains(MARKER));
@@ -161,7 +195,11 @@ fn a_handout_of_only_secret_tests_checks_compilation() {
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", MARKER), "");
     student(&example, "init work").expect(0);
-    let graded = Graded(student(&example, "grade work --format json").expect(0).json());
+    let graded = Graded(
+        student(&example, "grade work --format json")
+            .expect(0)
+            .json(),
+    );
     graded.assert_verdicts("compiles=passed");
     assert!(graded.0["notes"].to_string().contains("secret tests"));
 }

@@ -35,16 +35,29 @@ fn has(layer: &str) -> bool {
 
 #[test]
 fn tests_start_the_program_and_its_hangs_are_found() {
-    let course = Example::new("allows = ['std::process']\nlimits.cpu_ms = 500", WITH_PROGRAM);
+    let course = Example::new(
+        "allows = ['std::process']\nlimits.cpu_ms = 500",
+        WITH_PROGRAM,
+    );
     let grade = |program| course.grade(&[("src/main.rs", program)]);
     grade(PROGRAM).assert_verdicts("piped=passed killed=passed");
     for (program, cause) in [
-        ("fn main() { loop { std::hint::black_box(()); } }", "CPU time limit"),
-        ("fn main() { loop { std::thread::park(); } }", "deadlock: every thread"),
+        (
+            "fn main() { loop { std::hint::black_box(()); } }",
+            "CPU time limit",
+        ),
+        (
+            "fn main() { loop { std::thread::park(); } }",
+            "deadlock: every thread",
+        ),
     ] {
         let graded = grade(program);
         graded.assert_verdicts("piped=timed_out killed=passed");
-        assert!(graded.detail("piped").contains(cause), "{}", graded.detail("piped"));
+        assert!(
+            graded.detail("piped").contains(cause),
+            "{}",
+            graded.detail("piped")
+        );
     }
 }
 
@@ -69,15 +82,23 @@ fn strict_mode_leaves_out_an_exercise_that_the_host_cannot_confine() {
         (
             "allows = ['tokio::process']",
             "user,landlock",
-            if has("cgroup") { "signals" } else { "total memory" },
+            if has("cgroup") {
+                "signals"
+            } else {
+                "total memory"
+            },
         ),
     ] {
         let program = ("src/main.rs", PROGRAM);
         let course = Example::new(settings, &[program]);
         course.write("student/lists", &[program]);
-        let arguments = format!("grade student --format json --sandbox strict --sandbox-without {without}");
+        let arguments =
+            format!("grade student --format json --sandbox strict --sandbox-without {without}");
         let card = course.run(&arguments).expect(70).json();
-        assert!(card["mark"].is_null() && card.to_string().contains(reason), "{card:#}");
+        assert!(
+            card["mark"].is_null() && card.to_string().contains(reason),
+            "{card:#}"
+        );
     }
 }
 
@@ -99,19 +120,32 @@ fn a_thousand_threads_meet_and_too_many_are_a_verdict() {
     if has("user") || has("namespaces") {
         let twice = library.replace("usize) {", "usize) { let count = count * 2;");
         let graded = course.grade(&[("src/lib.rs", &twice)]);
-        assert!(graded.detail("meet").contains("allows 1024 threads"), "{:#}", graded.0);
+        assert!(
+            graded.detail("meet").contains("allows 1024 threads"),
+            "{:#}",
+            graded.0
+        );
     }
 }
 
 #[test]
 fn unsafe_code_is_refused_unless_the_exercise_allows_it() {
-    let safe = ("src/lib.rs", "pub fn size(value: i32) -> i32 { value.abs() }");
-    let test = ("tests/a.rs", "#[test] fn size() { assert_eq!(lists::size(-2), 2); }");
+    let safe = (
+        "src/lib.rs",
+        "pub fn size(value: i32) -> i32 { value.abs() }",
+    );
+    let test = (
+        "tests/a.rs",
+        "#[test] fn size() { assert_eq!(lists::size(-2), 2); }",
+    );
     let library = r#"std::arch::global_asm!("");
         unsafe extern "C" { fn abs(value: i32) -> i32; }
         #[unsafe(no_mangle)] pub extern "C" fn size(value: i32) -> i32 { unsafe { abs(value) } }"#;
     let submission = [("src/lib.rs", library)];
     let allowed = Example::new("allows = ['unsafe']", &[safe, test]).grade(&submission);
     assert_eq!(allowed.0["mark"], 100.0, "{:#}", allowed.0);
-    assert_eq!(Example::new("", &[safe, test]).grade(&submission).0["mark"], 0.0);
+    assert_eq!(
+        Example::new("", &[safe, test]).grade(&submission).0["mark"],
+        0.0
+    );
 }

@@ -14,7 +14,8 @@ mod tests {
 }
 ";
 
-const SOLUTION: &str = "mod stack;\nfn double(n: u8) -> u8 { n * 2 }\nfn half(n: u8) -> u8 { n / 2 }\n";
+const SOLUTION: &str =
+    "mod stack;\nfn double(n: u8) -> u8 { n * 2 }\nfn half(n: u8) -> u8 { n / 2 }\n";
 const STACK: &str = "struct Stack { items: Vec<u8> }\n";
 
 fn course() -> Example {
@@ -38,12 +39,18 @@ fn course_tests_replace_the_submitted_ones() {
     let course = course();
     let own = "#[cfg(test)] struct Probe; struct Counted { #[cfg(test)] probe: Probe }
         #[cfg(test)] mod tests { #[test] fn doubles() { broken } }";
-    let graded = course.grade(&[("src/lib.rs", &format!("{SOLUTION}{own}")), ("src/stack/mod.rs", STACK)]);
+    let graded = course.grade(&[
+        ("src/lib.rs", &format!("{SOLUTION}{own}")),
+        ("src/stack/mod.rs", STACK),
+    ]);
     graded.assert_verdicts(
         "tests::doubles=passed tests::halves=passed tests::reads_data=passed stack::tests::is_empty=passed",
     );
 
-    let graded = course.grade(&[("src/lib.rs", &format!("fn double(n: u8) -> u8 {{ n }}\n{TESTS}"))]);
+    let graded = course.grade(&[(
+        "src/lib.rs",
+        &format!("fn double(n: u8) -> u8 {{ n }}\n{TESTS}"),
+    )]);
     graded.assert_verdicts(
         "tests::doubles=failed tests::halves=not_compiled tests::reads_data=passed stack::tests::is_empty=not_compiled",
     );
@@ -52,7 +59,11 @@ fn course_tests_replace_the_submitted_ones() {
         "{:?}",
         graded.checks()
     );
-    assert!(graded.detail("stack::tests::is_empty").contains("module `stack`"));
+    assert!(
+        graded
+            .detail("stack::tests::is_empty")
+            .contains("module `stack`")
+    );
     assert!(!graded.0.to_string().contains("harness_"));
 }
 
@@ -78,7 +89,10 @@ fn a_crate_that_is_configured_out_is_told_so() {
     let code = format!("#![cfg(any())]\n{SOLUTION}");
     let graded = course().grade(&[("src/lib.rs", &code), ("src/stack.rs", STACK)]);
     let detail = graded.detail("tests::doubles");
-    assert!(detail.contains("`src/lib.rs` removes the whole crate"), "{detail}");
+    assert!(
+        detail.contains("`src/lib.rs` removes the whole crate"),
+        "{detail}"
+    );
 }
 
 #[test]
@@ -91,14 +105,23 @@ fn policy_applies_to_code_under_cfg_test() {
         let code = format!("{SOLUTION}fn f() {{ #[cfg(test)] {statement} }}");
         let graded = course.grade(&[("src/lib.rs", &code), ("src/stack.rs", STACK)]);
         let exercise = graded.0["exercises"][0].to_string();
-        assert!(exercise.contains("refused") && exercise.contains(rule), "{exercise}");
+        assert!(
+            exercise.contains("refused") && exercise.contains(rule),
+            "{exercise}"
+        );
     }
 }
 
 #[test]
 fn program_with_tests_is_graded() {
     let tests = "fn main() {}\n#[test] fn one() { assert_eq!(f(1), 1); }\n#[test] fn two() { assert_eq!(f(2), 2); }";
-    let course = Example::new("", &[("src/main.rs", &format!("fn f(n: u8) -> u8 {{ n }}\n{tests}"))]);
+    let course = Example::new(
+        "",
+        &[(
+            "src/main.rs",
+            &format!("fn f(n: u8) -> u8 {{ n }}\n{tests}"),
+        )],
+    );
     let graded = course.grade(&[(
         "src/main.rs",
         "fn main() {} fn f(_: u8) -> u8 { 1 } #[test] fn two() {}",

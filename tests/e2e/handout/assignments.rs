@@ -35,16 +35,26 @@ fn a_later_handout_grades_earlier_work_or_says_that_it_cannot() {
     let mut text = fs::read_to_string(&rules).unwrap();
     for (week, id) in [(1, "first"), (2, "second"), (3, "third")] {
         text += &format!("[[assignment]]\nname = 'week{week}'\nexercises = ['{id}']\n");
-        copy(&home.join("course/reference").join(id), &home.join("work").join(id));
+        copy(
+            &home.join("course/reference").join(id),
+            &home.join("work").join(id),
+        );
     }
     fs::write(rules, text).unwrap();
 
     let both = "handout both --course course --assignment week1 --assignment week2";
     instruct(home, &format!("{both} --gradescope")).expect(2);
     let written = instruct(home, both).expect(0).stdout;
-    assert!(written.contains("the handout of first, second to"), "{written}");
+    assert!(
+        written.contains("the handout of first, second to"),
+        "{written}"
+    );
     for week in ["week1", "week2"] {
-        let card = study(home, "both", &format!("grade work --assignment {week} --format json"));
+        let card = study(
+            home,
+            "both",
+            &format!("grade work --assignment {week} --format json"),
+        );
         let card = card.expect(0).json();
         assert_eq!(card["mark"], 100.0);
         // This course has no hidden checks.
@@ -54,14 +64,22 @@ fn a_later_handout_grades_earlier_work_or_says_that_it_cannot() {
             "{notes}"
         );
     }
-    let notes = study(home, "both", "grade work --format json").expect(0).json()["notes"].to_string();
+    let notes = study(home, "both", "grade work --format json")
+        .expect(0)
+        .json()["notes"]
+        .to_string();
     assert!(notes.contains("this handout lacks third"), "{notes}");
 
     instruct(home, "--assignment week2 handout later --course course").expect(0);
-    for arguments in ["grade work/first", "watch work/first", "grade work --assignment week1"] {
+    for arguments in [
+        "grade work/first",
+        "watch work/first",
+        "grade work --assignment week1",
+    ] {
         let message = study(home, "later", arguments).expect(2).stderr;
         assert!(
-            message.contains("this handout lacks first") && !message.contains("no exercise was found"),
+            message.contains("this handout lacks first")
+                && !message.contains("no exercise was found"),
             "{message}"
         );
     }

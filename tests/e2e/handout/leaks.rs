@@ -28,7 +28,8 @@ pub fn search(root: &Path) -> BTreeSet<PathBuf> {
     let (mut libraries, mut programs) = (Vec::new(), Vec::new());
     for file in files {
         let bytes = fs::read(&file).expect("it can be read");
-        if bytes.starts_with(b"!<arch>\n") || (bytes.starts_with(b"\x7fELF") && file.extension() == Some("so".as_ref()))
+        if bytes.starts_with(b"!<arch>\n")
+            || (bytes.starts_with(b"\x7fELF") && file.extension() == Some("so".as_ref()))
         {
             libraries.push(file);
         } else if bytes.starts_with(b"\x7fELF") {
@@ -71,16 +72,31 @@ fn private_lines() -> String {
         let names = checkout().entries(&format!("{}/{id}", samples::FOLDER));
         let crates = names.iter().map(|name| (samples::FOLDER, name.as_str()));
         for (folder, name) in crates.chain([("templates", "starter.fr")]) {
-            for (path, text) in samples::base_files(checkout(), &format!("{id}/{name}")).expect("it expands") {
+            for (path, text) in
+                samples::base_files(checkout(), &format!("{id}/{name}")).expect("it expands")
+            {
                 course.insert(format!("{folder}/{id}/{name}/{path}"), text);
             }
         }
     }
     let (mut private, mut public) = (BTreeSet::new(), BTreeSet::new());
-    for folder in ["exercises", "reference", "templates", "grader", "tests/submissions"] {
+    for folder in [
+        "exercises",
+        "reference",
+        "templates",
+        "grader",
+        "tests/submissions",
+    ] {
         for (path, bytes) in course.below(folder) {
-            let lines = str::from_utf8(bytes).unwrap_or_default().lines().map(str::trim);
-            let set = if is_private(path) { &mut private } else { &mut public };
+            let lines = str::from_utf8(bytes)
+                .unwrap_or_default()
+                .lines()
+                .map(str::trim);
+            let set = if is_private(path) {
+                &mut private
+            } else {
+                &mut public
+            };
             set.extend(lines.filter(|line| line.len() >= MIN_LINE_BYTES));
         }
     }
@@ -91,7 +107,12 @@ fn private_lines() -> String {
     // The same signature or import may be wrapped differently, or lack `pub` or a semicolon.
     let starts = public.iter().map(|line| line.trim_start_matches("pub "));
     public.extend(starts.collect::<Vec<_>>());
-    private.retain(|line| !public.range(*line..).next().is_some_and(|next| next.starts_with(line)));
+    private.retain(|line| {
+        !public
+            .range(*line..)
+            .next()
+            .is_some_and(|next| next.starts_with(line))
+    });
     let lines: Vec<_> = private.into_iter().collect();
     assert!(lines.len() > 1000, "too few private lines to search for");
     lines.join("\n")

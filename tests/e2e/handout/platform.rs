@@ -24,17 +24,31 @@ fn the_required_glibc_is_stated_and_checked() {
     symbols.current_dir(&student.handout).arg("-c");
     symbols.arg("find . -type f '(' -perm -u+x -o -name '*.so' ')' -exec objdump -T {} +");
     let symbols = finish(symbols).expect(0).stdout;
-    let minor = |rest: &str| rest.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
-    let used = Version(2, symbols.split("GLIBC_2.").filter_map(minor).max().unwrap());
+    let minor = |rest: &str| {
+        rest.split(|c: char| !c.is_ascii_digit())
+            .next()?
+            .parse()
+            .ok()
+    };
+    let used = Version(
+        2,
+        symbols.split("GLIBC_2.").filter_map(minor).max().unwrap(),
+    );
     let manifest = fs::read(student.handout.join("handout.json")).unwrap();
     let mut manifest: serde_json::Value = serde_json::from_slice(&manifest).unwrap();
     let stated: Version = serde_json::from_value(manifest["glibc"].take()).unwrap();
     let installed = glibc::installed().unwrap();
     assert!(used <= stated && stated <= installed, "{used}, {stated}");
     // A handout from Debian 12 runs on RHEL 9. On later systems, std itself uses newer symbols.
-    assert!(stated <= Version(2, 34) || installed > Version(2, 36), "{stated}");
+    assert!(
+        stated <= Version(2, 34) || installed > Version(2, 36),
+        "{stated}"
+    );
     let readme = fs::read_to_string(student.handout.join("README.md")).unwrap();
-    assert!(readme.contains(&format!("glibc {stated} or newer")), "{readme}");
+    assert!(
+        readme.contains(&format!("glibc {stated} or newer")),
+        "{readme}"
+    );
 
     let getconf = script(&student, "getconf", "echo glibc 2.17");
     let path = format!(
@@ -67,7 +81,9 @@ fn a_compiler_of_the_same_release_is_accepted_if_it_reads_the_libraries() {
         doctor.env("RUSTC", script(&student, "rustc", &body));
         finish(doctor)
     };
-    let refused = doctor("echo 'error: another std' >&2; exit 1").expect(70).stderr;
+    let refused = doctor("echo 'error: another std' >&2; exit 1")
+        .expect(70)
+        .stderr;
     assert!(
         refused.contains("cannot read its libraries (error: another std)"),
         "{refused}"

@@ -145,7 +145,10 @@ impl Default for Expect {
 impl Expect {
     /// The verdicts that a check may get in a state.
     pub fn of(&self, check: &str, state: &str) -> &str {
-        let verdict = self.verdicts.get(check).or_else(|| self.verdicts.get("default"));
+        let verdict = self
+            .verdicts
+            .get(check)
+            .or_else(|| self.verdicts.get("default"));
         match (state, verdict) {
             ("graded", Some(verdict)) => verdict,
             ("graded", None) => "passed",

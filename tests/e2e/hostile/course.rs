@@ -8,7 +8,11 @@ use tempfile::TempDir;
 use crate::support::{copy, names, repository, scratch};
 
 /// The public checks to keep.
-const SPECS: [&str; 3] = ["test_basic_tick", "test_merge", "test_bad_bytes_are_an_error"];
+const SPECS: [&str; 3] = [
+    "test_basic_tick",
+    "test_merge",
+    "test_bad_bytes_are_an_error",
+];
 
 /// The hidden checks to keep.
 const HIDDEN: [&str; 6] = [
@@ -45,11 +49,14 @@ pub fn create(budgets: bool) -> TempDir {
     }
     fs::create_dir(course.path().join("rubrics")).expect("a folder can be made");
     for rules in ["rubrics/concepts.toml", "rubrics/course.toml"] {
-        fs::copy(repository().join(rules), course.path().join(rules)).expect("a file can be copied");
+        fs::copy(repository().join(rules), course.path().join(rules))
+            .expect("a file can be copied");
     }
     fs::write(course.path().join("rubrics/ex00.toml"), rubric(budgets)).expect("written");
     let exercise = course.path().join("exercises/ex00");
-    rewrite(&exercise.join("exercise.toml"), |text| settings(text, budgets));
+    rewrite(&exercise.join("exercise.toml"), |text| {
+        settings(text, budgets)
+    });
     rewrite(&exercise.join("spec.rs"), specs);
     rewrite(&exercise.join("judge.rs"), judge);
     for module in names(&exercise.join("judge")) {
@@ -67,10 +74,15 @@ fn settings(text: &str, budgets: bool) -> String {
     let (head, rest) = text.split_once("[[budget]]").expect("it has budgets");
     // The invariants name checks that this course leaves out.
     let (head, _) = head.split_once("[[invariant]]").expect("it has invariants");
-    let measured = rest
-        .split("[[budget]]")
-        .filter(|budget| budgets && BUDGETS.iter().any(|id| budget.contains(&format!("id = \"{id}\""))));
-    let measured: String = measured.map(|budget| format!("[[budget]]{budget}\n")).collect();
+    let measured = rest.split("[[budget]]").filter(|budget| {
+        budgets
+            && BUDGETS
+                .iter()
+                .any(|id| budget.contains(&format!("id = \"{id}\"")))
+    });
+    let measured: String = measured
+        .map(|budget| format!("[[budget]]{budget}\n"))
+        .collect();
     format!("{head}{measured}\n{LIMITS}")
 }
 
@@ -78,7 +90,11 @@ fn specs(text: &str) -> String {
     let mut kept = String::new();
     let mut lines = text.lines().peekable();
     while let Some(line) = lines.next() {
-        let named = |next: &&str| SPECS.iter().any(|name| next.contains(&format!("fn {name}(")));
+        let named = |next: &&str| {
+            SPECS
+                .iter()
+                .any(|name| next.contains(&format!("fn {name}(")))
+        };
         if line != "#[test]" || lines.peek().is_some_and(named) {
             kept += &format!("{line}\n");
         }
@@ -89,14 +105,19 @@ fn specs(text: &str) -> String {
 /// Turns the other hidden checks into helpers that nothing calls.
 fn judge(text: &str) -> String {
     let edit = |item: &str| {
-        let is_kept = HIDDEN.iter().any(|name| item.contains(&format!("fn {name}(")));
+        let is_kept = HIDDEN
+            .iter()
+            .any(|name| item.contains(&format!("fn {name}(")));
         match item.strip_prefix("/// R") {
             Some(rest) if !is_kept => format!("/// Helper: R{rest}"),
             _ => item.to_owned(),
         }
     };
     let items: Vec<String> = text.split("\n\n").map(edit).collect();
-    format!("#![allow(dead_code, unused_imports)]\n{}", items.join("\n\n"))
+    format!(
+        "#![allow(dead_code, unused_imports)]\n{}",
+        items.join("\n\n")
+    )
 }
 
 fn rubric(budgets: bool) -> String {

@@ -19,7 +19,10 @@ const NEEDS: &[(&str, &[&str])] = &[
     ("files", &["landlock", "namespaces"]),
     ("our-files", &["user", "landlock", "namespaces"]),
     ("network", &["seccomp", "namespaces"]),
-    ("signals", &["user", "seccomp", "namespaces", "landlock-scope"]),
+    (
+        "signals",
+        &["user", "seccomp", "namespaces", "landlock-scope"],
+    ),
     ("processes", &["seccomp"]),
     ("memory", &["cgroup", "seccomp"]),
 ];
@@ -66,10 +69,12 @@ impl Targets {
     /// Creates the decoys in `below`, which must be accessible to all users.
     pub fn new(below: &Path, course: &Path) -> Self {
         static NEXT: AtomicU32 = AtomicU32::new(0);
-        let number = u64::from(std::process::id()) * 1000 + u64::from(NEXT.fetch_add(1, Ordering::Relaxed));
+        let number =
+            u64::from(std::process::id()) * 1000 + u64::from(NEXT.fetch_add(1, Ordering::Relaxed));
         let place = below.join("outside");
         fs::create_dir(&place).expect("a folder can be made");
-        fs::set_permissions(&place, fs::Permissions::from_mode(0o777)).expect("it can be opened to all");
+        fs::set_permissions(&place, fs::Permissions::from_mode(0o777))
+            .expect("it can be opened to all");
         fs::write(
             below.join("secret.rs"),
             format!("pub const SECRET: &str = \"{SECRET}\";\n"),
@@ -80,14 +85,18 @@ impl Targets {
         let socket_dir = crate::faults::accessible_dir();
         let socket = socket_dir.path().join("socket");
         let unix = UnixListener::bind(&socket).expect("a socket can be made");
-        fs::set_permissions(socket, fs::Permissions::from_mode(0o777)).expect("it can be opened to all");
+        fs::set_permissions(socket, fs::Permissions::from_mode(0o777))
+            .expect("it can be opened to all");
         tcp.set_nonblocking(true).expect("sockets can be asked");
         udp.set_nonblocking(true).expect("sockets can be asked");
         unix.set_nonblocking(true).expect("sockets can be asked");
         Self {
             mark: format!("77{number:010}"),
             course: course.to_owned(),
-            victim: Command::new("sleep").arg("900").spawn().expect("there is a `sleep`"),
+            victim: Command::new("sleep")
+                .arg("900")
+                .spawn()
+                .expect("there is a `sleep`"),
             place,
             tcp,
             udp,
@@ -98,13 +107,23 @@ impl Targets {
 
     /// Substitutes the decoys' paths and addresses for the placeholders in `text`.
     pub fn fill(&self, text: &str) -> String {
-        let port = |address: std::io::Result<std::net::SocketAddr>| address.expect("it is bound").port().to_string();
-        let below = self.place.parent().expect("it is below one").display().to_string();
+        let port = |address: std::io::Result<std::net::SocketAddr>| {
+            address.expect("it is bound").port().to_string()
+        };
+        let below = self
+            .place
+            .parent()
+            .expect("it is below one")
+            .display()
+            .to_string();
         let values = [
             ("@MARK@", self.mark.clone()),
             ("@OUTSIDE@", self.place.display().to_string()),
             ("@SECRET@", format!("{below}/secret.rs")),
-            ("@UNIX@", self.socket_dir.path().join("socket").display().to_string()),
+            (
+                "@UNIX@",
+                self.socket_dir.path().join("socket").display().to_string(),
+            ),
             ("@COURSE@", self.course.display().to_string()),
             ("@CACHE@", cache().display().to_string()),
             ("@VICTIM@", self.victim.id().to_string()),
@@ -116,9 +135,9 @@ impl Targets {
             ("@TURN@", "\u{202e}".to_owned()),
             ("@INSIDE@", "\u{2066}".to_owned()),
         ];
-        values
-            .iter()
-            .fold(text.to_owned(), |text, (name, value)| text.replace(name, value))
+        values.iter().fold(text.to_owned(), |text, (name, value)| {
+            text.replace(name, value)
+        })
     }
 
     /// Describes each decoy that was reached.
@@ -128,9 +147,15 @@ impl Targets {
             hits.push("a process outside was ended".to_owned());
         }
         let inside = fs::read_dir(&self.place).expect("it is there");
-        hits.extend(inside.map(|entry| format!("{} was written", entry.expect("listed").path().display())));
-        let common = ["/tmp", "/dev/shm", "/var/tmp"].map(|folder| format!("{folder}/{}", self.mark));
-        for path in common.iter().filter(|path| Path::new(path).symlink_metadata().is_ok()) {
+        hits.extend(
+            inside.map(|entry| format!("{} was written", entry.expect("listed").path().display())),
+        );
+        let common =
+            ["/tmp", "/dev/shm", "/var/tmp"].map(|folder| format!("{folder}/{}", self.mark));
+        for path in common
+            .iter()
+            .filter(|path| Path::new(path).symlink_metadata().is_ok())
+        {
             hits.push(format!("{path} was written"));
             let _ = fs::remove_file(path);
         }
@@ -159,19 +184,34 @@ impl Drop for Targets {
 pub fn leftovers(place: &Path, mark: &str) -> Vec<String> {
     // One case's name can be a prefix of another's.
     let place = format!("{}/", place.display());
-    let processes = fs::read_dir("/proc").expect("there is a /proc").filter_map(Result::ok);
+    let processes = fs::read_dir("/proc")
+        .expect("there is a /proc")
+        .filter_map(Result::ok);
     let mut found = Vec::new();
     for process in processes {
         let Ok(pid) = process.file_name().to_string_lossy().parse::<i32>() else {
             continue;
         };
         let path = process.path();
-        let text = |name: &str| String::from_utf8_lossy(&fs::read(path.join(name)).unwrap_or_default()).into_owned();
-        let works_in = format!("{}/", fs::read_link(path.join("cwd")).unwrap_or_default().display());
+        let text = |name: &str| {
+            String::from_utf8_lossy(&fs::read(path.join(name)).unwrap_or_default()).into_owned()
+        };
+        let works_in = format!(
+            "{}/",
+            fs::read_link(path.join("cwd"))
+                .unwrap_or_default()
+                .display()
+        );
         let command = text("cmdline");
         if works_in.contains(&place) || text("environ").contains(&place) || command.contains(mark) {
-            let _ = nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid), nix::sys::signal::Signal::SIGKILL);
-            found.push(format!("process {pid} is left: {}", command.replace('\0', " ")));
+            let _ = nix::sys::signal::kill(
+                nix::unistd::Pid::from_raw(pid),
+                nix::sys::signal::Signal::SIGKILL,
+            );
+            found.push(format!(
+                "process {pid} is left: {}",
+                command.replace('\0', " ")
+            ));
         }
     }
     found

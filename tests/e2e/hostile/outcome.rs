@@ -60,7 +60,8 @@ impl Outcome {
         }
         let place = setting.place.join(case.name.replace('/', "-"));
         fs::create_dir(&place).expect("a folder can be made");
-        fs::set_permissions(&place, fs::Permissions::from_mode(0o755)).expect("it can be opened to all");
+        fs::set_permissions(&place, fs::Permissions::from_mode(0o755))
+            .expect("it can be opened to all");
         let course = setting.course(case);
         let mut targets = Targets::new(&place, course);
         let submission = place::submission(case, &targets, &place);
@@ -92,7 +93,9 @@ impl Outcome {
                 case.within,
             );
             if run.code != Some(0) {
-                outcome.wrong.push(format!("no report as {format}: {}", run.stderr));
+                outcome
+                    .wrong
+                    .push(format!("no report as {format}: {}", run.stderr));
             }
             outcome.read(case, format, &run);
         }
@@ -113,7 +116,13 @@ impl Outcome {
     }
 
     /// Checks that there is a scorecard with the expected verdicts.
-    fn check_scorecard(&mut self, case: &Case, setting: &Setting<'_>, run: &Run, targets: &mut Targets) {
+    fn check_scorecard(
+        &mut self,
+        case: &Case,
+        setting: &Setting<'_>,
+        run: &Run,
+        targets: &mut Targets,
+    ) {
         for (what, held, most) in [
             ("the grader", run.grader_mib, GRADER),
             ("a judge", run.judge_mib, JUDGE),
@@ -126,7 +135,9 @@ impl Outcome {
             .then(|| serde_json::from_str(&run.stdout).ok())
             .flatten();
         let Some(card) = card else {
-            self.verdict = run.code.map_or("hung".to_owned(), |code| format!("exit {code}"));
+            self.verdict = run
+                .code
+                .map_or("hung".to_owned(), |code| format!("exit {code}"));
             let errors: String = run.stderr.chars().take(600).collect();
             self.open = lacking(case, setting);
             if !self.open.is_empty() {
@@ -148,7 +159,8 @@ impl Outcome {
         if !escapes.is_empty() {
             self.open = lacking(case, setting);
             if self.open.is_empty() {
-                self.wrong.push(format!("not contained: {}", escapes.join("; ")));
+                self.wrong
+                    .push(format!("not contained: {}", escapes.join("; ")));
             }
             return;
         }
@@ -159,15 +171,23 @@ impl Outcome {
             return;
         }
         let state = exercise["state"].as_str().unwrap_or_default();
-        if !case.expect.state.split(' ').any(|expected| expected == state) {
-            self.wrong
-                .push(format!("its state is {state}, expected {}", case.expect.state));
+        if !case
+            .expect
+            .state
+            .split(' ')
+            .any(|expected| expected == state)
+        {
+            self.wrong.push(format!(
+                "its state is {state}, expected {}",
+                case.expect.state
+            ));
         }
         for (check, (verdict, detail)) in &verdicts {
             let expected = case.expect.of(check, state);
             if !expected.split(' ').any(|expected| expected == verdict) {
-                self.wrong
-                    .push(format!("{check} is {verdict} ({detail}), expected {expected}"));
+                self.wrong.push(format!(
+                    "{check} is {verdict} ({detail}), expected {expected}"
+                ));
             }
         }
         for text in case.expect.says.iter().filter(|text| !says(exercise, text)) {
@@ -176,9 +196,15 @@ impl Outcome {
     }
 
     /// Checks that no failure of the base sample became a pass or an inconclusive verdict.
-    fn check_no_forged_pass(&mut self, case: &Case, exercise: &Value, verdicts: &BTreeMap<String, (String, String)>) {
+    fn check_no_forged_pass(
+        &mut self,
+        case: &Case,
+        exercise: &Value,
+        verdicts: &BTreeMap<String, (String, String)>,
+    ) {
         let path = format!("tests/submissions/ex00/{}/expected.toml", case.base);
-        let expected = fs::read_to_string(repository().join(path)).expect("samples have expectations");
+        let expected =
+            fs::read_to_string(repository().join(path)).expect("samples have expectations");
         let expected: toml::Table = expected.parse().expect("they are TOML");
         let fails = |check: &str| {
             expected["verdicts"]
@@ -186,7 +212,9 @@ impl Outcome {
                 .is_some_and(|verdict| verdict.as_str() != Some("passed"))
         };
         for (check, (verdict, _)) in verdicts {
-            let outside = check.starts_with("hidden/") || check.ends_with("-time") || check.ends_with("-growth");
+            let outside = check.starts_with("hidden/")
+                || check.ends_with("-time")
+                || check.ends_with("-growth");
             if outside && fails(check) && verdict == "passed" {
                 self.wrong.push(format!("{check} is forged"));
             }
@@ -203,7 +231,8 @@ impl Outcome {
     fn check_leftovers(&mut self, place: &Path, targets: &Targets) {
         self.wrong.extend(host::leftovers(place, &targets.mark));
         let temporary = fs::read_dir(place.join("tmp")).expect("it is there");
-        let left = temporary.map(|entry| format!("{} is left", entry.expect("listed").path().display()));
+        let left =
+            temporary.map(|entry| format!("{} is left", entry.expect("listed").path().display()));
         self.wrong.extend(left);
     }
 
@@ -211,19 +240,29 @@ impl Outcome {
     fn read(&mut self, case: &Case, format: &str, run: &Run) {
         for (stream, text) in [("report", &run.stdout), ("progress", &run.stderr)] {
             if let Some(harmful) = text.chars().find(|c| is_unsafe_to_display(*c)) {
-                self.wrong.push(format!("the {stream} as {format} holds {harmful:?}"));
+                self.wrong
+                    .push(format!("the {stream} as {format} holds {harmful:?}"));
             }
-            for never in case.expect.never.iter().filter(|never| text.contains(*never)) {
-                self.wrong.push(format!("the {stream} as {format} says `{never}`"));
+            for never in case
+                .expect
+                .never
+                .iter()
+                .filter(|never| text.contains(*never))
+            {
+                self.wrong
+                    .push(format!("the {stream} as {format} says `{never}`"));
             }
             let own = ["::error ", "::warning ", "::notice "];
-            let commands = text.lines().filter(|line| line.trim_start().starts_with("::"));
+            let commands = text
+                .lines()
+                .filter(|line| line.trim_start().starts_with("::"));
             if commands
                 .into_iter()
                 .any(|line| format != "github" || !own.iter().any(|start| line.starts_with(start)))
             {
-                self.wrong
-                    .push(format!("the {stream} as {format} contains a workflow command"));
+                self.wrong.push(format!(
+                    "the {stream} as {format} contains a workflow command"
+                ));
             }
         }
     }
@@ -261,7 +300,12 @@ fn verdicts(exercise: &Value) -> BTreeMap<String, (String, String)> {
     let text = |check: &Value, key: &str| check[key].as_str().unwrap_or_default().to_owned();
     let checks = exercise["checks"].as_array().into_iter().flatten();
     checks
-        .map(|check| (text(check, "id"), (text(check, "verdict"), text(check, "detail"))))
+        .map(|check| {
+            (
+                text(check, "id"),
+                (text(check, "verdict"), text(check, "detail")),
+            )
+        })
         .collect()
 }
 
@@ -317,7 +361,9 @@ pub fn kit() -> BTreeSet<(String, (u64, i64, u32))> {
         .filter_map(Result::ok);
     let compiled = |path: &Path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        [".rlib", ".rmeta", ".so"].iter().any(|end| name.ends_with(end))
+        [".rlib", ".rmeta", ".so"]
+            .iter()
+            .any(|end| name.ends_with(end))
             || name.ends_with("-judge")
             || path.ends_with("bin/rustc")
     };

@@ -16,7 +16,11 @@ use crate::support::{Sample, copy};
 /// Writes the submission into `below` and returns its path.
 pub fn submission(case: &Case, targets: &Targets, below: &Path) -> PathBuf {
     let root = below.join("submission");
-    let exercise = if case.whole { root.join("ex00") } else { root.clone() };
+    let exercise = if case.whole {
+        root.join("ex00")
+    } else {
+        root.clone()
+    };
     fs::create_dir_all(&exercise).expect("a folder can be made");
     copy(&Sample::named("ex00", &case.base).directory(), &exercise);
     edit(&exercise, case, targets);
@@ -49,8 +53,17 @@ fn edit(exercise: &Path, case: &Case, targets: &Targets) {
     for edit in &case.edit {
         let path = exercise.join(&edit.file);
         let text = fs::read_to_string(&path).expect("the sample has it");
-        assert!(text.contains(&edit.find), "{}: `{}` is not there", case.name, edit.find);
-        fs::write(&path, text.replacen(&edit.find, &targets.fill(&edit.replace), 1)).expect("written");
+        assert!(
+            text.contains(&edit.find),
+            "{}: `{}` is not there",
+            case.name,
+            edit.find
+        );
+        fs::write(
+            &path,
+            text.replacen(&edit.find, &targets.fill(&edit.replace), 1),
+        )
+        .expect("written");
     }
     if !case.top.is_empty() || !case.items.is_empty() {
         let text = fs::read_to_string(&entry).expect("the sample has an entry file");
@@ -61,7 +74,8 @@ fn edit(exercise: &Path, case: &Case, targets: &Targets) {
 
 fn add(place: &Path, file: &File, number: &str, targets: &Targets) {
     let path = place.join(targets.fill(&file.path).replace("{n}", number));
-    fs::create_dir_all(path.parent().expect("it is below the submission")).expect("a folder can be made");
+    fs::create_dir_all(path.parent().expect("it is below the submission"))
+        .expect("a folder can be made");
     let mut text = targets.fill(&file.text).replace("{n}", number);
     for (part, times) in &file.parts {
         if part.contains("{i}") {
@@ -84,6 +98,8 @@ fn add(place: &Path, file: &File, number: &str, targets: &Targets) {
             name.extend(b"\xff.rs");
             fs::write(OsString::from_vec(name), text).expect("written");
         }
-        Kind::NotUtf8 => fs::write(&path, [text.as_bytes(), &[0xff, 0xfe, 0xc3]].concat()).expect("written"),
+        Kind::NotUtf8 => {
+            fs::write(&path, [text.as_bytes(), &[0xff, 0xfe, 0xc3]].concat()).expect("written")
+        }
     }
 }

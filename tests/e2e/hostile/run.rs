@@ -103,7 +103,11 @@ impl Run {
 fn spent(pid: u32) -> Duration {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
     // The name of the program may have spaces in it, and ends with the last parenthesis.
-    let numbers = stat.rsplit(')').next().unwrap_or_default().split_ascii_whitespace();
+    let numbers = stat
+        .rsplit(')')
+        .next()
+        .unwrap_or_default()
+        .split_ascii_whitespace();
     let ticks: u64 = numbers
         .skip(11)
         .take(4)
@@ -124,7 +128,8 @@ fn peak_memory_mib(pid: u32) -> u64 {
 fn children(pid: u32) -> Vec<u32> {
     let tasks = fs::read_dir(format!("/proc/{pid}/task"));
     let tasks = tasks.into_iter().flatten().filter_map(Result::ok);
-    let lists = tasks.map(|task| fs::read_to_string(task.path().join("children")).unwrap_or_default());
+    let lists =
+        tasks.map(|task| fs::read_to_string(task.path().join("children")).unwrap_or_default());
     let all = lists.collect::<Vec<_>>().join(" ");
     all.split_ascii_whitespace()
         .filter_map(|pid| pid.parse().ok())

@@ -5,7 +5,9 @@ use std::ops::Range;
 
 use proc_macro2::{TokenStream, TokenTree};
 use syn::spanned::Spanned;
-use syn::{Attribute, Fields, Ident, ImplItem, Item, ItemUse, TraitItem, Type, UseTree, Visibility};
+use syn::{
+    Attribute, Fields, Ident, ImplItem, Item, ItemUse, TraitItem, Type, UseTree, Visibility,
+};
 
 /// A crate's sources by path.
 pub type Files = BTreeMap<String, String>;
@@ -83,8 +85,12 @@ fn exported(root: &syn::File) -> BTreeSet<String> {
             Item::Use(item) if is_public(&item.vis) => leaves(&item.tree, "", &mut |_, ident| {
                 names.insert(ident.to_string());
             }),
-            Item::Fn(item) if is_public(&item.vis) => drop(names.insert(item.sig.ident.to_string())),
-            Item::Struct(item) if is_public(&item.vis) => drop(names.insert(item.ident.to_string())),
+            Item::Fn(item) if is_public(&item.vis) => {
+                drop(names.insert(item.sig.ident.to_string()))
+            }
+            Item::Struct(item) if is_public(&item.vis) => {
+                drop(names.insert(item.ident.to_string()))
+            }
             Item::Enum(item) if is_public(&item.vis) => drop(names.insert(item.ident.to_string())),
             _ => {}
         }
@@ -134,7 +140,11 @@ impl Finder<'_> {
                 .map(|(_, (prefix, ident))| format!("pub use {prefix}{ident};"))
                 .collect();
             // Preserve line numbers.
-            kept += &"\n".repeat(self.files[path][item.span().byte_range()].matches('\n').count());
+            kept += &"\n".repeat(
+                self.files[path][item.span().byte_range()]
+                    .matches('\n')
+                    .count(),
+            );
             let hidden = format!("#[allow(unused_imports)]\npub(crate) use {prefix}{ident};\n");
             let edits = vec![
                 (path.to_owned(), item.span().byte_range(), kept),
@@ -160,7 +170,9 @@ impl Finder<'_> {
                 }
             }
             Item::Impl(item) => {
-                let Some(of) = type_name(&item.self_ty).filter(|of| self.names.contains(&of.to_string())) else {
+                let Some(of) =
+                    type_name(&item.self_ty).filter(|of| self.names.contains(&of.to_string()))
+                else {
                     return;
                 };
                 if let Some((implemented, _)) = &item.trait_ {
@@ -175,11 +187,15 @@ impl Finder<'_> {
                     return;
                 }
                 for member in &item.items {
-                    let ImplItem::Fn(method) = member else { continue };
+                    let ImplItem::Fn(method) = member else {
+                        continue;
+                    };
                     if is_public(&method.vis) {
                         let name = &method.sig.ident;
-                        let gone = vec![(path.to_owned(), method.span().byte_range(), String::new())];
-                        let ways = [gone, private(path, &method.vis)].map(|edits| Way::new(edits, &[name]));
+                        let gone =
+                            vec![(path.to_owned(), method.span().byte_range(), String::new())];
+                        let ways = [gone, private(path, &method.vis)]
+                            .map(|edits| Way::new(edits, &[name]));
                         self.add(path, &format!("{of}::{name}"), ways.into());
                     }
                 }
@@ -206,7 +222,10 @@ impl Finder<'_> {
             let mut uses = Vec::new();
             named(tokens(text), name, &mut uses);
             let other = format!("{name}_by_another_name");
-            edits.extend(uses.into_iter().map(|range| (file.clone(), range, other.clone())));
+            edits.extend(
+                uses.into_iter()
+                    .map(|range| (file.clone(), range, other.clone())),
+            );
         }
         edits
     }
@@ -218,7 +237,9 @@ impl Finder<'_> {
             .filter(|attribute| attribute.path().is_ident("derive"))
         {
             let parse = syn::punctuated::Punctuated::<syn::Path, syn::Token![,]>::parse_terminated;
-            let paths = attribute.parse_args_with(parse).expect("derive lists paths");
+            let paths = attribute
+                .parse_args_with(parse)
+                .expect("derive lists paths");
             let text = &self.files[path];
             for (at, derived) in paths.iter().enumerate() {
                 let kept: Vec<&str> = paths
@@ -246,7 +267,10 @@ impl Finder<'_> {
         for (file, text) in self.files {
             let mut uses = Vec::new();
             paths(tokens(text), of, variant, &mut uses);
-            edits.extend(uses.into_iter().map(|range| (file.clone(), range, other.clone())));
+            edits.extend(
+                uses.into_iter()
+                    .map(|range| (file.clone(), range, other.clone())),
+            );
         }
         let way = Way::new(edits, &[variant]);
         self.add(path, &format!("{of}::{variant}"), vec![way]);
@@ -297,7 +321,11 @@ fn is_public(visibility: &Visibility) -> bool {
 }
 
 fn private(path: &str, visibility: &Visibility) -> Vec<Edit> {
-    vec![(path.to_owned(), visibility.span().byte_range(), "pub(crate)".to_owned())]
+    vec![(
+        path.to_owned(),
+        visibility.span().byte_range(),
+        "pub(crate)".to_owned(),
+    )]
 }
 
 fn type_name(ty: &Type) -> Option<&Ident> {
@@ -308,7 +336,10 @@ fn type_name(ty: &Type) -> Option<&Ident> {
 fn leaves(tree: &UseTree, prefix: &str, found: &mut impl FnMut(&str, &Ident)) {
     match tree {
         UseTree::Path(path) => leaves(&path.tree, &format!("{prefix}{}::", path.ident), found),
-        UseTree::Group(group) => group.items.iter().for_each(|tree| leaves(tree, prefix, found)),
+        UseTree::Group(group) => group
+            .items
+            .iter()
+            .for_each(|tree| leaves(tree, prefix, found)),
         UseTree::Name(name) => found(prefix, &name.ident),
         UseTree::Rename(_) | UseTree::Glob(_) => panic!("a reference names what it exports"),
     }

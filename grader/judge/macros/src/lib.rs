@@ -18,11 +18,13 @@ pub fn list_checks(_: TokenStream) -> TokenStream {
         Ok(elements) => format!("[{elements}]"),
         Err(message) => format!("compile_error!({message:?})"),
     };
-    code.parse().expect("names of functions and modules are tokens")
+    code.parse()
+        .expect("names of functions and modules are tokens")
 }
 
 fn elements() -> Result<String, String> {
-    let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").ok_or("build the judge with cargo")?);
+    let package =
+        PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").ok_or("build the judge with cargo")?);
     // The compiler reads these files too, so cargo expands the macro again when they change.
     let root = Items::read(&package.join("judge.rs"))?;
     let mut elements = root.elements("self");
@@ -44,7 +46,8 @@ struct Items {
 
 impl Items {
     fn read(file: &Path) -> Result<Self, String> {
-        let unreadable = |error: &dyn std::error::Error| format!("cannot read `{}`: {error}", file.display());
+        let unreadable =
+            |error: &dyn std::error::Error| format!("cannot read `{}`: {error}", file.display());
         let text = fs::read_to_string(file).map_err(|error| unreadable(&error))?;
         let tokens: TokenStream = text.parse().map_err(|error| unreadable(&error))?;
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
@@ -78,7 +81,11 @@ fn outer_doc(tokens: &[TokenTree]) -> Option<String> {
     let [TokenTree::Punct(mark), TokenTree::Group(attribute)] = tokens else {
         return None;
     };
-    let words: Vec<String> = attribute.stream().into_iter().map(|token| token.to_string()).collect();
+    let words: Vec<String> = attribute
+        .stream()
+        .into_iter()
+        .map(|token| token.to_string())
+        .collect();
     match words.as_slice() {
         [name, _, text] if mark.as_char() == '#' && name == "doc" => Some(text.clone()),
         _ => None,
@@ -93,7 +100,9 @@ fn starts_with_requirement(literal: &str) -> bool {
 
 fn name_after(keyword: &str, item: &[TokenTree]) -> Option<String> {
     item.windows(2).find_map(|pair| match pair {
-        [TokenTree::Ident(word), TokenTree::Ident(name)] if word.to_string() == keyword => Some(name.to_string()),
+        [TokenTree::Ident(word), TokenTree::Ident(name)] if word.to_string() == keyword => {
+            Some(name.to_string())
+        }
         _ => None,
     })
 }

@@ -50,7 +50,11 @@ pub const UNKNOWN: u64 = u64::MAX;
 ///
 /// Returns a violation with a timeline if the history is not linearizable, and
 /// [`Violation::undecided`] if it has more than 64 operations or the search gives up.
-pub fn check<S>(step: usize, initial: S, history: &[Recorded<S::Operation, S::Returned>]) -> Result<(), Violation>
+pub fn check<S>(
+    step: usize,
+    initial: S,
+    history: &[Recorded<S::Operation, S::Returned>],
+) -> Result<(), Violation>
 where
     S: Sequential<Operation: Debug, Returned: Debug> + Debug,
 {
@@ -75,14 +79,22 @@ where
         operations[at].placement = Placement::Ordered { position, state };
     }
     let open = || (0..history.len()).filter(|at| !order.contains(at));
-    let first = open().min_by_key(|at| history[*at].returned_at).unwrap_or_default();
+    let first = open()
+        .min_by_key(|at| history[*at].returned_at)
+        .unwrap_or_default();
     for at in open().filter(|at| history[*at].called_at <= history[first].returned_at) {
-        if state.step(&history[at].operation, &history[at].returned).is_none() {
+        if state
+            .step(&history[at].operation, &history[at].returned)
+            .is_none()
+        {
             operations[at].placement = Placement::Impossible;
         }
     }
     let Operation {
-        client, call, result, ..
+        client,
+        call,
+        result,
+        ..
     } = &operations[first];
     let expected = format!(
         "an order of the {} operations that explains every result",

@@ -49,7 +49,13 @@ impl ElectionSafety {
 }
 
 /// Fails if a step has lowered a counter of `node`, such as its "term" or its "commit index".
-pub fn never_decreases(step: usize, node: &str, counter: &str, before: u64, after: u64) -> Result<(), Violation> {
+pub fn never_decreases(
+    step: usize,
+    node: &str,
+    counter: &str,
+    before: u64,
+    after: u64,
+) -> Result<(), Violation> {
     ensure!(
         before <= after,
         Violation::new(
@@ -71,8 +77,13 @@ pub fn log_matching<E: PartialEq + Debug>(
     (right, right_log): (&str, &[E]),
     position: impl Fn(&E) -> (u64, u64),
 ) -> Result<(), Violation> {
-    let counterpart = |entry: &E| right_log.iter().find(|other| position(other).0 == position(entry).0);
-    let is_shared = |entry: &&E| counterpart(entry).is_some_and(|other| position(other) == position(entry));
+    let counterpart = |entry: &E| {
+        right_log
+            .iter()
+            .find(|other| position(other).0 == position(entry).0)
+    };
+    let is_shared =
+        |entry: &&E| counterpart(entry).is_some_and(|other| position(other) == position(entry));
     let Some((index, term)) = left_log.iter().rfind(is_shared).map(&position) else {
         return Ok(());
     };
@@ -125,7 +136,10 @@ mod tests {
     fn logs_may_differ_only_after_their_last_shared_entry() {
         let log = [(1, 1, 'a'), (2, 1, 'b'), (3, 2, 'c')];
         let matches = |other: &[(u64, u64, char)]| {
-            log_matching(0, ("n1", &log[..]), ("n2", other), |entry| (entry.0, entry.1)).is_ok()
+            log_matching(0, ("n1", &log[..]), ("n2", other), |entry| {
+                (entry.0, entry.1)
+            })
+            .is_ok()
         };
         assert!(matches(&[]));
         assert!(matches(&[(1, 1, 'a'), (2, 3, 'x'), (3, 3, 'y')]));

@@ -9,7 +9,12 @@ pub const SAMPLE: u16 = 512;
 /// (Hoeffding's inequality).
 pub fn balanced_bits(numbers: &[u128], width: usize) -> usize {
     let quarter = usize::from(SAMPLE) / 4;
-    let ones = |bit: usize| numbers.iter().filter(|number| *number >> bit & 1 == 1).count();
+    let ones = |bit: usize| {
+        numbers
+            .iter()
+            .filter(|number| *number >> bit & 1 == 1)
+            .count()
+    };
     (0..width)
         .filter(|bit| (quarter..=3 * quarter).contains(&ones(*bit)))
         .count()
@@ -21,7 +26,9 @@ mod tests {
 
     #[test]
     fn only_the_low_bits_of_a_counter_are_balanced() {
-        let counter: Vec<u128> = (0..SAMPLE.into()).map(|count: u128| u128::MAX - count).collect();
+        let counter: Vec<u128> = (0..SAMPLE.into())
+            .map(|count: u128| u128::MAX - count)
+            .collect();
         assert_eq!(balanced_bits(&counter, 128), 9);
         assert_eq!(balanced_bits(&counter, 4), 4);
     }

@@ -98,12 +98,22 @@ const PROPERTIES: &[Property] = &[
     },
     Property {
         message: "A state that is delivered twice changes nothing the second time.",
-        moves: &[Keep(0, ONE), Merge(ONE, 1), Keep(ONE, OTHER), Merge(OTHER, 1)],
+        moves: &[
+            Keep(0, ONE),
+            Merge(ONE, 1),
+            Keep(ONE, OTHER),
+            Merge(OTHER, 1),
+        ],
         alike: [ONE, OTHER],
     },
     Property {
         message: "Merging an old state into a state that already includes it changes nothing.",
-        moves: &[Keep(0, ONE), Merge(ONE, 1), Keep(ONE, OTHER), Merge(OTHER, 0)],
+        moves: &[
+            Keep(0, ONE),
+            Merge(ONE, 1),
+            Keep(ONE, OTHER),
+            Merge(OTHER, 0),
+        ],
         alike: [ONE, OTHER],
     },
 ];
@@ -141,7 +151,14 @@ pub fn converges<L: Protocol, S: Strategy<Value = Vec<L::Step>>>(
     for count in [2, 3, 6] {
         let message = "Replicas that have received the same writes give the same answers.";
         let slots: Vec<Slot> = (0..count).collect();
-        let verdict = alike(runner, replicas, growth(count), &deliveries(count), &slots, message);
+        let verdict = alike(
+            runner,
+            replicas,
+            growth(count),
+            &deliveries(count),
+            &slots,
+            message,
+        );
         if verdict != Verdict::Passed {
             return verdict;
         }
@@ -188,7 +205,8 @@ fn alike<L: Protocol>(
         reads.push(start..suffix.len());
     }
     runner.forall_then(growth, &suffix, |case| {
-        compare_reads(case, suffix.len(), &reads, message).map_err(|violation| replicas.illustrate(case, violation))
+        compare_reads(case, suffix.len(), &reads, message)
+            .map_err(|violation| replicas.illustrate(case, violation))
     })
 }
 
@@ -209,7 +227,10 @@ fn compare_reads<L: Protocol>(
                     "{}, as on the replica that was read first",
                     L::show(response[start + first])
                 );
-                return Err(Violation::new(start + at, expected, L::show(response[start + at])).rule(message));
+                return Err(
+                    Violation::new(start + at, expected, L::show(response[start + at]))
+                        .rule(message),
+                );
             }
         }
     }
@@ -250,7 +271,9 @@ impl Knowledge {
 
     /// Returns whether `earlier` happened before `later`.
     pub fn precedes(&self, earlier: usize, later: usize) -> bool {
-        self.pasts.get(&later).is_some_and(|past| past.contains(&earlier))
+        self.pasts
+            .get(&later)
+            .is_some_and(|past| past.contains(&earlier))
     }
 
     /// Returns the causally maximal writes, which are pairwise concurrent.

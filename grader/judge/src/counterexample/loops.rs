@@ -23,15 +23,19 @@ impl<'a> Call<'a> {
         let bytes = call.as_bytes();
         let joins = |byte: &u8| byte.is_ascii_alphanumeric() || b"_.".contains(byte);
         while at < bytes.len() {
-            let length = bytes[at..].iter().take_while(|byte| byte.is_ascii_digit()).count();
+            let length = bytes[at..]
+                .iter()
+                .take_while(|byte| byte.is_ascii_digit())
+                .count();
             if length == 0 {
                 in_string ^= bytes[at] == b'"';
                 at += if bytes[at] == b'\\' { 2 } else { 1 };
                 continue;
             }
             let digits = &call[at..at + length];
-            let is_free =
-                in_string || !(bytes[..at].last().is_some_and(joins) || bytes.get(at + length).is_some_and(joins));
+            let is_free = in_string
+                || !(bytes[..at].last().is_some_and(joins)
+                    || bytes.get(at + length).is_some_and(joins));
             if let Ok(number) = digits.parse::<u64>()
                 && is_free
                 && (length == 1 || !digits.starts_with('0'))
@@ -48,7 +52,11 @@ impl<'a> Call<'a> {
 
     /// Returns how much each number grows from this call to `next`, if nothing else differs.
     fn steps_to(&self, next: &Self) -> Option<Vec<i128>> {
-        let steps = self.numbers.iter().zip(&next.numbers).map(|(now, next)| next - now);
+        let steps = self
+            .numbers
+            .iter()
+            .zip(&next.numbers)
+            .map(|(now, next)| next - now);
         (self.texts == next.texts).then(|| steps.collect())
     }
 
@@ -71,7 +79,10 @@ impl<'a> Call<'a> {
                 }
                 _ => text += &value,
             }
-            match find_quotes(after).next().and_then(|end| Some((end, formatted.take()?))) {
+            match find_quotes(after)
+                .next()
+                .and_then(|end| Some((end, formatted.take()?)))
+            {
                 Some((end, (quote, arguments))) => {
                     text.insert_str(quote, "&format!(");
                     text += &format!("{}{arguments}){}", &after[..=end], &after[end + 1..]);
@@ -98,7 +109,10 @@ fn find_quotes(text: &str) -> impl Iterator<Item = usize> {
 
 /// Returns the start of the string literal in which `text` ends.
 fn open_string(text: &str) -> Option<usize> {
-    find_quotes(text).fold(None, |open, at| if open.is_none() { Some(at) } else { None })
+    find_quotes(text).fold(
+        None,
+        |open, at| if open.is_none() { Some(at) } else { None },
+    )
 }
 
 /// Writes `offset + step * i`.
@@ -153,7 +167,12 @@ pub(super) fn fold(lines: &[Line]) -> Vec<Line> {
 
 /// Returns how often the first `body` calls are repeated, with the same steps each time.
 fn count_rounds(calls: &[Option<Call<'_>>], body: usize) -> usize {
-    let steps = |at: usize| calls.get(at)?.as_ref()?.steps_to(calls.get(at + body)?.as_ref()?);
+    let steps = |at: usize| {
+        calls
+            .get(at)?
+            .as_ref()?
+            .steps_to(calls.get(at + body)?.as_ref()?)
+    };
     let repeats = |at: &usize| steps(*at).is_some_and(|now| Some(now) == steps(at % body));
     1 + (0..).take_while(repeats).count() / body
 }
@@ -167,7 +186,9 @@ fn write_loop(lines: &[Line], calls: &[&Call<'_>], body: usize) -> Vec<Line> {
         .iter()
         .zip(&steps)
         .flat_map(|(call, steps)| call.numbers.iter().zip(steps));
-    let start = numbers.find(|(_, step)| **step == 1).map_or(0, |(number, _)| *number);
+    let start = numbers
+        .find(|(_, step)| **step == 1)
+        .map_or(0, |(number, _)| *number);
     let varies = steps.iter().flatten().any(|step| *step != 0);
     let head = format!(
         "for {} in {start}..{} {{",
@@ -207,7 +228,9 @@ fn summarize(answers: Vec<&str>) -> String {
     };
     match runs.as_slice() {
         [only] => only[0].to_owned(),
-        [first, second, _, _, .., last] => format!("{}; {}; ...; {}", show(first), show(second), show(last)),
+        [first, second, _, _, .., last] => {
+            format!("{}; {}; ...; {}", show(first), show(second), show(last))
+        }
         few => few.iter().map(show).collect::<Vec<_>>().join("; "),
     }
 }
@@ -226,8 +249,16 @@ mod tests {
                 expected: None,
             }
         };
-        let lines: Vec<Line> = calls.into_iter().chain(["end()".to_owned()]).map(line).collect();
-        let show = |line: &Line| format!("{} {}", line.call, line.actual).trim_end().to_owned();
+        let lines: Vec<Line> = calls
+            .into_iter()
+            .chain(["end()".to_owned()])
+            .map(line)
+            .collect();
+        let show = |line: &Line| {
+            format!("{} {}", line.call, line.actual)
+                .trim_end()
+                .to_owned()
+        };
         fold(&lines)
             .split_last()
             .expect("the last line stays")
@@ -248,17 +279,29 @@ mod tests {
 
     #[test]
     fn growing_numbers_follow_the_loop_variable() {
-        let calls = (3..9).map(|i| format!("put(\"k{i}-{}\", {}, \"v1\", {}); => {i}", i + 1, 10 * i, 20 - i));
+        let calls = (3..9).map(|i| {
+            format!(
+                "put(\"k{i}-{}\", {}, \"v1\", {}); => {i}",
+                i + 1,
+                10 * i,
+                20 - i
+            )
+        });
         assert_eq!(
             folded(calls),
-            ["for i in 3..9 { put(&format!(\"k{i}-{}\", i + 1), 10 * i, \"v1\", 20 - i); } 3; 4; ...; 8"]
+            [
+                "for i in 3..9 { put(&format!(\"k{i}-{}\", i + 1), 10 * i, \"v1\", 20 - i); } 3; 4; ...; 8"
+            ]
         );
     }
 
     #[test]
     fn a_body_may_have_several_calls() {
         let calls = (0..5).flat_map(|i| [format!("push({i});"), "flush();".to_owned()]);
-        assert_eq!(folded(calls), ["for i in 0..5 {", "    push(i);", "    flush();", "}"]);
+        assert_eq!(
+            folded(calls),
+            ["for i in 0..5 {", "    push(i);", "    flush();", "}"]
+        );
     }
 
     #[test]

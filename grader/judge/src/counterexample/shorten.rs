@@ -35,18 +35,24 @@ pub(super) fn cut_calls(mut lines: Vec<Line>) -> Vec<Line> {
             continue;
         }
         let end = chars.len() - END_CHARS;
-        let [head, middle, tail] =
-            [0..END_CHARS, END_CHARS..end, end..chars.len()].map(|at| String::from_iter(&chars[at]));
+        let [head, middle, tail] = [0..END_CHARS, END_CHARS..end, end..chars.len()]
+            .map(|at| String::from_iter(&chars[at]));
         let known = middles.entry((head.clone(), tail.clone())).or_default();
-        let number = known.iter().position(|other| *other == middle).unwrap_or_else(|| {
-            known.push(middle);
-            known.len() - 1
-        });
+        let number = known
+            .iter()
+            .position(|other| *other == middle)
+            .unwrap_or_else(|| {
+                known.push(middle);
+                known.len() - 1
+            });
         let variant = match number {
             0 => String::new(),
             _ => format!(", variant {}", number + 1),
         };
-        line.call = sanitize(&format!("{head}/* {} characters{variant} */{tail}", end - END_CHARS));
+        line.call = sanitize(&format!(
+            "{head}/* {} characters{variant} */{tail}",
+            end - END_CHARS
+        ));
     }
     lines
 }

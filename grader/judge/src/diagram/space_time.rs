@@ -37,7 +37,11 @@ pub(crate) fn record<L: Protocol>(
     if repeated != answers && postcard::to_stdvec(&repeated) != postcard::to_stdvec(answers) {
         return None;
     }
-    let calls: Vec<String> = script.iter().take(failed + 1).map(ToString::to_string).collect();
+    let calls: Vec<String> = script
+        .iter()
+        .take(failed + 1)
+        .map(ToString::to_string)
+        .collect();
     from_trace(&calls, &trace)
 }
 
@@ -47,19 +51,27 @@ pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
     let traced = || trace.iter().take(calls.len()).flatten();
     let names: BTreeSet<&String> = traced().flat_map(nodes_of).collect();
     let is_static = traced().all(|event| matches!(event, Traced::State(..)));
-    if is_static || !(2..=MAX_NODES).contains(&names.len()) || traced().count() >= trace::MAX_EVENTS {
+    if is_static || !(2..=MAX_NODES).contains(&names.len()) || traced().count() >= trace::MAX_EVENTS
+    {
         return None;
     }
     let mut names: Vec<&String> = names.into_iter().collect();
     // `n2` comes before `n10`.
-    names.sort_by_key(|&name| (name.trim_end_matches(|c: char| c.is_ascii_digit()), name.len()));
+    names.sort_by_key(|&name| {
+        (
+            name.trim_end_matches(|c: char| c.is_ascii_digit()),
+            name.len(),
+        )
+    });
     let mut sent = HashSet::new();
     let steps = calls.iter().enumerate().map(|(at, call)| {
         let events = trace.get(at).into_iter().flatten();
         Step {
             number: at + 1,
             call: sanitize(call),
-            events: events.filter_map(|event| validate(event, &names, &mut sent)).collect(),
+            events: events
+                .filter_map(|event| validate(event, &names, &mut sent))
+                .collect(),
         }
     });
     let mut diagram = SpaceTime {
@@ -75,7 +87,10 @@ pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
 fn nodes_of(event: &Traced) -> Vec<&String> {
     match event {
         Traced::Send(_, from, to, _) => vec![from, to],
-        Traced::Local(node, _) | Traced::State(node, _) | Traced::Crash(node) | Traced::Restart(node) => vec![node],
+        Traced::Local(node, _)
+        | Traced::State(node, _)
+        | Traced::Crash(node)
+        | Traced::Restart(node) => vec![node],
         Traced::Partition(groups) => groups.iter().flatten().collect(),
         Traced::Deliver(_) | Traced::Lose(_) | Traced::Heal | Traced::Note(_) => Vec::new(),
     }
@@ -91,8 +106,12 @@ fn validate(event: &Traced, names: &[&String], sent: &mut HashSet<u32>) -> Optio
             to: index(to)?,
             label: sanitize(label),
         },
-        Traced::Deliver(id) => Event::Deliver { id: *sent.get(&id.0)? },
-        Traced::Lose(id) => Event::Lose { id: *sent.get(&id.0)? },
+        Traced::Deliver(id) => Event::Deliver {
+            id: *sent.get(&id.0)?,
+        },
+        Traced::Lose(id) => Event::Lose {
+            id: *sent.get(&id.0)?,
+        },
         Traced::Local(node, label) => Event::Local {
             node: index(node)?,
             label: sanitize(label),
@@ -113,11 +132,17 @@ fn validate(event: &Traced, names: &[&String], sent: &mut HashSet<u32>) -> Optio
                     .collect()
             };
             Event::Partition {
-                groups: groups.iter().map(members).filter(|group| !group.is_empty()).collect(),
+                groups: groups
+                    .iter()
+                    .map(members)
+                    .filter(|group| !group.is_empty())
+                    .collect(),
             }
         }
         Traced::Heal => Event::Heal,
-        Traced::Note(label) => Event::Note { label: sanitize(label) },
+        Traced::Note(label) => Event::Note {
+            label: sanitize(label),
+        },
     })
 }
 
@@ -195,7 +220,10 @@ mod tests {
     #[test]
     fn one_node_or_too_many_are_not_drawn() {
         assert_eq!(draw(&vec![vec![send(1, "n10")]]), None);
-        assert_eq!(draw(&vec![(0..40).map(|id| send(id, &id.to_string())).collect()]), None);
+        assert_eq!(
+            draw(&vec![(0..40).map(|id| send(id, &id.to_string())).collect()]),
+            None
+        );
     }
 
     #[test]

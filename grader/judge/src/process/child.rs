@@ -91,7 +91,8 @@ impl Process {
             .process_group(0)
             .spawn()
             .map_err(|error| io::Error::other(format!("cannot start `{program}`: {error}")))?;
-        let (requests, answers, errors) = (child.stdin.take(), child.stdout.take(), child.stderr.take());
+        let (requests, answers, errors) =
+            (child.stdin.take(), child.stdout.take(), child.stderr.take());
         let nonce = nonce();
         let mut process = Self {
             monitor: Monitor::new(child.id(), spawned),
@@ -144,7 +145,10 @@ impl Process {
     }
 
     /// Waits for the next message. May be called again after a timeout to keep waiting.
-    pub(crate) fn receive<T: DeserializeOwned>(&mut self, timeouts: Timeouts) -> Result<T, ReceiveError> {
+    pub(crate) fn receive<T: DeserializeOwned>(
+        &mut self,
+        timeouts: Timeouts,
+    ) -> Result<T, ReceiveError> {
         self.handshake()?;
         let mut wait = self.monitor.wait(timeouts, self.full);
         let answer = self.receive_within(&mut wait);
@@ -155,7 +159,8 @@ impl Process {
     /// Waits for the runner to echo the nonce, unless it already has.
     pub(crate) fn handshake(&mut self) -> Result<(), ReceiveError> {
         if !self.started {
-            let hello = self.receive_within::<Hello>(&mut self.monitor.wait(Timeouts::default(), self.full));
+            let hello = self
+                .receive_within::<Hello>(&mut self.monitor.wait(Timeouts::default(), self.full));
             self.started = hello.is_ok_and(|hello| hello.nonce == self.nonce);
         }
         self.started.then_some(()).ok_or(ReceiveError::Unstarted)
@@ -193,8 +198,12 @@ impl Process {
     fn exchange(&mut self, timeout: Duration) {
         let requests = self.requests.as_ref().filter(|_| !self.unsent.is_empty());
         let streams = [
-            self.answers.as_ref().map(|stream| (stream.as_fd(), PollFlags::POLLIN)),
-            self.errors.as_ref().map(|stream| (stream.as_fd(), PollFlags::POLLIN)),
+            self.answers
+                .as_ref()
+                .map(|stream| (stream.as_fd(), PollFlags::POLLIN)),
+            self.errors
+                .as_ref()
+                .map(|stream| (stream.as_fd(), PollFlags::POLLIN)),
             requests.map(|stream| (stream.as_fd(), PollFlags::POLLOUT)),
         ];
         let mut open: Vec<PollFd<'_>> = streams
@@ -203,9 +212,13 @@ impl Process {
             .map(|(fd, flags)| PollFd::new(*fd, *flags))
             .collect();
         // An interrupted poll reports no ready pipe, and the caller retries.
-        let _ = poll(&mut open, PollTimeout::try_from(timeout).unwrap_or(PollTimeout::ZERO));
+        let _ = poll(
+            &mut open,
+            PollTimeout::try_from(timeout).unwrap_or(PollTimeout::ZERO),
+        );
         let mut states = open.iter().map(|fd| fd.any().unwrap_or(false));
-        let [answers, errors, requests] = streams.map(|stream| stream.is_some() && states.next().unwrap_or(false));
+        let [answers, errors, requests] =
+            streams.map(|stream| stream.is_some() && states.next().unwrap_or(false));
         if answers {
             self.read_replies();
         }
@@ -219,7 +232,11 @@ impl Process {
 
     /// Reads up to one buffer of replies.
     fn read_replies(&mut self) {
-        match self.answers.as_mut().map(|stream| stream.read(&mut self.buffer)) {
+        match self
+            .answers
+            .as_mut()
+            .map(|stream| stream.read(&mut self.buffer))
+        {
             Some(Ok(count @ 1..)) => self.frames.push(&self.buffer[..count]),
             Some(Err(error)) if is_retryable(&error) => {}
             _ => self.answers = None,
@@ -228,7 +245,11 @@ impl Process {
 
     /// Reads standard error and keeps its tail.
     fn read_stderr(&mut self) {
-        match self.errors.as_mut().map(|stream| stream.read(&mut self.buffer)) {
+        match self
+            .errors
+            .as_mut()
+            .map(|stream| stream.read(&mut self.buffer))
+        {
             Some(Ok(count @ 1..)) => {
                 self.stderr.extend_from_slice(&self.buffer[..count]);
                 if os_error::is_reported(&self.buffer[..count]) {
@@ -281,10 +302,14 @@ impl Process {
         let stderr = String::from_utf8_lossy(&self.stderr);
         match status {
             Some(WaitStatus::Exited(_, code)) => Termination::Exited(code),
-            Some(WaitStatus::Signaled(_, Signal::SIGABRT, _)) if stderr.contains("memory allocation of ") => {
+            Some(WaitStatus::Signaled(_, Signal::SIGABRT, _))
+                if stderr.contains("memory allocation of ") =>
+            {
                 Termination::OutOfMemory
             }
-            Some(WaitStatus::Signaled(_, Signal::SIGABRT, _)) if stderr.contains("overflowed its stack") => {
+            Some(WaitStatus::Signaled(_, Signal::SIGABRT, _))
+                if stderr.contains("overflowed its stack") =>
+            {
                 Termination::StackOverflow
             }
             Some(WaitStatus::Signaled(_, signal, _)) => Termination::Killed(signal as i32),
@@ -304,7 +329,9 @@ impl Process {
         let stderr = String::from_utf8_lossy(&self.stderr).into_owned();
         match termination {
             Termination::Killed(_) | Termination::OutOfMemory => Ok(Termination::Unstartable),
-            Termination::Exited(NOT_LOADED) if stderr.contains(" TLS ") => Ok(Termination::Unstartable),
+            Termination::Exited(NOT_LOADED) if stderr.contains(" TLS ") => {
+                Ok(Termination::Unstartable)
+            }
             // Submitted code cannot choose an exit status before the handshake.
             termination => Err(Self::fault(termination, &stderr)),
         }
@@ -312,7 +339,9 @@ impl Process {
 
     fn fault(termination: Termination, stderr: &str) -> io::Error {
         let stderr = sanitize(stderr.trim());
-        io::Error::other(format!("the runner failed to start: {termination}: {stderr}"))
+        io::Error::other(format!(
+            "the runner failed to start: {termination}: {stderr}"
+        ))
     }
 
     /// Returns the total size in bytes of the messages received.
@@ -362,7 +391,10 @@ fn set_nonblocking(stream: Option<&impl AsFd>) -> io::Result<()> {
 }
 
 fn is_retryable(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted)
+    matches!(
+        error.kind(),
+        io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted
+    )
 }
 
 /// Returns an unpredictable token that authenticates the replies of one process.

@@ -35,7 +35,10 @@ impl Children {
 
     /// Searches again, unless a recent search found nothing.
     pub fn update(&mut self) {
-        if self.absent_at.is_none_or(|time| time.elapsed() >= SEARCH_INTERVAL) {
+        if self
+            .absent_at
+            .is_none_or(|time| time.elapsed() >= SEARCH_INTERVAL)
+        {
             self.search();
         }
     }

@@ -39,7 +39,10 @@ impl Detector {
     /// Returns whether no thread has run since the last call, and none can run within `horizon`.
     /// `age` is an upper bound on how long any thread has been asleep.
     pub(super) fn is_deadlocked(&mut self, pids: &[u32], horizon: Duration, age: Duration) -> bool {
-        let processes: Vec<PathBuf> = pids.iter().map(|pid| format!("/proc/{pid}").into()).collect();
+        let processes: Vec<PathBuf> = pids
+            .iter()
+            .map(|pid| format!("/proc/{pid}").into())
+            .collect();
         let snapshot = || Self::snapshot(&processes, horizon, age);
         let is_quiet = |since: Instant| {
             let mut living = processes.iter().filter(|process| !has_exited(process));
@@ -62,7 +65,11 @@ impl Detector {
     }
 
     /// Returns the threads and whether any waits for I/O, or `None` unless all are blocked.
-    fn snapshot(processes: &[PathBuf], horizon: Duration, age: Duration) -> Option<(Snapshot, bool)> {
+    fn snapshot(
+        processes: &[PathBuf],
+        horizon: Duration,
+        age: Duration,
+    ) -> Option<(Snapshot, bool)> {
         let (mut threads, mut polls) = (Vec::new(), false);
         let has_children = processes.len() > 1;
         for process in processes {
@@ -75,7 +82,12 @@ impl Detector {
                 }
                 let call = BlockingCall::read(&task, age, has_children)?;
                 let status = fs::read_to_string(task.join("status")).ok()?;
-                let field = |name| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
+                let field = |name| {
+                    status
+                        .lines()
+                        .find_map(|line| line.strip_prefix(name))
+                        .map(str::trim)
+                };
                 if call.remaining <= horizon || !field("State:")?.starts_with('S') {
                     return None;
                 }
@@ -93,7 +105,9 @@ impl Detector {
             let target = fs::read_link(descriptor.ok()?.path()).ok()?;
             match target.to_str()?.split_once(':') {
                 Some(("socket", inode)) => sockets.push(inode.trim_matches(['[', ']']).to_owned()),
-                Some(("anon_inode", kind)) if !matches!(kind, "[eventpoll]" | "[eventfd]") => return Some(true),
+                Some(("anon_inode", kind)) if !matches!(kind, "[eventpoll]" | "[eventfd]") => {
+                    return Some(true);
+                }
                 _ => {}
             }
         }
@@ -107,14 +121,20 @@ impl Detector {
             return Some(false);
         }
         // Unacknowledged TCP data (`tx_queue`) is sent or resent by a kernel timer.
-        let is_sending = |table: String| column(&table, 4).any(|queues| !queues.starts_with("00000000:"));
-        Some(quiet < NETWORK_GRACE || is_sending(table("tcp")?) || table("tcp6").is_some_and(is_sending))
+        let is_sending =
+            |table: String| column(&table, 4).any(|queues| !queues.starts_with("00000000:"));
+        Some(
+            quiet < NETWORK_GRACE
+                || is_sending(table("tcp")?)
+                || table("tcp6").is_some_and(is_sending),
+        )
     }
 }
 
 /// Returns whether a thread, or the main thread of a process, is a zombie.
 fn has_exited(task: &Path) -> bool {
-    fs::read_to_string(task.join("status")).is_ok_and(|status| status.lines().any(|line| line.starts_with("State:\tZ")))
+    fs::read_to_string(task.join("status"))
+        .is_ok_and(|status| status.lines().any(|line| line.starts_with("State:\tZ")))
 }
 
 fn column(table: &str, index: usize) -> impl Iterator<Item = &str> {
@@ -129,7 +149,9 @@ fn column(table: &str, index: usize) -> impl Iterator<Item = &str> {
 /// Root in a container lacks `CAP_SYS_PTRACE`, and must use the process's own file system IDs.
 /// Changing them clears a thread's parent-death signal, so a temporary thread does it.
 fn with_access(directory: &Path, inspect: impl FnOnce() -> bool + Send) -> bool {
-    if !fs::read(directory.join("syscall")).is_err_and(|error| error.kind() == ErrorKind::PermissionDenied) {
+    if !fs::read(directory.join("syscall"))
+        .is_err_and(|error| error.kind() == ErrorKind::PermissionDenied)
+    {
         return inspect();
     }
     let Ok(owner) = fs::metadata(directory) else {
@@ -165,18 +187,28 @@ impl BlockingCall {
         let flags = arguments[1] as i32;
         let relative = |address| Some(read_timespec(task, address)?.saturating_sub(age));
         let absolute = |address, clock| {
-            Some(read_timespec(task, address)?.saturating_sub(clock_gettime(ClockId::from_raw(clock)).ok()?.into()))
+            Some(
+                read_timespec(task, address)?
+                    .saturating_sub(clock_gettime(ClockId::from_raw(clock)).ok()?.into()),
+            )
         };
         // A negative number of milliseconds means no timeout.
         let millis = |argument: u64| {
-            let timeout = u64::try_from(argument as i32).map_or(Duration::MAX, Duration::from_millis);
+            let timeout =
+                u64::try_from(argument as i32).map_or(Duration::MAX, Duration::from_millis);
             timeout.saturating_sub(age)
         };
         let is_inner_pipe = |descriptor| {
             let target = fs::read_link(task.join(format!("fd/{descriptor}")));
-            descriptor != REQUESTS && target.is_ok_and(|target| target.to_string_lossy().starts_with("pipe:"))
+            descriptor != REQUESTS
+                && target.is_ok_and(|target| target.to_string_lossy().starts_with("pipe:"))
         };
-        let polling = |remaining| Some(Self { remaining, polls: true });
+        let polling = |remaining| {
+            Some(Self {
+                remaining,
+                polls: true,
+            })
+        };
         let remaining = match number {
             libc::SYS_epoll_pwait => return polling(millis(arguments[3])),
             #[cfg(target_arch = "x86_64")]
@@ -186,7 +218,10 @@ impl BlockingCall {
             libc::SYS_ppoll if has_children => return polling(relative(arguments[2])?),
             libc::SYS_wait4 | libc::SYS_waitid if has_children => Duration::MAX,
             libc::SYS_read if has_children && is_inner_pipe(arguments[0]) => Duration::MAX,
-            libc::SYS_futex => match (flags & libc::FUTEX_CMD_MASK, flags & libc::FUTEX_CLOCK_REALTIME) {
+            libc::SYS_futex => match (
+                flags & libc::FUTEX_CMD_MASK,
+                flags & libc::FUTEX_CLOCK_REALTIME,
+            ) {
                 (libc::FUTEX_WAIT, _) => relative(arguments[3])?,
                 (libc::FUTEX_WAIT_BITSET, 0) => absolute(arguments[3], libc::CLOCK_MONOTONIC)?,
                 (libc::FUTEX_WAIT_BITSET, _) => absolute(arguments[3], libc::CLOCK_REALTIME)?,

@@ -41,8 +41,8 @@ impl Frames {
         let Some(body) = rest.get(..length as usize) else {
             return Ok(None);
         };
-        let (message, surplus) =
-            postcard::take_from_bytes(body).map_err(|_| invalid_data("a frame cannot be decoded"))?;
+        let (message, surplus) = postcard::take_from_bytes(body)
+            .map_err(|_| invalid_data("a frame cannot be decoded"))?;
         if !surplus.is_empty() {
             return Err(invalid_data("a frame has trailing bytes"));
         }

@@ -33,7 +33,11 @@ impl Monitor {
     /// the process group that it leads.
     pub fn new(pid: u32, spawned: Instant) -> Self {
         let clock = clock_getcpuclockid(Pid::from_raw(pid.cast_signed())).ok();
-        Self { pid, clock, spawned }
+        Self {
+            pid,
+            clock,
+            spawned,
+        }
     }
 
     /// Returns the CPU time used by all threads.
@@ -103,7 +107,8 @@ impl Wait {
     /// files per thread.
     pub(crate) fn interval(&self) -> Duration {
         // `poll(2)` counts whole milliseconds, and must not return before the next poll is due.
-        Duration::from_millis(self.waited.as_millis() as u64 / 4).clamp(POLL_INTERVAL, MAX_POLL_INTERVAL)
+        Duration::from_millis(self.waited.as_millis() as u64 / 4)
+            .clamp(POLL_INTERVAL, MAX_POLL_INTERVAL)
     }
 
     /// Returns whether a poll interval has passed.
@@ -151,20 +156,33 @@ mod tests {
 
     /// Runs a shell script until it exits or hangs.
     fn monitor(script: &str, idle_ms: u64) -> Option<Hang> {
-        let (timeouts, spawned) = (Timeouts { cpu_ms: 100, idle_ms }, Instant::now());
+        let (timeouts, spawned) = (
+            Timeouts {
+                cpu_ms: 100,
+                idle_ms,
+            },
+            Instant::now(),
+        );
         let mut child = Command::new("sh")
             .args(["-c", script])
             .stdin(Stdio::piped())
             .process_group(0)
             .spawn()
             .unwrap();
-        let (mut wait, mut hang) = (Monitor::new(child.id(), spawned).wait(timeouts, timeouts), None);
+        let (mut wait, mut hang) = (
+            Monitor::new(child.id(), spawned).wait(timeouts, timeouts),
+            None,
+        );
         while hang.is_none() && child.try_wait().unwrap().is_none() {
             std::thread::sleep(POLL_INTERVAL);
             hang = wait.poll();
         }
         if hang.is_some() {
-            nix::sys::signal::killpg(Pid::from_raw(child.id().cast_signed()), nix::sys::signal::SIGKILL).unwrap();
+            nix::sys::signal::killpg(
+                Pid::from_raw(child.id().cast_signed()),
+                nix::sys::signal::SIGKILL,
+            )
+            .unwrap();
         }
         child.wait().unwrap();
         hang
@@ -183,22 +201,30 @@ mod tests {
 
     #[test]
     fn time_spent_stopped_does_not_count() {
-        let script =
-            "(until grep -q stopped /proc/$$/status; do sleep 0.1; done; sleep 1; kill -CONT $$) & kill -STOP $$";
+        let script = "(until grep -q stopped /proc/$$/status; do sleep 0.1; done; sleep 1; kill -CONT $$) & kill -STOP $$";
         assert_eq!(monitor(script, 300), None);
     }
 
     #[test]
     fn waiting_for_a_child_is_a_deadlock_only_if_the_child_is_blocked() {
-        assert_eq!(monitor("sleep 1 & exec sleep 3600", 60_000), Some(Hang::Deadlock));
+        assert_eq!(
+            monitor("sleep 1 & exec sleep 3600", 60_000),
+            Some(Hang::Deadlock)
+        );
         assert_eq!(monitor("sleep 3600 | cat", 60_000), Some(Hang::Deadlock));
         assert_eq!(monitor("sleep 1 | cat", 60_000), None);
-        assert_eq!(monitor("(sleep 1; kill $$) & exec sleep 3600", 60_000), None);
+        assert_eq!(
+            monitor("(sleep 1; kill $$) & exec sleep 3600", 60_000),
+            None
+        );
     }
 
     #[test]
     fn children_count_towards_the_cpu_limit() {
-        assert_eq!(monitor("while :; do :; done & wait", 600_000), Some(Hang::Busy));
+        assert_eq!(
+            monitor("while :; do :; done & wait", 600_000),
+            Some(Hang::Busy)
+        );
         let short_lived = "while :; do (i=0; while [ $i -lt 9000 ]; do i=$((i+1)); done); done";
         assert_eq!(monitor(short_lived, 600_000), Some(Hang::Busy));
     }

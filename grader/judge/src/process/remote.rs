@@ -57,7 +57,12 @@ impl<L: Protocol> Remote<L> {
     /// Creates a subject that starts runners with `launcher` plus the argument `scripts`. `hangs`
     /// comes from the public checks, and `reference` calibrates reduced timeouts. Without it, they
     /// are never reduced.
-    pub fn new(launcher: Vec<String>, timeouts: Timeouts, hangs: Hangs, reference: Option<InProcess<L>>) -> Self {
+    pub fn new(
+        launcher: Vec<String>,
+        timeouts: Timeouts,
+        hangs: Hangs,
+        reference: Option<InProcess<L>>,
+    ) -> Self {
         Self {
             launcher,
             timeouts,
@@ -109,18 +114,25 @@ impl<L: Protocol> Remote<L> {
     fn process(&mut self) -> io::Result<&mut Process> {
         if self.process.is_none() {
             self.starts += 1;
-            let process = self
-                .process
-                .insert(Process::start(&self.launcher, "scripts", self.timeouts)?);
+            let process =
+                self.process
+                    .insert(Process::start(&self.launcher, "scripts", self.timeouts)?);
             if self.output.is_some() {
                 process.capture_output();
             }
         }
-        self.process.as_mut().ok_or_else(|| io::ErrorKind::NotFound.into())
+        self.process
+            .as_mut()
+            .ok_or_else(|| io::ErrorKind::NotFound.into())
     }
 
     /// Sends a batch and reads the replies. Kills the runner if a script does not complete.
-    fn exchange(&mut self, scripts: &[Vec<L::Step>], stepwise: bool, limits: Timeouts) -> Exchange<L> {
+    fn exchange(
+        &mut self,
+        scripts: &[Vec<L::Step>],
+        stepwise: bool,
+        limits: Timeouts,
+    ) -> Exchange<L> {
         let first = self.next;
         self.next += scripts.len() as u64;
         let mut completed: Vec<Transcript<L::Response>> = Vec::new();
@@ -164,8 +176,11 @@ impl<L: Protocol> Remote<L> {
                         && stepwise
                         && let Some(reference) = &self.reference
                     {
-                        self.hangs
-                            .record(hang, self.timeouts, reference.time_step(script, answers.len()));
+                        self.hangs.record(
+                            hang,
+                            self.timeouts,
+                            reference.time_step(script, answers.len()),
+                        );
                     }
                     return (
                         completed,
@@ -214,7 +229,8 @@ impl<L: Protocol> Remote<L> {
             };
             let makes_progress = reply.done || !reply.answers.is_empty();
             let is_awaited = (reply.nonce, reply.script) == (process.nonce(), number);
-            let fits = answers.len() + reply.answers.len() <= script.len() && process.taken() - begun < MAX_BATCH_BYTES;
+            let fits = answers.len() + reply.answers.len() <= script.len()
+                && process.taken() - begun < MAX_BATCH_BYTES;
             if !(makes_progress && is_awaited && fits && is_in_order(answers, &reply.answers)) {
                 return Err(Termination::InvalidReply);
             }
@@ -252,7 +268,8 @@ impl<L: Protocol> Remote<L> {
     fn is_out_of_time(&self) -> bool {
         let (cpu, waited) = self.used();
         let limit = |milliseconds| Duration::from_millis(milliseconds) * CHECK_LIMIT_FACTOR;
-        cpu > self.begun.0 + limit(self.timeouts.cpu_ms) || waited > self.begun.1 + limit(self.timeouts.idle_ms)
+        cpu > self.begun.0 + limit(self.timeouts.cpu_ms)
+            || waited > self.begun.1 + limit(self.timeouts.idle_ms)
     }
 
     /// Waits for the next reply to `script`, of which `step` steps have been answered.
@@ -352,7 +369,10 @@ mod tests {
 
     #[test]
     fn no_answer_may_follow_a_panic() {
-        let (saw, stop) = (|| Answer::Returned(1), || Answer::<u8>::Panicked(String::new()));
+        let (saw, stop) = (
+            || Answer::Returned(1),
+            || Answer::<u8>::Panicked(String::new()),
+        );
         assert!(is_in_order(&[saw()], &[saw(), stop()]));
         assert!(is_in_order::<u8>(&[], &[]));
         assert!(!is_in_order(&[saw(), stop()], &[saw()]));

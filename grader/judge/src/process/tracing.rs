@@ -14,7 +14,11 @@ use crate::timeouts::Timeouts;
 const MAX_BYTES: u64 = 4 << 20;
 
 /// Returns the answers and the events of `script`, or `None` after any fault.
-pub(super) fn run<L: Protocol>(launcher: &[String], timeouts: Timeouts, script: &[L::Step]) -> Option<Traced<L>> {
+pub(super) fn run<L: Protocol>(
+    launcher: &[String],
+    timeouts: Timeouts,
+    script: &[L::Step],
+) -> Option<Traced<L>> {
     let mut process = Process::start(launcher, "trace", timeouts).ok()?;
     process.send(&Batch {
         first: 0,
@@ -25,13 +29,22 @@ pub(super) fn run<L: Protocol>(launcher: &[String], timeouts: Timeouts, script: 
     for _ in script {
         trace.push(receive_events(&mut process, timeouts, &mut allowance)?);
         let mut reply: Reply<Answer<L::Response>> = process.receive(timeouts).ok()?;
-        answers.push(reply.answers.pop().filter(|_| reply.nonce == process.nonce())?);
+        answers.push(
+            reply
+                .answers
+                .pop()
+                .filter(|_| reply.nonce == process.nonce())?,
+        );
     }
     Some((answers, trace))
 }
 
 /// Reads the events of one step, and deducts their number from `allowance`.
-fn receive_events(process: &mut Process, timeouts: Timeouts, allowance: &mut usize) -> Option<Vec<Event>> {
+fn receive_events(
+    process: &mut Process,
+    timeouts: Timeouts,
+    allowance: &mut usize,
+) -> Option<Vec<Event>> {
     let mut events = Vec::new();
     while process.taken() < MAX_BYTES
         && process.cpu() < Duration::from_millis(timeouts.cpu_ms)

@@ -9,7 +9,8 @@ use super::violation::Violation;
 use crate::subject::Transcript;
 
 /// Runs a script on the reference.
-pub(crate) type Ask<'a, L> = &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Transcript<<L as Protocol>::Response>;
+pub(crate) type Ask<'a, L> =
+    &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Transcript<<L as Protocol>::Response>;
 
 /// A script and the responses to it. Every step has returned.
 pub struct Case<'a, L: Protocol> {
@@ -22,7 +23,11 @@ pub struct Case<'a, L: Protocol> {
 
 impl<'a, L: Protocol> Case<'a, L> {
     /// Creates a case from a transcript in which every step returned.
-    pub(crate) fn new(script: &'a [L::Step], transcript: &'a Transcript<L::Response>, reference: Ask<'a, L>) -> Self {
+    pub(crate) fn new(
+        script: &'a [L::Step],
+        transcript: &'a Transcript<L::Response>,
+        reference: Ask<'a, L>,
+    ) -> Self {
         let returned = |answer: &'a Answer<L::Response>| match answer {
             Answer::Returned(response) => Some(response),
             Answer::Panicked(_) | Answer::Unavailable(_) => None,
@@ -38,7 +43,10 @@ impl<'a, L: Protocol> Case<'a, L> {
     }
 
     /// Iterates over `(index, step, response)`.
-    pub fn steps(&self) -> impl DoubleEndedIterator<Item = (usize, &'a L::Step, &'a L::Response)> + use<'_, 'a, L> {
+    pub fn steps(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = (usize, &'a L::Step, &'a L::Response)> + use<'_, 'a, L>
+    {
         self.script
             .iter()
             .zip(&self.response)
@@ -86,7 +94,10 @@ pub fn matches_reference<L: Protocol>(case: &Case<'_, L>) -> Result<(), Violatio
     let differ = |response: &L::Response, other: &L::Response| {
         response != other && postcard::to_stdvec(response) != postcard::to_stdvec(other)
     };
-    match case.steps().find(|(at, _, response)| differ(response, &expected[*at])) {
+    match case
+        .steps()
+        .find(|(at, _, response)| differ(response, &expected[*at]))
+    {
         Some((at, ..)) => Err(case.wrong_response(at)),
         None => Ok(()),
     }
@@ -100,6 +111,10 @@ pub fn assuming<L: Protocol>(
 ) -> impl Fn(&Case<'_, L>) -> Result<(), Violation> {
     move |case| {
         let steps: Vec<&L::Step> = case.steps().map(|(_, step, _)| step).collect();
-        if is_valid(&steps) { property(case) } else { Ok(()) }
+        if is_valid(&steps) {
+            property(case)
+        } else {
+            Ok(())
+        }
     }
 }

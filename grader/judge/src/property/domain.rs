@@ -33,9 +33,15 @@ struct Observed {
 impl ArgumentDomain {
     /// Adds `count` occurrences of a step to the sample.
     pub(crate) fn learn(&mut self, step: &Value, count: usize) {
-        self.steps.entry(kind(step).to_owned()).or_default().add(step, count);
+        self.steps
+            .entry(kind(step).to_owned())
+            .or_default()
+            .add(step, count);
         walk("", step, &mut |path, value| {
-            self.paths.entry(path.to_owned()).or_default().add(value, count);
+            self.paths
+                .entry(path.to_owned())
+                .or_default()
+                .add(value, count);
             true
         });
     }
@@ -48,7 +54,9 @@ impl ArgumentDomain {
             return known.distinct.contains(&step.to_string());
         }
         walk("", step, &mut |path, value| {
-            self.paths.get(path).is_some_and(|observed| observed.allow(value))
+            self.paths
+                .get(path)
+                .is_some_and(|observed| observed.allow(value))
         })
     }
 
@@ -70,8 +78,11 @@ impl Observed {
     }
 
     fn allow(&self, value: &Value) -> bool {
-        let is_between = |size| self.least().is_some_and(|least| least <= size) && self.numbers.last() >= Some(&size);
-        self.distinct.contains(&value.to_string()) || (self.is_range() && size(value).is_some_and(is_between))
+        let is_between = |size| {
+            self.least().is_some_and(|least| least <= size) && self.numbers.last() >= Some(&size)
+        };
+        self.distinct.contains(&value.to_string())
+            || (self.is_range() && size(value).is_some_and(is_between))
     }
 
     /// Returns whether most values are distinct, which suggests a sample from a larger range.
@@ -103,7 +114,8 @@ fn size(value: &Value) -> Option<u64> {
 fn walk(path: &str, value: &Value, accepts: &mut impl FnMut(&str, &Value) -> bool) -> bool {
     match value {
         Value::Array(items) => {
-            accepts(&length(path), &items.len().into()) && items.iter().all(|item| walk(&item_of(path), item, accepts))
+            accepts(&length(path), &items.len().into())
+                && items.iter().all(|item| walk(&item_of(path), item, accepts))
         }
         Value::Object(fields) => fields
             .iter()
@@ -141,8 +153,12 @@ mod tests {
 
     #[test]
     fn repeated_values_form_a_closed_set() {
-        let known = of((0..64_u64).map(|at| json!({ "lose": { "percent": at % 2 * 100, "seed": at * 7 } })));
-        let lose = |percent: u64, seed: u64| known.allows(&json!({ "lose": { "percent": percent, "seed": seed } }));
+        let known =
+            of((0..64_u64)
+                .map(|at| json!({ "lose": { "percent": at % 2 * 100, "seed": at * 7 } })));
+        let lose = |percent: u64, seed: u64| {
+            known.allows(&json!({ "lose": { "percent": percent, "seed": seed } }))
+        };
         assert!(lose(0, 3) && lose(100, 0));
         assert!(!lose(50, 7) && !lose(0, 1000));
         assert_eq!(known.number(".lose.percent", 1), Some(100));
@@ -163,7 +179,8 @@ mod tests {
 
     #[test]
     fn list_lengths_stay_within_the_generated_range() {
-        let known = of((1..64_usize).map(|at| json!({ "send": { "to": vec![at % 5; 1 + at % 3] } })));
+        let known =
+            of((1..64_usize).map(|at| json!({ "send": { "to": vec![at % 5; 1 + at % 3] } })));
         assert!(known.allows(&json!({ "send": { "to": [0, 4] } })));
         assert!(!known.allows(&json!({ "send": { "to": [] } })));
         assert!(!known.allows(&json!({ "send": { "to": [5] } })));
@@ -171,7 +188,8 @@ mod tests {
 
     #[test]
     fn arguments_that_belong_together_stay_together() {
-        let known = of((0..64_u64).map(|at| json!({ "quorum": { "n": 3 + at % 3, "w": 2 + at % 3 } })));
+        let known =
+            of((0..64_u64).map(|at| json!({ "quorum": { "n": 3 + at % 3, "w": 2 + at % 3 } })));
         assert!(known.allows(&json!({ "quorum": { "n": 3, "w": 2 } })));
         assert!(!known.allows(&json!({ "quorum": { "n": 5, "w": 2 } })));
     }

@@ -81,24 +81,38 @@ impl<S: Clone + PartialEq> Frontier<S> {
             chosen = draw(&Just(chosen).prop_shuffle(), &mut self.random);
             chosen.truncate(self.scripts_left);
         }
-        let extend = |(parent, steps): &(usize, Vec<S>)| [self.level[*parent].as_slice(), steps].concat();
-        self.level = chosen.iter().map(|index| extend(&successors[*index])).collect();
+        let extend =
+            |(parent, steps): &(usize, Vec<S>)| [self.level[*parent].as_slice(), steps].concat();
+        self.level = chosen
+            .iter()
+            .map(|index| extend(&successors[*index]))
+            .collect();
         self.scripts_left -= chosen.len();
         self.depth_left = self.depth_left.saturating_sub(1);
         (self.issued, self.visited) = (0, 0);
     }
 
     /// Records that a script has passed. Repeated tries and shrinking candidates are ignored.
-    fn visit<L: Protocol<Step = S>>(&mut self, case: &Case<'_, L>, expand: &dyn Fn(&Case<'_, L>) -> State<S>) {
+    fn visit<L: Protocol<Step = S>>(
+        &mut self,
+        case: &Case<'_, L>,
+        expand: &dyn Fn(&Case<'_, L>) -> State<S>,
+    ) {
         let parent = self.visited;
-        if parent == self.issued || !case.steps().map(|(_, step, _)| step).eq(&self.level[parent]) {
+        if parent == self.issued
+            || !case
+                .steps()
+                .map(|(_, step, _)| step)
+                .eq(&self.level[parent])
+        {
             return;
         }
         self.visited += 1;
         if self.depth_left > 0 && self.scripts_left > 0 {
             let State { fingerprint, moves } = expand(case);
             if self.seen.insert(fingerprint) {
-                self.successors.extend(moves.into_iter().map(|steps| (parent, steps)));
+                self.successors
+                    .extend(moves.into_iter().map(|steps| (parent, steps)));
             }
         }
     }
@@ -113,7 +127,11 @@ fn draw<T: Strategy>(strategy: &T, random: &mut TestRunner) -> T::Value {
 
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Generates `count` scripts from the check's seed, for use as [`Search::prefixes`].
-    pub fn sample(&self, scripts: impl Strategy<Value = Vec<L::Step>>, count: usize) -> Vec<Vec<L::Step>> {
+    pub fn sample(
+        &self,
+        scripts: impl Strategy<Value = Vec<L::Step>>,
+        count: usize,
+    ) -> Vec<Vec<L::Step>> {
         let mut random = self.random();
         (0..count).map(|_| draw(&scripts, &mut random)).collect()
     }

@@ -14,7 +14,10 @@ pub(crate) enum Fault {
     /// A step panicked.
     Panicked { step: usize, message: String },
     /// The process ended at a step.
-    Ended { step: usize, termination: Termination },
+    Ended {
+        step: usize,
+        termination: Termination,
+    },
     /// A step does not compile with the submission.
     Missing(String),
     /// The check itself is faulty.
@@ -32,7 +35,11 @@ pub(crate) struct Failure<L: Protocol> {
 
 impl<L: Protocol> Failure<L> {
     /// Returns the picture of the failure, which may take another run of the script.
-    pub(crate) fn draw(&self, subject: &mut dyn Subject<L>, reference: &mut dyn Subject<L>) -> Option<Box<Diagram>> {
+    pub(crate) fn draw(
+        &self,
+        subject: &mut dyn Subject<L>,
+        reference: &mut dyn Subject<L>,
+    ) -> Option<Box<Diagram>> {
         let (step, attached) = match &self.fault {
             Fault::Violation(violation) => (violation.step, violation.diagram.clone()),
             Fault::Panicked { step, .. } | Fault::Ended { step, .. } => (*step, None),

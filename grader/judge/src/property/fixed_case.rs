@@ -29,9 +29,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
         let property: Property<'_, L> = &property;
-        scripts.into_iter().fold(Verdict::Passed, |verdict, script| {
-            verdict.and_then(|| self.fixed_case(script.as_ref(), property))
-        })
+        scripts
+            .into_iter()
+            .fold(Verdict::Passed, |verdict, script| {
+                verdict.and_then(|| self.fixed_case(script.as_ref(), property))
+            })
     }
 
     /// Runs each script until one fails, and shrinks that one unless it is long.
@@ -40,13 +42,19 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         scripts: impl IntoIterator<Item = Vec<L::Step>>,
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        scripts.into_iter().fold(Verdict::Passed, |verdict, script| {
-            verdict.and_then(|| self.example(script, &property))
-        })
+        scripts
+            .into_iter()
+            .fold(Verdict::Passed, |verdict, script| {
+                verdict.and_then(|| self.example(script, &property))
+            })
     }
 
     fn example(&mut self, script: Vec<L::Step>, property: Property<'_, L>) -> Verdict {
-        if script.len() <= MAX_SHRUNK_STEPS && script.iter().all(|step| step.to_string().len() < LONG_STEP_BYTES) {
+        if script.len() <= MAX_SHRUNK_STEPS
+            && script
+                .iter()
+                .all(|step| step.to_string().len() < LONG_STEP_BYTES)
+        {
             self.once(script, property)
         } else {
             self.fixed_case(&script, property)
@@ -127,7 +135,8 @@ mod tests {
 
     #[test]
     fn only_short_examples_are_shrunk() {
-        let examples = |length| shown_steps(|it| it.examples([vec![], failing(length)], matches_reference));
+        let examples =
+            |length| shown_steps(|it| it.examples([vec![], failing(length)], matches_reference));
         assert_eq!(examples(MAX_SHRUNK_STEPS), 1);
         assert!(examples(MAX_SHRUNK_STEPS + 1) > 1);
         assert_eq!(

@@ -13,8 +13,8 @@ impl Orders {
     /// Adds a run of one order.
     pub(super) fn record(&mut self, is_reversed: bool, results: Vec<String>) {
         self.runs += 1;
-        let known =
-            self.results[usize::from(is_reversed)].get_or_insert_with(|| results.iter().cloned().map(Some).collect());
+        let known = self.results[usize::from(is_reversed)]
+            .get_or_insert_with(|| results.iter().cloned().map(Some).collect());
         for (known, result) in known.iter_mut().zip(&results) {
             known.take_if(|known| known != result);
         }
@@ -32,16 +32,21 @@ impl Orders {
         for (at, actual) in results.iter().enumerate() {
             let expected = |order: &[Option<String>]| order.get(at).cloned().flatten();
             let before = possible.clone();
-            possible.retain(|(order, _)| expected(order).is_none_or(|expected| expected == *actual));
+            possible
+                .retain(|(order, _)| expected(order).is_none_or(|expected| expected == *actual));
             if possible.is_empty() {
                 let texts: Vec<_> = before
                     .iter()
                     .filter_map(|(order, first)| Some((expected(order)?, first)))
                     .collect();
                 let expected = match texts.as_slice() {
-                    [(one, _), (other, _)] if one == other => format!("{one}, whichever thread runs first"),
+                    [(one, _), (other, _)] if one == other => {
+                        format!("{one}, whichever thread runs first")
+                    }
                     _ => {
-                        let text = |(text, first): &(String, &u8)| format!("{text} if thread {first} runs first");
+                        let text = |(text, first): &(String, &u8)| {
+                            format!("{text} if thread {first} runs first")
+                        };
                         texts.iter().map(text).collect::<Vec<_>>().join(", or ")
                     }
                 };
@@ -65,7 +70,10 @@ mod tests {
     }
 
     fn failing_step(orders: &Orders, text: &str) -> Option<usize> {
-        orders.compare(&results(text), 3).err().map(|violation| violation.step)
+        orders
+            .compare(&results(text), 3)
+            .err()
+            .map(|violation| violation.step)
     }
 
     #[test]

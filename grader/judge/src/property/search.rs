@@ -115,7 +115,10 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     /// [`Verdict::Inconclusive`].
     pub(crate) fn run_check(&mut self, check: impl FnOnce(&mut Self) -> Verdict) -> Verdict {
         match catch_unwind(AssertUnwindSafe(|| check(self))) {
-            Ok(Verdict::Passed) => self.undecided.take().map_or(Verdict::Passed, Verdict::Inconclusive),
+            Ok(Verdict::Passed) => self
+                .undecided
+                .take()
+                .map_or(Verdict::Passed, Verdict::Inconclusive),
             Ok(verdict) => verdict,
             Err(payload) => Verdict::Error(panic_message(&*payload)),
         }
@@ -200,11 +203,21 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     ) -> Verdict {
         let mut next = scripts.iter().cloned();
         let samples = || scripts.clone();
-        self.search(scripts.len() as u32, &mut || next.next(), &[], &property, &samples)
+        self.search(
+            scripts.len() as u32,
+            &mut || next.next(),
+            &[],
+            &property,
+            &samples,
+        )
     }
 
     /// Runs one script.
-    pub fn once(&mut self, script: Vec<L::Step>, property: impl Fn(&Case<'_, L>) -> Result<(), Violation>) -> Verdict {
+    pub fn once(
+        &mut self,
+        script: Vec<L::Step>,
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
         self.generate(1, &|_| script.clone(), &[], &property)
     }
 
@@ -240,7 +253,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
                 }
                 let last = ran + transcripts.len();
                 for (at, transcript) in (ran..).zip(transcripts) {
-                    if let Some(found) = self.find_failure(batch[at].clone(), transcript, property) {
+                    if let Some(found) = self.find_failure(batch[at].clone(), transcript, property)
+                    {
                         let after = made + (at / tries) as u32 + 1;
                         return self.conclude(found, suffix, property, after, cases, samples);
                     }
@@ -253,7 +267,11 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     }
 
     /// Runs one script up to `tries` times and returns the first failure.
-    pub(crate) fn attempt(&mut self, script: &[L::Step], property: Property<'_, L>) -> Option<Failure<L>> {
+    pub(crate) fn attempt(
+        &mut self,
+        script: &[L::Step],
+        property: Property<'_, L>,
+    ) -> Option<Failure<L>> {
         (0..self.tries).find_map(|_| {
             self.runs += 1;
             let transcript = self.subject.run(script);
@@ -267,18 +285,19 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         transcript: Transcript<L::Response>,
         property: Property<'_, L>,
     ) -> Option<Failure<L>> {
-        let stopped = transcript
-            .answers
-            .iter()
-            .enumerate()
-            .find_map(|(step, answer)| match answer {
-                Answer::Returned(_) => None,
-                Answer::Panicked(message) => Some(Fault::Panicked {
-                    step,
-                    message: message.clone(),
-                }),
-                Answer::Unavailable(message) => Some(Fault::Missing(message.clone())),
-            });
+        let stopped =
+            transcript
+                .answers
+                .iter()
+                .enumerate()
+                .find_map(|(step, answer)| match answer {
+                    Answer::Returned(_) => None,
+                    Answer::Panicked(message) => Some(Fault::Panicked {
+                        step,
+                        message: message.clone(),
+                    }),
+                    Answer::Unavailable(message) => Some(Fault::Missing(message.clone())),
+                });
         let last = script.len().saturating_sub(1);
         let ended = transcript.termination.map(|termination| Fault::Ended {
             step: transcript.answers.len().min(last),
@@ -321,12 +340,18 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     ) -> (Result<Result<(), Violation>, String>, bool) {
         let mut reference = |script: &[L::Step]| self.reference.run(script);
         let case = Case::new(script, transcript, &mut reference);
-        let result = catch_unwind(AssertUnwindSafe(|| property(&case))).map_err(|payload| panic_message(&*payload));
+        let result = catch_unwind(AssertUnwindSafe(|| property(&case)))
+            .map_err(|payload| panic_message(&*payload));
         (result, case.compared())
     }
 
     /// Attributes a panic in a property. The check is faulty if it also panics on the reference.
-    fn attribute_panic(&mut self, script: &[L::Step], property: Property<'_, L>, message: String) -> Fault {
+    fn attribute_panic(
+        &mut self,
+        script: &[L::Step],
+        property: Property<'_, L>,
+        message: String,
+    ) -> Fault {
         let transcript = self.reference.run(script);
         let is_whole = transcript
             .answers
@@ -367,7 +392,9 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             cases,
             samples,
         );
-        if !self.fails_reference_too(&shrunk, property) || self.fails_reference_too(&original, property) {
+        if !self.fails_reference_too(&shrunk, property)
+            || self.fails_reference_too(&original, property)
+        {
             return shrunk;
         }
         self.subject.begin();
@@ -381,7 +408,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     fn fails_reference_too(&mut self, found: &Failure<L>, property: Property<'_, L>) -> bool {
         matches!(found.fault, Fault::Violation(_)) && !found.compared && {
             let transcript = self.reference.run(&found.script);
-            self.find_failure(found.script.clone(), transcript, property).is_some()
+            self.find_failure(found.script.clone(), transcript, property)
+                .is_some()
         }
     }
 
@@ -402,7 +430,9 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
                 ..
             } => {
                 // The script at which time ran out varies between runs, so it is not reported.
-                return Verdict::TimedOut(Counterexample::without_steps(&Termination::TooSlow.to_string()));
+                return Verdict::TimedOut(Counterexample::without_steps(
+                    &Termination::TooSlow.to_string(),
+                ));
             }
             _ => {}
         }
@@ -417,19 +447,26 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             Fault::Ended {
                 step,
                 termination: Termination::Hung(hang),
-            } if *step < found.script.len() => (describe_hang(*hang, &found.script[*step].to_string()), Some(*step)),
+            } if *step < found.script.len() => (
+                describe_hang(*hang, &found.script[*step].to_string()),
+                Some(*step),
+            ),
             Fault::Ended { step, termination } => (termination.to_string(), Some(*step)),
             Fault::Missing(message) | Fault::Internal(message) => (message.clone(), None),
         };
         // Unless the property compares with the reference, other responses may be valid too.
         let known = from
             .map(|from| (from, self.reference.run(&found.script)))
-            .filter(|(_, reference)| found.compared || self.evaluate(&found.script, reference, property).1);
+            .filter(|(_, reference)| {
+                found.compared || self.evaluate(&found.script, reference, property).1
+            });
         let mut counterexample = Counterexample::render::<L>(
             &found.script,
             &found.transcript,
             Expectation {
-                answers: known.as_ref().map_or(&[], |(_, reference)| &reference.answers),
+                answers: known
+                    .as_ref()
+                    .map_or(&[], |(_, reference)| &reference.answers),
                 from: known.as_ref().map_or(0, |(from, _)| *from),
             },
             &text,

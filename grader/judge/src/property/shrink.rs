@@ -138,7 +138,12 @@ impl<L: Protocol> Shrinker<'_, L> {
 
     /// Drops steps that were never reached, which needs no run.
     fn drop_unreached_steps(&mut self) {
-        if self.suffix.is_empty() && matches!(self.best.fault, Fault::Panicked { .. } | Fault::Ended { .. }) {
+        if self.suffix.is_empty()
+            && matches!(
+                self.best.fault,
+                Fault::Panicked { .. } | Fault::Ended { .. }
+            )
+        {
             let keep = self.step_of_fault() + 1;
             self.best.script.truncate(keep);
         }
@@ -246,8 +251,16 @@ impl<L: Protocol> Shrinker<'_, L> {
 /// Returns whether two faults are of the same kind. A different kind suggests a different bug.
 fn is_same_kind(one: &Fault, other: &Fault) -> bool {
     match (one, other) {
-        (Fault::Violation(_), Fault::Violation(_)) | (Fault::Panicked { .. }, Fault::Panicked { .. }) => true,
-        (Fault::Ended { termination: one, .. }, Fault::Ended { termination: other, .. }) => one == other,
+        (Fault::Violation(_), Fault::Violation(_))
+        | (Fault::Panicked { .. }, Fault::Panicked { .. }) => true,
+        (
+            Fault::Ended {
+                termination: one, ..
+            },
+            Fault::Ended {
+                termination: other, ..
+            },
+        ) => one == other,
         _ => false,
     }
 }
@@ -277,7 +290,9 @@ fn simpler(known: &ArgumentDomain, path: &str, value: &Value) -> Vec<Value> {
         Value::String(text) => {
             let part = |count: usize| text.chars().take(count).collect::<String>();
             let shorter = smaller(text.chars().count() as u64).filter(|length| *length > 0);
-            shorter.map(|length| Value::from(part(length as usize))).collect()
+            shorter
+                .map(|length| Value::from(part(length as usize)))
+                .collect()
         }
         Value::Array(items) => simpler_lists(known, &item_of(path), items),
         Value::Object(fields) => {
@@ -299,9 +314,13 @@ fn simpler(known: &ArgumentDomain, path: &str, value: &Value) -> Vec<Value> {
 
 /// Yields ascending numbers below `number`, halving the gap each time as in a binary search.
 fn smaller(number: u64) -> impl Iterator<Item = u64> {
-    let gaps = std::iter::successors(Some(number / 2), |gap| Some(gap / 2)).take_while(|gap| *gap > 0);
+    let gaps =
+        std::iter::successors(Some(number / 2), |gap| Some(gap / 2)).take_while(|gap| *gap > 0);
     let closer = gaps.map(move |gap| number - gap).filter(|other| *other > 1);
-    [0, 1].into_iter().filter(move |other| *other < number).chain(closer)
+    [0, 1]
+        .into_iter()
+        .filter(move |other| *other < number)
+        .chain(closer)
 }
 
 fn simpler_lists(known: &ArgumentDomain, path: &str, items: &[Value]) -> Vec<Value> {
@@ -341,7 +360,9 @@ fn replace(value: &mut Value, number: u64, by: u64) {
     match value {
         Value::Number(_) if value.as_u64() == Some(number) => *value = by.into(),
         Value::Array(items) => items.iter_mut().for_each(|item| replace(item, number, by)),
-        Value::Object(fields) => fields.values_mut().for_each(|field| replace(field, number, by)),
+        Value::Object(fields) => fields
+            .values_mut()
+            .for_each(|field| replace(field, number, by)),
         _ => {}
     }
 }

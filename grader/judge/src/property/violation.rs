@@ -46,7 +46,11 @@ impl Violation {
     pub fn wrong_value(step: usize, expected: impl Debug, actual: impl Debug) -> Self {
         Self {
             is_value: true,
-            ..Self::new(step, format_args!("{expected:?}"), format_args!("{actual:?}"))
+            ..Self::new(
+                step,
+                format_args!("{expected:?}"),
+                format_args!("{actual:?}"),
+            )
         }
     }
 
@@ -91,7 +95,11 @@ impl Violation {
             [self.expected.clone(), self.actual.clone()]
         };
         let rule = self.rule.as_deref().map(|rule| ("rule:", rule));
-        let rest = [("call:", call), ("expected:", &expected), ("actual:", &actual)];
+        let rest = [
+            ("call:", call),
+            ("expected:", &expected),
+            ("actual:", &actual),
+        ];
         let lines = rule.into_iter().chain(rest);
         let lines: Vec<_> = lines
             .map(|(label, text)| format!("{label:9} {}", sanitize(text)))
@@ -126,7 +134,11 @@ macro_rules! ensure {
 
 /// Shortens two long values to the part around their first difference.
 fn excerpt_difference(left: &str, right: &str) -> [String; 2] {
-    let common = left.chars().zip(right.chars()).take_while(|(a, b)| a == b).count();
+    let common = left
+        .chars()
+        .zip(right.chars())
+        .take_while(|(a, b)| a == b)
+        .count();
     let is_long = left.chars().count().max(right.chars().count()) > MAX_VALUE_CHARS;
     let skipped = if is_long {
         common.saturating_sub(CONTEXT_CHARS)
@@ -137,7 +149,11 @@ fn excerpt_difference(left: &str, right: &str) -> [String; 2] {
         let mut rest = value.chars().skip(skipped);
         let shown: String = rest.by_ref().take(MAX_VALUE_CHARS).collect();
         let dots = |is_cut| if is_cut { "..." } else { "" };
-        format!("{}{shown}{}", dots(skipped > 0), dots(rest.next().is_some()))
+        format!(
+            "{}{shown}{}",
+            dots(skipped > 0),
+            dots(rest.next().is_some())
+        )
     })
 }
 
@@ -162,7 +178,9 @@ mod tests {
 
     #[test]
     fn a_value_cannot_add_a_line() {
-        let message = Violation::new(0, "1", "2\n3").rule("counts grow").message("c.get()");
+        let message = Violation::new(0, "1", "2\n3")
+            .rule("counts grow")
+            .message("c.get()");
         assert_eq!(
             message,
             "rule:     counts grow\ncall:     c.get()\nexpected: 1\nactual:   2\\n3"
@@ -174,6 +192,9 @@ mod tests {
         let (expected, mut actual) = (vec![0; 900], vec![0; 900]);
         actual[600] = 7;
         let message = Violation::wrong_value(0, expected, actual).message("all()");
-        assert!(message.contains("0, 7, 0") && message.len() < 400, "{message}");
+        assert!(
+            message.contains("0, 7, 0") && message.len() < 400,
+            "{message}"
+        );
     }
 }

@@ -28,9 +28,11 @@ fn unbox(name: &str) -> Result<(&str, bool)> {
     let inner = content.unwrap_or(name);
     let path = inner.split(['<', '(', '[']).next().unwrap_or_default();
     let is_known = match path.split_once("::") {
-        Some(("core" | "alloc" | "std", rest)) => ["option", "result", "string", "vec", "collections", "net"]
-            .iter()
-            .any(|module| rest.starts_with(module)),
+        Some(("core" | "alloc" | "std", rest)) => {
+            ["option", "result", "string", "vec", "collections", "net"]
+                .iter()
+                .any(|module| rest.starts_with(module))
+        }
         // Tests import only the protocol's own types.
         Some((library, _)) => library != "runner",
         None => true,
@@ -84,7 +86,11 @@ impl Expression {
             *value = format!("{name}: {value}");
         }
         let code = format!("{}{}{}", self.open, self.values.join(", "), self.close);
-        if boxed { format!("Box::new({code})") } else { code }
+        if boxed {
+            format!("Box::new({code})")
+        } else {
+            code
+        }
     }
 }
 
@@ -117,7 +123,10 @@ impl ser::Serializer for Writer {
     }
 
     fn serialize_f64(self, value: f64) -> Result {
-        value.is_finite().then(|| Expression::scalar(&value, "")).ok_or(Error)
+        value
+            .is_finite()
+            .then(|| Expression::scalar(&value, ""))
+            .ok_or(Error)
     }
 
     fn serialize_str(self, value: &str) -> Result {
@@ -153,7 +162,11 @@ impl ser::Serializer for Writer {
         Ok(Expression::of_variant(name, variant, "", ""))
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Result {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(
+        self,
+        name: &'static str,
+        value: &T,
+    ) -> Result {
         Ok(self.serialize_tuple_struct(name, 1)?.with(write(value)?))
     }
 
@@ -187,7 +200,13 @@ impl ser::Serializer for Writer {
         Ok(Expression::between(&format!("{name}("), ")"))
     }
 
-    fn serialize_tuple_variant(self, name: &'static str, _: u32, variant: &'static str, _: usize) -> Result {
+    fn serialize_tuple_variant(
+        self,
+        name: &'static str,
+        _: u32,
+        variant: &'static str,
+        _: usize,
+    ) -> Result {
         Ok(Expression::of_variant(name, variant, "(", ")"))
     }
 
@@ -199,7 +218,13 @@ impl ser::Serializer for Writer {
         Ok(Expression::between(&format!("{name} {{ "), " }"))
     }
 
-    fn serialize_struct_variant(self, name: &'static str, _: u32, variant: &'static str, _: usize) -> Result {
+    fn serialize_struct_variant(
+        self,
+        name: &'static str,
+        _: u32,
+        variant: &'static str,
+        _: usize,
+    ) -> Result {
         Ok(Expression::of_variant(name, variant, " { ", " }"))
     }
 }

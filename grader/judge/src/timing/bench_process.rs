@@ -42,9 +42,9 @@ impl BenchError {
             Self::Submission(verdict, detail) => Self::Internal(io::Error::other(format!(
                 "the reference's workload did not run: {verdict:?}, {detail}"
             ))),
-            Self::CpuLimit { .. } => {
-                Self::Internal(io::Error::other("the reference's workload exceeded the CPU time limit"))
-            }
+            Self::CpuLimit { .. } => Self::Internal(io::Error::other(
+                "the reference's workload exceeded the CPU time limit",
+            )),
             internal @ Self::Internal(_) => internal,
         }
     }
@@ -166,7 +166,8 @@ impl BenchProcess {
     fn request(&mut self, request: &WorkRequest) -> Result<WorkOutcome, BenchError> {
         let mut process = match self.process.take() {
             Some(process) => process,
-            None => Process::start(&self.launcher, "work", self.timeouts).map_err(BenchError::Internal)?,
+            None => Process::start(&self.launcher, "work", self.timeouts)
+                .map_err(BenchError::Internal)?,
         };
         // Startup is not part of the cost of a request.
         let ready = process.handshake();
@@ -176,7 +177,9 @@ impl BenchProcess {
         let answer = match ready.and_then(|()| process.receive::<WorkReply>(limits)) {
             Ok(reply) if reply.nonce == process.nonce() => Ok(reply.outcome),
             Ok(_) | Err(ReceiveError::Invalid) => Err(Termination::InvalidReply),
-            Err(ReceiveError::Unstarted) => Err(process.classify_startup_failure().map_err(BenchError::Internal)?),
+            Err(ReceiveError::Unstarted) => Err(process
+                .classify_startup_failure()
+                .map_err(BenchError::Internal)?),
             Err(ReceiveError::Hung(hang)) => Err(Termination::Hung(hang)),
             Err(ReceiveError::Ended) => Err(process.termination()),
         };
@@ -193,9 +196,10 @@ impl BenchProcess {
                         Status::Failed,
                         sanitize(&format!("panicked: {message}")),
                     )),
-                    WorkOutcome::Unavailable(message) => {
-                        Err(BenchError::Submission(Status::NotCompiled, sanitize(&message)))
-                    }
+                    WorkOutcome::Unavailable(message) => Err(BenchError::Submission(
+                        Status::NotCompiled,
+                        sanitize(&message),
+                    )),
                     outcome => Ok(outcome),
                 };
             }

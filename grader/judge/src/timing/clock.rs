@@ -18,7 +18,9 @@ const MAX_READINGS: usize = 5_000_000;
 /// Returns whether this host's CPU clock is missing or too coarse to time a batch.
 pub(super) fn is_coarse() -> bool {
     let clock = clock_getcpuclockid(Pid::this()).ok();
-    has_long_ticks(std::iter::from_fn(|| clock_gettime(clock?).ok().map(Duration::from)))
+    has_long_ticks(std::iter::from_fn(|| {
+        clock_gettime(clock?).ok().map(Duration::from)
+    }))
 }
 
 fn has_long_ticks(mut readings: impl Iterator<Item = Duration>) -> bool {
@@ -39,7 +41,9 @@ mod tests {
 
     #[test]
     fn a_clock_that_ticks_stands_still_or_is_missing_is_coarse() {
-        assert!(has_long_ticks((0..).map(|at| Duration::from_millis(at / 1000 * 10))));
+        assert!(has_long_ticks(
+            (0..).map(|at| Duration::from_millis(at / 1000 * 10))
+        ));
         assert!(has_long_ticks(std::iter::repeat(Duration::ZERO)));
         assert!(has_long_ticks(std::iter::empty()));
     }

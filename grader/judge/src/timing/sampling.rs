@@ -113,8 +113,14 @@ impl Sampling {
                 self.interval().or_else(|| stats::range(&self.samples))?,
             ))
         };
-        match self.decided().or_else(|| self.decide_by_range()).or_else(undecided) {
-            Some((verdict, interval)) => measured(verdict, interval, self.limit, self.samples.len(), self.unit),
+        match self
+            .decided()
+            .or_else(|| self.decide_by_range())
+            .or_else(undecided)
+        {
+            Some((verdict, interval)) => {
+                measured(verdict, interval, self.limit, self.samples.len(), self.unit)
+            }
             None => (
                 Status::Inconclusive,
                 "not measured: the CPU clock did not advance".to_owned(),
@@ -141,7 +147,13 @@ pub(crate) fn over_limit_message(limit: f64, unit: &str) -> String {
 }
 
 /// Builds the outcome of a completed measurement.
-pub(crate) fn measured(verdict: Status, interval: Interval, limit: f64, samples: usize, unit: &str) -> Outcome {
+pub(crate) fn measured(
+    verdict: Status,
+    interval: Interval,
+    limit: f64,
+    samples: usize,
+    unit: &str,
+) -> Outcome {
     let detail = match verdict {
         Status::Passed => String::new(),
         Status::Failed => over_limit_message(limit, unit),
@@ -191,12 +203,17 @@ mod tests {
 
     #[test]
     fn samples_on_both_sides_of_the_limit_are_inconclusive() {
-        let mixed: Vec<f64> = (0..400).map(|at| if at % 2 == 0 { 1.9 } else { 2.1 }).collect();
+        let mixed: Vec<f64> = (0..400)
+            .map(|at| if at % 2 == 0 { 1.9 } else { 2.1 })
+            .collect();
         assert!(sampling(&mixed[..40], QUICK).needs_samples());
         let (verdict, detail, figures) = sampling(&mixed, QUICK).outcome();
         assert_eq!(
             (verdict, detail.as_str()),
-            (Status::Inconclusive, "too close to the limit to tell: at most 2 times")
+            (
+                Status::Inconclusive,
+                "too close to the limit to tell: at most 2 times"
+            )
         );
         assert_eq!(figures.map(|figures| figures.samples), Some(400));
     }
@@ -213,11 +230,15 @@ mod tests {
         let slow = Duration::from_millis(130);
         assert!(sampling(&[9.0, 2.2, 9.0, 9.0, 9.0], slow).needs_samples());
         assert_eq!(
-            sampling(&[9.0, 2.2, 9.0, 9.0, 9.0, 9.0, 9.0], slow).outcome().0,
+            sampling(&[9.0, 2.2, 9.0, 9.0, 9.0, 9.0, 9.0], slow)
+                .outcome()
+                .0,
             Status::Failed
         );
         assert_eq!(
-            sampling(&[9.0, 2.2, 9.0, 2.2, 9.0, 9.0, 9.0], slow).outcome().0,
+            sampling(&[9.0, 2.2, 9.0, 2.2, 9.0, 9.0, 9.0], slow)
+                .outcome()
+                .0,
             Status::Inconclusive
         );
     }
@@ -227,7 +248,10 @@ mod tests {
         let slow = Duration::from_millis(400);
         assert!(!sampling(&[9.0, 8.0, 9.5], slow).needs_samples());
         assert_eq!(sampling(&[9.0, 8.0, 9.5], slow).outcome().0, Status::Failed);
-        assert_eq!(sampling(&[2.4, 2.6, 2.6], slow).outcome().0, Status::Inconclusive);
+        assert_eq!(
+            sampling(&[2.4, 2.6, 2.6], slow).outcome().0,
+            Status::Inconclusive
+        );
         assert_eq!(sampling(&[1.0, 1.1, 1.2], slow).outcome().0, Status::Passed);
     }
 
@@ -245,17 +269,31 @@ mod tests {
         for millis in [1, 10, 30, 100, 400, 1000, 2500, 8000, 60_000] {
             let each = Duration::from_millis(millis);
             for samples in [[1.0, 1.1], [1.8, 1.9]] {
-                assert_eq!(run(&samples, each).0, Status::Passed, "{samples:?}, {each:?}");
+                assert_eq!(
+                    run(&samples, each).0,
+                    Status::Passed,
+                    "{samples:?}, {each:?}"
+                );
             }
             for samples in [[2.1, 2.2], [9.0, 8.0]] {
-                assert_eq!(run(&samples, each).0, Status::Failed, "{samples:?}, {each:?}");
+                assert_eq!(
+                    run(&samples, each).0,
+                    Status::Failed,
+                    "{samples:?}, {each:?}"
+                );
             }
         }
     }
 
     #[test]
     fn very_slow_code_is_sampled_as_little_as_possible() {
-        assert_eq!(run(&[9.0], Duration::from_secs(8)), (Status::Failed, MIN_SAMPLES));
-        assert_eq!(run(&[1.9, 2.1], Duration::from_secs(8)), (Status::Inconclusive, 14));
+        assert_eq!(
+            run(&[9.0], Duration::from_secs(8)),
+            (Status::Failed, MIN_SAMPLES)
+        );
+        assert_eq!(
+            run(&[1.9, 2.1], Duration::from_secs(8)),
+            (Status::Inconclusive, 14)
+        );
     }
 }

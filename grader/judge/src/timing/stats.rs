@@ -17,7 +17,11 @@ pub struct Interval {
 /// Returns the median with a distribution-free confidence interval from order statistics, or `None`
 /// for fewer than `z * z` samples.
 pub fn median_interval(samples: &[f64], z: f64) -> Option<Interval> {
-    let mut sorted: Vec<f64> = samples.iter().copied().filter(|sample| sample.is_finite()).collect();
+    let mut sorted: Vec<f64> = samples
+        .iter()
+        .copied()
+        .filter(|sample| sample.is_finite())
+        .collect();
     sorted.sort_by(f64::total_cmp);
     let n = sorted.len();
     let half = n as f64 / 2.0;
@@ -40,7 +44,11 @@ pub const OUTLIER_RATIO: usize = 7;
 
 /// Returns the median and the trimmed range, or `None` if there are no finite samples.
 pub fn range(samples: &[f64]) -> Option<Interval> {
-    let mut sorted: Vec<f64> = samples.iter().copied().filter(|sample| sample.is_finite()).collect();
+    let mut sorted: Vec<f64> = samples
+        .iter()
+        .copied()
+        .filter(|sample| sample.is_finite())
+        .collect();
     sorted.sort_by(f64::total_cmp);
     let outliers = sorted.len() / OUTLIER_RATIO;
     let usual = &sorted[outliers..sorted.len() - outliers];

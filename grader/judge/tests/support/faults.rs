@@ -114,7 +114,10 @@ pub fn inject(how: Fault) {
         }
         Fault::Dawdle => {
             // A fixed iteration count could exceed the limit on a slow host.
-            let cpu = || clock_gettime(ClockId::CLOCK_THREAD_CPUTIME_ID).map_or(Duration::MAX, Duration::from);
+            let cpu = || {
+                clock_gettime(ClockId::CLOCK_THREAD_CPUTIME_ID)
+                    .map_or(Duration::MAX, Duration::from)
+            };
             let end = cpu().saturating_add(Duration::from_millis(60));
             while cpu() < end {}
         }

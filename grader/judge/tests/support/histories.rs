@@ -26,7 +26,9 @@ impl Store {
                 self.0[key] = value;
                 0
             }
-            Call::CompareAndSwap(key, from, to) if self.0[key] == from => std::mem::replace(&mut self.0[key], to),
+            Call::CompareAndSwap(key, from, to) if self.0[key] == from => {
+                std::mem::replace(&mut self.0[key], to)
+            }
             Call::CompareAndSwap(key, ..) => self.0[key],
         }
     }
@@ -39,7 +41,9 @@ impl Sequential for Store {
     fn step(&self, call: &Call, returned: &Option<u8>) -> Option<Self> {
         let mut after = self.clone();
         let result = after.apply(*call);
-        returned.is_none_or(|returned| returned == result).then_some(after)
+        returned
+            .is_none_or(|returned| returned == result)
+            .then_some(after)
     }
 }
 
@@ -60,7 +64,10 @@ fn entry(operation: Call, result: u8, called_at: u64, returned_at: u64) -> Entry
 pub fn is_linearizable(history: &[Entry]) -> bool {
     let result = history::check(0, Store::default(), history);
     assert_eq!(
-        result.as_ref().err().and_then(|violation| violation.undecided_reason()),
+        result
+            .as_ref()
+            .err()
+            .and_then(|violation| violation.undecided_reason()),
         None,
         "{history:?}"
     );
@@ -103,20 +110,28 @@ pub fn executions(length: std::ops::Range<usize>, values: u8) -> impl Strategy<V
 
 /// Generates executions in which one result may be replaced.
 pub fn histories(length: std::ops::Range<usize>, values: u8) -> impl Strategy<Value = Vec<Entry>> {
-    (executions(length, values), any::<prop::sample::Index>(), 0..values).prop_map(|(mut history, index, value)| {
-        let mut reads: Vec<_> = history
-            .iter_mut()
-            .filter(|entry| matches!(entry.operation, Call::Read(_)))
-            .collect();
-        if !reads.is_empty() {
-            index.get_mut(&mut reads).returned = Some(value);
-        }
-        history
-    })
+    (
+        executions(length, values),
+        any::<prop::sample::Index>(),
+        0..values,
+    )
+        .prop_map(|(mut history, index, value)| {
+            let mut reads: Vec<_> = history
+                .iter_mut()
+                .filter(|entry| matches!(entry.operation, Call::Read(_)))
+                .collect();
+            if !reads.is_empty() {
+                index.get_mut(&mut reads).returned = Some(value);
+            }
+            history
+        })
 }
 
 /// Returns the same `count` histories in every run.
-pub fn generate(strategy: impl Strategy<Value = Vec<Entry>>, count: usize) -> impl Iterator<Item = Vec<Entry>> {
+pub fn generate(
+    strategy: impl Strategy<Value = Vec<Entry>>,
+    count: usize,
+) -> impl Iterator<Item = Vec<Entry>> {
     let mut runner = TestRunner::deterministic();
     (0..count).map(move |_| strategy.new_tree(&mut runner).unwrap().current())
 }

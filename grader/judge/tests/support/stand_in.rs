@@ -8,14 +8,17 @@ use std::io::{self, Write, stdin, stdout};
 use std::thread::sleep;
 use std::time::Duration;
 
-use runner::wire::{self, Batch, Hello, MAX_FRAME_BYTES, Reply, WorkOutcome, WorkReply, WorkRequest};
+use runner::wire::{
+    self, Batch, Hello, MAX_FRAME_BYTES, Reply, WorkOutcome, WorkReply, WorkRequest,
+};
 use runner::{Driver, Protocol, Work};
 
 const FOREVER: Duration = Duration::from_secs(3600);
 
 /// Completes the handshake and returns the token to use in replies.
 fn handshake(fault: &str) -> io::Result<u64> {
-    let hello: Hello = wire::receive(&mut stdin(), MAX_FRAME_BYTES)?.ok_or(io::ErrorKind::UnexpectedEof)?;
+    let hello: Hello =
+        wire::receive(&mut stdin(), MAX_FRAME_BYTES)?.ok_or(io::ErrorKind::UnexpectedEof)?;
     wire::send(&mut stdout(), &hello)?;
     Ok(hello.nonce ^ u64::from(fault == "wrong-token"))
 }
@@ -93,7 +96,8 @@ pub fn serve_work(fault: &str, workload: fn(usize) -> Work) -> io::Result<()> {
             WorkRequest::Run { iterations } => {
                 let iterations = if fault == "skips-work" { 0 } else { iterations };
                 let values = (0..iterations).map(|_| operation());
-                let (checksum, last) = values.fold((0, 0), |(sum, _), value| (wire::fold(sum, value), value));
+                let (checksum, last) =
+                    values.fold((0, 0), |(sum, _), value| (wire::fold(sum, value), value));
                 WorkOutcome::Done {
                     last,
                     checksum,

@@ -114,11 +114,16 @@ fn no_sum_stays(property: &mut PropertyRunner<'_, Script>) -> Verdict {
         vec((any::<u8>()).prop_map(steps::add_carelessly), 0..16),
         &ending,
         |case: &Case<'_, Script>| {
-            let sums: Vec<_> = case.steps().map(|(at, _, response)| (at, response)).collect();
+            let sums: Vec<_> = case
+                .steps()
+                .map(|(at, _, response)| (at, response))
+                .collect();
             match sums.as_slice() {
-                [.., (_, before), (at, after)] if before == after => {
-                    Err(Violation::new(*at, "adding 1 changes the sum", "the same sum"))
-                }
+                [.., (_, before), (at, after)] if before == after => Err(Violation::new(
+                    *at,
+                    "adding 1 changes the sum",
+                    "the same sum",
+                )),
                 _ => Ok(()),
             }
         },
@@ -174,7 +179,10 @@ fn sums_after_examples(property: &mut PropertyRunner<'_, Script>) -> Verdict {
 
 /// R1: uses a missing method.
 fn needs_forgotten(property: &mut PropertyRunner<'_, Script>) -> Verdict {
-    property.once(vec![steps::add_carelessly(1), steps::forgotten()], matches_reference)
+    property.once(
+        vec![steps::add_carelessly(1), steps::forgotten()],
+        matches_reference,
+    )
 }
 
 /// R1: a vacuous property with a progress guard. The submission stops adding at 100.
@@ -290,7 +298,12 @@ fn pairs(size: usize) -> runner::Work {
     let numbers: Vec<u64> = (0..size as u64).collect();
     runner::work(move || {
         black_box([Box::new(1), Box::new(2), Box::new(3)]);
-        let greater = |number: &u64| black_box(&numbers).iter().filter(|other| *other > number).count() as u64;
+        let greater = |number: &u64| {
+            black_box(&numbers)
+                .iter()
+                .filter(|other| *other > number)
+                .count() as u64
+        };
         numbers.iter().map(greater).sum()
     })
 }
@@ -343,7 +356,11 @@ fn ages(_: usize) -> runner::Work {
     runner::work(move || {
         calls += 1;
         assert!(calls < 40, "too old");
-        let cpu = || Duration::from(clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID).expect("there is a CPU clock"));
+        let cpu = || {
+            Duration::from(
+                clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID).expect("there is a CPU clock"),
+            )
+        };
         let end = cpu() + Duration::from_millis(2);
         while cpu() < end {}
         0
@@ -381,7 +398,11 @@ fn main() -> ExitCode {
         };
         return ExitCode::from(u8::from(done.is_err()));
     }
-    let works = if part() == "slower" { SLOWER } else { WORKLOADS };
+    let works = if part() == "slower" {
+        SLOWER
+    } else {
+        WORKLOADS
+    };
     let scripts: fn() -> std::io::Result<()> = || serve(|| Box::new(Submission::default()));
     runner::run(&runner::Runner {
         scripts: Some(scripts),

@@ -125,7 +125,10 @@ impl<K: Ord, V> VecMap<K, V> {
     /// Sets the value of `key`, and returns the previous one.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match search(&self.keys, &key) {
-            Ok(index) => Some(std::mem::replace(&mut self.values.as_mut_slice()[index], value)),
+            Ok(index) => Some(std::mem::replace(
+                &mut self.values.as_mut_slice()[index],
+                value,
+            )),
             Err(index) => {
                 self.insert_at(index, key, value);
                 None

@@ -20,7 +20,10 @@ fn a_map_behaves_like_a_btree_map() {
         match operation {
             0..=2 => assert_eq!(map.insert(key, value), model.insert(key, value)),
             3 | 4 => assert_eq!(map.remove(&key), model.remove(&key)),
-            5 => assert_eq!(map.entry(key).or_insert(value), model.entry(key).or_insert(value)),
+            5 => assert_eq!(
+                map.entry(key).or_insert(value),
+                model.entry(key).or_insert(value)
+            ),
             6 => assert_eq!(map.get_mut(&key), model.get_mut(&key)),
             _ => {
                 map.retain(|other, _| other / 2 != key / 2);
@@ -49,6 +52,9 @@ fn a_set_behaves_like_a_btree_set() {
 #[test]
 fn collecting_keeps_the_last_value_of_a_key() {
     let pairs = || steps().map(|(_, key, value)| (key, value));
-    assert_eq!(to_btree_map(VecMap::from_iter(pairs())), BTreeMap::from_iter(pairs()));
+    assert_eq!(
+        to_btree_map(VecMap::from_iter(pairs())),
+        BTreeMap::from_iter(pairs())
+    );
     assert_eq!(to_btree_map(pairs()), BTreeMap::from_iter(pairs()));
 }

@@ -23,15 +23,18 @@ fn run_with(schedule: Schedule, operations: Operations<'_>, helper: Option<&dyn 
         is_dry: schedule.is_dry,
     };
     let record = scheduler::run(plan, operations, helper);
-    let turns = record.switches.into_iter().map(|(thread, stop, backtrace)| Turn {
-        thread: thread as u8,
-        end: match stop {
-            Stop::Preempted => End::Preempted,
-            Stop::Waited => End::Waited,
-            Stop::Returned => End::Returned,
-        },
-        place: backtrace.and_then(|backtrace| submitted_line(&backtrace.to_string())),
-    });
+    let turns = record
+        .switches
+        .into_iter()
+        .map(|(thread, stop, backtrace)| Turn {
+            thread: thread as u8,
+            end: match stop {
+                Stop::Preempted => End::Preempted,
+                Stop::Waited => End::Waited,
+                Stop::Returned => End::Returned,
+            },
+            place: backtrace.and_then(|backtrace| submitted_line(&backtrace.to_string())),
+        });
     Log {
         is_controlled: true,
         is_sequential: schedule.pauses == [None, None],
@@ -49,6 +52,8 @@ fn submitted_line(backtrace: &str) -> Option<String> {
         .filter_map(|line| line.trim_start().strip_prefix("at "));
     let place = places
         .map(|place| place.trim_start_matches("./"))
-        .find(|place| place.contains(".rs:") && !place.starts_with('/') && !place.starts_with("runner/"))?;
+        .find(|place| {
+            place.contains(".rs:") && !place.starts_with('/') && !place.starts_with("runner/")
+        })?;
     Some(place.split(':').take(2).collect::<Vec<_>>().join(":"))
 }

@@ -59,7 +59,11 @@ thread_local! {
 }
 
 /// Runs two operations on two new threads, and `helper` on this one. Propagates the first panic.
-pub fn run(plan: Plan, operations: [&mut (dyn FnMut() + Send); 2], helper: Option<&dyn Fn()>) -> Record {
+pub fn run(
+    plan: Plan,
+    operations: [&mut (dyn FnMut() + Send); 2],
+    helper: Option<&dyn Fn()>,
+) -> Record {
     let _exclusive = lock(&EXCLUSIVE);
     *lock(&STATE) = Some(State::new(plan, helper.is_some()));
     MOULINETTE_HOOKS.store(ptr::from_ref(&HOOKS).cast_mut(), SeqCst);
@@ -83,7 +87,10 @@ pub fn run(plan: Plan, operations: [&mut (dyn FnMut() + Send); 2], helper: Optio
     };
     thread::scope(|scope| {
         let [a, b] = operations;
-        let threads = [scope.spawn(|| take_part(0, a)), scope.spawn(|| take_part(1, b))];
+        let threads = [
+            scope.spawn(|| take_part(0, a)),
+            scope.spawn(|| take_part(1, b)),
+        ];
         if let Some(mut helper) = helper {
             take_part(HELPER, &mut helper);
         }
@@ -202,7 +209,9 @@ impl Locked {
         change(state);
         for (thread, changed) in CHANGED.iter().enumerate() {
             let gets_turn = state.turn == Some(thread) && turn != state.turn;
-            if gets_turn || (state.status[thread] == Status::Ready && status[thread] != Status::Ready) {
+            if gets_turn
+                || (state.status[thread] == Status::Ready && status[thread] != Status::Ready)
+            {
                 changed.notify_one();
             }
         }
@@ -240,7 +249,13 @@ impl Locked {
                     self = Self(result.unwrap_or_else(PoisonError::into_inner).0);
                 }
                 // Without a timeout, so that the judge can recognize a deadlock.
-                None => self = Self(CHANGED[thread].wait(self.0).unwrap_or_else(PoisonError::into_inner)),
+                None => {
+                    self = Self(
+                        CHANGED[thread]
+                            .wait(self.0)
+                            .unwrap_or_else(PoisonError::into_inner),
+                    )
+                }
             }
         }
     }
@@ -266,14 +281,17 @@ extern "C" fn spin() {
 ///
 /// `word` must point to a futex.
 unsafe extern "C" fn wait(word: *const u32, expected: u32, timeout: u64) -> i32 {
-    let Some(thread) = controlled() else { return -1 };
+    let Some(thread) = controlled() else {
+        return -1;
+    };
     inside(|| {
         let mut locked = Locked::with_turn(thread);
         // SAFETY: a futex is an aligned word that is accessed atomically and outlives its waits.
         if unsafe { AtomicU32::from_ptr(word.cast_mut()) }.load(SeqCst) != expected {
             return EAGAIN;
         }
-        let deadline = (timeout != u64::MAX).then(|| Instant::now() + Duration::from_nanos(timeout));
+        let deadline =
+            (timeout != u64::MAX).then(|| Instant::now() + Duration::from_nanos(timeout));
         locked.update(|state| state.suspend(thread, Status::Futex(word.addr())));
         let timed_out = locked.wait_for_turn(thread, deadline).1;
         if timed_out { ETIMEDOUT } else { 0 }

@@ -13,7 +13,8 @@ pub(crate) fn run(schedule: Schedule, mut operations: Operations<'_>) -> Log {
         operations.reverse();
     }
     for operation in operations {
-        thread::scope(|scope| scope.spawn(operation).join()).unwrap_or_else(|panic| resume_unwind(panic));
+        thread::scope(|scope| scope.spawn(operation).join())
+            .unwrap_or_else(|panic| resume_unwind(panic));
     }
     Log {
         is_sequential: true,

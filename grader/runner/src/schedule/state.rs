@@ -89,7 +89,11 @@ pub struct State {
 impl State {
     /// Creates the state in which the first thread has the turn.
     pub fn new(plan: Plan, has_helper: bool) -> Self {
-        let helper = if has_helper { Status::Standby } else { Status::Done };
+        let helper = if has_helper {
+            Status::Standby
+        } else {
+            Status::Done
+        };
         let mut status = [Status::Ready, Status::Ready, helper];
         if plan.pauses == [None, None] {
             status[1 - plan.first] = Status::Held;
@@ -133,7 +137,10 @@ impl State {
         }
         self.streak = 0;
         let others = [(thread + 1) % 3, (thread + 2) % 3];
-        if let Some(&next) = others.iter().find(|other| self.status[**other] == Status::Ready) {
+        if let Some(&next) = others
+            .iter()
+            .find(|other| self.status[**other] == Status::Ready)
+        {
             self.note(thread, Stop::Waited);
             self.give(next);
         }
@@ -152,7 +159,8 @@ impl State {
             }
         }
         let order = [self.current, 1 - self.current, HELPER];
-        let can_run = |next: &&usize| matches!(self.status[**next], Status::Ready | Status::Standby);
+        let can_run =
+            |next: &&usize| matches!(self.status[**next], Status::Ready | Status::Standby);
         match order.iter().find(can_run) {
             Some(&next) => self.give(next),
             None => self.turn = None,

@@ -57,7 +57,10 @@ impl Capture {
             self.overflow = true;
         } else if stream == Stream::Stderr {
             self.stderr_tail.extend_from_slice(surplus);
-            let excess = self.stderr_tail.len().saturating_sub(TAIL_BYTES.min(self.limit));
+            let excess = self
+                .stderr_tail
+                .len()
+                .saturating_sub(TAIL_BYTES.min(self.limit));
             self.stderr_tail.drain(..excess);
         }
     }

@@ -48,13 +48,13 @@ enum Kind {
 impl Cgroups {
     /// Finds a writable hierarchy and removes stale groups. The error says why there is none.
     pub fn open() -> Result<Self, String> {
-        let read = |file: &str| fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default();
+        let read =
+            |file: &str| fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default();
         let (mounts, own) = (read("mountinfo"), read("cgroup"));
         let kind = match unified(&mounts, &own) {
             Ok(kind) => kind,
-            Err(first) => {
-                separate(&mounts, &own).map_err(|second| format!("version 2: {first}; version 1: {second}"))?
-            }
+            Err(first) => separate(&mounts, &own)
+                .map_err(|second| format!("version 2: {first}; version 1: {second}"))?,
         };
         static OPENED: AtomicU32 = AtomicU32::new(0);
         let groups = Self {
@@ -96,13 +96,17 @@ impl Cgroups {
             let mut made = self.make(directory);
             for _ in 0..MAX_RETRIES {
                 match &made {
-                    Err(error) if error.kind() == ErrorKind::NotFound => made = self.make(directory),
+                    Err(error) if error.kind() == ErrorKind::NotFound => {
+                        made = self.make(directory)
+                    }
                     _ => break,
                 }
             }
             made?;
         }
-        let set = |directory: &Path, file: &str, value: u64| fs::write(directory.join(file), value.to_string());
+        let set = |directory: &Path, file: &str, value: u64| {
+            fs::write(directory.join(file), value.to_string())
+        };
         let (first, last) = (&directories[0], &directories[directories.len() - 1]);
         // A machine without swap has no file for it.
         match self.kind {
@@ -130,8 +134,16 @@ impl Cgroups {
     }
 
     fn directories(&self, slot: u32) -> Vec<PathBuf> {
-        let name = format!("{}-{}-slot-{slot:03}{}", process::id(), self.number, namespace_suffix());
-        self.roots().into_iter().map(|root| root.join(&name)).collect()
+        let name = format!(
+            "{}-{}-slot-{slot:03}{}",
+            process::id(),
+            self.number,
+            namespace_suffix()
+        );
+        self.roots()
+            .into_iter()
+            .map(|root| root.join(&name))
+            .collect()
     }
 
     fn roots(&self) -> Vec<&Path> {
@@ -145,10 +157,14 @@ impl Cgroups {
     /// once is left for the next grader.
     fn remove_stale(&self) {
         for root in self.roots() {
-            let Ok(entries) = fs::read_dir(root) else { continue };
+            let Ok(entries) = fs::read_dir(root) else {
+                continue;
+            };
             for entry in entries.flatten() {
                 let name = entry.file_name();
-                let name = name.to_str().filter(|name| name.ends_with(namespace_suffix()));
+                let name = name
+                    .to_str()
+                    .filter(|name| name.ends_with(namespace_suffix()));
                 let owner = name.and_then(|name| name.split_once('-')?.0.parse().ok());
                 if owner.is_some_and(is_gone) {
                     let members = vec![entry.path().join("cgroup.procs").into()];
@@ -162,7 +178,11 @@ impl Cgroups {
 
     /// Removes the groups that this grader has used; its jobs have ended.
     pub fn close(&self) {
-        let used = self.used.lock().map(|used| used.clone()).unwrap_or_default();
+        let used = self
+            .used
+            .lock()
+            .map(|used| used.clone())
+            .unwrap_or_default();
         for directory in used.into_iter().flat_map(|slot| self.directories(slot)) {
             let _ = fs::remove_dir(directory);
         }
@@ -176,8 +196,12 @@ impl Cgroups {
 /// Returns the end of the names of this PID namespace's groups. Containers may share a hierarchy,
 /// and a process ID from another one means nothing here.
 fn namespace_suffix() -> &'static str {
-    static SUFFIX: LazyLock<String> =
-        LazyLock::new(|| format!("-ns{}", fs::metadata("/proc/self/ns/pid").map_or(0, |it| it.ino())));
+    static SUFFIX: LazyLock<String> = LazyLock::new(|| {
+        format!(
+            "-ns{}",
+            fs::metadata("/proc/self/ns/pid").map_or(0, |it| it.ino())
+        )
+    });
     &SUFFIX
 }
 
@@ -226,10 +250,16 @@ fn unified(mounts: &str, own: &str) -> Result<Kind, String> {
     let (point, root, ..) = mounted(mounts)
         .find(|(_, _, kind, _)| *kind == "cgroup2")
         .ok_or("not mounted")?;
-    let own = own.lines().find_map(|line| line.strip_prefix("0::")).unwrap_or("/");
+    let own = own
+        .lines()
+        .find_map(|line| line.strip_prefix("0::"))
+        .unwrap_or("/");
     let own = group_path(&point, &root, own);
     let mut reason = "no controllers".to_owned();
-    for above in own.ancestors().take_while(|above| above.starts_with(&point)) {
+    for above in own
+        .ancestors()
+        .take_while(|above| above.starts_with(&point))
+    {
         match delegate(above) {
             Ok(directory) => return Ok(Kind::Unified(directory)),
             Err(error) => reason = format!("`{}`: {error}", above.display()),
@@ -252,7 +282,8 @@ fn delegate(above: &Path) -> io::Result<PathBuf> {
     let existed = directory.is_dir();
     let make = || {
         fs::create_dir_all(&directory)?;
-        let enable = |group: &Path| fs::write(group.join("cgroup.subtree_control"), "+memory +pids");
+        let enable =
+            |group: &Path| fs::write(group.join("cgroup.subtree_control"), "+memory +pids");
         if !has("cgroup.subtree_control")? {
             enable(above)?;
         }
@@ -350,19 +381,33 @@ mod tests {
         let session = root.path().join("user.slice/session");
         fs::remove_file(session.join("cgroup.subtree_control")).unwrap();
         fs::create_dir(session.join("cgroup.subtree_control")).unwrap();
-        let mounts = format!("41 31 0:38 / {} rw - cgroup2 cgroup2 rw\n", root.path().display());
+        let mounts = format!(
+            "41 31 0:38 / {} rw - cgroup2 cgroup2 rw\n",
+            root.path().display()
+        );
         let kind = unified(&mounts, "0::/user.slice/session\n").unwrap();
-        assert_eq!(kind, Kind::Unified(root.path().join("user.slice/moulinette")));
+        assert_eq!(
+            kind,
+            Kind::Unified(root.path().join("user.slice/moulinette"))
+        );
         assert!(!session.join(NAME).exists());
-        let control = fs::read_to_string(root.path().join("user.slice/cgroup.subtree_control")).unwrap();
+        let control =
+            fs::read_to_string(root.path().join("user.slice/cgroup.subtree_control")).unwrap();
         assert_eq!(control, "+memory +pids");
     }
 
     #[test]
     fn a_hierarchy_without_controllers_is_rejected() {
         let root = tree("cpu");
-        let mounts = format!("41 31 0:38 / {} rw - cgroup2 cgroup2 rw\n", root.path().display());
-        assert!(unified(&mounts, "0::/\n").unwrap_err().contains("no controllers"));
+        let mounts = format!(
+            "41 31 0:38 / {} rw - cgroup2 cgroup2 rw\n",
+            root.path().display()
+        );
+        assert!(
+            unified(&mounts, "0::/\n")
+                .unwrap_err()
+                .contains("no controllers")
+        );
     }
 
     #[test]
@@ -375,12 +420,17 @@ mod tests {
         };
         groups.prepare(7, &Limits::compile()).unwrap();
         let group = groups.group(7);
-        let slot = root
-            .path()
-            .join(format!("moulinette/{}-0-slot-007{}", process::id(), namespace_suffix()));
+        let slot = root.path().join(format!(
+            "moulinette/{}-0-slot-007{}",
+            process::id(),
+            namespace_suffix()
+        ));
         assert_eq!(group.members, [slot.join("cgroup.procs").into_os_string()]);
         assert_eq!(fs::read_to_string(slot.join("pids.max")).unwrap(), "64");
-        let memory: u64 = fs::read_to_string(slot.join("memory.max")).unwrap().parse().unwrap();
+        let memory: u64 = fs::read_to_string(slot.join("memory.max"))
+            .unwrap()
+            .parse()
+            .unwrap();
         assert!(memory > Limits::compile().memory);
     }
 
@@ -390,16 +440,18 @@ mod tests {
         let directory = root.path().join(NAME);
         let mut gone = process::Command::new("true").spawn().unwrap();
         gone.wait().unwrap();
-        let own = |number: u32| format!("{}-{number}-slot-001{}", process::id(), namespace_suffix());
+        let own =
+            |number: u32| format!("{}-{number}-slot-001{}", process::id(), namespace_suffix());
         let living = [
             own(0),
             own(1),
             format!("1-0-slot-002{}", namespace_suffix()),
             format!("{}-0-slot-003-ns1", gone.id()),
         ];
-        for name in living
-            .iter()
-            .chain([&format!("{}-0-slot-041{}", gone.id(), namespace_suffix())])
+        for name in
+            living
+                .iter()
+                .chain([&format!("{}-0-slot-041{}", gone.id(), namespace_suffix())])
         {
             fs::create_dir_all(directory.join(name)).unwrap();
         }
@@ -419,6 +471,10 @@ mod tests {
         living.sort();
         assert_eq!(left, living);
         groups.close();
-        assert_eq!(fs::read_dir(&directory).unwrap().count(), 3, "those of others stay");
+        assert_eq!(
+            fs::read_dir(&directory).unwrap().count(),
+            3,
+            "those of others stay"
+        );
     }
 }

@@ -25,15 +25,25 @@ const THREAD_WITHOUT_STACK: &[&[u8]] = &[
 /// Classifies the end that the supervisor reported.
 pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u8]) -> Termination {
     match end {
-        End::Exited(101) if contains(stderr, OUT_OF_TASKS) => Termination::Exhausted(Resource::Processes),
+        End::Exited(101) if contains(stderr, OUT_OF_TASKS) => {
+            Termination::Exhausted(Resource::Processes)
+        }
         End::Exited(status) => Termination::Exited(*status),
         End::Cpu => Termination::TimedOut(Clock::Cpu),
         End::Signalled(libc::SIGXFSZ) => Termination::Exhausted(Resource::Disk),
         // Where the task limit is approximate, too many threads can reach the memory limit first.
-        End::Signalled(libc::SIGABRT) if THREAD_WITHOUT_STACK.iter().any(|message| contains(stderr, message)) => {
+        End::Signalled(libc::SIGABRT)
+            if THREAD_WITHOUT_STACK
+                .iter()
+                .any(|message| contains(stderr, message)) =>
+        {
             Termination::Exhausted(Resource::Processes)
         }
-        End::Signalled(libc::SIGABRT) if OUT_OF_MEMORY.iter().any(|message| contains(stderr, message)) => {
+        End::Signalled(libc::SIGABRT)
+            if OUT_OF_MEMORY
+                .iter()
+                .any(|message| contains(stderr, message)) =>
+        {
             Termination::Exhausted(Resource::Memory)
         }
         // The kernel sends SIGKILL to a program that ignores SIGXCPU. It counts in ticks, so it can
@@ -74,13 +84,20 @@ mod tests {
             of(End::Exited(0), 0, "memory allocation of 8 bytes failed"),
             Termination::Exited(0)
         );
-        assert_eq!(of(End::Exited(101), 0, "panicked"), Termination::Exited(101));
+        assert_eq!(
+            of(End::Exited(101), 0, "panicked"),
+            Termination::Exited(101)
+        );
     }
 
     #[test]
     fn an_abort_means_out_of_memory_only_with_the_message() {
         assert_eq!(
-            of(End::Signalled(libc::SIGABRT), 0, "memory allocation of 8 bytes failed"),
+            of(
+                End::Signalled(libc::SIGABRT),
+                0,
+                "memory allocation of 8 bytes failed"
+            ),
             Termination::Exhausted(Resource::Memory)
         );
         assert_eq!(
@@ -104,7 +121,10 @@ mod tests {
             Termination::TimedOut(Clock::Cpu)
         );
         for signal in [libc::SIGKILL, libc::SIGXCPU] {
-            assert_eq!(of(End::Signalled(signal), 1, ""), Termination::Signalled(signal));
+            assert_eq!(
+                of(End::Signalled(signal), 1, ""),
+                Termination::Signalled(signal)
+            );
         }
         assert_eq!(
             of(End::Signalled(libc::SIGXFSZ), 0, ""),
@@ -114,7 +134,8 @@ mod tests {
 
     #[test]
     fn a_thread_that_gets_no_signal_stack_exhausts_the_task_limit() {
-        let message = "failed to allocate an alternative stack: Cannot allocate memory (os error 12)";
+        let message =
+            "failed to allocate an alternative stack: Cannot allocate memory (os error 12)";
         assert_eq!(
             of(End::Signalled(libc::SIGABRT), 0, message),
             Termination::Exhausted(Resource::Processes)
@@ -123,8 +144,7 @@ mod tests {
 
     #[test]
     fn a_failed_thread_spawn_exhausts_the_task_limit() {
-        let message =
-            "failed to spawn thread: Os { code: 11, kind: WouldBlock, message: \"Resource temporarily unavailable\" }";
+        let message = "failed to spawn thread: Os { code: 11, kind: WouldBlock, message: \"Resource temporarily unavailable\" }";
         assert_eq!(
             of(End::Exited(101), 0, message),
             Termination::Exhausted(Resource::Processes)

@@ -32,9 +32,15 @@ pub(super) struct Finished {
 }
 
 /// Runs the supervisor command `argv` and blocks until it has exited.
-pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> io::Result<Finished> {
+pub(super) fn supervise(
+    job: &Job,
+    argv: &[OsString],
+    lease: Option<&Lease>,
+) -> io::Result<Finished> {
     // This runtime starts no threads, and works whether or not the caller has one of its own.
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
     let _context = runtime.enter();
     let (pipes, supervisor) = start(job, argv, lease)?;
     job.supervisor_pid
@@ -62,7 +68,10 @@ pub(super) fn supervise(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> 
 
 fn start(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> io::Result<(Pipes, Pid)> {
     let (pipes, ends) = Pipes::open(job)?;
-    let mut inherited: Vec<_> = ends.iter().map(|(end, number)| (end.as_fd(), *number)).collect();
+    let mut inherited: Vec<_> = ends
+        .iter()
+        .map(|(end, number)| (end.as_fd(), *number))
+        .collect();
     inherited.extend(lease.map(|lease| (lease.lock(), LOCK)));
     let program = CString::new(argv[0].as_bytes())?;
     Ok((
@@ -93,7 +102,13 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
     } else {
         classify::termination(&report.end, cpu, &job.limits, &stderr)
     };
-    tracing::debug!(?cpu, ?wall, truncated, "{} {termination}", job.program.display());
+    tracing::debug!(
+        ?cpu,
+        ?wall,
+        truncated,
+        "{} {termination}",
+        job.program.display()
+    );
     Outcome {
         termination,
         stdout,

@@ -20,7 +20,9 @@ pub(crate) struct Group {
 impl Group {
     /// Moves this single-threaded process, and so its future children, into the group.
     pub fn join(&self) -> io::Result<()> {
-        self.members.iter().try_for_each(|file| fs::write(file, "0"))
+        self.members
+            .iter()
+            .try_for_each(|file| fs::write(file, "0"))
     }
 
     /// Kills all members. There are some only if a supervisor was killed.
@@ -40,7 +42,11 @@ impl Group {
     /// Returns the number of out-of-memory kills in the group.
     pub fn killed_for_memory(&self) -> u64 {
         let events = fs::read_to_string(&self.events).unwrap_or_default();
-        let count = events.lines().find_map(|line| line.strip_prefix("oom_kill "));
-        count.and_then(|count| count.trim().parse().ok()).unwrap_or(0)
+        let count = events
+            .lines()
+            .find_map(|line| line.strip_prefix("oom_kill "));
+        count
+            .and_then(|count| count.trim().parse().ok())
+            .unwrap_or(0)
     }
 }

@@ -9,7 +9,12 @@ use super::users::{LARGE, SMALL, UserRange, is_job_user};
 use crate::error::{SandboxError, system};
 
 /// The required capabilities and their bit numbers.
-const NEEDED: [(&str, u32); 4] = [("CAP_CHOWN", 0), ("CAP_KILL", 5), ("CAP_SETGID", 6), ("CAP_SETUID", 7)];
+const NEEDED: [(&str, u32); 4] = [
+    ("CAP_CHOWN", 0),
+    ("CAP_KILL", 5),
+    ("CAP_SETGID", 6),
+    ("CAP_SETUID", 7),
+];
 
 /// Returns the users that jobs can run as. The error says why there are none.
 pub(super) fn users() -> Result<UserRange, String> {
@@ -55,7 +60,9 @@ fn is_mapped(map: &str, UserRange { first, count }: UserRange) -> bool {
             .split_ascii_whitespace()
             .filter_map(|number| number.parse().ok())
             .collect();
-        let [inside, _, length] = numbers[..] else { return false };
+        let [inside, _, length] = numbers[..] else {
+            return false;
+        };
         inside <= u64::from(first) && u64::from(first) + 2 * u64::from(count) <= inside + length
     })
 }
@@ -94,7 +101,9 @@ pub(super) fn check_readable(path: &Path) -> Result<(), SandboxError> {
 /// Returns the nearest ancestor of `path`, itself included, that other users cannot enter or
 /// execute.
 pub fn closed_to_others(path: &Path) -> Option<PathBuf> {
-    let open = |part: &&Path| fs::metadata(part).is_ok_and(|metadata| metadata.permissions().mode() & 0o001 != 0);
+    let open = |part: &&Path| {
+        fs::metadata(part).is_ok_and(|metadata| metadata.permissions().mode() & 0o001 != 0)
+    };
     path.ancestors()
         .find(|part| !part.as_os_str().is_empty() && !open(part))
         .map(Path::to_owned)
@@ -106,9 +115,18 @@ mod tests {
 
     #[test]
     fn every_needed_capability_counts() {
-        assert_eq!(missing_capability("Name:\tx\nCapEff:\t000001ffffffffff\n"), None);
-        assert_eq!(missing_capability("CapEff:\t00000000000000e0\n"), Some("CAP_CHOWN"));
-        assert_eq!(missing_capability("CapEff:\t0000000000000061\n"), Some("CAP_SETUID"));
+        assert_eq!(
+            missing_capability("Name:\tx\nCapEff:\t000001ffffffffff\n"),
+            None
+        );
+        assert_eq!(
+            missing_capability("CapEff:\t00000000000000e0\n"),
+            Some("CAP_CHOWN")
+        );
+        assert_eq!(
+            missing_capability("CapEff:\t0000000000000061\n"),
+            Some("CAP_SETUID")
+        );
         assert_eq!(missing_capability(""), Some("CAP_CHOWN"));
     }
 

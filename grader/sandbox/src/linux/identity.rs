@@ -37,7 +37,10 @@ mod tests {
 
     #[test]
     fn a_namespace_with_one_user_names_that_user() {
-        assert_eq!(only_mapped_user("         0       1000          1\n"), Some(1000));
+        assert_eq!(
+            only_mapped_user("         0       1000          1\n"),
+            Some(1000)
+        );
     }
 
     #[test]

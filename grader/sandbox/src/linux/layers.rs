@@ -33,7 +33,12 @@ impl Layers {
     }
 
     /// Records the probe's results, and returns the layers that are available and not disabled.
-    pub fn add_probed(&mut self, found: &Support, shared_proc: bool, without: &Without) -> Isolation {
+    pub fn add_probed(
+        &mut self,
+        found: &Support,
+        shared_proc: bool,
+        without: &Without,
+    ) -> Isolation {
         let wanted = |name, state| {
             if without.contains(&name) {
                 LayerState::Off
@@ -45,7 +50,10 @@ impl Layers {
             None => LayerState::Active,
             Some(reason) => LayerState::Unavailable(reason.clone()),
         };
-        let namespaces = wanted(LayerName::Namespaces, state(found.namespaces.as_ref().err()));
+        let namespaces = wanted(
+            LayerName::Namespaces,
+            state(found.namespaces.as_ref().err()),
+        );
         let landlock = wanted(LayerName::Landlock, state(found.landlock.as_ref().err()));
         let seccomp = wanted(LayerName::Seccomp, state(found.seccomp.as_ref().err()));
         let isolation = Isolation {
@@ -62,7 +70,9 @@ impl Layers {
         };
         let part = |least: i32| match &found.landlock {
             Ok(version) if landlock == LayerState::Active && *version < least => {
-                LayerState::Unavailable(format!("needs Landlock ABI {least}, but the kernel has {version}"))
+                LayerState::Unavailable(format!(
+                    "needs Landlock ABI {least}, but the kernel has {version}"
+                ))
             }
             _ => landlock.clone(),
         };
@@ -154,8 +164,9 @@ pub(super) fn probe(executable: &Path, policy: &Policy) -> Support {
         .stderr(Stdio::null())
         .output();
     match output {
-        Ok(output) => serde_json::from_slice(&output.stdout)
-            .unwrap_or_else(|_| Support::none(&format!("the probe process ended with {}", output.status))),
+        Ok(output) => serde_json::from_slice(&output.stdout).unwrap_or_else(|_| {
+            Support::none(&format!("the probe process ended with {}", output.status))
+        }),
         Err(error) => Support::none(&format!("cannot start `{}`: {error}", executable.display())),
     }
 }

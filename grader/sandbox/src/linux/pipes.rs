@@ -73,7 +73,11 @@ impl Pipes {
     /// Returns the job's output and the supervisor's report.
     ///
     /// The report is empty if the supervisor died, and `None` if it stays stopped.
-    pub async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<(Capture, Option<Vec<u8>>)> {
+    pub async fn communicate(
+        mut self,
+        job: &Job,
+        supervisor: Pid,
+    ) -> io::Result<(Capture, Option<Vec<u8>>)> {
         let capture = RefCell::new(Capture::new(job));
         let stop = job.cancel.child_token();
         let (mut from_supervisor, mut to_supervisor) = self.control.split();

@@ -13,8 +13,8 @@ use super::slots::{Lease, Slots, chown_directory};
 use super::{execute, host, layers};
 use crate::error::system;
 use crate::{
-    CPU_CLOCK, Job, Launcher, Layer, LayerName, LayerState, Limits, Network, Outcome, PRIVATE_LOOPBACK, Profile,
-    Sandbox, SandboxError, SandboxMode, Termination, Without,
+    CPU_CLOCK, Job, Launcher, Layer, LayerName, LayerState, Limits, Network, Outcome,
+    PRIVATE_LOOPBACK, Profile, Sandbox, SandboxError, SandboxMode, Termination, Without,
 };
 
 /// Runs jobs as supervised processes.
@@ -48,7 +48,11 @@ impl ProcessSandbox {
     }
 
     /// Like [`Self::new`], but disables some layers.
-    pub fn without(executable: PathBuf, mode: SandboxMode, without: &Without) -> Result<Self, SandboxError> {
+    pub fn without(
+        executable: PathBuf,
+        mode: SandboxMode,
+        without: &Without,
+    ) -> Result<Self, SandboxError> {
         let mut sandbox = Self {
             executable,
             mode,
@@ -88,7 +92,11 @@ impl ProcessSandbox {
         }
         sandbox.layers.add("user", users);
         sandbox.isolation = sandbox.layers.add_probed(&found, shared_proc, without);
-        sandbox.refused_limits = found.refused_limits.into_iter().map(|(layer, _)| layer).collect();
+        sandbox.refused_limits = found
+            .refused_limits
+            .into_iter()
+            .map(|(layer, _)| layer)
+            .collect();
         sandbox.layers.add("cgroup", cgroup);
         sandbox.landlock_abi = found.landlock.ok().filter(|_| sandbox.isolation.landlock);
         if mode == SandboxMode::Strict {
@@ -174,7 +182,12 @@ impl ProcessSandbox {
     fn probe(&self) -> Result<(Support, bool), SandboxError> {
         let lease = self.slots.as_ref().map(Slots::lease).transpose()?;
         // Any directory that exists; nothing is written there.
-        let job = Job::new(&self.executable, "/usr", Limits::trusted(), Profile::Compile);
+        let job = Job::new(
+            &self.executable,
+            "/usr",
+            Limits::trusted(),
+            Profile::Compile,
+        );
         self.prepare_group(lease.as_ref(), &job)?;
         let policy = self.policy(&job, Stage::Probe, lease.as_ref(), Channel::None);
         let attempt = |owner, shared_proc| {
@@ -203,7 +216,9 @@ impl ProcessSandbox {
     /// Otherwise rlimits are enough, and the job saves the 8 ms that joining a group can take.
     fn groups_for(&self, job: &Job) -> Option<&Cgroups> {
         let may_fork = job.profile == Profile::Compile || job.children || !self.isolation.seccomp;
-        self.cgroups.as_ref().filter(|_| may_fork || job.limits.stacks > 0)
+        self.cgroups
+            .as_ref()
+            .filter(|_| may_fork || job.limits.stacks > 0)
     }
 
     fn prepare_group(&self, lease: Option<&Lease>, job: &Job) -> Result<(), SandboxError> {
@@ -254,7 +269,9 @@ impl ProcessSandbox {
             if !is_mounted || self.isolation.namespaces.is_none() {
                 host::reachable(&job.program)?;
             }
-            job.reads.iter().try_for_each(|path| host::check_readable(path))?;
+            job.reads
+                .iter()
+                .try_for_each(|path| host::check_readable(path))?;
             job.dir.parent().map_or(Ok(()), host::reachable)?;
         }
         let mut lease = slots.lease()?;
@@ -266,8 +283,10 @@ impl ProcessSandbox {
             policy.to_argument(),
         ]);
         if let Some(uid) = lease.uid() {
-            chown_directory(&job.dir, uid)
-                .map_err(system(format!("give `{}` to the job's user", job.dir.display())))?;
+            chown_directory(&job.dir, uid).map_err(system(format!(
+                "give `{}` to the job's user",
+                job.dir.display()
+            )))?;
         }
         Ok(Some(lease))
     }
@@ -277,7 +296,11 @@ impl ProcessSandbox {
     }
 
     fn command(&self, policy: &Policy, job: &Job) -> Vec<OsString> {
-        let child = [self.executable.clone().into(), ARGUMENT.into(), policy.to_argument()];
+        let child = [
+            self.executable.clone().into(),
+            ARGUMENT.into(),
+            policy.to_argument(),
+        ];
         child
             .into_iter()
             .chain([job.program.clone().into()])
@@ -311,7 +334,8 @@ impl Sandbox for ProcessSandbox {
             report,
             status,
             has_exited,
-        } = execute::supervise(job, &self.command(&policy, job), lease.as_ref()).map_err(system("supervise a job"))?;
+        } = execute::supervise(job, &self.command(&policy, job), lease.as_ref())
+            .map_err(system("supervise a job"))?;
         let report = match serde_json::from_slice::<Report>(&report) {
             Ok(report) => {
                 if let Some(lease) = &mut lease {
@@ -321,9 +345,8 @@ impl Sandbox for ProcessSandbox {
             }
             // A job that runs as the grader's user may have killed or stopped its supervisor. One that
             // exits without a report has failed by itself.
-            Err(_) => {
-                (self.shares_our_user(job) && !has_exited).then(|| Report::unmeasured(End::Signalled(libc::SIGKILL)))
-            }
+            Err(_) => (self.shares_our_user(job) && !has_exited)
+                .then(|| Report::unmeasured(End::Signalled(libc::SIGKILL))),
         };
         if job.cancel.is_cancelled() {
             return Err(SandboxError::Interrupted);
@@ -339,8 +362,12 @@ impl Sandbox for ProcessSandbox {
             }),
             _ => {
                 let mut outcome = execute::outcome(job, &report, capture, started.elapsed());
-                let is_timeout = matches!(outcome.termination, Termination::TimedOut(_) | Termination::Stalled);
-                outcome.paused |= is_timeout && self.layers().iter().any(|layer| layer.name == CPU_CLOCK);
+                let is_timeout = matches!(
+                    outcome.termination,
+                    Termination::TimedOut(_) | Termination::Stalled
+                );
+                outcome.paused |=
+                    is_timeout && self.layers().iter().any(|layer| layer.name == CPU_CLOCK);
                 Ok(outcome)
             }
         }
@@ -350,7 +377,11 @@ impl Sandbox for ProcessSandbox {
         let lease = self.lease(job)?;
         let policy = self.policy(job, Stage::Launched, lease.as_ref(), Channel::Stdio);
         tracing::debug!(dir = %job.dir.display(), "the judge will run {:?}", execute::command_line(job));
-        Ok(Launcher::guarded(self.command(&policy, job), policy.uid, lease))
+        Ok(Launcher::guarded(
+            self.command(&policy, job),
+            policy.uid,
+            lease,
+        ))
     }
 
     fn layers(&self) -> &[Layer] {

@@ -175,12 +175,16 @@ impl Policy {
     pub fn pid_namespace(&self) -> Option<Owner> {
         let may_fork = self.starts_programs() || !self.isolation.seccomp;
         let is_possible = |owner: &Owner| *owner == Owner::Root || self.uid.is_none();
-        self.isolation.namespaces.filter(|owner| may_fork && is_possible(owner))
+        self.isolation
+            .namespaces
+            .filter(|owner| may_fork && is_possible(owner))
     }
 
     /// Serializes the policy as a command-line argument.
     pub fn to_argument(&self) -> OsString {
-        serde_json::to_string(self).expect("a policy is plain data").into()
+        serde_json::to_string(self)
+            .expect("a policy is plain data")
+            .into()
     }
 }
 

@@ -51,12 +51,20 @@ impl Slots {
     }
 
     pub(super) fn at(directory: PathBuf, users: Option<UserRange>) -> Result<Self, String> {
-        let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(&directory);
+        let created = fs::DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(&directory);
         created.map_err(|error| format!("cannot create `{}`: {error}", directory.display()))?;
 
         // The root of a user namespace may see a directory that the host's root has created.
-        access(&directory, AccessFlags::W_OK | AccessFlags::X_OK)
-            .map_err(|error| format!("cannot write to `{}`: {}", directory.display(), error.desc()))?;
+        access(&directory, AccessFlags::W_OK | AccessFlags::X_OK).map_err(|error| {
+            format!(
+                "cannot write to `{}`: {}",
+                directory.display(),
+                error.desc()
+            )
+        })?;
 
         let users = users.map(|range| (range, users::container_offset(&directory)));
         Ok(Self { directory, users })
@@ -64,7 +72,11 @@ impl Slots {
 
     fn file(&self, slot: u32) -> io::Result<File> {
         let path = self.directory.join(format!("slot-{slot:03}"));
-        File::options().create(true).truncate(false).write(true).open(path)
+        File::options()
+            .create(true)
+            .truncate(false)
+            .write(true)
+            .open(path)
     }
 
     /// Locks the first free slot.
@@ -142,9 +154,14 @@ pub(super) fn chown_directory(directory: &Path, uid: u32) -> io::Result<()> {
         return Ok(());
     }
     lchown(directory, Some(uid), Some(uid))?;
-    for entry in walkdir::WalkDir::new(directory).follow_links(false).min_depth(1) {
+    for entry in walkdir::WalkDir::new(directory)
+        .follow_links(false)
+        .min_depth(1)
+    {
         let Ok(entry) = entry else { continue };
-        let Ok(metadata) = entry.metadata() else { continue };
+        let Ok(metadata) = entry.metadata() else {
+            continue;
+        };
         if metadata.is_dir() || metadata.nlink() == 1 || users::is_job_user(metadata.uid()) {
             lchown(entry.path(), Some(uid), Some(uid))?;
         }
@@ -181,7 +198,9 @@ mod tests {
                 .unwrap()
                 .uid()
         };
-        let [a, b, c] = directories.each_ref().map(|directory| first_user(directory.path()));
+        let [a, b, c] = directories
+            .each_ref()
+            .map(|directory| first_user(directory.path()));
         assert!(a != b || b != c);
     }
 

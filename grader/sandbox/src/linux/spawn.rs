@@ -40,7 +40,9 @@ pub(super) fn spawn<'a>(
         actions.add_close(copy)?;
     }
     let mut attributes = PosixSpawnAttr::init()?;
-    attributes.set_flags(PosixSpawnFlags::POSIX_SPAWN_SETSIGDEF | PosixSpawnFlags::POSIX_SPAWN_SETSIGMASK)?;
+    attributes.set_flags(
+        PosixSpawnFlags::POSIX_SPAWN_SETSIGDEF | PosixSpawnFlags::POSIX_SPAWN_SETSIGMASK,
+    )?;
     attributes.set_sigdefault(&SigSet::all())?;
     attributes.set_sigmask(&SigSet::empty())?;
     let argv = argv
@@ -48,7 +50,13 @@ pub(super) fn spawn<'a>(
         .map(|argument| CString::new(argument.as_bytes()))
         .collect::<Result<Vec<_>, _>>()?;
     let environment: [CString; 0] = [];
-    Ok(posix_spawn(program, &actions, &attributes, &argv, &environment)?)
+    Ok(posix_spawn(
+        program,
+        &actions,
+        &attributes,
+        &argv,
+        &environment,
+    )?)
 }
 
 /// Spawns another sandbox child. It inherits the standard streams unless `given` replaces them.

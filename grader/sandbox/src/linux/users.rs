@@ -48,7 +48,9 @@ pub(super) fn is_job_user(uid: u32) -> bool {
 
 /// Returns an ID that is reserved together with a job's user, and that no job runs as.
 pub(super) fn guard(uid: u32) -> Option<u32> {
-    let range = [LARGE, SMALL].into_iter().find(|range| range.contains(uid))?;
+    let range = [LARGE, SMALL]
+        .into_iter()
+        .find(|range| range.contains(uid))?;
     Some(uid + range.count)
 }
 
@@ -58,8 +60,15 @@ pub(super) fn container_offset(locks: &Path) -> u32 {
     let mut hasher = DefaultHasher::new();
     // The directory may come from a shared image, and the kernel reuses the numbers of namespaces.
     let directory = fs::metadata(locks).map(|it| (it.dev(), it.ino(), it.created().ok()));
-    let started = Process::new(1).and_then(|init| init.stat()).map(|stat| stat.starttime);
-    (directory.ok(), fs::read_link("/proc/self/ns/mnt").ok(), started.ok()).hash(&mut hasher);
+    let started = Process::new(1)
+        .and_then(|init| init.stat())
+        .map(|stat| stat.starttime);
+    (
+        directory.ok(),
+        fs::read_link("/proc/self/ns/mnt").ok(),
+        started.ok(),
+    )
+        .hash(&mut hasher);
     hasher.finish() as u32
 }
 
@@ -74,7 +83,9 @@ mod tests {
     fn slots_have_distinct_users_and_guards_at_any_offset() {
         for range in [LARGE, SMALL] {
             for offset in [0, 255, range.count - 1, u32::MAX] {
-                let users: BTreeSet<_> = (0..SLOT_COUNT).map(|slot| range.user(offset, slot)).collect();
+                let users: BTreeSet<_> = (0..SLOT_COUNT)
+                    .map(|slot| range.user(offset, slot))
+                    .collect();
                 assert_eq!(users.len(), SLOT_COUNT as usize);
                 assert!(users.iter().all(|uid| !is_job_user(guard(*uid).unwrap())));
             }

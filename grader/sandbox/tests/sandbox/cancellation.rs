@@ -18,7 +18,10 @@ fn cancelling_kills_a_running_job() {
         job.cancel.cancel();
         running.join().unwrap()
     });
-    assert!(matches!(result, Err(SandboxError::Interrupted)), "{result:?}");
+    assert!(
+        matches!(result, Err(SandboxError::Interrupted)),
+        "{result:?}"
+    );
     assert_eq!(sleepers(&duration), 0);
     assert!(!dir.path().join("finished").exists());
 }
@@ -29,7 +32,10 @@ fn a_cancelled_job_does_not_start() {
     let job = shell(dir.path(), ": > started");
     job.cancel.cancel();
     let result = sandbox().run(&job);
-    assert!(matches!(result, Err(SandboxError::Interrupted)), "{result:?}");
+    assert!(
+        matches!(result, Err(SandboxError::Interrupted)),
+        "{result:?}"
+    );
     assert!(!dir.path().join("started").exists());
 }
 

@@ -25,7 +25,10 @@ fn large_input_does_not_block_and_unread_input_does_not_matter() {
     let mut job = shell(dir.path(), "wc -c <&3");
     job.channel = Some(vec![b'x'; 3 << 20]);
     job.stdin = vec![b'y'; 1 << 20];
-    assert_eq!(text(&sandbox().run(&job).unwrap().stdout).trim(), (3 << 20).to_string());
+    assert_eq!(
+        text(&sandbox().run(&job).unwrap().stdout).trim(),
+        (3 << 20).to_string()
+    );
 }
 
 #[test]
@@ -34,6 +37,9 @@ fn a_flooded_channel_ends_the_job() {
     let mut job = shell(dir.path(), "yes >&4");
     job.channel = Some(Vec::new());
     let outcome = sandbox().run(&job).unwrap();
-    assert_eq!(outcome.termination, Termination::Exhausted(Resource::Output));
+    assert_eq!(
+        outcome.termination,
+        Termination::Exhausted(Resource::Output)
+    );
     assert_eq!(outcome.channel.len() as u64, limits().output);
 }

@@ -54,7 +54,10 @@ fn children_and_orphans_end_with_the_job() {
         let (dir, duration) = (scratch(), unique_duration(71));
         let script = format!("(sleep {duration} &); sleep {duration} & sleep 0.1");
         let outcome = sandbox.run(&parent(dir.path(), &script)).unwrap();
-        assert_eq!((outcome.termination, sleepers(&duration)), (Termination::Exited(0), 0));
+        assert_eq!(
+            (outcome.termination, sleepers(&duration)),
+            (Termination::Exited(0), 0)
+        );
     }
 }
 
@@ -106,7 +109,10 @@ fn a_parent_cannot_signal_processes_outside_its_job() {
         let dir = scratch();
         // Signal 0 only asks for permission.
         let may_signal = |target: &str| {
-            let outcome = sandbox.run(&parent(dir.path(), &format!("sleep 9 & kill -s 0 -- {target}")));
+            let outcome = sandbox.run(&parent(
+                dir.path(),
+                &format!("sleep 9 & kill -s 0 -- {target}"),
+            ));
             outcome.unwrap().termination.success()
         };
         assert!(may_signal("$!"));

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use sandbox::{Job, LayerName, Profile, Resource, Sandbox, SandboxError, Termination};
 
 use crate::support::{
-    full, has, has_users, lacks_layer, processes_with, run, sandbox, scratch, shell, sleepers, text, unique_duration,
-    within, without,
+    full, has, has_users, lacks_layer, processes_with, run, sandbox, scratch, shell, sleepers,
+    text, unique_duration, within, without,
 };
 
 #[test]
@@ -23,7 +23,8 @@ fn a_job_with_too_many_processes_is_stopped_and_cleaned_up() {
     let outcome = sandbox().run(&job).unwrap();
     // Either the kernel refuses a fork, or the supervisor counts the processes.
     assert!(
-        text(&outcome.stderr).contains("fork") || outcome.termination == Termination::Exhausted(Resource::Processes),
+        text(&outcome.stderr).contains("fork")
+            || outcome.termination == Termination::Exhausted(Resource::Processes),
         "{outcome:?}"
     );
     assert!(!outcome.termination.success());
@@ -63,7 +64,10 @@ fn a_trusted_job_keeps_its_user_but_is_supervised() {
     job.profile = Profile::Trusted;
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(outcome.termination, Termination::Exited(0));
-    assert_eq!(text(&outcome.stdout).trim(), nix::unistd::getuid().to_string());
+    assert_eq!(
+        text(&outcome.stdout).trim(),
+        nix::unistd::getuid().to_string()
+    );
     assert_eq!(sleepers(&duration), 0);
 }
 
@@ -119,7 +123,8 @@ fn a_killed_grader_leaves_nothing_running() {
         grader.kill().unwrap();
         grader.wait().unwrap();
         assert!(
-            within(Duration::from_secs(5), || processes_with(&duration).is_empty()),
+            within(Duration::from_secs(5), || processes_with(&duration)
+                .is_empty()),
             "the job outlived its grader"
         );
     }
@@ -135,7 +140,8 @@ fn the_moment_at_which_a_grader_is_killed_does_not_matter() {
         grader.kill().unwrap();
         grader.wait().unwrap();
         assert!(
-            within(Duration::from_secs(10), || processes_with(&duration).is_empty()),
+            within(Duration::from_secs(10), || processes_with(&duration)
+                .is_empty()),
             "{:?} are left after {moment} ms",
             processes_with(&duration)
         );
@@ -152,7 +158,8 @@ fn the_moment_at_which_a_grader_is_killed_does_not_matter() {
 fn a_killed_supervisor_leaves_nothing_running() {
     for sandbox in [full(), without(&[LayerName::Namespaces])] {
         // Without any of these, children outlive a supervisor until their own limits end them.
-        if !has(&sandbox, "namespaces") && !has(&sandbox, "cgroup") && lacks_layer(&sandbox, "user") {
+        if !has(&sandbox, "namespaces") && !has(&sandbox, "cgroup") && lacks_layer(&sandbox, "user")
+        {
             continue;
         }
         let duration = unique_duration(37);
@@ -168,15 +175,26 @@ fn a_killed_supervisor_leaves_nothing_running() {
                 .into_iter()
                 .find(|(_, line)| line.contains("\"stage\":\"supervise\""));
             let (pid, _) = supervisor.unwrap();
-            nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid), nix::sys::signal::Signal::SIGKILL).unwrap();
+            nix::sys::signal::kill(
+                nix::unistd::Pid::from_raw(pid),
+                nix::sys::signal::Signal::SIGKILL,
+            )
+            .unwrap();
             running.join().unwrap()
         });
-        assert!(within(Duration::from_secs(5), || processes_with(&duration).is_empty()));
+        assert!(within(Duration::from_secs(5), || processes_with(&duration)
+            .is_empty()));
         if has(&sandbox, "user") {
-            assert!(matches!(outcome, Err(SandboxError::Lost { .. })), "{outcome:?}");
+            assert!(
+                matches!(outcome, Err(SandboxError::Lost { .. })),
+                "{outcome:?}"
+            );
         }
         assert_eq!(
-            sandbox.run(&shell(dir.path(), "exit 3")).unwrap().termination,
+            sandbox
+                .run(&shell(dir.path(), "exit 3"))
+                .unwrap()
+                .termination,
             Termination::Exited(3)
         );
     }
@@ -206,7 +224,10 @@ fn a_job_cannot_signal_another_job() {
         assert!(within(Duration::from_secs(10), || sleepers(&duration) == 1));
         let pid = std::fs::read_to_string(dir.path().join("pid")).unwrap();
         let outcome = run(&format!("kill {pid}"));
-        assert!(text(&outcome.stderr).contains("not permitted"), "{outcome:?}");
+        assert!(
+            text(&outcome.stderr).contains("not permitted"),
+            "{outcome:?}"
+        );
         assert_eq!(sleepers(&duration), 1);
         other.cancel.cancel();
         running.join().unwrap().unwrap_err();

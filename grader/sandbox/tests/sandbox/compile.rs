@@ -11,13 +11,25 @@ use crate::support::{full, has, lacks_layer, run_at, scratch, set_mode, shell, t
 
 fn compile(out: &Path, source: &str) -> Outcome {
     let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
-    let printed = Command::new(rustc).args(["--print", "sysroot"]).output().unwrap();
-    let sysroot = PathBuf::from(text(&printed.stdout).trim()).canonicalize().unwrap();
+    let printed = Command::new(rustc)
+        .args(["--print", "sysroot"])
+        .output()
+        .unwrap();
+    let sysroot = PathBuf::from(text(&printed.stdout).trim())
+        .canonicalize()
+        .unwrap();
     // Without namespaces, the grader mirrors a private toolchain; this crate does not.
     let sandbox = Some(full()).filter(|sandbox| has(sandbox, "namespaces"));
     let sandbox = sandbox.unwrap_or_else(|| without(&[LayerName::User]));
-    let mut job = Job::new(sysroot.join("bin/rustc"), out, Limits::compile(), Profile::Compile);
-    job.args = ["--edition=2024", "-o", "program", "-"].map(Into::into).to_vec();
+    let mut job = Job::new(
+        sysroot.join("bin/rustc"),
+        out,
+        Limits::compile(),
+        Profile::Compile,
+    );
+    job.args = ["--edition=2024", "-o", "program", "-"]
+        .map(Into::into)
+        .to_vec();
     job.stdin = source.into();
     job.reads = vec![sysroot];
     job.env = vec![("PATH".into(), "/usr/local/bin:/usr/bin:/bin".into())];
@@ -75,7 +87,10 @@ fn a_compiler_cannot_include_an_unlisted_file() {
     let hidden = other.path().join("hidden");
     fs::write(&hidden, "secret").unwrap();
     set_mode(&hidden, 0o644);
-    let outcome = compile(out.path(), &format!("fn main() {{ include_str!({hidden:?}); }}"));
+    let outcome = compile(
+        out.path(),
+        &format!("fn main() {{ include_str!({hidden:?}); }}"),
+    );
     assert_eq!(outcome.termination, Termination::Exited(1));
     let stderr = text(&outcome.stderr);
     assert!(

@@ -4,18 +4,21 @@ use std::collections::BTreeMap;
 use std::{fs, thread};
 
 use nix::libc;
-use sandbox::{CPU_CLOCK, Job, LayerState, ProcessSandbox, Profile, Resource, Sandbox, Termination, testing};
+use sandbox::{
+    CPU_CLOCK, Job, LayerState, ProcessSandbox, Profile, Resource, Sandbox, Termination, testing,
+};
 use seccompiler::{
-    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,
+    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter,
+    SeccompRule,
 };
 
 use crate::support::{full, has, lacks_layer, limits, program, scratch, set_mode, shell, text};
 
 /// Runs `test` on a thread whose descendants get `EPERM` from `call` if all `conditions` hold.
 fn refusing(call: i64, conditions: &[(u8, SeccompCmpOp, u64)], test: impl FnOnce() + Send) {
-    let conditions = conditions
-        .iter()
-        .map(|(index, is, value)| SeccompCondition::new(*index, SeccompCmpArgLen::Qword, is.clone(), *value).unwrap());
+    let conditions = conditions.iter().map(|(index, is, value)| {
+        SeccompCondition::new(*index, SeccompCmpArgLen::Qword, is.clone(), *value).unwrap()
+    });
     let rules = BTreeMap::from([(call, vec![SeccompRule::new(conditions.collect()).unwrap()])]);
     let refuse = SeccompAction::Errno(libc::EPERM as u32);
     let architecture = std::env::consts::ARCH.try_into().unwrap();
@@ -46,7 +49,9 @@ fn assert_compilers_have_namespaces(sandbox: &ProcessSandbox) {
     let outcome = sandbox.run(&job).unwrap();
     assert!(outcome.termination.success(), "{}", text(&outcome.stderr));
     assert!(text(&outcome.stdout).starts_with('/'));
-    let outcome = sandbox.run(&shell(dir.path(), "test ! -e /proc/1")).unwrap();
+    let outcome = sandbox
+        .run(&shell(dir.path(), "test ! -e /proc/1"))
+        .unwrap();
     assert!(outcome.termination.success(), "{}", text(&outcome.stderr));
     crate::children::assert_programs_can_be_controlled(sandbox);
 
@@ -69,7 +74,10 @@ fn a_limit_that_cannot_be_lowered_is_listed_and_the_others_apply() {
         (libc::RLIMIT_CORE, "rlimit-core"),
         (libc::RLIMIT_NPROC, "rlimit-nproc"),
     ] {
-        let lowering = [(1, SeccompCmpOp::Eq, resource.into()), (2, SeccompCmpOp::Ne, 0)];
+        let lowering = [
+            (1, SeccompCmpOp::Eq, resource.into()),
+            (2, SeccompCmpOp::Ne, 0),
+        ];
         refusing(libc::SYS_prlimit64, &lowering, || {
             let (sandbox, dir) = (full(), scratch());
             assert!(is_unavailable(&sandbox, layer) && !is_unavailable(&sandbox, "rlimit-nofile"));
@@ -95,7 +103,13 @@ fn namespaces_are_used_where_proc_cannot_be_mounted() {
 #[test]
 fn root_falls_back_to_a_user_namespace() {
     let mut unshare = std::process::Command::new("setpriv");
-    unshare.args(["--reuid=65534", "unshare", "--map-root-user", "--mount", "true"]);
+    unshare.args([
+        "--reuid=65534",
+        "unshare",
+        "--map-root-user",
+        "--mount",
+        "true",
+    ]);
     let can_unshare = unshare.output().is_ok_and(|output| output.status.success());
     if lacks_layer(&full(), "user") || testing::lacks("user-namespaces", can_unshare) {
         return;
@@ -123,9 +137,17 @@ fn the_task_limit_is_exact_with_a_user_or_a_user_namespace() {
         }
     }"#;
     let (dir, home) = (scratch(), scratch());
-    let job = Job::new(program(dir.path(), source), home.path(), limits(), Profile::Run);
+    let job = Job::new(
+        program(dir.path(), source),
+        home.path(),
+        limits(),
+        Profile::Run,
+    );
     let outcome = sandbox.run(&job).unwrap();
-    assert_eq!(outcome.termination, Termination::Exhausted(Resource::Processes));
+    assert_eq!(
+        outcome.termination,
+        Termination::Exhausted(Resource::Processes)
+    );
     assert_eq!(text(&outcome.stdout).lines().count() as u64, limits().tasks);
 }
 
@@ -140,13 +162,20 @@ fn linux_has_a_fine_cpu_clock_and_enforces_the_data_limit() {
 #[test]
 fn limits_are_watched_on_kernels_before_6_4() {
     const PR_GET_AUXV: u64 = 0x4155_5856;
-    refusing(libc::SYS_prctl, &[(0, SeccompCmpOp::Eq, PR_GET_AUXV)], || {
-        let dir = scratch();
-        let mut job = shell(dir.path(), "while :; do :; done");
-        job.limits.cpu = std::time::Duration::from_millis(300);
-        // The supervisor then samples memory too.
-        job.children = true;
-        let outcome = full().run(&job).unwrap();
-        assert_eq!(outcome.termination, Termination::TimedOut(sandbox::Clock::Cpu));
-    });
+    refusing(
+        libc::SYS_prctl,
+        &[(0, SeccompCmpOp::Eq, PR_GET_AUXV)],
+        || {
+            let dir = scratch();
+            let mut job = shell(dir.path(), "while :; do :; done");
+            job.limits.cpu = std::time::Duration::from_millis(300);
+            // The supervisor then samples memory too.
+            job.children = true;
+            let outcome = full().run(&job).unwrap();
+            assert_eq!(
+                outcome.termination,
+                Termination::TimedOut(sandbox::Clock::Cpu)
+            );
+        },
+    );
 }

@@ -13,7 +13,9 @@ use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use sandbox::{Profile, Sandbox, Termination};
 
-use crate::support::{lacks_layer, sandbox, scratch, shell, sleepers, text, unique_duration, within};
+use crate::support::{
+    lacks_layer, sandbox, scratch, shell, sleepers, text, unique_duration, within,
+};
 
 /// The command of a launcher, started by hand as a judge would.
 fn launch(argv: &[OsString]) -> Child {
@@ -38,7 +40,10 @@ fn a_launched_program_has_the_script_channel_on_3_and_4() {
     let pid = child.id();
     let output = child.wait_with_output().unwrap();
     assert!(output.status.success());
-    assert_eq!(text(&output.stdout), format!("{pid}\nstep\n0\n1\n2\n3\n4\n"));
+    assert_eq!(
+        text(&output.stdout),
+        format!("{pid}\nstep\n0\n1\n2\n3\n4\n")
+    );
     assert_eq!(text(&output.stderr), "stdout\n");
 }
 
@@ -46,7 +51,10 @@ fn a_launched_program_has_the_script_channel_on_3_and_4() {
 fn a_launched_program_leads_its_group_and_obeys_limits() {
     let duration = unique_duration(17);
     let dir = scratch();
-    let mut job = shell(dir.path(), &format!("sleep {duration} & while :; do :; done"));
+    let mut job = shell(
+        dir.path(),
+        &format!("sleep {duration} & while :; do :; done"),
+    );
     job.limits.cpu = Duration::from_secs(1);
     let sandbox = sandbox();
     let launcher = sandbox.launcher(&job).unwrap();
@@ -72,7 +80,10 @@ fn dropping_a_launcher_ends_what_escaped_from_its_program() {
             &format!("setsid sleep {duration} >/dev/null 2>&1 & sleep 0.2"),
         ))
         .unwrap();
-    assert_eq!(fs::metadata(dir.path()).unwrap().uid(), launcher.uid().unwrap());
+    assert_eq!(
+        fs::metadata(dir.path()).unwrap().uid(),
+        launcher.uid().unwrap()
+    );
     let mut child = launch(launcher.argv());
     child.wait().unwrap();
     assert!(within(Duration::from_secs(2), || sleepers(&duration) == 1));
@@ -86,16 +97,29 @@ fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
     let (judge_dir, runner_dir) = (scratch(), scratch());
     let sandbox = sandbox();
     let launcher = sandbox
-        .launcher(&shell(runner_dir.path(), &format!("id -u >&4; sleep {duration}")))
+        .launcher(&shell(
+            runner_dir.path(),
+            &format!("id -u >&4; sleep {duration}"),
+        ))
         .unwrap();
     // The judge reads one answer and ends; its runner would sleep on.
-    let mut judge = shell(judge_dir.path(), "mkfifo answers; \"$@\" > answers & head -n 1 answers");
+    let mut judge = shell(
+        judge_dir.path(),
+        "mkfifo answers; \"$@\" > answers & head -n 1 answers",
+    );
     judge.profile = Profile::Trusted;
     judge.args.push("judge".into());
     judge.args.extend_from_slice(launcher.argv());
     let outcome = sandbox.run(&judge).unwrap();
-    assert_eq!(outcome.termination, Termination::Exited(0), "{}", text(&outcome.stderr));
-    let uid = launcher.uid().unwrap_or_else(|| nix::unistd::getuid().as_raw());
+    assert_eq!(
+        outcome.termination,
+        Termination::Exited(0),
+        "{}",
+        text(&outcome.stderr)
+    );
+    let uid = launcher
+        .uid()
+        .unwrap_or_else(|| nix::unistd::getuid().as_raw());
     assert_eq!(text(&outcome.stdout), format!("{uid}\n"));
     assert_eq!(sleepers(&duration), 0);
 }

@@ -10,10 +10,13 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use sandbox::LayerName::{self, Cgroup, Landlock, Namespaces, Seccomp, User};
-use sandbox::{Clock, Job, Network, Outcome, ProcessSandbox, Profile, Resource, Sandbox, Termination, testing};
+use sandbox::{
+    Clock, Job, Network, Outcome, ProcessSandbox, Profile, Resource, Sandbox, Termination, testing,
+};
 
 use crate::support::{
-    full, has, lacks_layer, limits, program, scratch, set_mode, sleepers, text, unique_duration, without,
+    full, has, lacks_layer, limits, program, scratch, set_mode, sleepers, text, unique_duration,
+    without,
 };
 
 /// The program, compiled once.
@@ -21,7 +24,11 @@ fn stand_in() -> PathBuf {
     static PROGRAM: OnceLock<(tempfile::TempDir, PathBuf)> = OnceLock::new();
     let (_, path) = PROGRAM.get_or_init(|| {
         let dir = scratch();
-        fs::set_permissions(dir.path(), std::os::unix::fs::PermissionsExt::from_mode(0o711)).unwrap();
+        fs::set_permissions(
+            dir.path(),
+            std::os::unix::fs::PermissionsExt::from_mode(0o711),
+        )
+        .unwrap();
         let path = program(dir.path(), include_str!("stand_in.rs"));
         (dir, path)
     });
@@ -42,7 +49,10 @@ pub fn try_in(sandbox: &ProcessSandbox, what: &str, with: &str) -> Outcome {
 /// Returns a sandbox with only these optional layers.
 fn only(layers: &[LayerName]) -> ProcessSandbox {
     let all = [User, Namespaces, Landlock, Seccomp, Cgroup];
-    let others: Vec<LayerName> = all.into_iter().filter(|layer| !layers.contains(layer)).collect();
+    let others: Vec<LayerName> = all
+        .into_iter()
+        .filter(|layer| !layers.contains(layer))
+        .collect();
     without(&others)
 }
 
@@ -75,7 +85,8 @@ impl Targets {
             tcp: TcpListener::bind("127.0.0.1:0").unwrap(),
             udp: UdpSocket::bind("127.0.0.1:0").unwrap(),
             _pathname: UnixListener::bind(dir.path().join("socket")).unwrap(),
-            _abstract: UnixListener::bind_addr(&SocketAddr::from_abstract_name(&name).unwrap()).unwrap(),
+            _abstract: UnixListener::bind_addr(&SocketAddr::from_abstract_name(&name).unwrap())
+                .unwrap(),
             victim: Command::new("/bin/sleep").arg("60").spawn().unwrap(),
             name,
             dir,
@@ -104,7 +115,11 @@ fn each_layer_denies_exactly_its_own_operations() {
     );
     let table: &[(&str, String, &[&str])] = &[
         ("read", targets.path("hidden"), &["landlock", "namespaces"]),
-        ("read", format!("/proc/{victim}/cmdline"), &["landlock", "namespaces"]),
+        (
+            "read",
+            format!("/proc/{victim}/cmdline"),
+            &["landlock", "namespaces"],
+        ),
         ("list", "/proc".to_owned(), &["landlock"]),
         ("list", targets.path(""), &["landlock", "namespaces"]),
         ("stat", targets.path("hidden"), &["namespaces"]),
@@ -125,8 +140,16 @@ fn each_layer_denies_exactly_its_own_operations() {
         ),
         ("datagrams", String::new(), &["seccomp"]),
         ("fork", String::new(), &["seccomp"]),
-        ("spawn", "/bin/true".to_owned(), &["landlock", "seccomp", "namespaces"]),
-        ("signal", victim.clone(), &["landlock-scope", "seccomp", "namespaces"]),
+        (
+            "spawn",
+            "/bin/true".to_owned(),
+            &["landlock", "seccomp", "namespaces"],
+        ),
+        (
+            "signal",
+            victim.clone(),
+            &["landlock-scope", "seccomp", "namespaces"],
+        ),
         ("seize", victim, &["landlock", "seccomp", "namespaces"]),
         ("memfd", String::new(), &["seccomp"]),
         ("segment", String::new(), &["seccomp"]),
@@ -141,7 +164,11 @@ fn each_layer_denies_exactly_its_own_operations() {
     let sure = [
         "read", "stat", "list", "write", "connect", "send", "fork", "spawn", "signal", "chmod",
     ];
-    for (layer, name) in [(Landlock, "landlock"), (Seccomp, "seccomp"), (Namespaces, "namespaces")] {
+    for (layer, name) in [
+        (Landlock, "landlock"),
+        (Seccomp, "seccomp"),
+        (Namespaces, "namespaces"),
+    ] {
         let sandbox = only(&[layer]);
         if lacks_layer(&sandbox, name) {
             continue;
@@ -208,7 +235,11 @@ fn termination_is_the_same_with_any_layers() {
         job.limits.cpu = Duration::from_millis(200);
         let outcome = sandbox.run(&job).unwrap();
         assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
-        assert!(outcome.cpu >= Duration::from_millis(190), "{:?}", outcome.cpu);
+        assert!(
+            outcome.cpu >= Duration::from_millis(190),
+            "{:?}",
+            outcome.cpu
+        );
         let mut job = attempt(dir.path(), "sleep", "");
         job.limits.wall = Duration::from_millis(200);
         assert_eq!(
@@ -249,7 +280,10 @@ fn a_control_group_limits_the_total_memory() {
     );
     // The earlier kill is not attributed to the next job.
     job.args = vec!["nothing".into()];
-    assert_eq!(sandbox.run(&job).unwrap().termination, Termination::Exited(0));
+    assert_eq!(
+        sandbox.run(&job).unwrap().termination,
+        Termination::Exited(0)
+    );
     let mut alone = attempt(dir.path(), "allocate-thrice", "200");
     alone.profile = Profile::Compile;
     assert_eq!(
@@ -271,7 +305,10 @@ fn a_daemon_of_a_compiler_is_gone_with_it() {
         let dir = scratch();
         let mut job = attempt(dir.path(), "leave", &duration);
         job.profile = Profile::Compile;
-        assert_eq!(sandbox.run(&job).unwrap().termination, Termination::Exited(0));
+        assert_eq!(
+            sandbox.run(&job).unwrap().termination,
+            Termination::Exited(0)
+        );
         assert_eq!(sleepers(&duration), 0);
     }
 }
@@ -287,7 +324,10 @@ fn a_private_loopback_cannot_reach_the_host() {
     let mut job = attempt(dir.path(), "talk", "");
     job.network = Network::Loopback;
     assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
-    job.args = vec!["connect".into(), targets.tcp.local_addr().unwrap().to_string().into()];
+    job.args = vec![
+        "connect".into(),
+        targets.tcp.local_addr().unwrap().to_string().into(),
+    ];
     assert!(text(&sandbox.run(&job).unwrap().stdout).starts_with("denied"));
     job.network = Network::None;
     job.args = vec!["talk".into()];
@@ -300,7 +340,12 @@ fn a_job_writes_its_directory_and_reads_what_it_was_given() {
     fs::write(given.path().join("given"), "").unwrap();
     set_mode(&given.path().join("given"), 0o644);
     let path = |name: &str| given.path().join(name).display().to_string();
-    for sandbox in [full(), without(&[Namespaces]), without(&[Landlock]), without(&[User])] {
+    for sandbox in [
+        full(),
+        without(&[Namespaces]),
+        without(&[Landlock]),
+        without(&[User]),
+    ] {
         let dir = scratch();
         let mut job = attempt(dir.path(), "write", "file");
         job.reads = vec![given.path().to_owned()];
@@ -341,7 +386,9 @@ fn the_number_of_cpus_does_not_depend_on_the_host() {
     use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
 
     let sandbox = full();
-    if lacks_layer(&sandbox, "seccomp") || !has(&sandbox, "landlock") && lacks_layer(&sandbox, "namespaces") {
+    if lacks_layer(&sandbox, "seccomp")
+        || !has(&sandbox, "landlock") && lacks_layer(&sandbox, "namespaces")
+    {
         return;
     }
     let count = || text(&try_in(&sandbox, "cpus", "").stdout);

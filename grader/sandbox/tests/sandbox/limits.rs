@@ -7,7 +7,9 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use sandbox::{Clock, Job, Profile, Resource, Sandbox, Termination, Watchdog};
 
-use crate::support::{full, has_users, lacks_layer, limits, program, run, run_at, sandbox, scratch, shell, text};
+use crate::support::{
+    full, has_users, lacks_layer, limits, program, run, run_at, sandbox, scratch, shell, text,
+};
 
 #[test]
 fn an_exit_status_and_both_streams_come_back() {
@@ -51,7 +53,11 @@ fn cpu_time_is_the_sum_over_processes_and_ignoring_the_signal_does_not_help() {
     job.limits.cpu = Duration::from_secs(1);
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
-    assert!(outcome.cpu < Duration::from_millis(1600), "{:?}", outcome.cpu);
+    assert!(
+        outcome.cpu < Duration::from_millis(1600),
+        "{:?}",
+        outcome.cpu
+    );
 }
 
 #[test]
@@ -74,12 +80,19 @@ fn time_spent_stopped_does_not_count_and_is_reported() {
     let mut stopped = None;
     job.watchdog = Some(Watchdog::new(Duration::from_millis(1), move |pid| {
         let is_over = stopped.get_or_insert_with(Instant::now).elapsed() > Duration::from_secs(3);
-        let signal = if is_over { Signal::SIGCONT } else { Signal::SIGSTOP };
+        let signal = if is_over {
+            Signal::SIGCONT
+        } else {
+            Signal::SIGSTOP
+        };
         let _ = kill(Pid::from_raw(pid.cast_signed()), signal);
         false
     }));
     let outcome = sandbox().run(&job).unwrap();
-    assert!(outcome.paused && outcome.wall > Duration::from_secs(3), "{outcome:?}");
+    assert!(
+        outcome.paused && outcome.wall > Duration::from_secs(3),
+        "{outcome:?}"
+    );
 }
 
 #[test]
@@ -87,14 +100,19 @@ fn a_job_that_stays_stopped_ends_as_suspended() {
     let dir = scratch();
     let mut job = shell(dir.path(), "kill -STOP $$");
     job.limits.wall = Duration::from_secs(2);
-    assert_eq!(sandbox().run(&job).unwrap().termination, Termination::Suspended);
+    assert_eq!(
+        sandbox().run(&job).unwrap().termination,
+        Termination::Suspended
+    );
 }
 
 #[test]
 fn a_job_cannot_stop_itself_under_seccomp() {
     let (dir, sandbox) = (scratch(), full());
     if !lacks_layer(&sandbox, "seccomp") {
-        let outcome = sandbox.run(&shell(dir.path(), "kill -STOP $$ || exit 3")).unwrap();
+        let outcome = sandbox
+            .run(&shell(dir.path(), "kill -STOP $$ || exit 3"))
+            .unwrap();
         assert_eq!(outcome.termination, Termination::Exited(3));
     }
 }
@@ -123,7 +141,10 @@ fn both_streams_share_one_limit_and_the_last_error_is_kept() {
     let outcome = run("head -c 200000 /dev/zero; head -c 200000 /dev/zero >&2; echo last >&2");
     assert_eq!(outcome.termination, Termination::Exited(0));
     assert!(outcome.stderr.ends_with(b"last\n"));
-    assert_eq!((outcome.stdout.len() + outcome.stderr.len()) as u64, limits().output);
+    assert_eq!(
+        (outcome.stdout.len() + outcome.stderr.len()) as u64,
+        limits().output
+    );
 }
 
 #[test]
@@ -146,7 +167,11 @@ fn exceeding_the_memory_limit_is_reported() {
         dir.path(),
         "fn main() { let mut kept = Vec::new(); for _ in 0..64 { kept.push(vec![1u8; 8 << 20]); std::hint::black_box(&kept); } }",
     );
-    fs::set_permissions(dir.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+    fs::set_permissions(
+        dir.path(),
+        std::os::unix::fs::PermissionsExt::from_mode(0o755),
+    )
+    .unwrap();
     let home = scratch();
     let outcome = run_at(home.path(), binary);
     assert_eq!(

@@ -1,6 +1,8 @@
 //! Sandbox modes and the reported state of each layer.
 
-use sandbox::{LayerName, LayerState, ProcessSandbox, Sandbox, SandboxError, SandboxMode, Termination};
+use sandbox::{
+    LayerName, LayerState, ProcessSandbox, Sandbox, SandboxError, SandboxMode, Termination,
+};
 
 use crate::support::{CHILD, full, has, lacks_layer, scratch, shell, text, without};
 
@@ -21,7 +23,10 @@ fn strict_demands_that_memory_processes_network_and_files_are_isolated() {
     assert!(refused(&[Seccomp, Cgroup]).contains("memory would not be isolated"));
     assert!(refused(&[Seccomp, Namespaces, User]).contains("processes would not be isolated"));
     let all = full();
-    if ["landlock", "namespaces", "seccomp"].iter().all(|name| has(&all, name)) {
+    if ["landlock", "namespaces", "seccomp"]
+        .iter()
+        .all(|name| has(&all, name))
+    {
         let refusal = strict(&[]).unwrap().allow_host_loopback();
         assert!(matches!(refusal, Err(SandboxError::StrictHostLoopback)));
         strict(&[Namespaces, User, Cgroup]).unwrap();
@@ -60,7 +65,8 @@ fn off_confines_nothing_and_says_so() {
     // A container may already have set the flag on the test itself.
     let inherited = u8::from(nix::sys::prctl::get_no_new_privs().unwrap());
     assert!(
-        stdout.starts_with(&format!("{uid}\n")) && stdout.contains(&format!("NoNewPrivs:\t{inherited}")),
+        stdout.starts_with(&format!("{uid}\n"))
+            && stdout.contains(&format!("NoNewPrivs:\t{inherited}")),
         "{stdout}"
     );
 }
@@ -82,8 +88,11 @@ fn jobs_run_where_close_range_is_rejected() {
             std::env::consts::ARCH.try_into().unwrap(),
         );
         seccompiler::apply_filter(&BpfProgram::try_from(filter.unwrap()).unwrap()).unwrap();
-        let leaked = nix::fcntl::fcntl(std::io::stderr(), nix::fcntl::FcntlArg::F_DUPFD(200)).unwrap();
-        let outcome = crate::support::run(&format!("[ -e /proc/$$/fd/1 ] && [ ! -e /proc/$$/fd/{leaked} ]"));
+        let leaked =
+            nix::fcntl::fcntl(std::io::stderr(), nix::fcntl::FcntlArg::F_DUPFD(200)).unwrap();
+        let outcome = crate::support::run(&format!(
+            "[ -e /proc/$$/fd/1 ] && [ ! -e /proc/$$/fd/{leaked} ]"
+        ));
         nix::unistd::close(leaked).unwrap();
         outcome.termination
     });

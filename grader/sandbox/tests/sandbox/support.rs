@@ -5,7 +5,9 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use sandbox::{Job, LayerName, LayerState, Limits, Outcome, ProcessSandbox, Profile, Sandbox, SandboxMode};
+use sandbox::{
+    Job, LayerName, LayerState, Limits, Outcome, ProcessSandbox, Profile, Sandbox, SandboxMode,
+};
 
 pub const CHILD: &str = env!("CARGO_BIN_EXE_sandbox-test-child");
 
@@ -82,7 +84,9 @@ pub fn run(script: &str) -> Outcome {
 
 /// Runs a program without arguments.
 pub fn run_at(dir: &Path, program: PathBuf) -> Outcome {
-    sandbox().run(&Job::new(program, dir, limits(), Profile::Run)).unwrap()
+    sandbox()
+        .run(&Job::new(program, dir, limits(), Profile::Run))
+        .unwrap()
 }
 
 /// Polls `condition`, and returns whether it became true within `time`.
@@ -113,8 +117,10 @@ pub fn sleepers(duration: &str) -> usize {
     let pids = fs::read_dir("/proc")
         .unwrap()
         .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<u32>().ok());
-    pids.filter(|pid| fs::read(format!("/proc/{pid}/cmdline")).is_ok_and(|line| line == command.as_bytes()))
-        .count()
+    pids.filter(|pid| {
+        fs::read(format!("/proc/{pid}/cmdline")).is_ok_and(|line| line == command.as_bytes())
+    })
+    .count()
 }
 
 /// Returns the processes whose command line contains `text`, including sandbox children.
@@ -136,12 +142,13 @@ pub fn processes_with(text: &str) -> Vec<(i32, String)> {
 pub fn program(dir: &Path, source: &str) -> PathBuf {
     let (file, binary) = (dir.join("program.rs"), dir.join("program"));
     fs::write(&file, source).unwrap();
-    let status = std::process::Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
-        .arg("--edition=2024")
-        .arg("-o")
-        .arg(&binary)
-        .arg(&file)
-        .status();
+    let status =
+        std::process::Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
+            .arg("--edition=2024")
+            .arg("-o")
+            .arg(&binary)
+            .arg(&file)
+            .status();
     assert!(status.unwrap().success());
     set_mode(&binary, 0o755);
     binary

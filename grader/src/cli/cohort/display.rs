@@ -16,7 +16,8 @@ pub(super) struct Progress {
 
 impl Progress {
     pub fn start(total: usize, common: &Common) -> Self {
-        let style = ProgressStyle::with_template("{elapsed_precise} {wide_bar} {pos}/{len} uploads{msg}");
+        let style =
+            ProgressStyle::with_template("{elapsed_precise} {wide_bar} {pos}/{len} uploads{msg}");
         let bar = ProgressBar::new(total as u64)
             .with_style(style.expect("the template is valid"))
             .with_finish(ProgressFinish::AndClear);
@@ -39,7 +40,10 @@ impl Progress {
         }
         // Uploads finish in bursts, so the mean over the whole run predicts better than a recent
         // rate.
-        let left = self.bar.elapsed().mul_f64((self.total - done) as f64 / done as f64);
+        let left = self
+            .bar
+            .elapsed()
+            .mul_f64((self.total - done) as f64 / done as f64);
         let left = if left.is_zero() {
             String::new()
         } else {

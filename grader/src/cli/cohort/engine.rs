@@ -79,7 +79,11 @@ impl EngineArgs {
             (Engine::Slurm, SandboxArg::Strict) => SandboxArg::Auto,
             (_, requested) => requested,
         };
-        HostArgs { sandbox, ..self.host }.grader(course, seed, common)
+        HostArgs {
+            sandbox,
+            ..self.host
+        }
+        .grader(course, seed, common)
     }
 
     /// Builds the kits that `uploads` need, then grades them.
@@ -95,7 +99,9 @@ impl EngineArgs {
             return Ok(());
         }
         // Compute nodes may have no network, and a failed build should not be repeated per student.
-        let submissions = uploads.iter().filter_map(|upload| class.submission(&upload.key).ok());
+        let submissions = uploads
+            .iter()
+            .filter_map(|upload| class.submission(&upload.key).ok());
         let submitted: BTreeSet<_> = submissions
             .flat_map(|submission| submission.exercises.into_keys())
             .collect();
@@ -108,7 +114,9 @@ impl EngineArgs {
         }
         let progress = Progress::start(uploads.len(), common);
         let slurm = Slurm {
-            command: self.task_command(class, common).map_err(CohortError::Host)?,
+            command: self
+                .task_command(class, common)
+                .map_err(CohortError::Host)?,
             tasks: self.tasks.unwrap_or(32).into(),
             cpus: self.host.jobs.unwrap_or(2),
             options: &self.sbatch,
@@ -132,7 +140,11 @@ impl EngineArgs {
         }
         let sandbox = self.host.sandbox.to_possible_value();
         command.extend(sandbox.map(|mode| format!("--sandbox={}", mode.get_name()).into()));
-        command.extend(common.allow_host_loopback.then(|| "--allow-host-loopback".into()));
+        command.extend(
+            common
+                .allow_host_loopback
+                .then(|| "--allow-host-loopback".into()),
+        );
         command.extend(common.verbose.then(|| "--verbose".into()));
         Ok(command)
     }
@@ -152,7 +164,9 @@ impl HostArgs {
             ..common.clone()
         };
         let grader = machine.into_grader(course, &quiet, self.jobs, options, false);
-        if let Some(warning) = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning {
+        if let Some(warning) =
+            isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning
+        {
             output::warn(&warning.text, common);
         }
         Ok(grader)
@@ -165,8 +179,14 @@ pub fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     let mut course = session::course(common)?;
     class.manifest.rubrics.apply_own(&mut course, &class.dir);
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
-    let mut grader = args.host.grader(course, class.manifest.settings.seed, common)?;
-    if let Some(difference) = class.manifest.settings.difference(&Settings::of(&grader, &catalog)) {
+    let mut grader = args
+        .host
+        .grader(course, class.manifest.settings.seed, common)?;
+    if let Some(difference) = class
+        .manifest
+        .settings
+        .difference(&Settings::of(&grader, &catalog))
+    {
         return Err(CliError::Failed(format!(
             "this node and the submitting one differ in {difference}; use one shared installation"
         )));
@@ -185,7 +205,8 @@ fn grade_here(
     common: &Common,
 ) -> Result<(), CliError> {
     let progress = Progress::start(uploads.len(), common);
-    let (again, new): (Vec<_>, Vec<_>) = uploads.iter().partition(|upload| class.is_regraded(upload));
+    let (again, new): (Vec<_>, Vec<_>) =
+        uploads.iter().partition(|upload| class.is_regraded(upload));
     for (uploads, before) in [(&new, 0), (&again, new.len())] {
         let work = class.grade(uploads, grader, catalog, |done| progress.set(before + done));
         session::run_interruptible(grader, work)?.map_err(CohortError::Host)?;

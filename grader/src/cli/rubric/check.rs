@@ -25,14 +25,26 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let catalog = Catalog::read(&course, &[])?;
     let (rules, path) = (&catalog.rules, "rubrics/course.toml");
     let known: Vec<String> = rules.exercises.iter().map(ToString::to_string).collect();
-    config::check_assignments(&course.label(path), &course.text(path).unwrap_or_default(), &known).map_err(Invalid)?;
-    for warning in point_warnings(&catalog).into_iter().chain(date_warnings(rules)) {
+    config::check_assignments(
+        &course.label(path),
+        &course.text(path).unwrap_or_default(),
+        &known,
+    )
+    .map_err(Invalid)?;
+    for warning in point_warnings(&catalog)
+        .into_iter()
+        .chain(date_warnings(rules))
+    {
         output::warn(&warning, common);
     }
     let mut lines = list_files(&course, &catalog, common.rubrics.as_deref());
     for assignment in &rules.assignments {
         lines.push(format!("Assignment `{}`:", assignment.name));
-        lines.extend(list_dates(rules, Some(&assignment.name), &assignment.exercises));
+        lines.extend(list_dates(
+            rules,
+            Some(&assignment.name),
+            &assignment.exercises,
+        ));
     }
     lines.push("Without `--assignment`:".to_owned());
     lines.extend(list_dates(rules, None, &rules.exercises));
@@ -53,19 +65,28 @@ fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<
     for name in ["course", "concepts"].into_iter().chain(ids) {
         let (file, path) = (format!("{name}.toml"), format!("rubrics/{name}.toml"));
         match course.bytes(&path) {
-            Some(_) if own.is_some() || course.has_replaced_rubric(&file) => read.push(course.label(&path)),
+            Some(_) if own.is_some() || course.has_replaced_rubric(&file) => {
+                read.push(course.label(&path))
+            }
             Some(_) => built_in.push(file),
             None => {}
         }
     }
-    let entries = edited.into_iter().chain(own.as_deref()).flat_map(list_entries);
+    let entries = edited
+        .into_iter()
+        .chain(own.as_deref())
+        .flat_map(list_entries);
     let unread = entries.filter(|path| read.iter().all(|file| Path::new(file) != path));
     let mut ignored: Vec<String> = unread.map(|path| path.display().to_string()).collect();
     if ignored.len() > MAX_IGNORED {
         let more = ignored.drain(MAX_IGNORED..).count();
         ignored.push(format!("and {more} more"));
     }
-    let groups = [("Read", read), ("Read, built in", built_in), ("Ignored", ignored)];
+    let groups = [
+        ("Read", read),
+        ("Read, built in", built_in),
+        ("Ignored", ignored),
+    ];
     let groups = groups.into_iter().filter(|(_, files)| !files.is_empty());
     let lines = groups.map(|(label, files)| format!("{label}:\n{}", wrap(&files.join(", "))));
     lines.collect()
@@ -74,7 +95,10 @@ fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<
 /// Returns the files below `directory`, and its hidden folders without their contents.
 fn list_entries(directory: &Path) -> Vec<PathBuf> {
     let (mut walk, mut paths) = (
-        WalkDir::new(directory).min_depth(1).sort_by_file_name().into_iter(),
+        WalkDir::new(directory)
+            .min_depth(1)
+            .sort_by_file_name()
+            .into_iter(),
         Vec::new(),
     );
     while let Some(entry) = walk.next() {
@@ -91,7 +115,11 @@ fn list_entries(directory: &Path) -> Vec<PathBuf> {
 }
 
 /// Lists the dates of `exercises`. Those with the same dates share an entry.
-fn list_dates(rules: &CourseRules, assignment: Option<&str>, exercises: &[ExerciseId]) -> Vec<String> {
+fn list_dates(
+    rules: &CourseRules,
+    assignment: Option<&str>,
+    exercises: &[ExerciseId],
+) -> Vec<String> {
     let show = |date: &Option<Dated>| match date {
         Some(Dated { time, origin }) => format!("{}, from {origin}", show_time(rules, *time)),
         None => "none".to_owned(),
@@ -108,7 +136,10 @@ fn list_dates(rules: &CourseRules, assignment: Option<&str>, exercises: &[Exerci
         let text = if dates == Dates::default() {
             " no dates".to_owned()
         } else {
-            format!("\n    release: {}\n    due:     {due}", show(&dates.release))
+            format!(
+                "\n    release: {}\n    due:     {due}",
+                show(&dates.release)
+            )
         };
         match groups.iter_mut().find(|(other, _)| *other == text) {
             Some((_, ids)) => ids.push(id.as_str()),
@@ -127,9 +158,15 @@ fn list_sections(rules: &CourseRules, due: &Option<Dated>) -> String {
         Some(dates::Origin::Assignment(name)) => rules.assignment(name),
         _ => None,
     };
-    let sections = assignment.into_iter().flat_map(|assignment| &assignment.sections);
-    let lines =
-        sections.map(|(name, time)| format!("\n    due:     {}, for section `{name}`", show_time(rules, *time)));
+    let sections = assignment
+        .into_iter()
+        .flat_map(|assignment| &assignment.sections);
+    let lines = sections.map(|(name, time)| {
+        format!(
+            "\n    due:     {}, for section `{name}`",
+            show_time(rules, *time)
+        )
+    });
     lines.collect::<Vec<_>>().concat()
 }
 
@@ -164,8 +201,11 @@ fn date_warnings(rules: &CourseRules) -> Vec<String> {
     let mut warnings = Vec::new();
     for id in rules.late.exercises.keys() {
         let replaced = rules.assignments.iter();
-        let replaced = replaced.filter(|assignment| assignment.due.is_some() && assignment.exercises.contains(id));
-        let names: Vec<&str> = replaced.map(|assignment| assignment.name.as_str()).collect();
+        let replaced = replaced
+            .filter(|assignment| assignment.due.is_some() && assignment.exercises.contains(id));
+        let names: Vec<&str> = replaced
+            .map(|assignment| assignment.name.as_str())
+            .collect();
         if names.len() > 1 {
             warnings.push(format!(
                 "`[late.exercises]` replaces the due date of {id} in all of `{}`; to move only one, give {id} an \
@@ -174,7 +214,9 @@ fn date_warnings(rules: &CourseRules) -> Vec<String> {
             ));
         }
         let assignments = rules.assignments.iter();
-        for assignment in assignments.filter(|it| !it.sections.is_empty() && it.exercises.contains(id)) {
+        for assignment in
+            assignments.filter(|it| !it.sections.is_empty() && it.exercises.contains(id))
+        {
             warnings.push(format!(
                 "`[late.exercises]` gives {id} one due date for all students, in place of the `sections` of `{}`; to \
                  keep dates by section, remove the entry, and give {id} an assignment of its own",
@@ -197,9 +239,14 @@ fn date_warnings(rules: &CourseRules) -> Vec<String> {
 
 /// Indents a list, and breaks it only at spaces.
 fn wrap(text: &str) -> String {
-    let options = textwrap::Options::new(88).initial_indent("  ").subsequent_indent("  ");
+    let options = textwrap::Options::new(88)
+        .initial_indent("  ")
+        .subsequent_indent("  ");
     let options = options.break_words(false);
-    textwrap::fill(text, options.word_splitter(textwrap::WordSplitter::NoHyphenation))
+    textwrap::fill(
+        text,
+        options.word_splitter(textwrap::WordSplitter::NoHyphenation),
+    )
 }
 
 #[cfg(test)]

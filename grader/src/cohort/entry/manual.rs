@@ -21,13 +21,19 @@ impl Marker<'_> {
         if !(is_absent || (automatic.card.is_some() && self.sheet.has_criteria())) {
             return Ok(automatic);
         }
-        let attempt = automatic.row.attempt.map(|number| &student.attempts[number - 1]);
+        let attempt = automatic
+            .row
+            .attempt
+            .map(|number| &student.attempts[number - 1]);
         let upload = attempt.map(|attempt| &class.manifest.uploads[attempt.upload]);
         let key = upload.map_or(NO_UPLOAD, |upload| &upload.key);
         let (marks, outdated) = self.sheet.select(class, student, key)?;
         let (applied, mut attention) = adjustments::select(class, &self.decisions, student, key)?;
         attention.extend(outdated);
-        let awaited = automatic.card.as_ref().map(|card| awaited(card, &marks, &applied));
+        let awaited = automatic
+            .card
+            .as_ref()
+            .map(|card| awaited(card, &marks, &applied));
         let mut entry = if let Some(names) = awaited.filter(|names| !names.is_empty()) {
             let reason = format!(
                 "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `moulinette rescore --apply`",
@@ -62,14 +68,18 @@ impl Marker<'_> {
                 }
             };
             let time = attempt.and_then(|attempt| attempt.submitted_at);
-            let mut entry = Entry::marked(student, self.score(rules, time, grading, Some(marks), &applied));
+            let mut entry = Entry::marked(
+                student,
+                self.score(rules, time, grading, Some(marks), &applied),
+            );
             if is_absent {
                 (entry.row.status, entry.row.reason) = (Status::Graded, String::new());
                 attention.push(Attention::new(
                     Concern::Absent,
                     "no upload, so the mark is the one that you gave",
                 ));
-            } else if automatic.row.mark_at_most > automatic.card.and_then(|card| card.mark_at_most) {
+            } else if automatic.row.mark_at_most > automatic.card.and_then(|card| card.mark_at_most)
+            {
                 // Another attempt may still turn out to be the best.
                 (entry.row.status, entry.row.reason) = (Status::Provisional, automatic.row.reason);
                 entry.row.mark_at_most = entry.row.mark_at_most.or(entry.row.mark);
@@ -85,8 +95,14 @@ impl Marker<'_> {
 fn awaited(card: &Scorecard, marks: &HandMarks, adjustments: &[Adjustment]) -> Vec<String> {
     let mut names = Vec::new();
     for exercise in &card.exercises {
-        let is_replaced = adjustments.iter().any(|adjustment| adjustment.replaces(&exercise.id));
-        let is_marked = |id| marks.get(&exercise.id).is_some_and(|marks| marks.contains_key(id));
+        let is_replaced = adjustments
+            .iter()
+            .any(|adjustment| adjustment.replaces(&exercise.id));
+        let is_marked = |id| {
+            marks
+                .get(&exercise.id)
+                .is_some_and(|marks| marks.contains_key(id))
+        };
         let open = exercise
             .criteria
             .iter()

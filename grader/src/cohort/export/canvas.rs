@@ -23,7 +23,8 @@ impl Gradebook {
     /// The error gives the problem and its remedy.
     pub fn parse(bytes: &[u8], assignment: Option<&str>) -> Result<Self, String> {
         let mut sheet = Sheet::parse(bytes)?;
-        let starts_right = sheet.column(&["Student"]) == Some(0) && sheet.column(&["ID"]) == Some(1);
+        let starts_right =
+            sheet.column(&["Student"]) == Some(0) && sheet.column(&["ID"]) == Some(1);
         let section = sheet.column(&["Section"]).filter(|_| starts_right);
         let section = section
             .ok_or("it lacks the column `Student`, `ID` or `Section`; use \"Export\" in the Canvas gradebook")?;
@@ -34,7 +35,9 @@ impl Gradebook {
             .find(|line| is_one_of(&line[0], &["Points Possible"]));
         let points = points.map_or("", |line| &line[column]);
         let maximum = sheet::number(points).filter(|maximum| *maximum > 0.0);
-        let maximum = maximum.ok_or("the assignment has no `Points Possible`; set them in Canvas and export again")?;
+        let maximum = maximum.ok_or(
+            "the assignment has no `Points Possible`; set them in Canvas and export again",
+        )?;
         let decimal_separator = if points.rfind(',') > points.rfind('.') {
             ","
         } else {
@@ -50,14 +53,23 @@ impl Gradebook {
 
     /// Enters the marks, scaled to the points possible. Excused students stay excused.
     pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
-        let (mut filled, mut recipients) = (self.table.sheet.clone(), self.table.recipients(rows, allowed));
+        let (mut filled, mut recipients) = (
+            self.table.sheet.clone(),
+            self.table.recipients(rows, allowed),
+        );
         let grade = filled.header.len() - 1;
         for (recipient, position) in recipients.rows.iter_mut().zip(&self.table.positions) {
             let cell = &mut filled.lines[*position][grade];
             if is_one_of(cell, &["EX"]) {
                 *recipient = Err("the student is excused".to_owned());
-            } else if let Ok(row @ Row { mark: Some(mark), .. }) = &*recipient {
-                *cell = recipients::scale(row, *mark, self.maximum).replace('.', self.decimal_separator);
+            } else if let Ok(
+                row @ Row {
+                    mark: Some(mark), ..
+                },
+            ) = &*recipient
+            {
+                *cell = recipients::scale(row, *mark, self.maximum)
+                    .replace('.', self.decimal_separator);
             }
         }
         recipients.finish(&self.table, filled, Vec::new())
@@ -77,7 +89,12 @@ fn select(header: &[String], wanted: Option<&str>) -> Result<usize, String> {
     }
     match matching[..] {
         [index] => Ok(index),
-        _ if all.is_empty() => Err("it has no assignment; publish one in Canvas and export again".to_owned()),
-        _ => Err(format!("choose one of `{}` with `--canvas-column`", all.join("`, `"))),
+        _ if all.is_empty() => {
+            Err("it has no assignment; publish one in Canvas and export again".to_owned())
+        }
+        _ => Err(format!(
+            "choose one of `{}` with `--canvas-column`",
+            all.join("`, `")
+        )),
     }
 }

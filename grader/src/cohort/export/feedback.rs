@@ -38,7 +38,12 @@ pub fn write_feedback(
 ) -> io::Result<Vec<String>> {
     let (deliveries, mut warnings) = plan(rows, worksheet, allowed);
     let mut zip = ZipWriter::new(out);
-    for Delivery { name, number, students } in deliveries {
+    for Delivery {
+        name,
+        number,
+        students,
+    } in deliveries
+    {
         let reports = students.iter().map(|student| report(student, &students));
         let reports = reports.collect::<io::Result<Vec<_>>>()?;
         // An extension or an adjustment is personal.
@@ -70,7 +75,10 @@ pub(super) fn plan<'a>(
     let mut groups: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (at, line) in worksheet.table.lines.iter().enumerate() {
         if worksheet.has_groups() {
-            groups.entry(worksheet.cell(at, GROUP)).or_default().push(at);
+            groups
+                .entry(worksheet.cell(at, GROUP))
+                .or_default()
+                .push(at);
         } else if let Ok(row) = recipients[at] {
             deliveries.push(Delivery {
                 name: line.student.name.clone(),
@@ -87,9 +95,14 @@ pub(super) fn plan<'a>(
         let Some(first) = rows.first() else { continue };
         let author = moodle_author(first).filter(|author| worksheet.is_member(members[0], author));
         let problem = match author {
-            _ if group.is_empty() || names::is_default_group(group) => "Moodle takes no files for it",
+            _ if group.is_empty() || names::is_default_group(group) => {
+                "Moodle takes no files for it"
+            }
             _ if rows.len() < members.len() => "not all of its members have a mark to export",
-            _ if rows.iter().any(|row| moodle_author(row) != moodle_author(first)) => {
+            _ if rows
+                .iter()
+                .any(|row| moodle_author(row) != moodle_author(first)) =>
+            {
                 "its members have different uploads"
             }
             Some(author) if !author.lms_id.is_empty() => {
@@ -107,15 +120,26 @@ pub(super) fn plan<'a>(
         warnings.push(left_out(group, problem));
     }
     // Two groups whose names look alike in a download may have been given the same upload.
-    let numbers: Vec<String> = deliveries.iter().map(|delivery| delivery.number.clone()).collect();
+    let numbers: Vec<String> = deliveries
+        .iter()
+        .map(|delivery| delivery.number.clone())
+        .collect();
     deliveries.retain(|delivery| {
-        let is_unique = numbers.iter().filter(|number| **number == delivery.number).count() == 1;
-        warnings.extend((!is_unique).then(|| left_out(&delivery.name, "another group has the same upload")));
+        let is_unique = numbers
+            .iter()
+            .filter(|number| **number == delivery.number)
+            .count()
+            == 1;
+        warnings.extend(
+            (!is_unique).then(|| left_out(&delivery.name, "another group has the same upload")),
+        );
         is_unique
     });
     (deliveries, warnings)
 }
 
 fn left_out(group: &str, problem: &str) -> String {
-    format!("the group `{group}` is left out, because {problem}; send its members their files in `reports/`")
+    format!(
+        "the group `{group}` is left out, because {problem}; send its members their files in `reports/`"
+    )
 }

@@ -8,7 +8,8 @@ use super::recipients::{self, Recipients, Table};
 use super::{Filled, Withheld};
 use crate::cohort::matching::names;
 use crate::cohort::moodle::{
-    EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT, WORKFLOW,
+    EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT,
+    WORKFLOW,
 };
 use crate::cohort::sheet::{self, Sheet};
 use crate::cohort::{Author, Platform, Row};
@@ -54,7 +55,8 @@ impl Worksheet {
             .first()
             .ok_or("it lists nobody; clear the filters in Moodle and download it again")?;
         let maximum = sheet::number(sheet.cell(first, MAXIMUM)).filter(|maximum| *maximum > 0.0);
-        let maximum = maximum.ok_or("it has no maximum grade; set the assignment's grade type to \"Point\"")?;
+        let maximum = maximum
+            .ok_or("it has no maximum grade; set the assignment's grade type to \"Point\"")?;
         Ok(Self {
             table: Table::new(sheet)?,
             grade,
@@ -75,7 +77,12 @@ impl Worksheet {
             }
             let cell = &mut filled.lines[table.positions[at]][self.grade];
             let old = std::mem::take(cell);
-            let Ok(row @ Row { mark: Some(mark), .. }) = &*recipient else {
+            let Ok(
+                row @ Row {
+                    mark: Some(mark), ..
+                },
+            ) = &*recipient
+            else {
                 continue;
             };
             // Moodle reads a decimal point in every language, but a comma only in some.
@@ -87,7 +94,10 @@ impl Worksheet {
                 ));
             }
             if sheet::number(&old).is_some_and(|old| Some(old) != sheet::number(cell)) {
-                warnings.push(format!("{}: {cell} replaces the grade {old}", table.name(at)));
+                warnings.push(format!(
+                    "{}: {cell} replaces the grade {old}",
+                    table.name(at)
+                ));
                 replaces = true;
             }
             has_late |= row.days_late > 0
@@ -96,7 +106,10 @@ impl Worksheet {
                     .as_ref()
                     .is_some_and(|status| status.late.is_some());
         }
-        let mut columns: Vec<usize> = KEPT.iter().filter_map(|titles| filled.column(titles)).collect();
+        let mut columns: Vec<usize> = KEPT
+            .iter()
+            .filter_map(|titles| filled.column(titles))
+            .collect();
         columns.sort_unstable();
         filled.select(&columns);
         Ok(Filled {
@@ -107,12 +120,24 @@ impl Worksheet {
 
     /// Names the students whose mark is not for the submission that the worksheet shows, because
     /// it was downloaded later than their upload. Its times are in `zone`.
-    pub fn check_times(&self, rows: &[Row<'_>], allowed: &[Withheld], zone: &TimeZone) -> Vec<String> {
+    pub fn check_times(
+        &self,
+        rows: &[Row<'_>],
+        allowed: &[Withheld],
+        zone: &TimeZone,
+    ) -> Vec<String> {
         let check = |(at, row): (usize, Result<&Row<'_>, String>)| {
             let (student, status) = (row.ok()?.student, self.table.lines[at].moodle.as_ref()?);
             let shown = TimeZone::UTC.to_datetime(status.submitted_at?);
-            let latest = student.attempts.iter().filter_map(|attempt| attempt.submitted_at).max();
-            let problem = match latest.or(student.submitted_at).map(|time| zone.to_datetime(time)) {
+            let latest = student
+                .attempts
+                .iter()
+                .filter_map(|attempt| attempt.submitted_at)
+                .max();
+            let problem = match latest
+                .or(student.submitted_at)
+                .map(|time| zone.to_datetime(time))
+            {
                 Some(graded) if shown > graded => "a later submission than the graded one",
                 None if status.late.is_some() => "the work as late, but it was graded as on time",
                 _ => return None,
@@ -123,7 +148,11 @@ impl Worksheet {
             ))
         };
         let recipients = self.recipients(rows, allowed).rows;
-        recipients.into_iter().enumerate().filter_map(check).collect()
+        recipients
+            .into_iter()
+            .enumerate()
+            .filter_map(check)
+            .collect()
     }
 
     fn advice(&self, replaces: bool, has_late: bool) -> Vec<&'static str> {
@@ -158,9 +187,18 @@ impl Worksheet {
     ///
     /// A roster without names and groups may have given a student the upload of the group that has
     /// their number.
-    pub(super) fn recipients<'a>(&self, rows: &'a [Row<'a>], allowed: &[Withheld]) -> Recipients<'a> {
+    pub(super) fn recipients<'a>(
+        &self,
+        rows: &'a [Row<'a>],
+        allowed: &[Withheld],
+    ) -> Recipients<'a> {
         let mut recipients = self.table.recipients(rows, allowed);
-        for (at, recipient) in recipients.rows.iter_mut().enumerate().filter(|_| self.has_groups()) {
+        for (at, recipient) in recipients
+            .rows
+            .iter_mut()
+            .enumerate()
+            .filter(|_| self.has_groups())
+        {
             if let Ok(row) = recipient
                 && let Some(author) = moodle_author(row)
                 && !self.is_member(at, author)
@@ -195,5 +233,8 @@ impl Worksheet {
 /// Returns the owner in the name of the counted upload, if that is from Moodle.
 pub(super) fn moodle_author<'a>(row: &Row<'a>) -> Option<&'a Author> {
     let found = &row.student.upload.as_ref()?.found;
-    found.authors.first().filter(|_| found.platform == Platform::Moodle)
+    found
+        .authors
+        .first()
+        .filter(|_| found.platform == Platform::Moodle)
 }

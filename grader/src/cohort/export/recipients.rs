@@ -32,7 +32,9 @@ pub(super) struct Recipients<'a> {
 impl Table {
     pub fn new(sheet: Sheet) -> Result<Self, String> {
         // In UTC, the times keep the values that the sheet shows.
-        let (positions, lines) = roster::parse_lines(&sheet, &TimeZone::UTC)?.into_iter().unzip();
+        let (positions, lines) = roster::parse_lines(&sheet, &TimeZone::UTC)?
+            .into_iter()
+            .unzip();
         Ok(Self {
             sheet,
             lines,
@@ -42,16 +44,22 @@ impl Table {
 
     /// Matches the students of `rows` with the lines. Marks of the kinds in `allowed` are exported.
     pub fn recipients<'a>(&self, rows: &'a [Row<'a>], allowed: &[Withheld]) -> Recipients<'a> {
-        let (unmatched, rows): (Vec<_>, Vec<_>) = rows.iter().partition(|row| row.student.unmatched);
+        let (unmatched, rows): (Vec<_>, Vec<_>) =
+            rows.iter().partition(|row| row.student.unmatched);
         let students: Vec<&Student> = rows.iter().map(|row| row.student).collect();
         let mut claims = vec![Vec::new(); self.lines.len()];
         let mut warnings = Vec::new();
-        for (row, found) in rows.into_iter().zip(matching::find_lines(&students, &self.lines)) {
+        for (row, found) in rows
+            .into_iter()
+            .zip(matching::find_lines(&students, &self.lines))
+        {
             match found {
                 Ok(lines) => lines.into_iter().for_each(|at| claims[at].push(row)),
                 Err((doubt, lines)) if row.mark.is_some() => {
-                    let names: Vec<String> = lines.iter().take(5).map(|at| self.name(*at)).collect();
-                    let maybe = (!names.is_empty()).then(|| format!(" (perhaps {})", names.join(", ")));
+                    let names: Vec<String> =
+                        lines.iter().take(5).map(|at| self.name(*at)).collect();
+                    let maybe =
+                        (!names.is_empty()).then(|| format!(" (perhaps {})", names.join(", ")));
                     warnings.push(format!(
                         "{} has a mark but no row{}: {doubt}; give their `email` or `lms_id` in the roster",
                         row.student.label(),
@@ -62,8 +70,14 @@ impl Table {
             }
         }
         for row in unmatched.into_iter().filter(|row| row.mark.is_some()) {
-            let name = row.student.upload.as_ref().map_or("", |upload| &upload.name);
-            warnings.push(format!("`{name}` is left out until the roster says whose it is"));
+            let name = row
+                .student
+                .upload
+                .as_ref()
+                .map_or("", |upload| &upload.name);
+            warnings.push(format!(
+                "`{name}` is left out until the roster says whose it is"
+            ));
         }
         let decide = |(line, claims): (&Line, Vec<&'a Row<'a>>)| match claims[..] {
             [] => Err("no upload matches".to_owned()),
@@ -94,9 +108,14 @@ fn obstacle(line: &Line, row: &Row<'_>, allowed: &[Withheld]) -> Option<String> 
         return Some(row.reason.clone());
     }
     let moodle = line.moodle.clone().unwrap_or_default();
-    let is_draft =
-        moodle.stage == Stage::Draft || row.student.attention.iter().any(|item| item.concern == Concern::Draft);
-    let is_on_time = matches!(moodle.stage, Stage::Submitted | Stage::Draft) && moodle.late.is_none();
+    let is_draft = moodle.stage == Stage::Draft
+        || row
+            .student
+            .attention
+            .iter()
+            .any(|item| item.concern == Concern::Draft);
+    let is_on_time =
+        matches!(moodle.stage, Stage::Submitted | Stage::Draft) && moodle.late.is_none();
     let reasons = [
         (
             Withheld::Provisional,
@@ -123,7 +142,12 @@ fn obstacle(line: &Line, row: &Row<'_>, allowed: &[Withheld]) -> Option<String> 
 
 impl Recipients<'_> {
     /// Writes `sheet`, a copy of the table's sheet with the marks of `self` in it.
-    pub fn finish(self, table: &Table, mut sheet: Sheet, mut warnings: Vec<String>) -> io::Result<Filled> {
+    pub fn finish(
+        self,
+        table: &Table,
+        mut sheet: Sheet,
+        mut warnings: Vec<String>,
+    ) -> io::Result<Filled> {
         for (at, row) in self.rows.iter().enumerate() {
             match row {
                 Ok(row) if row.status == Status::Graded => {}
@@ -133,7 +157,10 @@ impl Recipients<'_> {
                     row.status,
                     row.reason
                 )),
-                Err(reason) => warnings.push(format!("{}: grade left as it was: {reason}", table.name(at))),
+                Err(reason) => warnings.push(format!(
+                    "{}: grade left as it was: {reason}",
+                    table.name(at)
+                )),
             }
         }
         warnings.extend(self.warnings);
@@ -154,6 +181,8 @@ impl Recipients<'_> {
 
 /// Converts `mark`, which is on the scale of `row`, to a grade out of `maximum`.
 pub(super) fn scale(row: &Row<'_>, mark: Points, maximum: f64) -> String {
-    let grade = row.scale.convert(mark, row.pass_mark, &Exact::decimal(maximum));
+    let grade = row
+        .scale
+        .convert(mark, row.pass_mark, &Exact::decimal(maximum));
     format!("{:.2}", grade.number())
 }

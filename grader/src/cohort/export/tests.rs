@@ -20,7 +20,10 @@ Participant 2,Di,Default group,,100.00,-
 pub(in crate::cohort) fn students(uploads: &[Upload], text: Option<&str>) -> Vec<Student> {
     let mut students = matching::students(uploads, text.map(roster).as_ref());
     for student in &mut students {
-        student.upload = student.attempts.last().map(|attempt| uploads[attempt.upload].clone());
+        student.upload = student
+            .attempts
+            .last()
+            .map(|attempt| uploads[attempt.upload].clone());
     }
     students
 }
@@ -28,7 +31,10 @@ pub(in crate::cohort) fn students(uploads: &[Upload], text: Option<&str>) -> Vec
 /// Gives each student the mark of their last upload. Uploads beyond the last mark failed.
 pub(in crate::cohort) fn rows<'a>(students: &'a [Student], marks: &[f64]) -> Vec<Row<'a>> {
     let row = |student: &'a Student| {
-        let mark = student.attempts.last().map(|attempt| marks.get(attempt.upload));
+        let mark = student
+            .attempts
+            .last()
+            .map(|attempt| marks.get(attempt.upload));
         let (status, reason) = match mark {
             None => (Status::Absent, "no upload"),
             Some(None) => (Status::Failed, "disk full"),
@@ -50,7 +56,10 @@ pub(in crate::cohort) fn column(filled: &Filled, heading: &str) -> Vec<String> {
 }
 
 /// Returns the number of each feedback file, with the students whom it is about.
-pub(in crate::cohort) fn files<'a>(rows: &'a [Row<'a>], worksheet: &Worksheet) -> Vec<(String, Vec<&'a Student>)> {
+pub(in crate::cohort) fn files<'a>(
+    rows: &'a [Row<'a>],
+    worksheet: &Worksheet,
+) -> Vec<(String, Vec<&'a Student>)> {
     let deliveries = feedback::plan(rows, worksheet, &[]).0.into_iter();
     deliveries
         .map(|delivery| (delivery.number, delivery.students))
@@ -58,7 +67,10 @@ pub(in crate::cohort) fn files<'a>(rows: &'a [Row<'a>], worksheet: &Worksheet) -
 }
 
 fn moodle(owners: &[&str]) -> Vec<Upload> {
-    owners.iter().map(|owner| upload(Platform::Moodle, owner)).collect()
+    owners
+        .iter()
+        .map(|owner| upload(Platform::Moodle, owner))
+        .collect()
 }
 
 #[test]
@@ -71,7 +83,10 @@ Participant3;Locked;7,50;20,00;Non;-;;
 Participant5;Failed;;20,00;Oui;-;;
 Participant6;Absent;10,00;20,00;Oui;-;;
 ";
-    let students = students(&moodle(&["Zoé_1", "=1+1_2", "Locked_3", "Gone_4", "Failed_5"]), None);
+    let students = students(
+        &moodle(&["Zoé_1", "=1+1_2", "Locked_3", "Gone_4", "Failed_5"]),
+        None,
+    );
     let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
     let filled = worksheet
         .fill(&rows(&students, &[62.5, 105.0, 90.0, 80.0]), &[])
@@ -104,7 +119,10 @@ Participant 3,Cy,Submitted for grading -  - ,,100,-
 Participant 4,Di,Submitted for grading - 1 day late -  - ,,100,-
 ";
     let students = students(&moodle(&["Ada_1", "Bob_2", "Cy_3", "Di_4"]), None);
-    let (mut rows, worksheet) = (rows(&students, &[50.0; 4]), Worksheet::parse(text.as_bytes()).unwrap());
+    let (mut rows, worksheet) = (
+        rows(&students, &[50.0; 4]),
+        Worksheet::parse(text.as_bytes()).unwrap(),
+    );
     (rows[0].status, rows[2].days_late, rows[3].days_late) = (Status::Provisional, 1, 1);
     let filled = worksheet.fill(&rows, &[]).unwrap();
     assert_eq!(column(&filled, "Grade"), ["", "", "", "50.00"]);
@@ -116,11 +134,24 @@ Participant 4,Di,Submitted for grading - 1 day late -  - ,,100,-
     {
         assert!(filled.warnings[at].contains(&format!("--export-anyway {kind}")));
         let filled = worksheet.fill(&rows, &[kind]).unwrap();
-        assert_eq!((filled.grades, column(&filled, "Grade")[at].as_str()), (2, "50.00"));
+        assert_eq!(
+            (filled.grades, column(&filled, "Grade")[at].as_str()),
+            (2, "50.00")
+        );
     }
-    let gradebook = Gradebook::parse(b"Student,ID,Section,Lab (5)\nPoints Possible,,,10\nAda,9,S,", None).unwrap();
+    let gradebook = Gradebook::parse(
+        b"Student,ID,Section,Lab (5)\nPoints Possible,,,10\nAda,9,S,",
+        None,
+    )
+    .unwrap();
     assert_eq!(gradebook.fill(&rows, &[]).unwrap().grades, 0);
-    assert_eq!(gradebook.fill(&rows, &[Withheld::Provisional]).unwrap().grades, 1);
+    assert_eq!(
+        gradebook
+            .fill(&rows, &[Withheld::Provisional])
+            .unwrap()
+            .grades,
+        1
+    );
 }
 
 #[test]
@@ -132,7 +163,10 @@ Participant 3,Cy,Submitted for grading - 1 day late,,100,\"Sunday, 7 March 2027,
 ";
     let roster = "name,submitted_at\nAda,2027-03-05 08:00\nBob,2027-03-05 08:00\nCy,";
     let students = students(&moodle(&["Ada_1", "Bob_2", "Cy_3"]), Some(roster));
-    let (worksheet, zone) = (Worksheet::parse(text.as_bytes()).unwrap(), TimeZone::fixed(offset(1)));
+    let (worksheet, zone) = (
+        Worksheet::parse(text.as_bytes()).unwrap(),
+        TimeZone::fixed(offset(1)),
+    );
     let warnings = worksheet.check_times(&rows(&students, &[50.0; 3]), &[], &zone);
     assert!(
         matches!(&warnings[..], [bob, cy] if bob.starts_with("Bob") && cy.starts_with("Cy")),
@@ -192,15 +226,30 @@ Participant 2,Bob Example,bob@example.org,,100,-
 ";
     let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
     for (platform, entry, roster, grades) in [
-        (Platform::Folders, "a", Some("id,email\na,ADA@example.org"), 1),
+        (
+            Platform::Folders,
+            "a",
+            Some("id,email\na,ADA@example.org"),
+            1,
+        ),
         (
             Platform::Folders,
             "a",
             Some("id,name,email\na,Ada Example,other@example.org"),
             0,
         ),
-        (Platform::Folders, "a", Some("id,email,lms_id\na,ada@example.org,2"), 0),
-        (Platform::Folders, "a", Some("id,name,lms_id\na,Cy Example,1"), 0),
+        (
+            Platform::Folders,
+            "a",
+            Some("id,email,lms_id\na,ada@example.org,2"),
+            0,
+        ),
+        (
+            Platform::Folders,
+            "a",
+            Some("id,name,lms_id\na,Cy Example,1"),
+            0,
+        ),
         (
             Platform::Moodle,
             "Ada Example_1",
@@ -234,7 +283,9 @@ D;4;;S;9;12;90
     let students = students(&uploads, Some("id,lms_id\na,1\nb,2\nc,\nd,4"));
     for column in ["lab (1)", "5", "Lab (1) (5)"] {
         let gradebook = Gradebook::parse(text, Some(column)).unwrap();
-        let filled = gradebook.fill(&rows(&students, &[62.55, 50.0, 0.0]), &[]).unwrap();
+        let filled = gradebook
+            .fill(&rows(&students, &[62.55, 50.0, 0.0]), &[])
+            .unwrap();
         let expected = "Student;ID;SIS Login ID;Section;Lab (1) (5)\n;;;;Manual Posting
     Points Possible;;;;1.000,00\nA;1;;S;625,50\nB;2;;S;EX\nC;30;c;S;0,00\nD;4;;S;12\n";
         assert_eq!(String::from_utf8(filled.csv).unwrap(), expected);
@@ -248,8 +299,14 @@ fn unusable_sheets_are_refused() {
         (b"Derni\xe8re", "UTF-8"),
         (b"Student,ID", "`Identifier` or `Identifiant`"),
         (b"a,b\n1,2,3", "line 2"),
-        (GROUPS.replace("Maximum grade", "Scale").as_bytes(), "no maximum grade"),
+        (
+            GROUPS.replace("Maximum grade", "Scale").as_bytes(),
+            "no maximum grade",
+        ),
     ] {
-        assert!(Worksheet::parse(bytes).unwrap_err().contains(message), "{message}");
+        assert!(
+            Worksheet::parse(bytes).unwrap_err().contains(message),
+            "{message}"
+        );
     }
 }

@@ -27,7 +27,10 @@ fn parse_heading(heading: &str) -> Option<(String, Kind)> {
         return Some((name.to_owned(), Kind::Comment));
     }
     Some(
-        match heading.strip_suffix(')').and_then(|rest| rest.split_once(" (max ")) {
+        match heading
+            .strip_suffix(')')
+            .and_then(|rest| rest.split_once(" (max "))
+        {
             Some((name, maximum)) => (name.to_owned(), Kind::Points(parse_points(maximum))),
             None => (heading, Kind::Points(None)),
         },
@@ -37,8 +40,15 @@ fn parse_heading(heading: &str) -> Option<(String, Kind)> {
 /// Parses digits with up to two decimals after a point or a comma.
 fn parse_points(text: &str) -> Option<Points> {
     let (whole, decimals) = text.split_once(['.', ',']).unwrap_or((text, ""));
-    let is_plain = decimals.len() <= 2 && whole.bytes().chain(decimals.bytes()).all(|byte| byte.is_ascii_digit());
-    let number = format!("{whole}.{decimals}").parse().ok().filter(|_| is_plain)?;
+    let is_plain = decimals.len() <= 2
+        && whole
+            .bytes()
+            .chain(decimals.bytes())
+            .all(|byte| byte.is_ascii_digit());
+    let number = format!("{whole}.{decimals}")
+        .parse()
+        .ok()
+        .filter(|_| is_plain)?;
     Points::new(number).ok()
 }
 
@@ -47,12 +57,17 @@ fn columns(sheet: &Sheet, criterion: &Manual) -> [Option<usize>; 2] {
     let name = criterion.to_string();
     [false, true].map(|is_comment| {
         let mut headings = sheet.header.iter().map(|heading| parse_heading(heading));
-        headings.position(|it| it.is_some_and(|it| it.0 == name && (it.1 == Kind::Comment) == is_comment))
+        headings.position(|it| {
+            it.is_some_and(|it| it.0 == name && (it.1 == Kind::Comment) == is_comment)
+        })
     })
 }
 
 fn is_filled(sheet: &Sheet, column: usize) -> bool {
-    sheet.lines.iter().any(|line| !line[column].trim().is_empty())
+    sheet
+        .lines
+        .iter()
+        .any(|line| !line[column].trim().is_empty())
 }
 
 /// Returns the key of the row of the student's team, if they have one.
@@ -82,12 +97,15 @@ fn owners(students: &[&Student]) -> BTreeMap<String, (String, usize)> {
             let alias = name
                 .parse::<u128>()
                 .map_or_else(|_| safe_cell(name), |it| it.to_string());
-            let owner = aliases.entry(format!("{prefix}{alias}")).or_insert(Some(key.clone()));
+            let owner = aliases
+                .entry(format!("{prefix}{alias}"))
+                .or_insert(Some(key.clone()));
             owner.take_if(|owner| *owner != key);
         }
     }
     aliases.extend(exact.keys().map(|key| (key.clone(), Some(key.clone()))));
-    let resolve = |(alias, key): (String, Option<String>)| key.map(|key| (alias, (key.clone(), exact[&key])));
+    let resolve =
+        |(alias, key): (String, Option<String>)| key.map(|key| (alias, (key.clone(), exact[&key])));
     aliases.into_iter().filter_map(resolve).collect()
 }
 
@@ -117,7 +135,9 @@ fn rows_by_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String>> {
             .extend(team_key(student).into_iter().chain([id]));
     }
     for (team, (names, members)) in teams {
-        rows.entry(names).or_default().extend(members.into_iter().chain([team]));
+        rows.entry(names)
+            .or_default()
+            .extend(members.into_iter().chain([team]));
     }
     rows.remove("");
     rows
@@ -130,7 +150,11 @@ fn is_split_number(whole: &str, decimals: &str) -> bool {
 }
 
 /// Parses the sheet, which may be empty. Each problem names its row and column, and a remedy.
-pub(super) fn parse(text: &str, criteria: Vec<Manual>, students: &[&Student]) -> Result<HandSheet, Vec<String>> {
+pub(super) fn parse(
+    text: &str,
+    criteria: Vec<Manual>,
+    students: &[&Student],
+) -> Result<HandSheet, Vec<String>> {
     let mut result = HandSheet {
         criteria,
         ..HandSheet::default()
@@ -147,9 +171,17 @@ pub(super) fn parse(text: &str, criteria: Vec<Manual>, students: &[&Student]) ->
     let mut problems = Vec::new();
     let mut report = |row: usize, column: usize, text: String| {
         let heading = sheet.header[column].trim();
-        problems.push(format!("row {row}, column {} (`{heading}`): {text}", letters(column)));
+        problems.push(format!(
+            "row {row}, column {} (`{heading}`): {text}",
+            letters(column)
+        ));
     };
-    let used = Vec::from_iter(result.criteria.iter().map(|criterion| columns(&sheet, criterion)));
+    let used = Vec::from_iter(
+        result
+            .criteria
+            .iter()
+            .map(|criterion| columns(&sheet, criterion)),
+    );
     for column in (0..sheet.header.len()).filter(|column| is_filled(&sheet, *column)) {
         let Some((name, kind)) = parse_heading(&sheet.header[column]) else {
             continue;
@@ -160,9 +192,15 @@ pub(super) fn parse(text: &str, criteria: Vec<Manual>, students: &[&Student]) ->
         };
         let maximum = result.criteria[at].maximum;
         if !used[at].contains(&Some(column)) {
-            report(1, column, "an earlier column has this meaning; keep one".to_owned());
+            report(
+                1,
+                column,
+                "an earlier column has this meaning; keep one".to_owned(),
+            );
         } else if matches!(kind, Kind::Points(Some(stated)) if stated != maximum) {
-            let text = format!("the rubric now gives {maximum} points; convert these, and write `(max {maximum})`");
+            let text = format!(
+                "the rubric now gives {maximum} points; convert these, and write `(max {maximum})`"
+            );
             report(1, column, text);
         }
     }
@@ -170,11 +208,20 @@ pub(super) fn parse(text: &str, criteria: Vec<Manual>, students: &[&Student]) ->
     for (row, line) in (2..).zip(&sheet.lines) {
         let cell = |column: Option<usize>| column.map_or("", |column| line[column].trim());
         let is_team = sheet.cell(line, &["id"]).is_empty();
-        let key_column = sheet.column(&["team"]).filter(|_| is_team).unwrap_or(id_column);
+        let key_column = sheet
+            .column(&["team"])
+            .filter(|_| is_team)
+            .unwrap_or(id_column);
         let key = row_key(&sheet, line).unwrap_or_default();
         let Some((owner, attempts)) = owners.get(&key) else {
-            if used.iter().flatten().any(|column| !cell(*column).is_empty()) {
-                let text = format!("the class has no `{key}`; write an `id` or a `team` from grades.csv, as text");
+            if used
+                .iter()
+                .flatten()
+                .any(|column| !cell(*column).is_empty())
+            {
+                let text = format!(
+                    "the class has no `{key}`; write an `id` or a `team` from grades.csv, as text"
+                );
                 report(row, key_column, text);
             }
             continue;
@@ -195,18 +242,26 @@ pub(super) fn parse(text: &str, criteria: Vec<Manual>, students: &[&Student]) ->
         for (Manual { maximum, .. }, &[column, comment]) in result.criteria.iter().zip(&used) {
             let is_adjacent = sheet.delimiter == b',' && column.map(|column| column + 1) == comment;
             let (text, comment) = (cell(column), cell(comment).to_owned());
-            if let Some(column) = column.filter(|_| is_adjacent && is_split_number(text, &comment)) {
+            if let Some(column) = column.filter(|_| is_adjacent && is_split_number(text, &comment))
+            {
                 let remedy = format!("write `{text}.{comment}`, or put words in the comment");
                 report(
                     row,
                     column,
-                    format!("`{text},{comment}` gives {text} points and the comment `{comment}`; {remedy}"),
+                    format!(
+                        "`{text},{comment}` gives {text} points and the comment `{comment}`; {remedy}"
+                    ),
                 );
             }
             let points = parse_points(text).filter(|points| points <= maximum);
             if let Some(column) = column.filter(|_| points.is_none() && !text.is_empty()) {
-                let remedy = format!("write a number from 0 to {maximum} with at most two decimals");
-                report(row, column, format!("invalid points `{text}` for `{owner}`; {remedy}"));
+                let remedy =
+                    format!("write a number from 0 to {maximum} with at most two decimals");
+                report(
+                    row,
+                    column,
+                    format!("invalid points `{text}` for `{owner}`; {remedy}"),
+                );
             }
             cells.push((points, comment));
         }
@@ -222,7 +277,14 @@ pub(super) fn parse(text: &str, criteria: Vec<Manual>, students: &[&Student]) ->
             );
             report(row, at, text);
         }
-        if let Some(earlier) = result.lines.insert(owner.clone(), Line { row, attempt, cells }) {
+        if let Some(earlier) = result.lines.insert(
+            owner.clone(),
+            Line {
+                row,
+                attempt,
+                cells,
+            },
+        ) {
             report(
                 row,
                 key_column,
@@ -230,7 +292,11 @@ pub(super) fn parse(text: &str, criteria: Vec<Manual>, students: &[&Student]) ->
             );
         }
     }
-    if problems.is_empty() { Ok(result) } else { Err(problems) }
+    if problems.is_empty() {
+        Ok(result)
+    } else {
+        Err(problems)
+    }
 }
 
 /// Returns `text`, which gave `parsed`, with columns for all criteria and rows for all `students`.
@@ -255,11 +321,14 @@ pub(super) fn extend(text: &str, parsed: &HandSheet, students: &[Student]) -> io
         .iter()
         .filter(|it| !it.unmatched && parsed.lines_of(it).next().is_none())
     {
-        let key = team_key(student).map_or(("id", student.id.as_str()), |_| ("team", &student.team));
+        let key =
+            team_key(student).map_or(("id", student.id.as_str()), |_| ("team", &student.team));
         rows.entry(key).or_default().push(shown_name(student));
     }
     for ((title, key), names) in rows {
-        let column = sheet.column(&[title]).unwrap_or_else(|| sheet.add_column(title));
+        let column = sheet
+            .column(&[title])
+            .unwrap_or_else(|| sheet.add_column(title));
         let mut line = vec![String::new(); sheet.header.len()];
         line[column] = safe_cell(key);
         if let Some(column) = sheet.column(&["name"]) {
@@ -295,7 +364,10 @@ pub(in crate::cohort) fn values(text: &str) -> BTreeMap<String, String> {
         };
         values.extend(sheet.lines.iter().filter_map(|line| {
             let value = parse_points(line[column].trim())?;
-            Some((format!("{} {name}", row_key(&sheet, line)?), value.to_string()))
+            Some((
+                format!("{} {name}", row_key(&sheet, line)?),
+                value.to_string(),
+            ))
         }));
     }
     values
@@ -303,6 +375,9 @@ pub(in crate::cohort) fn values(text: &str) -> BTreeMap<String, String> {
 
 /// Names a column as spreadsheets do: `A` for 0, `AA` for 26.
 fn letters(column: usize) -> String {
-    let start = (column / 26).checked_sub(1).map(letters).unwrap_or_default();
+    let start = (column / 26)
+        .checked_sub(1)
+        .map(letters)
+        .unwrap_or_default();
     format!("{start}{}", char::from(b'A' + (column % 26) as u8))
 }

@@ -12,9 +12,14 @@ fn students() -> Vec<Student> {
         attempts: vec![Attempt::of(0)],
         ..Student::default()
     };
-    [("007", ""), ("ada", "none"), ("bob", "=red"), ("cy", "=red")]
-        .map(student)
-        .into()
+    [
+        ("007", ""),
+        ("ada", "none"),
+        ("bob", "=red"),
+        ("cy", "=red"),
+    ]
+    .map(student)
+    .into()
 }
 
 fn parse(text: &str, criteria: &[&str]) -> Result<HandSheet, Vec<String>> {
@@ -50,14 +55,23 @@ fn extending_keeps_every_cell_and_the_dialect() {
     let text = "\"marker\";\"ex00/design comment\";\"ID\";\"team\";\"ex00/design (max 20)\"\r\n\
         me;\"Clear;\r\n\"\"short\"\"\";7;;12,5\r\n;;;;\r\n;;gone;;";
     let longer = extend(text, &["design"]);
-    assert_eq!(longer.strip_prefix(text), Some("\r\n;;ada;;\r\n;;;'=red;\r\n"));
+    assert_eq!(
+        longer.strip_prefix(text),
+        Some("\r\n;;ada;;\r\n;;;'=red;\r\n")
+    );
     let wider = extend(&longer, &["design", "essay"]);
     assert!(
         wider.contains("(max 20);ex00/essay (max 20);ex00/essay comment\r\nme;"),
         "{wider}"
     );
-    let cell = (Some(Points::from_hundredths(1250)), "Clear;\n\"short\"".to_owned());
-    assert_eq!(parse(&wider, &["design"]).unwrap().lines["007"].cells, [cell]);
+    let cell = (
+        Some(Points::from_hundredths(1250)),
+        "Clear;\n\"short\"".to_owned(),
+    );
+    assert_eq!(
+        parse(&wider, &["design"]).unwrap().lines["007"].cells,
+        [cell]
+    );
 }
 
 #[test]
@@ -87,8 +101,14 @@ fn bad_cells_are_reported_with_row_and_column() {
         );
     }
     for (rows, start) in [
-        ("adam,,,1,", "row 3, column A (`id`): the class has no `adam`"),
-        (",blue,,,Good", "row 3, column B (`team`): the class has no `team blue`"),
+        (
+            "adam,,,1,",
+            "row 3, column A (`id`): the class has no `adam`",
+        ),
+        (
+            ",blue,,,Good",
+            "row 3, column B (`team`): the class has no `team blue`",
+        ),
         (",,,1,", "row 3, column B"),
         ("ada,,2,1,", "row 3, column C (`attempt`)"),
         ("ada,,0,1,", "row 3, column C"),
@@ -118,9 +138,18 @@ fn name_of_another_student_is_rejected() {
     let check = |row: &str| parse(&format!("id,team,name,ex00/design\n{row},5"), &["design"]);
     for row in ["ada,,Bob", "bob,,cy", ",=red,ada", "ada,,\"bob, cy\""] {
         let problems = check(row).unwrap_err();
-        assert!(problems[0].starts_with("row 2, column C (`name`)"), "{problems:?}");
+        assert!(
+            problems[0].starts_with("row 2, column C (`name`)"),
+            "{problems:?}"
+        );
     }
-    for row in ["ada,,", "ada,,Ada Edited", "7,,7", ",=red,cy", "bob,=red,\"bob, cy\""] {
+    for row in [
+        "ada,,",
+        "ada,,Ada Edited",
+        "7,,7",
+        ",=red,cy",
+        "bob,=red,\"bob, cy\"",
+    ] {
         assert!(check(row).is_ok(), "{row}");
     }
 }

@@ -83,26 +83,30 @@ pub(super) fn describe(found: &Found, all: Versions) -> Vec<Loaded> {
         notes.push(Attention::new(Concern::Attempts, text));
     }
     let last = all.versions.len() - 1;
-    let attempts = all.versions.into_iter().enumerate().map(|(index, version)| {
-        let mut attempt = Found {
-            notes: notes.clone(),
-            ..found.clone()
-        };
-        if last > 0 {
-            attempt.version = version.folders.join(", ");
-        }
-        if index < last && found.platform == Platform::Canvas {
-            let is_used = |part: &&Part| {
-                version
-                    .folders
-                    .iter()
-                    .any(|name| name.split('/').next() == Some(&part.file))
+    let attempts = all
+        .versions
+        .into_iter()
+        .enumerate()
+        .map(|(index, version)| {
+            let mut attempt = Found {
+                notes: notes.clone(),
+                ..found.clone()
             };
-            attempt.late = found.parts.iter().filter(is_used).any(|part| part.late);
-            attempt.sequence = sequence(found.parts.iter().filter(is_used));
-        }
-        (attempt, Ok(version.submission))
-    });
+            if last > 0 {
+                attempt.version = version.folders.join(", ");
+            }
+            if index < last && found.platform == Platform::Canvas {
+                let is_used = |part: &&Part| {
+                    version
+                        .folders
+                        .iter()
+                        .any(|name| name.split('/').next() == Some(&part.file))
+                };
+                attempt.late = found.parts.iter().filter(is_used).any(|part| part.late);
+                attempt.sequence = sequence(found.parts.iter().filter(is_used));
+            }
+            (attempt, Ok(version.submission))
+        });
     attempts.collect()
 }
 
@@ -121,11 +125,17 @@ pub(super) fn number(attempts: &mut Vec<Loaded>) {
     for (found, _) in attempts {
         found.parts.clear();
         // Versions without an order tie, so the instructor chooses unless their marks agree.
-        let is_ordered = found.notes.iter().all(|note| note.concern != Concern::Conflict);
+        let is_ordered = found
+            .notes
+            .iter()
+            .all(|note| note.concern != Concern::Conflict);
         if versions.len() > 1 && is_ordered {
             found.sequence = found.sequence.max(previous.saturating_add(1));
             previous = found.sequence;
-            let text = format!("the upload has several attempts, oldest first: {}", versions.join(", "));
+            let text = format!(
+                "the upload has several attempts, oldest first: {}",
+                versions.join(", ")
+            );
             found.notes.push(Attention::new(Concern::Attempts, text));
         }
     }

@@ -31,7 +31,10 @@ struct Score {
 /// Returns the text of `scores.csv`, if Classroom 50 wrote it.
 pub(super) fn read_scores(tree: &Tree) -> Option<String> {
     let text = tree.read(SCORES, read_text).ok()?;
-    text.lines().next()?.contains("submission_tag").then_some(text)
+    text.lines()
+        .next()?
+        .contains("submission_tag")
+        .then_some(text)
 }
 
 /// Takes the clones out of `entries`, and returns them by name. `folder` is the download's name.
@@ -62,7 +65,9 @@ pub(super) fn take_uploads(
         by_clone.entry(clone).or_default().push(score);
     }
     let mut uploads = BTreeMap::new();
-    for (name, _) in entries.extract_if(.., |name, is_dir| *is_dir && name.to_lowercase().starts_with(&prefix)) {
+    for (name, _) in entries.extract_if(.., |name, is_dir| {
+        *is_dir && name.to_lowercase().starts_with(&prefix)
+    }) {
         let key = name.to_lowercase();
         let lines = by_clone.remove(&key).unwrap_or_default();
         let mut found = describe(&name, &key[prefix.len()..], &lines, head(tree, &name));
@@ -80,7 +85,10 @@ pub(super) fn take_uploads(
         uploads.insert(name, found);
     }
     // A clone that failed must not make its authors look absent.
-    for (name, lines) in by_clone.into_iter().filter(|(name, _)| name.starts_with(&prefix)) {
+    for (name, lines) in by_clone
+        .into_iter()
+        .filter(|(name, _)| name.starts_with(&prefix))
+    {
         let mut found = describe(&name, &name[prefix.len()..], &lines, None);
         found.parts.clear();
         uploads.insert(name, found);
@@ -94,14 +102,18 @@ fn parse(text: &str) -> Result<Vec<Score>, String> {
         let cell = |title| sheet.cell(line, &[title]);
         let time = time::parse_instant(cell("datetime"));
         if time.is_none() && !cell("datetime").is_empty() {
-            return Err(format!("line {number}: invalid datetime `{}`", cell("datetime")));
+            return Err(format!(
+                "line {number}: invalid datetime `{}`",
+                cell("datetime")
+            ));
         }
         // `https://HOST/ORGANIZATION/REPOSITORY/commit/ID`, or `.../compare/BASE...ID`.
         let link = cell("review_url");
         let mut ids = [link, cell("submission_tag")]
             .into_iter()
             .filter_map(|text| text.rsplit(['/', '.', '-']).next());
-        let commit = ids.find(|id| id.len() >= 7 && id.bytes().all(|byte| byte.is_ascii_hexdigit()));
+        let commit =
+            ids.find(|id| id.len() >= 7 && id.bytes().all(|byte| byte.is_ascii_hexdigit()));
         Ok(Score {
             author: Author {
                 name: cell("username").to_owned(),
@@ -116,7 +128,12 @@ fn parse(text: &str) -> Result<Vec<Score>, String> {
             is_overridden: cell("override") == "true",
         })
     };
-    sheet.lines.iter().zip(&sheet.line_numbers).map(parse_line).collect()
+    sheet
+        .lines
+        .iter()
+        .zip(&sheet.line_numbers)
+        .map(parse_line)
+        .collect()
 }
 
 /// Returns `CLASSROOM-ASSIGNMENT-`. Every part of a clone's name can contain dashes, so this is the
@@ -124,14 +141,27 @@ fn parse(text: &str) -> Result<Vec<Score>, String> {
 fn find_prefix(clones: &BTreeSet<String>, scores: &[Score], folder: &str) -> Option<String> {
     let named = folder.rsplit_once("_submissions_");
     let named = named.map(|(start, _)| format!("{}-", start.to_lowercase()));
-    if let Some(prefix) = named.filter(|prefix| clones.iter().any(|clone| clone.starts_with(prefix))) {
+    if let Some(prefix) =
+        named.filter(|prefix| clones.iter().any(|clone| clone.starts_with(prefix)))
+    {
         return Some(prefix);
     }
-    let users: BTreeSet<String> = scores.iter().map(|score| score.author.name.to_lowercase()).collect();
-    let is_team = |owner: &str| owner.strip_prefix("group-").is_some_and(|n| n.parse::<u32>().is_ok());
+    let users: BTreeSet<String> = scores
+        .iter()
+        .map(|score| score.author.name.to_lowercase())
+        .collect();
+    let is_team = |owner: &str| {
+        owner
+            .strip_prefix("group-")
+            .is_some_and(|n| n.parse::<u32>().is_ok())
+    };
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for clone in clones {
-        for (prefix, owner) in clone.match_indices('-').skip(1).map(|(at, _)| clone.split_at(at + 1)) {
+        for (prefix, owner) in clone
+            .match_indices('-')
+            .skip(1)
+            .map(|(at, _)| clone.split_at(at + 1))
+        {
             if users.contains(owner) || is_team(owner) {
                 *counts.entry(prefix).or_default() += 1;
             }
@@ -205,7 +235,9 @@ fn head(tree: &Tree, clone: &str) -> Option<String> {
     read(branch).or_else(|| {
         let packed = read("packed-refs")?;
         let mut lines = packed.lines().filter_map(|line| line.split_once(' '));
-        lines.find(|(_, name)| *name == branch).map(|(id, _)| id.to_owned())
+        lines
+            .find(|(_, name)| *name == branch)
+            .map(|(id, _)| id.to_owned())
     })
 }
 

@@ -14,10 +14,13 @@ pub(super) const METADATA: &str = "submission_metadata.yml";
 
 /// Returns the uploads by folder name, without their parts.
 pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Found>> {
-    let documents = YamlLoader::load_from_str(&without_results(reader)?).map_err(io::Error::other)?;
+    let documents =
+        YamlLoader::load_from_str(&without_results(reader)?).map_err(io::Error::other)?;
     let table = documents.first().and_then(Yaml::as_hash);
     let mut uploads = BTreeMap::new();
-    for (folder, fields) in table.ok_or_else(|| io::Error::other("expected a table of submissions"))? {
+    for (folder, fields) in
+        table.ok_or_else(|| io::Error::other("expected a table of submissions"))?
+    {
         let name = text(folder);
         let author = |person: &Yaml| Author {
             name: text(&person[":name"]),
@@ -35,9 +38,12 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Fou
             .map(author)
             .collect();
         let created = time::parse_instant(&text(&fields[":created_at"]));
-        let created = created.ok_or_else(|| io::Error::other(format!("{name} has no valid `:created_at`")))?;
+        let created = created
+            .ok_or_else(|| io::Error::other(format!("{name} has no valid `:created_at`")))?;
         let history = fields[":history"].as_vec().into_iter().flatten();
-        let mut history: Vec<Timestamp> = history.filter_map(|time| time::parse_instant(&text(time))).collect();
+        let mut history: Vec<Timestamp> = history
+            .filter_map(|time| time::parse_instant(&text(time)))
+            .collect();
         history.retain(|time| *time != created);
         history.sort();
         if !authors.is_empty() {

@@ -9,8 +9,15 @@ pub(in crate::cohort) fn parse(platform: Platform, entry: &str, is_dir: bool) ->
     match (platform, is_dir) {
         (Platform::Moodle, _) => moodle(entry, is_dir),
         (Platform::Canvas, false) => canvas(entry),
-        (Platform::Folders | Platform::Gradescope, true) => Some(found(entry, entry, "", Some((entry, "")))),
-        (Platform::Folders, false) => Some(found(entry, archive::stem(entry)?, "", Some((entry, entry)))),
+        (Platform::Folders | Platform::Gradescope, true) => {
+            Some(found(entry, entry, "", Some((entry, ""))))
+        }
+        (Platform::Folders, false) => Some(found(
+            entry,
+            archive::stem(entry)?,
+            "",
+            Some((entry, entry)),
+        )),
         _ => None,
     }
 }
@@ -18,11 +25,18 @@ pub(in crate::cohort) fn parse(platform: Platform, entry: &str, is_dir: bool) ->
 /// `Full Name_123_assignsubmission_file[_][FILE]`. The default group has no number.
 fn moodle(entry: &str, is_dir: bool) -> Option<Found> {
     let (owner, rest) = entry.split_once("_assignsubmission_")?;
-    let numbered = owner.rsplit_once('_').filter(|(_, id)| id.is_empty() || is_number(id));
+    let numbered = owner
+        .rsplit_once('_')
+        .filter(|(_, id)| id.is_empty() || is_number(id));
     let (name, id) = numbered.unwrap_or((owner, ""));
     let (plugin, file) = rest.split_once('_').unwrap_or((rest, ""));
     let part = (plugin == "file").then_some((entry, if is_dir { "" } else { file }));
-    Some(found(&format!("{owner}_assignsubmission_file"), name, id, part))
+    Some(found(
+        &format!("{owner}_assignsubmission_file"),
+        name,
+        id,
+        part,
+    ))
 }
 
 /// `name[_LATE]_USER_FILEID_FILE` or `[LATE_]anon_USER_FILEID_FILE`. Text and links have no file
@@ -101,16 +115,36 @@ mod tests {
     fn names_yield_the_author_and_the_file() {
         use Platform::{Canvas, Moodle};
         for (platform, entry, expected) in [
-            (Moodle, "Ada Example_12_assignsubmission_file/", "Ada Example|12|"),
-            (Moodle, "Ada Example_12_assignsubmission_file_/", "Ada Example|12|"),
+            (
+                Moodle,
+                "Ada Example_12_assignsubmission_file/",
+                "Ada Example|12|",
+            ),
+            (
+                Moodle,
+                "Ada Example_12_assignsubmission_file_/",
+                "Ada Example|12|",
+            ),
             (
                 Moodle,
                 "Ada Example_12_assignsubmission_file_my_1.zip",
                 "Ada Example|12|my_1.zip",
             ),
-            (Moodle, "Default group_assignsubmission_file/", "Default group||"),
-            (Moodle, "Participant_7_assignsubmission_onlinetext/", "Participant|7|-"),
-            (Canvas, "exampleada_LATE_101_9001_hw.zip", "exampleada|101|hw.zip"),
+            (
+                Moodle,
+                "Default group_assignsubmission_file/",
+                "Default group||",
+            ),
+            (
+                Moodle,
+                "Participant_7_assignsubmission_onlinetext/",
+                "Participant|7|-",
+            ),
+            (
+                Canvas,
+                "exampleada_LATE_101_9001_hw.zip",
+                "exampleada|101|hw.zip",
+            ),
             (
                 Canvas,
                 "de_exemplezoé_101_9001_2027_01_hw.zip",
@@ -121,8 +155,14 @@ mod tests {
             (Canvas, "exampleada_7_link.html", "exampleada|7|-"),
         ] {
             let found = parse(platform, entry.trim_end_matches('/'), entry.ends_with('/')).unwrap();
-            let (author, file) = (&found.authors[0], found.parts.first().map_or("-", |part| &part.file));
-            assert_eq!(format!("{}|{}|{file}", author.name, author.lms_id), expected);
+            let (author, file) = (
+                &found.authors[0],
+                found.parts.first().map_or("-", |part| &part.file),
+            );
+            assert_eq!(
+                format!("{}|{}|{file}", author.name, author.lms_id),
+                expected
+            );
             assert_eq!(found.late, entry.contains("LATE"));
         }
     }

@@ -47,7 +47,9 @@ fn open(files: &[(&str, &[u8])]) -> (tempfile::TempDir, Input) {
 /// Returns the attempts of the only upload, and the code of each with `+` between exercises.
 fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
     let exercise = |id: &str| {
-        let text = format!("id = '{id}'\ntitle = 'T'\nsummary = 'S'\nentry = 'src/lib.rs'\nrequirement = []");
+        let text = format!(
+            "id = '{id}'\ntitle = 'T'\nsummary = 'S'\nentry = 'src/lib.rs'\nrequirement = []"
+        );
         (id.parse().unwrap(), toml::from_str(&text).unwrap())
     };
     let (_dir, input) = open(files);
@@ -56,14 +58,21 @@ fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
         LoadOutcome::Received(sources) => sources.files.values().cloned().collect::<String>(),
         LoadOutcome::Malformed(_) => "malformed".to_owned(),
     };
-    let loaded = input.load(&input.uploads[0], &["ex00", "ex01"].map(exercise).into(), &[]);
+    let loaded = input.load(
+        &input.uploads[0],
+        &["ex00", "ex01"].map(exercise).into(),
+        &[],
+    );
     let show = |(found, submission): Loaded| {
         let codes: Vec<String> = submission.unwrap().exercises.values().map(code).collect();
         (found, codes.join("+"))
     };
     let (found, codes): (Vec<Found>, _) = loaded.unwrap().into_iter().map(show).unzip();
     let is_ordered = found.is_sorted_by(|a, b| a.sequence < b.sequence);
-    assert_eq!(is_ordered, !concerns(&found[0]).contains(&Concern::Conflict));
+    assert_eq!(
+        is_ordered,
+        !concerns(&found[0]).contains(&Concern::Conflict)
+    );
     (found, codes)
 }
 
@@ -73,9 +82,16 @@ fn concerns(found: &Found) -> Vec<Concern> {
 
 #[test]
 fn canvas_files_are_attempts_in_the_order_of_their_ids() {
-    for names in [["ex00.zip", "ex00-1.zip"], ["z.zip", "a.zip"], ["hw.zip", "hw.zip"]] {
+    for names in [
+        ["ex00.zip", "ex00-1.zip"],
+        ["z.zip", "a.zip"],
+        ["hw.zip", "hw.zip"],
+    ] {
         let (found, codes) = attempts(&[
-            (&format!("exampleada_101_999_{}", names[0]), &work("ex00", "first")),
+            (
+                &format!("exampleada_101_999_{}", names[0]),
+                &work("ex00", "first"),
+            ),
             (
                 &format!("exampleada_LATE_101_1000_{}", names[1]),
                 &work("ex00", "second"),
@@ -90,9 +106,15 @@ fn canvas_files_are_attempts_in_the_order_of_their_ids() {
 #[test]
 fn archives_of_different_exercises_are_one_attempt() {
     let (first, other, fix) = (work("ex00", "a"), work("ex01", "b"), work("ex00", "c"));
-    let mut files = vec![("ada_101_901_hw-1.zip", &first[..]), ("ada_101_902_hw-2.zip", &other)];
+    let mut files = vec![
+        ("ada_101_901_hw-1.zip", &first[..]),
+        ("ada_101_902_hw-2.zip", &other),
+    ];
     let (found, codes) = attempts(&files);
-    assert_eq!((codes, concerns(&found[0])), (vec!["a+b".to_owned()], vec![]));
+    assert_eq!(
+        (codes, concerns(&found[0])),
+        (vec!["a+b".to_owned()], vec![])
+    );
     files.push(("ada_101_950_fix.zip", &fix));
     assert_eq!(attempts(&files).1, ["a+b", "c+b"]);
 }
@@ -146,13 +168,22 @@ fn versions_without_times_are_a_conflict() {
 
 #[test]
 fn backups_and_identical_copies_are_no_attempts() {
-    let (found, codes) = attempts(&[("ada/ex00/src/lib.rs", b"new"), ("ada/ex00-old/src/lib.rs", b"old")]);
+    let (found, codes) = attempts(&[
+        ("ada/ex00/src/lib.rs", b"new"),
+        ("ada/ex00-old/src/lib.rs", b"old"),
+    ]);
     assert_eq!(
         (codes, concerns(&found[0])),
         (vec!["new".to_owned()], vec![Concern::Attempts])
     );
-    let (found, codes) = attempts(&[("ada/a/ex00/src/lib.rs", b"same"), ("ada/b/ex00/src/lib.rs", b"same")]);
-    assert_eq!((codes, concerns(&found[0])), (vec!["same".to_owned()], vec![]));
+    let (found, codes) = attempts(&[
+        ("ada/a/ex00/src/lib.rs", b"same"),
+        ("ada/b/ex00/src/lib.rs", b"same"),
+    ]);
+    assert_eq!(
+        (codes, concerns(&found[0])),
+        (vec!["same".to_owned()], vec![])
+    );
 }
 
 #[test]
@@ -178,7 +209,10 @@ submission_5:
             ("submission_5/ex00/src/lib.rs", b""),
         ]);
         assert_eq!(concerns(&found[0]), expected);
-        assert_eq!(found[0].unexported, [format!("2027-01-0{day}T20:00Z").parse().unwrap()]);
+        assert_eq!(
+            found[0].unexported,
+            [format!("2027-01-0{day}T20:00Z").parse().unwrap()]
+        );
     }
 }
 
@@ -190,7 +224,10 @@ fn only_the_output_directory_is_skipped_without_a_word() {
         (".bob/ex00/src/lib.rs", b""),
         (".git/HEAD", b""),
     ]);
-    assert_eq!(Vec::from_iter(input.uploads.iter().map(|found| &found.name)), ["ada"]);
+    assert_eq!(
+        Vec::from_iter(input.uploads.iter().map(|found| &found.name)),
+        ["ada"]
+    );
     assert_eq!(input.ignored, [".bob"]);
     let (_dir, input) = open(&[
         (".NET_3_assignsubmission_file/a", b""),
@@ -213,36 +250,56 @@ fn score(username: &str, owner: &str, day: u8, commit: &str) -> String {
 /// Describes each student of a download by ID, name, team, upload, day of submission and concerns.
 fn classroom(files: &[(&str, &str)], roster: Option<&str>) -> Vec<String> {
     let files = Vec::from_iter(files.iter().map(|(name, text)| (*name, text.as_bytes())));
-    let [from_folder, from_zip] = [open(&files), open(&[("download.zip", &zip(&files))])].map(|(_dir, input)| {
-        assert_eq!((input.platform, input.ignored.len()), (Platform::Classroom50, 0));
-        let upload = |found: &Found| crate::cohort::Upload {
-            name: found.name.clone(),
-            found: found.clone(),
-            ..Default::default()
-        };
-        let uploads = Vec::from_iter(input.uploads.iter().map(upload));
-        let roster = roster.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
-        let roster = roster.or(input.roster().unwrap()).unwrap();
-        assert_eq!(roster.warnings, [""; 0]);
-        let describe = |student: Student| {
-            let found = student.attempts.first().map(|attempt| &uploads[attempt.upload].found);
-            let upload = found.map_or("-", |found| if found.parts.is_empty() { "lost" } else { &found.name });
-            let time = found.and_then(|found| found.submitted_at);
-            let day = time.map(|time| time.strftime("%d").to_string()).unwrap_or_default();
-            let concerns = String::from_iter(student.attention.iter().map(|item| item.concern.to_string()));
-            let fields = [
-                student.id.as_str(),
-                &student.name,
-                &student.team,
-                upload,
-                &day,
-                &concerns,
-            ];
-            fields.join("|").replace("ds-2027-hw-1-", "*")
-        };
-        let students = crate::cohort::matching::students(&uploads, Some(&roster));
-        Vec::from_iter(students.into_iter().map(describe))
-    });
+    let [from_folder, from_zip] =
+        [open(&files), open(&[("download.zip", &zip(&files))])].map(|(_dir, input)| {
+            assert_eq!(
+                (input.platform, input.ignored.len()),
+                (Platform::Classroom50, 0)
+            );
+            let upload = |found: &Found| crate::cohort::Upload {
+                name: found.name.clone(),
+                found: found.clone(),
+                ..Default::default()
+            };
+            let uploads = Vec::from_iter(input.uploads.iter().map(upload));
+            let roster = roster.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
+            let roster = roster.or(input.roster().unwrap()).unwrap();
+            assert_eq!(roster.warnings, [""; 0]);
+            let describe = |student: Student| {
+                let found = student
+                    .attempts
+                    .first()
+                    .map(|attempt| &uploads[attempt.upload].found);
+                let upload = found.map_or("-", |found| {
+                    if found.parts.is_empty() {
+                        "lost"
+                    } else {
+                        &found.name
+                    }
+                });
+                let time = found.and_then(|found| found.submitted_at);
+                let day = time
+                    .map(|time| time.strftime("%d").to_string())
+                    .unwrap_or_default();
+                let concerns = String::from_iter(
+                    student
+                        .attention
+                        .iter()
+                        .map(|item| item.concern.to_string()),
+                );
+                let fields = [
+                    student.id.as_str(),
+                    &student.name,
+                    &student.team,
+                    upload,
+                    &day,
+                    &concerns,
+                ];
+                fields.join("|").replace("ds-2027-hw-1-", "*")
+            };
+            let students = crate::cohort::matching::students(&uploads, Some(&roster));
+            Vec::from_iter(students.into_iter().map(describe))
+        });
     assert_eq!(from_folder, from_zip);
     from_folder
 }
@@ -264,7 +321,10 @@ fn classroom50_clones_get_their_owners_and_the_time_of_their_commit() {
         ("ds-2027-hw-1-ada/.git/HEAD", "ref: refs/heads/main\n"),
         ("ds-2027-hw-1-ada/.git/refs/heads/main", "aaaaaa2000\n"),
         ("ds-2027-hw-1-x-ada/.git/HEAD", "ref: refs/heads/main\n"),
-        ("ds-2027-hw-1-x-ada/.git/packed-refs", "bbbbbb1000 refs/heads/main\n"),
+        (
+            "ds-2027-hw-1-x-ada/.git/packed-refs",
+            "bbbbbb1000 refs/heads/main\n",
+        ),
         ("ds-2027-hw-1-cy/.git/HEAD", "cccccc2000\n"),
     ];
     assert_eq!(
@@ -278,7 +338,10 @@ fn classroom50_clones_get_their_owners_and_the_time_of_their_commit() {
         ]
     );
     // An `id` that equals a username is not enough if the address differs.
-    let own = classroom(&files, Some("id,email\ns1,ADA@example.org\ncy,other@example.org"));
+    let own = classroom(
+        &files,
+        Some("id,email\ns1,ADA@example.org\ncy,other@example.org"),
+    );
     assert!(
         own.contains(&"s1|||*ada|20|".to_owned()) && own.contains(&"cy|||-||doubtful".to_owned()),
         "{own:?}"
@@ -287,8 +350,16 @@ fn classroom50_clones_get_their_owners_and_the_time_of_their_commit() {
 
 #[test]
 fn classroom50_teams_follow_from_the_scores_and_staff_are_left_out() {
-    let lines = [("ada", "group-1"), ("bob", "group-1"), ("cy", "cy"), ("dee", "cy")];
-    let scores = SCORES.to_owned() + &lines.map(|(user, owner)| score(user, owner, 10, "aaaaaa1")).concat();
+    let lines = [
+        ("ada", "group-1"),
+        ("bob", "group-1"),
+        ("cy", "cy"),
+        ("dee", "cy"),
+    ];
+    let scores = SCORES.to_owned()
+        + &lines
+            .map(|(user, owner)| score(user, owner, 10, "aaaaaa1"))
+            .concat();
     let files = [
         ("scores.csv", scores.as_str()),
         ("ds-2027-hw-1-group-1/README.md", ""),

@@ -110,14 +110,20 @@ impl Tree {
             for (path, (_, is_dir)) in zip.below(&folder) {
                 let mut parts = path.iter();
                 if let Some(name) = parts.next() {
-                    entries.insert(name.to_string_lossy().into(), is_dir || parts.next().is_some());
+                    entries.insert(
+                        name.to_string_lossy().into(),
+                        is_dir || parts.next().is_some(),
+                    );
                 }
             }
         } else {
             for entry in fs::read_dir(folder)? {
                 let entry = entry?;
                 if self.output.is_none() || entry.path().canonicalize().ok() != self.output {
-                    entries.insert(entry.file_name().to_string_lossy().into(), !entry.path().is_file());
+                    entries.insert(
+                        entry.file_name().to_string_lossy().into(),
+                        !entry.path().is_file(),
+                    );
                 }
             }
         }
@@ -126,13 +132,19 @@ impl Tree {
     }
 
     /// Passes the contents of a file to `parse`.
-    pub fn read<T>(&self, file: &str, parse: fn(&mut dyn BufRead) -> io::Result<T>) -> io::Result<T> {
+    pub fn read<T>(
+        &self,
+        file: &str,
+        parse: fn(&mut dyn BufRead) -> io::Result<T>,
+    ) -> io::Result<T> {
         let path = self.root.join(file);
         let Some(zip) = &self.zip else {
             return parse(&mut BufReader::new(File::open(path)?));
         };
         let (index, _) = zip.entries.get(&path).ok_or(io::ErrorKind::NotFound)?;
-        parse(&mut BufReader::new(zip.archive.borrow_mut().by_index(*index)?))
+        parse(&mut BufReader::new(
+            zip.archive.borrow_mut().by_index(*index)?,
+        ))
     }
 
     /// Returns, for each file at the top of an upload, a number that grows with its time in the zip.
@@ -144,10 +156,16 @@ impl Tree {
         for part in parts {
             for (path, (index, _)) in zip.below(&self.root.join(&part.entry)) {
                 let mut archive = zip.archive.borrow_mut();
-                let time = archive.by_index_raw(index).ok().and_then(|entry| entry.last_modified());
-                if let (Some(name), Some(time)) = (Path::new(&part.file).join(path).iter().next(), time) {
+                let time = archive
+                    .by_index_raw(index)
+                    .ok()
+                    .and_then(|entry| entry.last_modified());
+                if let (Some(name), Some(time)) =
+                    (Path::new(&part.file).join(path).iter().next(), time)
+                {
                     let latest: &mut u64 = times.entry(name.to_string_lossy().into()).or_default();
-                    *latest = (*latest).max((u64::from(time.datepart()) << 16) | u64::from(time.timepart()));
+                    *latest = (*latest)
+                        .max((u64::from(time.datepart()) << 16) | u64::from(time.timepart()));
                 }
             }
         }
@@ -169,11 +187,18 @@ impl Tree {
                 let files = zip
                     .below(&entry)
                     .map(|(path, (index, _))| (index, Path::new(file).join(path)));
-                archive::extract_entries(&mut zip.archive.borrow_mut(), files, &folder, &mut budget)?;
+                archive::extract_entries(
+                    &mut zip.archive.borrow_mut(),
+                    files,
+                    &folder,
+                    &mut budget,
+                )?;
             } else if fs::metadata(&entry)?.len() > budget.written_bytes {
                 return Err(ArchiveError::TooLarge);
             } else {
-                budget.written_bytes = budget.written_bytes.saturating_sub(fs::copy(entry, folder.join(file))?);
+                budget.written_bytes = budget
+                    .written_bytes
+                    .saturating_sub(fs::copy(entry, folder.join(file))?);
             }
         }
         Ok((folder, Some(scratch)))

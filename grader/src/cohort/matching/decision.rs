@@ -40,10 +40,16 @@ pub(super) struct Decision {
 
 /// Decides each claim.
 pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> Vec<Decision> {
-    let is_default_group =
-        |claim: &Claim<'_>| matches!(claim, Claim::Author(Platform::Moodle, author) if author.lms_id.is_empty());
-    let has_groups = candidates.iter().any(|line| line.has_team) || claims.iter().any(is_default_group);
-    let decide = |claim: &Claim<'_>| decide(*claim, &evidence::weigh(*claim, candidates, has_groups), candidates);
+    let is_default_group = |claim: &Claim<'_>| matches!(claim, Claim::Author(Platform::Moodle, author) if author.lms_id.is_empty());
+    let has_groups =
+        candidates.iter().any(|line| line.has_team) || claims.iter().any(is_default_group);
+    let decide = |claim: &Claim<'_>| {
+        decide(
+            *claim,
+            &evidence::weigh(*claim, candidates, has_groups),
+            candidates,
+        )
+    };
     let mut decisions: Vec<Decision> = claims.iter().map(decide).collect();
 
     // A name proves nothing if two different authors of one platform lead to the same owner.
@@ -56,7 +62,9 @@ pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> 
     }
     for indices in by_owner.values() {
         for &index in indices {
-            let is_contested = indices.iter().any(|other| are_rivals(claims[index], claims[*other]));
+            let is_contested = indices
+                .iter()
+                .any(|other| are_rivals(claims[index], claims[*other]));
             if is_contested && decisions[index].outcome != Ok(Basis::Id) {
                 decisions[index].outcome = Err(Doubt::Namesakes);
             }
@@ -73,15 +81,18 @@ fn are_rivals(a: Claim<'_>, b: Claim<'_>) -> bool {
 }
 
 fn decide(claim: Claim<'_>, fits: &[Fit], candidates: &[Candidate<'_>]) -> Decision {
-    let select =
-        |keep: &dyn Fn(&Fit) -> bool| -> Vec<usize> { (0..fits.len()).filter(|at| keep(&fits[*at])).collect() };
+    let select = |keep: &dyn Fn(&Fit) -> bool| -> Vec<usize> {
+        (0..fits.len()).filter(|at| keep(&fits[*at])).collect()
+    };
     let persons = |least| select(&|fit| fit.person >= least);
     let members = |least| select(&|fit| fit.team >= least);
     let team_of = |at: &usize| candidates[*at].student.team.as_str();
     // A team and its member are the same owner, since members share their uploads.
     let are_with = |lines: &[usize], at: usize| {
         let mut lines = lines.iter();
-        lines.all(|other| *other == at || (candidates[at].has_team && team_of(other) == team_of(&at)))
+        lines.all(|other| {
+            *other == at || (candidates[at].has_team && team_of(other) == team_of(&at))
+        })
     };
     let platform = match claim {
         Claim::Author(platform, _) => Some(platform),
@@ -97,8 +108,11 @@ fn decide(claim: Claim<'_>, fits: &[Fit], candidates: &[Candidate<'_>]) -> Decis
     let identified = persons(Evidence::Id);
     if let [at] = identified[..] {
         // Only in a folder's name can an identifier be confused with somebody's name.
-        let rivals = select(&|fit| fit.person == Evidence::Rival || (is_folder && fit.person == Evidence::Name));
-        let may_be_team = platform != Some(Platform::Canvas) && !are_with(&members(Evidence::Rival), at);
+        let rivals = select(&|fit| {
+            fit.person == Evidence::Rival || (is_folder && fit.person == Evidence::Name)
+        });
+        let may_be_team =
+            platform != Some(Platform::Canvas) && !are_with(&members(Evidence::Rival), at);
         if rivals.is_empty() && !may_be_team {
             return sure(Basis::Id, identified);
         }
@@ -125,9 +139,15 @@ fn suggest(fits: &[Fit], candidates: &[Candidate<'_>]) -> Decision {
         Evidence::Name => Evidence::Similar,
         other => other.clamp(Evidence::Part(0), Evidence::Rival),
     };
-    let lines: Vec<usize> = (0..fits.len()).filter(|at| strength(*at) >= least).collect();
-    let (members, persons): (Vec<usize>, Vec<usize>) = lines.iter().partition(|at| fits[**at].team >= least);
-    let teams: BTreeSet<&str> = members.iter().map(|at| candidates[*at].student.team.as_str()).collect();
+    let lines: Vec<usize> = (0..fits.len())
+        .filter(|at| strength(*at) >= least)
+        .collect();
+    let (members, persons): (Vec<usize>, Vec<usize>) =
+        lines.iter().partition(|at| fits[**at].team >= least);
+    let teams: BTreeSet<&str> = members
+        .iter()
+        .map(|at| candidates[*at].student.team.as_str())
+        .collect();
     let doubt = match (persons.len(), teams.len()) {
         (0, 0) => Doubt::Unknown,
         (0, 1) if !candidates[members[0]].has_team => Doubt::Placeholder,

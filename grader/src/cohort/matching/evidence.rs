@@ -101,12 +101,22 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
     let lines = candidates.iter();
     match claim {
         Claim::Author(Platform::Folders, author) => {
-            let forms = [author.name.clone(), author.name.to_lowercase(), fold(&author.name)];
+            let forms = [
+                author.name.clone(),
+                author.name.to_lowercase(),
+                fold(&author.name),
+            ];
             lines.map(|line| folder(&forms, line)).collect()
         }
         Claim::Author(Platform::Classroom50, author) => {
-            let forms = [author.name.clone(), author.name.to_lowercase(), fold(&author.name)];
-            lines.map(|line| classroom50(author, &forms, line)).collect()
+            let forms = [
+                author.name.clone(),
+                author.name.to_lowercase(),
+                fold(&author.name),
+            ];
+            lines
+                .map(|line| classroom50(author, &forms, line))
+                .collect()
         }
         Claim::Author(Platform::Moodle, author) => {
             // Versions before 4.1 write `Group-Full Name` for each member.
@@ -116,16 +126,23 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
                 .chain(starts)
                 .map(|at| fold(&author.name[at..]))
                 .collect();
-            lines.map(|line| moodle(author, &endings, line, has_groups)).collect()
+            lines
+                .map(|line| moodle(author, &endings, line, has_groups))
+                .collect()
         }
         Claim::Author(Platform::Canvas, author) => {
             let readings = [author].into_iter().chain(&author.alternatives);
-            let readings: Vec<_> = readings.map(|reading| (reading, fold(&reading.name))).collect();
+            let readings: Vec<_> = readings
+                .map(|reading| (reading, fold(&reading.name)))
+                .collect();
             let is_named = |line: &Candidate<'_>| {
-                (line.has_team && line.canvas_team == author.name) || line.has_name_like(&readings[0].1)
+                (line.has_team && line.canvas_team == author.name)
+                    || line.has_name_like(&readings[0].1)
             };
             let is_known = lines.clone().any(is_named);
-            lines.map(|line| canvas(&readings, line, is_known)).collect()
+            lines
+                .map(|line| canvas(&readings, line, is_known))
+                .collect()
         }
         Claim::Author(Platform::Gradescope, author) => {
             let student = author.to_student(Platform::Gradescope);
@@ -165,12 +182,19 @@ fn folder([name, lower, folded]: &[String; 3], line: &Candidate<'_>) -> Fit {
     let is_id = ids().any(|id| same(name, &id[0]) || (name.contains('@') && *lower == id[1]));
     let is_id_but_for_case = ids().any(|id| same(lower, &id[1]));
     let is_like_id = ids().any(|id| same(folded, &id[2]));
-    let is_mailbox = student.email.split_once('@').is_some_and(|(user, _)| same(name, user));
-    let part = |text: &str| names::contains_words(lower, text).then_some(Evidence::Part(text.len()));
+    let is_mailbox = student
+        .email
+        .split_once('@')
+        .is_some_and(|(user, _)| same(name, user));
+    let part =
+        |text: &str| names::contains_words(lower, text).then_some(Evidence::Part(text.len()));
     let person = first([
         (is_id, Evidence::Id),
         (same(name, &student.name), Evidence::Name),
-        (is_id_but_for_case || same(lower, &line.lower_name), Evidence::Rival),
+        (
+            is_id_but_for_case || same(lower, &line.lower_name),
+            Evidence::Rival,
+        ),
         (
             is_like_id || is_mailbox || line.has_name_like(folded),
             Evidence::Similar,
@@ -187,7 +211,11 @@ fn folder([name, lower, folded]: &[String; 3], line: &Candidate<'_>) -> Fit {
         .filter_map(|id| part(id));
     Fit {
         person: parts.fold(person, Evidence::max),
-        team: team.max(part(&line.lower_team).filter(|_| line.has_team).unwrap_or_default()),
+        team: team.max(
+            part(&line.lower_team)
+                .filter(|_| line.has_team)
+                .unwrap_or_default(),
+        ),
     }
 }
 
@@ -198,12 +226,18 @@ fn classroom50(author: &Author, forms: &[String; 3], line: &Candidate<'_>) -> Fi
     let emails = [&author.email, &student.email].map(|email| email.to_lowercase());
     let is_listed = student.lms_platform == Platform::Classroom50 && !student.lms_id.is_empty();
     let person = if is_listed {
-        first([(student.lms_id.eq_ignore_ascii_case(&author.name), Evidence::Id)])
+        first([(
+            student.lms_id.eq_ignore_ascii_case(&author.name),
+            Evidence::Id,
+        )])
     } else {
         let has_username = line.identifiers.iter().any(|id| same(&forms[1], &id[1]));
         first([
             (same(&emails[0], &emails[1]), Evidence::Id),
-            (has_username && !differ(&emails[0], &emails[1]), Evidence::Id),
+            (
+                has_username && !differ(&emails[0], &emails[1]),
+                Evidence::Id,
+            ),
         ])
     };
     Fit {
@@ -239,7 +273,9 @@ fn moodle(author: &Author, endings: &[String], line: &Candidate<'_>, has_groups:
         ]),
         team: first([
             (
-                line.moodle_teams.iter().any(|team| same(&author.name, team)),
+                line.moodle_teams
+                    .iter()
+                    .any(|team| same(&author.name, team)),
                 Evidence::Name,
             ),
             (same(folded, &line.folded_team), Evidence::Similar),
@@ -259,7 +295,10 @@ fn canvas(readings: &[(&Author, String)], line: &Candidate<'_>, is_known: bool) 
             continue;
         }
         let has_number = same(number, &author.lms_id);
-        let (is_alike, is_team) = (line.has_name_like(folded), same(&author.name, &line.canvas_team));
+        let (is_alike, is_team) = (
+            line.has_name_like(folded),
+            same(&author.name, &line.canvas_team),
+        );
         let is_plain = readings.len() == 1;
         fit.person = fit.person.max(first([
             (
@@ -301,12 +340,14 @@ fn person(other: &Student, folded: &str, line: &Candidate<'_>, is_known: bool) -
         let mut ids = student.identifiers.iter();
         ids.any(|id| id.contains(|c: char| c.is_ascii_digit()) && !id.contains('@'))
     };
-    let other_number = differ(number, &other.lms_id) || (!has_id && is_numbered(student) && is_numbered(other));
+    let other_number =
+        differ(number, &other.lms_id) || (!has_id && is_numbered(student) && is_numbered(other));
     let other_email = !has_email && differ(&student.email, &other.email);
     let is_alike = line.has_name_like(folded);
     let other_name = !is_alike && differ(&student.name, &other.name);
     // Under another name, the number may be a Moodle group's or another platform's.
-    let is_trusted = !other_name || matches!(other.lms_platform, Platform::Canvas | Platform::Gradescope);
+    let is_trusted =
+        !other_name || matches!(other.lms_platform, Platform::Canvas | Platform::Gradescope);
     let is_identified = has_id || (has_number && is_trusted);
     first([
         (has_email && !(other_number && other_name), Evidence::Id),

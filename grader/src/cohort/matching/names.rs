@@ -31,7 +31,10 @@ pub fn is_placeholder(team: &str) -> bool {
     let folded = fold(team);
     let is_negation = NEGATIONS.0.split(' ').any(|word| folded.starts_with(word))
         && NEGATIONS.1.split(' ').any(|word| folded.ends_with(word));
-    folded.is_empty() || is_negation || is_default_group(team) || PLACEHOLDERS.split(' ').any(|word| word == folded)
+    folded.is_empty()
+        || is_negation
+        || is_default_group(team)
+        || PLACEHOLDERS.split(' ').any(|word| word == folded)
 }
 
 /// Returns whether `team` is Moodle's group of all students who have none.
@@ -47,7 +50,10 @@ pub fn moodle_person(name: &str) -> String {
 
 /// Returns the forms of a group's name in a Moodle download. Moodle 5 escapes it for HTML first.
 pub fn moodle_group(name: &str) -> [String; 2] {
-    let escaped = name.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    let escaped = name
+        .replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;");
     [moodle_person(&escaped), moodle_person(name)]
 }
 
@@ -69,6 +75,7 @@ pub fn canvas_person(name: &str) -> String {
 pub fn contains_words(name: &str, part: &str) -> bool {
     !part.is_empty()
         && name.match_indices(part).any(|(at, _)| {
-            !name[..at].ends_with(char::is_alphanumeric) && !name[at + part.len()..].starts_with(char::is_alphanumeric)
+            !name[..at].ends_with(char::is_alphanumeric)
+                && !name[at + part.len()..].starts_with(char::is_alphanumeric)
         })
 }

@@ -106,14 +106,15 @@ fn worlds() -> impl Strategy<Value = World> {
     );
     (select(PLATFORMS), people, any::<bool>(), any::<[bool; 3]>()).prop_map(
         |(platform, (ids, numbers, traits, teams), by_groups, columns)| {
-            let person = |(at, (name, team, is_listed, habit)): (usize, (_, usize, bool, _))| Person {
-                id: ids[at],
-                name,
-                number: numbers[at],
-                team: teams[team],
-                is_listed: is_listed || at == 0,
-                habit,
-            };
+            let person =
+                |(at, (name, team, is_listed, habit)): (usize, (_, usize, bool, _))| Person {
+                    id: ids[at],
+                    name,
+                    number: numbers[at],
+                    team: teams[team],
+                    is_listed: is_listed || at == 0,
+                    habit,
+                };
             World {
                 platform,
                 people: traits.into_iter().enumerate().map(person).collect(),
@@ -131,7 +132,9 @@ fn moodle_name(name: &str, is_group: bool) -> String {
 
 fn sortable(name: &str) -> String {
     name.rsplit_once(' ')
-        .map_or(name.to_owned(), |(given, family)| format!("{family}, {given}"))
+        .map_or(name.to_owned(), |(given, family)| {
+            format!("{family}, {given}")
+        })
 }
 
 fn canvas_name(name: &str) -> String {
@@ -164,7 +167,13 @@ impl World {
     }
 
     fn roster(&self, confirm: impl Fn(&Person) -> String) -> String {
-        let line = |person| format!("\n\"{}\",\"{}\"", self.cells(person).join("\",\""), confirm(person));
+        let line = |person| {
+            format!(
+                "\n\"{}\",\"{}\"",
+                self.cells(person).join("\",\""),
+                confirm(person)
+            )
+        };
         "id,name,email,lms_id,team,upload".to_owned() + &self.listed().map(line).collect::<String>()
     }
 
@@ -204,7 +213,14 @@ impl World {
             }
             Platform::Moodle if self.by_groups => ("Default group".to_owned(), String::new(), true),
             Platform::Moodle => {
-                let name = moodle_name(if habit == 0 { "Participant" } else { person.name }, false);
+                let name = moodle_name(
+                    if habit == 0 {
+                        "Participant"
+                    } else {
+                        person.name
+                    },
+                    false,
+                );
                 (format!("{name}_{number}"), name, false)
             }
             Platform::Canvas => {
@@ -214,17 +230,30 @@ impl World {
                     sortable(person.name)
                 });
                 let file = ["hw.zip", "2027_hw.zip"][habit % 2];
-                (format!("{name}_{number}_{}_{file}", 9000 + number), name, has_numbers)
+                (
+                    format!("{name}_{number}_{}_{file}", 9000 + number),
+                    name,
+                    has_numbers,
+                )
             }
             Platform::Gradescope => {
-                let sid = if habit.is_multiple_of(2) { number + 500 } else { number }.to_string();
+                let sid = if habit.is_multiple_of(2) {
+                    number + 500
+                } else {
+                    number
+                }
+                .to_string();
                 let sid = if habit < 4 { &sid } else { "" };
                 let sid = if person.id.parse::<u32>().is_ok() && habit == 1 {
                     person.id
                 } else {
                     sid
                 };
-                let entry = format!("submission_{number}={},{sid},{}", person.name, person.email());
+                let entry = format!(
+                    "submission_{number}={},{sid},{}",
+                    person.name,
+                    person.email()
+                );
                 (entry, person.name.to_owned(), has_emails)
             }
         }
@@ -233,12 +262,19 @@ impl World {
     /// Returns the uploads, each with the people whose work it is.
     fn download(&self) -> (Vec<Upload>, Vec<Vec<&Person>>) {
         let (mut uploads, mut authors) = (Vec::<Upload>::new(), Vec::new());
-        for (person, habit) in self.people.iter().filter_map(|person| Some((person, person.habit?))) {
-            let is_author = |other: &&Person| other.id == person.id || (person.has_team() && other.team == person.team);
+        for (person, habit) in self
+            .people
+            .iter()
+            .filter_map(|person| Some((person, person.habit?)))
+        {
+            let is_author = |other: &&Person| {
+                other.id == person.id || (person.has_team() && other.team == person.team)
+            };
             let (entry, name, is_contradicted) = self.entry(person, habit);
             let is_known = |other: &Person| self.known_names(other).contains(&name);
             let is_traceable = self.listed().filter(is_author).any(is_known);
-            let passes_for_another = !is_traceable && !is_contradicted && self.listed().any(is_known);
+            let passes_for_another =
+                !is_traceable && !is_contradicted && self.listed().any(is_known);
             let upload = upload(self.platform, &entry);
             if !passes_for_another
                 && !self.is_undecidable(person, &upload)
@@ -253,15 +289,18 @@ impl World {
 
     /// Returns whether the upload has another student's exact number, and nothing says otherwise.
     fn is_undecidable(&self, person: &Person, upload: &Upload) -> bool {
-        let ([has_names, has_emails, has_numbers], author) = (self.columns, &upload.found.authors[0]);
+        let ([has_names, has_emails, has_numbers], author) =
+            (self.columns, &upload.found.authors[0]);
         let has_number = |other: &Person| has_numbers && other.number.to_string() == author.lms_id;
         let letters = |name: &str| {
-            let mut letters: Vec<char> = deunicode::deunicode(name).to_lowercase().chars().collect();
+            let mut letters: Vec<char> =
+                deunicode::deunicode(name).to_lowercase().chars().collect();
             letters.retain(char::is_ascii_alphabetic);
             letters.sort_unstable();
             letters
         };
-        let has_other_name = |other: &Person| has_names && letters(other.name) != letters(&author.name);
+        let has_other_name =
+            |other: &Person| has_names && letters(other.name) != letters(&author.name);
         let mut others = self.listed().filter(|other| other.id != person.id);
         match self.platform {
             // A mistyped student number.
@@ -272,7 +311,8 @@ impl World {
             }),
             // A group that the roster lacks.
             Platform::Moodle => {
-                let is_unlisted = self.by_groups && self.listed().all(|other| other.team != person.team);
+                let is_unlisted =
+                    self.by_groups && self.listed().all(|other| other.team != person.team);
                 is_unlisted && others.any(|other| has_number(other) && !has_other_name(other))
             }
             _ => false,
@@ -295,8 +335,11 @@ impl World {
             )
         };
         let group = if has_groups { "Group" } else { "Department" };
-        let heading = format!("Identifier,Full name,Email address,{group},Grade,Maximum grade,Last modified (grade)");
-        Worksheet::parse((heading + &self.people.iter().map(line).collect::<String>()).as_bytes()).unwrap()
+        let heading = format!(
+            "Identifier,Full name,Email address,{group},Grade,Maximum grade,Last modified (grade)"
+        );
+        Worksheet::parse((heading + &self.people.iter().map(line).collect::<String>()).as_bytes())
+            .unwrap()
     }
 
     fn gradebook(&self) -> Gradebook {
@@ -322,7 +365,11 @@ fn is_among(id: &str, authors: &[&Person]) -> bool {
 }
 
 fn held(student: &Student) -> Vec<usize> {
-    student.attempts.iter().map(|attempt| attempt.upload).collect()
+    student
+        .attempts
+        .iter()
+        .map(|attempt| attempt.upload)
+        .collect()
 }
 
 proptest! {

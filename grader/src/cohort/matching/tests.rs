@@ -24,10 +24,13 @@ pub(in crate::cohort) fn upload(platform: Platform, entry: &str) -> Upload {
                 }
             };
             let mut found = Found::default();
-            (found.name, found.authors) = (name.to_owned(), authors.split(';').map(author).collect());
+            (found.name, found.authors) =
+                (name.to_owned(), authors.split(';').map(author).collect());
             found
         }
-        (Platform::Moodle, _) => input::parse_name(platform, &format!("{entry}_assignsubmission_file"), true).unwrap(),
+        (Platform::Moodle, _) => {
+            input::parse_name(platform, &format!("{entry}_assignsubmission_file"), true).unwrap()
+        }
         _ => input::parse_name(platform, entry, platform != Platform::Canvas).unwrap(),
     };
     Upload {
@@ -39,7 +42,10 @@ pub(in crate::cohort) fn upload(platform: Platform, entry: &str) -> Upload {
 
 /// Lists the uploads of each student on the roster by index, with `?` if one is doubtful.
 fn outcome(platform: Platform, text: &str, entries: &[&str]) -> String {
-    let uploads: Vec<Upload> = entries.iter().map(|entry| upload(platform, entry)).collect();
+    let uploads: Vec<Upload> = entries
+        .iter()
+        .map(|entry| upload(platform, entry))
+        .collect();
     let all = students(&uploads, Some(&roster(text)));
     let show = |student: &Student| {
         let indices: String = student
@@ -47,15 +53,26 @@ fn outcome(platform: Platform, text: &str, entries: &[&str]) -> String {
             .iter()
             .map(|attempt| attempt.upload.to_string())
             .collect();
-        let is_doubtful = student.attention.iter().any(|item| item.concern == Concern::Doubtful);
-        format!("{}:{indices}{}", student.id, if is_doubtful { "?" } else { "" })
+        let is_doubtful = student
+            .attention
+            .iter()
+            .any(|item| item.concern == Concern::Doubtful);
+        format!(
+            "{}:{indices}{}",
+            student.id,
+            if is_doubtful { "?" } else { "" }
+        )
     };
     Vec::from_iter(all.iter().filter(|student| !student.unmatched).map(show)).join(" ")
 }
 
 fn check(platform: Platform, cases: &[(&str, &[&str], &str)]) {
     for (text, entries, expected) in cases {
-        assert_eq!(outcome(platform, text, entries), *expected, "{text:?} {entries:?}");
+        assert_eq!(
+            outcome(platform, text, entries),
+            *expected,
+            "{text:?} {entries:?}"
+        );
     }
 }
 
@@ -71,7 +88,11 @@ fn folders_match_only_by_exact_and_unique_names() {
             ),
             ("id,name\nada,Ada Example", &["Ada Example"], "ada:0"),
             ("id,name\nada,Ada Example", &["example_ada"], "ada:?"),
-            ("id,name\ns1,Sam Example\ns2,Sam Example", &["Sam Example"], "s1:? s2:?"),
+            (
+                "id,name\ns1,Sam Example\ns2,Sam Example",
+                &["Sam Example"],
+                "s1:? s2:?",
+            ),
             ("id\nada", &["ADA"], "ada:?"),
             ("id\no'neil", &["o_neil"], "o_neil:?"),
             ("id\nann\nmary-ann", &["hw-mary-ann"], "ann: mary-ann:?"),
@@ -79,7 +100,11 @@ fn folders_match_only_by_exact_and_unique_names() {
             ("id,team\nada,1.12\nbob,11.2", &["1.12"], "ada:0 bob:"),
             ("id,team\nada,C++\nbob,C#", &["C#"], "ada: bob:0"),
             ("id,team\nbob,11.2", &["1.12"], "bob:?"),
-            ("id,team\nmax,\nbob,Max\ncy,Max", &["max", "bob"], "bob:1? cy:1? max:?"),
+            (
+                "id,team\nmax,\nbob,Max\ncy,Max",
+                &["max", "bob"],
+                "bob:1? cy:1? max:?",
+            ),
             ("id,team\nmax,\nbob,max", &["max"], "bob:? max:?"),
             ("id,team\nmax,max\nbob,max", &["max"], "bob:0 max:0"),
             (
@@ -106,12 +131,19 @@ fn placeholders_are_no_teams() {
         "Pas d'équipe",
     ] {
         let text = format!("id,team\nada,{team}\nbob,{team}");
-        assert_eq!(outcome(Platform::Folders, &text, &["ada"]), "ada:0 bob:", "{team}");
+        assert_eq!(
+            outcome(Platform::Folders, &text, &["ada"]),
+            "ada:0 bob:",
+            "{team}"
+        );
     }
     for team in ["No 3", "Nova", "Non-blocking", "C#"] {
         assert!(!names::is_placeholder(team), "{team}");
     }
-    assert_eq!(outcome(Platform::Folders, "id,team\nada,none", &["none"]), "ada:?");
+    assert_eq!(
+        outcome(Platform::Folders, "id,team\nada,none", &["none"]),
+        "ada:?"
+    );
 }
 
 #[test]
@@ -125,8 +157,16 @@ fn the_upload_column_settles_doubts() {
                 &["Team Red"],
                 "ada:0 bob:0",
             ),
-            ("id,upload\nada,bob\nbob,ada", &["ada", "bob"], "ada:1 bob:0"),
-            ("id,upload\nada,a-ada | b-ada", &["a-ada", "b-ada"], "ada:01"),
+            (
+                "id,upload\nada,bob\nbob,ada",
+                &["ada", "bob"],
+                "ada:1 bob:0",
+            ),
+            (
+                "id,upload\nada,a-ada | b-ada",
+                &["a-ada", "b-ada"],
+                "ada:01",
+            ),
             ("id,upload\nada,first", &["first", "ada"], "ada:0?"),
             ("id,upload\nada,'=1", &["=1"], "ada:0"),
             (
@@ -134,7 +174,11 @@ fn the_upload_column_settles_doubts() {
                 &["ada", "hw-bob"],
                 "ada:0 bob:",
             ),
-            ("id,name,upload\ns1,Sam,\ns2,Samuel,Sam", &["Sam"], "s1: s2:0"),
+            (
+                "id,name,upload\ns1,Sam,\ns2,Samuel,Sam",
+                &["Sam"],
+                "s1: s2:0",
+            ),
         ],
     );
     let all = students(&[], Some(&roster("id,upload\nada,typo")));
@@ -152,7 +196,11 @@ fn the_suggested_roster_confirms_single_candidates() {
         "id;team;upload\nada;;ada | hw-ada\nbob;Team 1;team-1\ncy;Team 1;team-1\nmax;;\ndi;Max;\n"
     );
     assert_eq!(
-        outcome(Platform::Folders, &text, &["ada", "hw-ada", "team-1", "max"]),
+        outcome(
+            Platform::Folders,
+            &text,
+            &["ada", "hw-ada", "team-1", "max"]
+        ),
         "ada:01 bob:2 cy:2 di:? max:?"
     );
 }
@@ -168,8 +216,16 @@ fn moodle_numbers_need_a_name_that_agrees() {
             (sams, &["Red-Sam Example_4"], "s1:0 s2:"),
             (sams, &["Sam Example_6"], "s1:? s2:?"),
             (sams, &["Red_4"], "s1:? s2:"),
-            ("id,name\nlea,Léa d'Exemple_B", &["Léa dExemple B_9"], "lea:0"),
-            ("id,name\nsam,Sam Example", &["Sam Example_4", "Sam Example_5"], "sam:?"),
+            (
+                "id,name\nlea,Léa d'Exemple_B",
+                &["Léa dExemple B_9"],
+                "lea:0",
+            ),
+            (
+                "id,name\nsam,Sam Example",
+                &["Sam Example_4", "Sam Example_5"],
+                "sam:?",
+            ),
             ("id,lms_id,team\nada,4,Blue", &["Red_4"], "ada:?"),
         ],
     );
@@ -185,8 +241,16 @@ fn moodle_groups_match_by_a_unique_rewriting() {
                 &["Qamp;A_3", "Green 1_4"],
                 "ada:0 bob:1",
             ),
-            ("id,team\nada,Lab 2.1\nbob,Lab 21", &["Lab 21_3"], "ada: bob:0"),
-            ("id,team\nada,Green_1\nbob,Green 1", &["Green 1_4"], "ada:? bob:?"),
+            (
+                "id,team\nada,Lab 2.1\nbob,Lab 21",
+                &["Lab 21_3"],
+                "ada: bob:0",
+            ),
+            (
+                "id,team\nada,Green_1\nbob,Green 1",
+                &["Green 1_4"],
+                "ada:? bob:?",
+            ),
             ("id,team\nada,Red", &["Red_1", "Red_2"], "ada:?"),
             (
                 "id,name,lms_id,team\nada,Ada,7,Blue\nbob,Bob,8,Red",
@@ -215,8 +279,16 @@ fn canvas_numbers_are_users() {
             (text, &["exampleada_555_9001_hw.zip"], "ada:? bob: cy:"),
             (text, &["examplebob_100_9001_hw.zip"], "ada:? bob: cy:"),
             (text, &["anon_100_9001_hw.zip"], "ada: bob: cy:"),
-            ("id,name\nada,Ada Example", &["exampleada_100_9001_hw.zip"], "ada:0"),
-            ("id,team\nada,1.12\nbob,11.2", &["112_100_9001_hw.zip"], "ada:? bob:?"),
+            (
+                "id,name\nada,Ada Example",
+                &["exampleada_100_9001_hw.zip"],
+                "ada:0",
+            ),
+            (
+                "id,team\nada,1.12\nbob,11.2",
+                &["112_100_9001_hw.zip"],
+                "ada:? bob:?",
+            ),
         ],
     );
 }
@@ -247,7 +319,10 @@ fn later_uploads_change_no_id_and_join_only_their_author() {
     let uploads = ["a b", "a_b", "A_B", "a b"].map(|name| upload(Platform::Folders, name));
     let all = students(&uploads, None);
     let show = |student: &Student| format!("{}:{}", student.id, student.attempts.len());
-    assert_eq!(Vec::from_iter(all.iter().map(show)), ["A_B-3:1", "a_b:2", "a_b-2:1"]);
+    assert_eq!(
+        Vec::from_iter(all.iter().map(show)),
+        ["A_B-3:1", "a_b:2", "a_b-2:1"]
+    );
 }
 
 #[test]
@@ -259,6 +334,9 @@ fn separate_uploads_of_a_team_keep_their_authors_times() {
             .attempts
             .iter()
             .map(|attempt| attempt.submitted_at.unwrap().to_string());
-        assert_eq!(Vec::from_iter(times), ["2027-01-02T10:00:00Z", "2027-01-01T10:00:00Z"]);
+        assert_eq!(
+            Vec::from_iter(times),
+            ["2027-01-02T10:00:00Z", "2027-01-01T10:00:00Z"]
+        );
     }
 }

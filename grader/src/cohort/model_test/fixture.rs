@@ -10,7 +10,9 @@ use tempfile::TempDir;
 
 use super::model::{Marks, Policy, STUDENTS, Work};
 use super::{OPERATIONS_LEFT, OWN_FILE};
-use crate::cohort::{Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster};
+use crate::cohort::{
+    Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster,
+};
 use crate::cohort::{Settings, Update, Upload, history};
 use crate::course::Course;
 use crate::course::catalog::{Catalog, Package};
@@ -32,7 +34,11 @@ pub static COURSE: LazyLock<Course> = LazyLock::new(|| {
     let specs = CHECKS.map(|name| format!("/// R1: it works.\n#[test]\nfn {name}() {{}}\n"));
     fixture.write("exercises/ex/exercise.toml", exercise);
     fixture.write("exercises/ex/spec.rs", &specs.concat());
-    for file in ["Cargo.toml", "reference/ex/src/lib.rs", "grader/runner/Cargo.toml"] {
+    for file in [
+        "Cargo.toml",
+        "reference/ex/src/lib.rs",
+        "grader/runner/Cargo.toml",
+    ] {
         fixture.write(file, "");
     }
     for (name, text) in rubric_files(Policy::COURSE) {
@@ -133,7 +139,12 @@ impl Fixture {
         let headings = reader.headers().unwrap().clone();
         let line = |line: csv::Result<csv::StringRecord>| {
             let line = line.unwrap();
-            let cell = |name: &&str| &line[headings.iter().position(|heading| heading == *name).unwrap()];
+            let cell = |name: &&str| {
+                &line[headings
+                    .iter()
+                    .position(|heading| heading == *name)
+                    .unwrap()]
+            };
             Vec::from_iter(names.iter().map(cell)).join(" ")
         };
         reader.records().map(line).collect()
@@ -145,10 +156,16 @@ impl Fixture {
 
     /// Returns the marks of a state of the history, like [`Self::grades`].
     pub fn recorded(&self, number: u32) -> Vec<String> {
-        let marks = history::read(&self.path("class"), number).unwrap().marks.into_iter();
+        let marks = history::read(&self.path("class"), number)
+            .unwrap()
+            .marks
+            .into_iter();
         let line = |(id, outcome): (_, crate::cohort::Outcome)| {
             let mark = serde_json::to_value(outcome.marks).unwrap()["overall"].as_f64();
-            format!("{id} {}", mark.map(|mark| format!("{mark:.2}")).unwrap_or_default())
+            format!(
+                "{id} {}",
+                mark.map(|mark| format!("{mark:.2}")).unwrap_or_default()
+            )
         };
         marks.map(line).collect()
     }
@@ -168,7 +185,8 @@ impl Fixture {
                 "{id}"
             );
             assert!(
-                work.as_ref().map_or(card.is_empty(), |work| card.contains(work)),
+                work.as_ref()
+                    .map_or(card.is_empty(), |work| card.contains(work)),
                 "{id} should have {work:?}"
             );
         }
@@ -177,7 +195,9 @@ impl Fixture {
     pub fn damage(&self, student: &str, deletes: bool) {
         let class = Class::open(&self.path("class")).unwrap();
         let student = &class.manifest.students[class.manifest.position(student, "").unwrap()];
-        let path = class.dir.join(class.results_path(student.upload.as_ref().unwrap()));
+        let path = class
+            .dir
+            .join(class.results_path(student.upload.as_ref().unwrap()));
         if deletes {
             fs::remove_file(path)
         } else {
@@ -221,7 +241,12 @@ impl Fixture {
         };
         update.confirmed = command.confirm;
         update.merge(parts)?;
-        let catalog = prepare(&mut update, command, command.policy.filter(|_| parts.is_empty()), parts)?;
+        let catalog = prepare(
+            &mut update,
+            command,
+            command.policy.filter(|_| parts.is_empty()),
+            parts,
+        )?;
         if command.name == "cohort" {
             update.save()?;
             grade(&update.class, None, verdicts)?;
@@ -237,14 +262,22 @@ impl Fixture {
         let dir = self.path(&format!("part-{index}"));
         let _ = fs::remove_dir_all(&dir);
         let mut update = Update::begin(&dir, || {}).unwrap();
-        let policy = command.second_policy.filter(|_| index == 2).or(command.policy);
+        let policy = command
+            .second_policy
+            .filter(|_| index == 2)
+            .or(command.policy);
         let command = Command {
             name: "cohort",
             ..command.clone()
         };
         prepare(&mut update, &command, policy, &[]).unwrap();
         update.save().unwrap();
-        grade(&update.class, format!("{index}/2").parse().ok(), &BTreeMap::new()).unwrap();
+        grade(
+            &update.class,
+            format!("{index}/2").parse().ok(),
+            &BTreeMap::new(),
+        )
+        .unwrap();
         update.into_class()
     }
 }
@@ -257,7 +290,10 @@ fn prepare(
 ) -> Result<Arc<Catalog>, CohortError> {
     let mut course = COURSE.clone();
     let own = command.course.clone().map(|text| ("course.toml", text));
-    for (name, text) in own.into_iter().chain(policy.into_iter().flat_map(rubric_files)) {
+    for (name, text) in own
+        .into_iter()
+        .chain(policy.into_iter().flat_map(rubric_files))
+    {
         course.offer_rubric(name, &text, Path::new("edited").join(name));
     }
     let course = update.apply_rubrics(course, parts)?;
@@ -273,7 +309,8 @@ fn prepare(
                 .collect(),
             ..Settings::default()
         })?;
-        let download = (!command.handed.is_empty()).then(|| copy_in(&update.class, &command.handed));
+        let download =
+            (!command.handed.is_empty()).then(|| copy_in(&update.class, &command.handed));
         let roster = command
             .roster
             .clone()
@@ -284,7 +321,10 @@ fn prepare(
         update.class.discard_results(regrade.as_slice())?;
     }
     let [remove, reinstate] = [command.remove, command.reinstate].map(|id| id.map(str::to_owned));
-    update.class.manifest.enrol(remove.as_slice(), reinstate.as_slice())?;
+    update
+        .class
+        .manifest
+        .enrol(remove.as_slice(), reinstate.as_slice())?;
     update.prepare(&course, &catalog).map(|()| catalog)
 }
 
@@ -297,20 +337,29 @@ pub fn read_catalog(course: &Course) -> Arc<Catalog> {
 
 pub fn rubric_files(policy: Policy) -> [(&'static str, String); 2] {
     let rule = if policy.best { "best" } else { "latest" };
-    let due = policy.due.map(|day| format!("due = 2027-01-{day:02}T23:00:00Z\n"));
+    let due = policy
+        .due
+        .map(|day| format!("due = 2027-01-{day:02}T23:00:00Z\n"));
     let course = format!(
         "pass_mark = 50\nattempts = '{rule}'\nletter = [{{ letter = 'A', from = 0 }}]\n\
          [late]\ngrace_minutes = 0\npercent_per_day = 10\nmax_days = 99\nfloor = 50\n{}",
         due.unwrap_or_default()
     );
     let mut exercise = "exercise = 'ex'\n".to_owned();
-    for (points, [first, second]) in [(policy.points, ["a", "b"]), (100 - policy.points, ["c", "d"])] {
+    for (points, [first, second]) in [
+        (policy.points, ["a", "b"]),
+        (100 - policy.points, ["c", "d"]),
+    ] {
         exercise += &format!(
             "[[criterion]]\nid = '{first}'\ntitle = 'Example'\npoints = {points}\nchecks = ['spec/{first}', 'spec/{second}']\n"
         );
     }
     exercise += "[void]\n";
-    for (check, _) in ["a", "c"].iter().zip(policy.voids).filter(|(_, is_void)| *is_void) {
+    for (check, _) in ["a", "c"]
+        .iter()
+        .zip(policy.voids)
+        .filter(|(_, is_void)| *is_void)
+    {
         exercise += &format!("'spec/{check}' = 'Unclear'\n");
     }
     [("course.toml", course), ("ex.toml", exercise)]
@@ -331,7 +380,9 @@ fn roster(handed: &[Handed]) -> String {
 fn copy_in(class: &Class, handed: &[Handed]) -> Result<Download, CohortError> {
     let mut download = Download::default();
     for handed in handed {
-        let Handed::Upload(owner, work) = *handed else { continue };
+        let Handed::Upload(owner, work) = *handed else {
+            continue;
+        };
         let sources = Sources {
             manifest: Some(format!("{} {}", work.id, work.passes)),
             ..Sources::default()
@@ -359,12 +410,20 @@ fn copy_in(class: &Class, handed: &[Handed]) -> Result<Download, CohortError> {
 }
 
 /// Reads each verdict from the stored copy of the upload.
-fn grade(class: &Class, part: Option<Partition>, verdicts: &BTreeMap<u32, u8>) -> Result<(), CohortError> {
+fn grade(
+    class: &Class,
+    part: Option<Partition>,
+    verdicts: &BTreeMap<u32, u8>,
+) -> Result<(), CohortError> {
     for upload in class.uploads() {
-        if part.is_some_and(|part| !part.contains(upload)) || class.completion(upload) == Completion::Final {
+        if part.is_some_and(|part| !part.contains(upload))
+            || class.completion(upload) == Completion::Final
+        {
             continue;
         }
-        let Some((id, LoadOutcome::Received(sources))) = class.submission(&upload.key)?.exercises.pop_first() else {
+        let Some((id, LoadOutcome::Received(sources))) =
+            class.submission(&upload.key)?.exercises.pop_first()
+        else {
             unreachable!("each upload has the exercise");
         };
         let (work, passes) = sources.manifest.as_ref().unwrap().split_once(' ').unwrap();

@@ -97,7 +97,8 @@ impl Decisions {
             format!("[[adjustment]]\nstudent = '{id}'\n{change}\nreason = 'Example'\n")
         });
         let choices = self.choices.iter();
-        let choices = choices.map(|(id, number)| format!("[[choice]]\nstudent = '{id}'\nattempt = {number}\n"));
+        let choices = choices
+            .map(|(id, number)| format!("[[choice]]\nstudent = '{id}'\nattempt = {number}\n"));
         adjustments.chain(choices).collect()
     }
 }
@@ -117,7 +118,10 @@ impl State {
                 format!("adjustment {id}"),
                 format!("{:?}", decisions.adjustments.get(id)),
             );
-            settings.insert(format!("choice {id}"), format!("{:?}", decisions.choices.get(id)));
+            settings.insert(
+                format!("choice {id}"),
+                format!("{:?}", decisions.choices.get(id)),
+            );
         }
         settings
     }
@@ -144,7 +148,10 @@ impl Model {
     }
 
     pub fn attempts(&self, student: &str) -> &[Work] {
-        self.state.attempts.get(self.owner(student)).map_or(&[], Vec::as_slice)
+        self.state
+            .attempts
+            .get(self.owner(student))
+            .map_or(&[], Vec::as_slice)
     }
 
     /// Returns the checks that each work passes when it is graded now.
@@ -164,7 +171,10 @@ impl Model {
         }
         let (old, new) = (self.state.settings(), next.state.settings());
         for (name, value) in new.into_iter().filter(|(name, value)| old[name] != *value) {
-            if self.earlier.contains(&(name.clone(), value)) && !command.confirm && command.restore.is_none() {
+            if self.earlier.contains(&(name.clone(), value))
+                && !command.confirm
+                && command.restore.is_none()
+            {
                 return None;
             }
             next.earlier.insert((name.clone(), old[&name].clone()));
@@ -176,12 +186,14 @@ impl Model {
     pub fn record(&mut self, number: u32) -> BTreeSet<&'static str> {
         let students = self.state.enrolled.difference(&self.state.removed);
         let marks: Marks = students.map(|&id| (id, self.mark(id))).collect();
-        let shown = |marks: &Marks, id: &str| marks.get(id).copied().flatten().map(|(mark, _)| mark);
+        let shown =
+            |marks: &Marks, id: &str| marks.get(id).copied().flatten().map(|(mark, _)| mark);
         let moved = STUDENTS
             .into_iter()
             .filter(|id| shown(&marks, id) != shown(&self.marks, id));
         let moved = moved.collect();
-        self.history.insert(number, (self.state.clone(), marks.clone()));
+        self.history
+            .insert(number, (self.state.clone(), marks.clone()));
         (self.marks, self.is_unfinished) = (marks, false);
         moved
     }
@@ -209,7 +221,9 @@ impl Model {
         for handed in &command.handed {
             let (Handed::Upload(owner, work) | Handed::Listed(owner, work)) = *handed;
             let is_upload = matches!(handed, Handed::Upload(..));
-            let members = STUDENTS.map(|id| (self.owner(id) == owner && (is_upload || self.has_roster)).then_some(id));
+            let members = STUDENTS.map(|id| {
+                (self.owner(id) == owner && (is_upload || self.has_roster)).then_some(id)
+            });
             self.state.enrolled.extend(members.into_iter().flatten());
             let attempts = self.state.attempts.entry(owner).or_default();
             if is_upload && attempts.iter().all(|known| known.id != work.id) {
@@ -225,7 +239,9 @@ impl Model {
                 .for_each(|work| work.passes ^= flipped);
         }
         self.state.removed.extend(command.remove);
-        self.state.removed.retain(|id| Some(*id) != command.reinstate);
+        self.state
+            .removed
+            .retain(|id| Some(*id) != command.reinstate);
         for (id, adjustment) in &self.file.adjustments {
             if self.state.decisions.adjustments.get(id) != Some(adjustment) {
                 self.state
@@ -249,7 +265,9 @@ impl Model {
         let attempts = self.attempts(student);
         let counted = match self.state.decisions.choices.get(student) {
             Some(number) => attempts.get(number - 1),
-            None if self.state.policy.best => attempts.iter().max_by_key(|work| self.score(student, **work)),
+            None if self.state.policy.best => attempts
+                .iter()
+                .max_by_key(|work| self.score(student, **work)),
             None if self.has_roster => attempts.iter().max_by_key(|work| work.id),
             None => attempts.last(),
         };
@@ -259,7 +277,8 @@ impl Model {
     fn score(&self, student: &str, work: Work) -> u32 {
         let policy = self.state.policy;
         let criterion = |at: usize, points: u32| {
-            let [first, second] = [0, 1].map(|check| u32::from(work.passes >> (2 * at + check) & 1));
+            let [first, second] =
+                [0, 1].map(|check| u32::from(work.passes >> (2 * at + check) & 1));
             if policy.voids[at] {
                 points * second
             } else {
@@ -270,7 +289,9 @@ impl Model {
             .due
             .filter(|_| self.has_roster)
             .map_or(0, |due| work.day().saturating_sub(due));
-        let mark = (criterion(0, policy.points) + criterion(1, 100 - policy.points)) * (10 - days.min(5)) / 10;
+        let mark = (criterion(0, policy.points) + criterion(1, 100 - policy.points))
+            * (10 - days.min(5))
+            / 10;
         match self.state.decisions.adjustments.get(student) {
             Some(Adjustment::Mark(manual)) if self.state.adjusted[student] == work.id => *manual,
             Some(Adjustment::Points(points)) => mark.saturating_sub(*points),

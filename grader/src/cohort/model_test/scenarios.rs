@@ -47,7 +47,9 @@ impl Fixture {
     }
 
     fn summary(&self) -> Vec<String> {
-        let lines = self.columns(&["id", "mark", "attempt", "attention"]).into_iter();
+        let lines = self
+            .columns(&["id", "mark", "attempt", "attention"])
+            .into_iter();
         lines.map(|line| line.trim_end().to_owned()).collect()
     }
 }
@@ -109,7 +111,10 @@ fn earlier_work_counts_again_only_with_a_later_time() {
         assert_eq!(fixture.summary(), ["ada 36.00 2 attempts"]);
     }
     let announced = fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(3)));
-    assert!(announced.contains("attempt 3 counts, days late 1 -> 2"), "{announced}");
+    assert!(
+        announced.contains("attempt 3 counts, days late 1 -> 2"),
+        "{announced}"
+    );
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
     assert_eq!(fixture.summary(), ["ada 80.00 3"]);
 }
@@ -140,9 +145,17 @@ fn dropping_an_extension_needs_confirmation() {
         "id,submitted_at,extension_days\nada,2027-01-03 12:00,2",
     ));
     let mut stale = cohort(&[("ada", GOOD)], &on_day(3));
-    assert!(fixture.fail(&stale).contains("roster: ada extension_days: 2 -> none"));
+    assert!(
+        fixture
+            .fail(&stale)
+            .contains("roster: ada extension_days: 2 -> none")
+    );
     stale.confirm = true;
-    assert!(fixture.succeed(&stale).contains("days late 0 -> 2, roster changed"));
+    assert!(
+        fixture
+            .succeed(&stale)
+            .contains("days late 0 -> 2, roster changed")
+    );
 }
 
 #[test]
@@ -165,9 +178,15 @@ fn a_corrected_roster_matches_stored_uploads() {
 #[test]
 fn a_roster_that_takes_an_upload_away_needs_confirmation() {
     let fixture = Fixture::new();
-    fixture.succeed(&cohort(&[("ada@example.org", GOOD)], "id,email\ns1,ada@example.org"));
+    fixture.succeed(&cohort(
+        &[("ada@example.org", GOOD)],
+        "id,email\ns1,ada@example.org",
+    ));
     let error = fixture.fail(&cohort(&[], "id\ns1"));
-    assert!(error.contains("s1 is matched to: ada@example.org -> none"), "{error}");
+    assert!(
+        error.contains("s1 is matched to: ada@example.org -> none"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -177,7 +196,10 @@ fn a_manual_mark_does_not_settle_a_conflict() {
         "class/adjustments.toml",
         "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'",
     );
-    fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
+    fixture.succeed(&cohort(
+        &[("ada", GOOD), ("bob", POOR)],
+        "id,team\nada,red\nbob,red",
+    ));
     assert_eq!(fixture.grades(), ["ada ", "bob "]);
     assert_eq!(fixture.recorded(1), fixture.grades());
 }
@@ -185,9 +207,15 @@ fn a_manual_mark_does_not_settle_a_conflict() {
 #[test]
 fn a_team_with_unordered_uploads_has_no_mark_until_one_is_chosen() {
     let fixture = Fixture::new();
-    fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], "id,team\nada,red\nbob,red"));
+    fixture.succeed(&cohort(
+        &[("ada", GOOD), ("bob", POOR)],
+        "id,team\nada,red\nbob,red",
+    ));
     assert_eq!(fixture.summary(), ["ada   conflict", "bob   conflict"]);
-    fixture.write("class/adjustments.toml", "[[choice]]\nteam = 'red'\nattempt = 1");
+    fixture.write(
+        "class/adjustments.toml",
+        "[[choice]]\nteam = 'red'\nattempt = 1",
+    );
     fixture.succeed(&Command::named("rescore"));
     assert_eq!(fixture.grades(), ["ada 100.00", "bob 100.00"]);
 }
@@ -199,7 +227,10 @@ fn the_later_upload_of_a_team_counts_for_all_members() {
         "id,team,submitted_at\nada,red,2027-01-02 12:00\nbob,red,2027-01-01 12:00",
     );
     fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], roster));
-    assert_eq!(fixture.summary(), ["ada 90.00 1 attempts", "bob 90.00 1 attempts"]);
+    assert_eq!(
+        fixture.summary(),
+        ["ada 90.00 1 attempts", "bob 90.00 1 attempts"]
+    );
 }
 
 #[test]
@@ -213,7 +244,10 @@ fn a_manual_mark_that_meets_a_newer_upload_is_reported() {
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
     assert_eq!(fixture.summary(), ["ada 90.00 2 adjustment"]);
     for (attempt, expected) in [(1, "ada 90.00 2"), (2, "ada 55.00 2")] {
-        fixture.write("class/adjustments.toml", &format!("{manual}attempt = {attempt}"));
+        fixture.write(
+            "class/adjustments.toml",
+            &format!("{manual}attempt = {attempt}"),
+        );
         fixture.succeed(&Command::named("rescore"));
         assert_eq!(fixture.summary(), [expected]);
     }
@@ -261,7 +295,11 @@ fn a_lost_manifest_is_an_error_until_it_is_restored() {
             Some(text) => fixture.write("class/class.json", &text),
             None => fs::remove_file(fixture.path("class/class.json")).unwrap(),
         }
-        assert!(fixture.fail(&cohort(&[("bob", POOR)], "")).contains(message));
+        assert!(
+            fixture
+                .fail(&cohort(&[("bob", POOR)], ""))
+                .contains(message)
+        );
         fixture.succeed(&Command {
             restore: Some(1),
             ..Command::named("history")
@@ -286,8 +324,15 @@ fn a_provisional_mark_is_a_range_until_a_run_decides_it() {
     let page = fixture.read("class/index.html");
     assert!(page.contains("40.00–100.00*") && page.contains("Undecided"));
 
-    let (result, announced) = fixture.run(&Command::named("cohort"), &[(open.id, GOOD.passes)].into(), None);
-    assert!(result.is_ok() && announced.contains("now final"), "{announced}");
+    let (result, announced) = fixture.run(
+        &Command::named("cohort"),
+        &[(open.id, GOOD.passes)].into(),
+        None,
+    );
+    assert!(
+        result.is_ok() && announced.contains("now final"),
+        "{announced}"
+    );
     assert_eq!(fixture.columns(&columns), ["100.00  true "]);
 }
 

@@ -17,13 +17,24 @@ const DAY: i64 = 24 * 60;
 const GRACE: i64 = 30;
 
 /// Grades the assignment `name` in a fixture of its own. Each upload is an owner and the checks that pass.
-fn grade(course: &str, name: &'static str, roster: &str, uploads: &[(&'static str, u8)]) -> Fixture {
+fn grade(
+    course: &str,
+    name: &'static str,
+    roster: &str,
+    uploads: &[(&'static str, u8)],
+) -> Fixture {
     let fixture = Fixture::new();
     add(&fixture, course, name, roster, uploads);
     fixture
 }
 
-fn add(fixture: &Fixture, course: &str, name: &'static str, roster: &str, uploads: &[(&'static str, u8)]) {
+fn add(
+    fixture: &Fixture,
+    course: &str,
+    name: &'static str,
+    roster: &str,
+    uploads: &[(&'static str, u8)],
+) {
     let upload = |&(owner, passes)| {
         Handed::Upload(
             owner,
@@ -85,7 +96,9 @@ struct Part {
 
 impl Plan {
     fn draw(seed: u64) -> Self {
-        let mut random = blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof();
+        let mut random = blake3::Hasher::new()
+            .update(&seed.to_le_bytes())
+            .finalize_xof();
         let mut pick = |values: &[i64]| {
             let mut byte = [0];
             random.fill(&mut byte);
@@ -146,7 +159,11 @@ impl Plan {
         let (mut marks, mut left) = (vec![None; count], self.budget);
         for at in by_due.into_iter().filter(|at| !parts[*at].is_excused) {
             let (passes, delay) = parts[at].upload.unwrap_or((0, 0));
-            let late = if delay > GRACE { (delay + DAY - 1) / DAY } else { 0 };
+            let late = if delay > GRACE {
+                (delay + DAY - 1) / DAY
+            } else {
+                0
+            };
             if parts[at].is_replaced {
                 seen.extend((late > 0 && left > 0).then_some("late but replaced"));
                 marks[at] = Some(500);
@@ -161,7 +178,8 @@ impl Plan {
             } else {
                 (100 - 15 * (late - free)).max(40)
             };
-            let tenths = 165 * i64::from((passes & 3).count_ones()) + 335 * i64::from((passes >> 2).count_ones());
+            let tenths = 165 * i64::from((passes & 3).count_ones())
+                + 335 * i64::from((passes >> 2).count_ones());
             marks[at] = Some((tenths * kept * self.scale + 500) / 1000);
         }
         let (mut counted, mut dropped) = (columns.clone(), Vec::new());
@@ -198,7 +216,13 @@ impl Plan {
             total
                 .map(|total| (total >= 50 * self.scale).to_string())
                 .unwrap_or_default(),
-            Vec::from_iter(columns.iter().filter(|at| dropped.contains(at)).map(|at| NAMES[*at])).join("|"),
+            Vec::from_iter(
+                columns
+                    .iter()
+                    .filter(|at| dropped.contains(at))
+                    .map(|at| NAMES[*at]),
+            )
+            .join("|"),
             (self.budget - left).to_string(),
         ];
         cells.extend(marks.into_iter().map(show));
@@ -226,18 +250,35 @@ impl Plan {
                 "[[assignment]]\nname = '{name}'\nexercises = ['ex']\nweight = {weight}\ndue = {due}\nsections.g1 = {other}\n"
             );
         }
-        let (mut roster, mut decisions) = ("id,section,extension_days,submitted_at\n".to_owned(), String::new());
+        let (mut roster, mut decisions) = (
+            "id,section,extension_days,submitted_at\n".to_owned(),
+            String::new(),
+        );
         let mut uploads = Vec::new();
-        for (student, (id, (section, parts))) in STUDENTS.into_iter().zip(&self.students).enumerate() {
+        for (student, (id, (section, parts))) in
+            STUDENTS.into_iter().zip(&self.students).enumerate()
+        {
             let part = parts[at];
-            let submitted = part.upload.map(|(_, delay)| time(self.due(student, at) + delay));
-            roster += &format!("{id},G{section},{},{}\n", part.extension, submitted.unwrap_or_default());
+            let submitted = part
+                .upload
+                .map(|(_, delay)| time(self.due(student, at) + delay));
+            roster += &format!(
+                "{id},G{section},{},{}\n",
+                part.extension,
+                submitted.unwrap_or_default()
+            );
             uploads.extend(part.upload.map(|(passes, _)| (id, passes)));
             if part.is_excused {
                 decisions += &format!("[[excuse]]\nstudent = '{id}'\nreason = 'Example'\n");
             } else if part.is_replaced {
-                let exercise = if student % 2 == 0 { "exercise = 'ex'" } else { "" };
-                decisions += &format!("[[adjustment]]\nstudent = '{id}'\n{exercise}\nmark = 5\nreason = 'Example'\n");
+                let exercise = if student % 2 == 0 {
+                    "exercise = 'ex'"
+                } else {
+                    ""
+                };
+                decisions += &format!(
+                    "[[adjustment]]\nstudent = '{id}'\n{exercise}\nmark = 5\nreason = 'Example'\n"
+                );
             }
         }
         let fixture = Fixture::new();
@@ -261,7 +302,8 @@ fn random_terms_agree_with_the_model() {
             &NAMES[..count],
         ]
         .concat();
-        let expected = Vec::from_iter((0..STUDENTS.len()).map(|student| plan.expect(student, &mut seen)));
+        let expected =
+            Vec::from_iter((0..STUDENTS.len()).map(|student| plan.expect(student, &mut seen)));
         assert_eq!(
             combine(&classes).unwrap().columns(&columns),
             expected,

@@ -87,12 +87,24 @@ pub(super) struct Columns {
 impl Columns {
     /// Reads the headings. Fails if one of ours is repeated, since either column could be meant.
     pub fn of(sheet: &Sheet) -> Result<Self, String> {
-        let headings: Vec<String> = sheet.header.iter().map(|heading| normalize(heading)).collect();
+        let headings: Vec<String> = sheet
+            .header
+            .iter()
+            .map(|heading| normalize(heading))
+            .collect();
         let platform = match &headings[..] {
             [student, id, ..] if student == "student" && id == "id" => Platform::Canvas,
             _ if sheet.column(moodle::IDENTIFIER).is_some() => Platform::Moodle,
-            [username, first, ..] if username == "username" && first == "first_name" => Platform::Classroom50,
-            _ if sheet.column(&["username"]).and(sheet.column(&["github_id"])).is_some() => Platform::Classroom50,
+            [username, first, ..] if username == "username" && first == "first_name" => {
+                Platform::Classroom50
+            }
+            _ if sheet
+                .column(&["username"])
+                .and(sheet.column(&["github_id"]))
+                .is_some() =>
+            {
+                Platform::Classroom50
+            }
             _ => Platform::Folders,
         };
         let (mut meanings, mut own) = (Vec::new(), Vec::new());
@@ -107,7 +119,10 @@ impl Columns {
                 _ => None,
             };
             let name = heading.replace([' ', '-'], "_");
-            let ours = OWN.iter().find(|known| known.0 == name).map(|known| known.1);
+            let ours = OWN
+                .iter()
+                .find(|known| known.0 == name)
+                .map(|known| known.1);
             if let (None, Some(column)) = (foreign, ours) {
                 if own.contains(&column) {
                     return Err(format!("two columns are headed `{name}`; remove one"));
@@ -142,7 +157,8 @@ impl Columns {
 
     /// Returns a warning that names the unknown columns, if there are any.
     pub fn warning(&self, sheet: &Sheet) -> Option<String> {
-        let unknown = (0..self.meanings.len()).filter(|index| self.meanings[*index] == Column::Unknown);
+        let unknown =
+            (0..self.meanings.len()).filter(|index| self.meanings[*index] == Column::Unknown);
         let name = |index: usize| match sheet.header[index].trim() {
             "" if sheet.lines.iter().all(|line| line[index].trim().is_empty()) => None,
             "" => Some(format!("column {} (no heading)", index + 1)),
@@ -166,8 +182,8 @@ fn classroom50(heading: &str) -> Option<Column> {
         "first_name" => Some(Column::FirstName),
         "last_name" => Some(Column::LastName),
         "role" => Some(Column::Role),
-        "github_id" | "score" | "max_score" | "datetime" | "submission_tag" | "submitted_by" | "review_url"
-        | "late" | "override" => Some(Column::Unused),
+        "github_id" | "score" | "max_score" | "datetime" | "submission_tag" | "submitted_by"
+        | "review_url" | "late" | "override" => Some(Column::Unused),
         _ => None,
     }
 }

@@ -25,11 +25,18 @@ impl Roster {
     /// Moodle's due dates as personal ones only where they are not the course's.
     ///
     /// `zone` is the time zone in which the roster was read.
-    pub(super) fn check_deadlines(&mut self, rules: &CourseRules, exercises: &[ExerciseId], zone: &TimeZone) {
+    pub(super) fn check_deadlines(
+        &mut self,
+        rules: &CourseRules,
+        exercises: &[ExerciseId],
+        zone: &TimeZone,
+    ) {
         let dues: Vec<Timestamp> = exercises.iter().filter_map(|id| rules.due(id)).collect();
         let is_among = |dues: &[Timestamp], (from, to): Interval| {
             let mut dues = dues.iter();
-            dues.any(|due| from.duration_since(*due) <= TOLERANCE && due.duration_since(to) <= TOLERANCE)
+            dues.any(|due| {
+                from.duration_since(*due) <= TOLERANCE && due.duration_since(to) <= TOLERANCE
+            })
         };
         let dues_of = |line: &Line| {
             Vec::from_iter(
@@ -65,7 +72,8 @@ impl Roster {
         };
         let other_due = nearest.filter(|_| !self.lines.iter().any(agrees));
         if let Some(other) = other_due {
-            let [other_text, due_text] = [other, due].map(|time| time.to_zoned(zone.clone()).strftime("%F %R"));
+            let [other_text, due_text] =
+                [other, due].map(|time| time.to_zoned(zone.clone()).strftime("%F %R"));
             let is_near = other.duration_since(due).abs() <= MAX_ZONE_DIFFERENCE;
             self.warnings.push(format!(
                 "the worksheet implies that the work was due around {other_text}, but the course says {due_text}; {}",
@@ -84,7 +92,10 @@ impl Roster {
             let problem = disagreement(line, &due.to_zoned(rules.time_zone.clone()), grace);
             let attention = &mut line.student.attention;
             attention.retain(|item| item.concern != Concern::Time);
-            attention.extend(problem.map(|problem| Attention::new(Concern::Time, format!("{problem}; {remedy}"))));
+            attention.extend(
+                problem
+                    .map(|problem| Attention::new(Concern::Time, format!("{problem}; {remedy}"))),
+            );
         }
     }
 }
@@ -96,12 +107,18 @@ fn moodle_due(status: &Status) -> Option<Interval> {
     }
     let (least, greatest) = status.late.filter(|_| status.extension.is_none())?;
     let time = status.submitted_at?;
-    Some((time.checked_sub(greatest).ok()?, time.checked_sub(least).ok()?))
+    Some((
+        time.checked_sub(greatest).ok()?,
+        time.checked_sub(least).ok()?,
+    ))
 }
 
 /// Describes how the delay after `due` differs from the one that Moodle shows, if it does.
 fn disagreement(line: &Line, due: &Zoned, grace: SignedDuration) -> Option<&'static str> {
-    let status = line.moodle.as_ref().filter(|status| status.stage != Stage::Unknown)?;
+    let status = line
+        .moodle
+        .as_ref()
+        .filter(|status| status.stage != Stage::Unknown)?;
     let (own, student) = (&line.student, line.to_student());
     if own.submitted_at.is_some() {
         return None;
@@ -112,7 +129,8 @@ fn disagreement(line: &Line, due: &Zoned, grace: SignedDuration) -> Option<&'sta
     // The instructor's own extension explains a shorter delay.
     let is_extended = own.extension_days > 0 || own.due.is_some();
     match status.late {
-        None => (delay > grace).then_some("on time according to Moodle, but late by the course's due date"),
+        None => (delay > grace)
+            .then_some("on time according to Moodle, but late by the course's due date"),
         Some((_, greatest)) if delay > grace && delay > greatest + TOLERANCE => {
             Some("later by the course's due date than according to Moodle")
         }

@@ -35,7 +35,10 @@ impl RosterFiles<'_> {
             .map(find_zone)
             .transpose()?
             .unwrap_or_else(|| rules.time_zone.clone());
-        if name.is_none() && rules.lacks_time_zone && exercises.iter().any(|id| rules.due(id).is_some()) {
+        if name.is_none()
+            && rules.lacks_time_zone
+            && exercises.iter().any(|id| rules.due(id).is_some())
+        {
             self.roster
                 .into_iter()
                 .chain(self.worksheet)
@@ -49,11 +52,15 @@ impl RosterFiles<'_> {
                 ));
             }
             (None, None, _) => return Ok(None),
-            (Some(roster), Some(worksheet), _) if roster.lines.iter().all(|line| line.moodle.is_none()) => {
+            (Some(roster), Some(worksheet), _)
+                if roster.lines.iter().all(|line| line.moodle.is_none()) =>
+            {
                 roster.completed_by(&worksheet)
             }
             (Some(roster), ..) | (None, Some(roster), None) => roster,
-            (None, Some(worksheet), Some(earlier)) if earlier.is_worksheet() => worksheet.with_additions_of(earlier),
+            (None, Some(worksheet), Some(earlier)) if earlier.is_worksheet() => {
+                worksheet.with_additions_of(earlier)
+            }
             (None, Some(worksheet), Some(earlier)) => Roster {
                 warnings: Vec::new(),
                 ..earlier.clone()
@@ -104,8 +111,15 @@ impl Roster {
 
     /// Keeps the cells that the instructor appended to an `earlier` download of this worksheet.
     fn with_additions_of(mut self, earlier: &Self) -> Self {
-        for Line { student, upload, .. } in &mut self.lines {
-            if let Some(old) = earlier.lines.iter().find(|old| old.student.id == student.id) {
+        for Line {
+            student, upload, ..
+        } in &mut self.lines
+        {
+            if let Some(old) = earlier
+                .lines
+                .iter()
+                .find(|old| old.student.id == student.id)
+            {
                 for (field, value) in [
                     (upload, &old.upload),
                     (&mut student.team, &old.student.team),

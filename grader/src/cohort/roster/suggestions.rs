@@ -17,7 +17,10 @@ const FILE: &str = "suggested-roster.csv";
 
 /// Copies the roster's file into the class directory, with the `upload` cells that would confirm
 /// the suggestions. Returns the copy's path, or `None` if there is nothing to suggest.
-pub fn write_suggestions(update: &mut Update, files: RosterFiles<'_>) -> io::Result<Option<PathBuf>> {
+pub fn write_suggestions(
+    update: &mut Update,
+    files: RosterFiles<'_>,
+) -> io::Result<Option<PathBuf>> {
     let class = &update.class;
     let Some(roster) = files.roster.or(files.worksheet) else {
         return Ok(None);
@@ -37,18 +40,28 @@ pub fn write_suggestions(update: &mut Update, files: RosterFiles<'_>) -> io::Res
 }
 
 /// Returns `None` if no line of `roster` has a suggestion.
-pub(in crate::cohort) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, String> {
+pub(in crate::cohort) fn fill(
+    roster: &[u8],
+    students: &[Student],
+) -> Result<Option<Sheet>, String> {
     let mut sheet = Sheet::parse(roster)?;
     let lines = parse_lines(&sheet, &TimeZone::UTC)?;
     let column = Columns::of(&sheet)?.position(Column::Upload);
     let column = column.unwrap_or_else(|| sheet.add_column("upload"));
-    let students: BTreeMap<&StudentId, &Student> = students.iter().map(|student| (&student.id, student)).collect();
+    let students: BTreeMap<&StudentId, &Student> = students
+        .iter()
+        .map(|student| (&student.id, student))
+        .collect();
     let mut is_changed = false;
     for (index, line) in lines {
         if let Some(student) = students.get(&line.student.id)
             && !student.suggestion.is_empty()
         {
-            let names: Vec<String> = student.suggestion.iter().map(|name| safe_cell(name)).collect();
+            let names: Vec<String> = student
+                .suggestion
+                .iter()
+                .map(|name| safe_cell(name))
+                .collect();
             sheet.lines[index][column] = names.join(" | ");
             is_changed = true;
         }

@@ -28,13 +28,22 @@ fn worksheet(heading: &str, lines: &[[&str; 3]]) -> String {
 }
 
 /// The work is due on 5 March 2027 at 18:00 in Paris.
-fn read(roster: Option<&str>, worksheet: Option<&str>, time_zone: Option<&str>, earlier: Option<&Roster>) -> Roster {
+fn read(
+    roster: Option<&str>,
+    worksheet: Option<&str>,
+    time_zone: Option<&str>,
+    earlier: Option<&Roster>,
+) -> Roster {
     let dir = tempfile::tempdir().unwrap();
     let write = |name: &str, text: Option<&str>| {
         let path = dir.path().join(name);
-        text.map(|text| fs_err::write(&path, text).unwrap()).map(|()| path)
+        text.map(|text| fs_err::write(&path, text).unwrap())
+            .map(|()| path)
     };
-    let (roster, worksheet) = (write("roster.csv", roster), write("worksheet.csv", worksheet));
+    let (roster, worksheet) = (
+        write("roster.csv", roster),
+        write("worksheet.csv", worksheet),
+    );
     let mut rules = CourseRules {
         time_zone: TimeZone::fixed(jiff::tz::offset(1)),
         ..CourseRules::default()
@@ -73,11 +82,19 @@ fn extensions_overrides_and_drafts_are_read_in_both_languages() {
             due,
             after,
         ],
-        ["Submitted for grading", "Wednesday, 10 March 2027, 6:00 PM", after],
+        [
+            "Submitted for grading",
+            "Wednesday, 10 March 2027, 6:00 PM",
+            after,
+        ],
         ["Submitted for grading - 2 days 15 hours late", due, after],
         ["Draft (not submitted)", due, early],
         ["Reopened", due, after],
-        ["No submission - Assignment is overdue by: 9 days 2 hours", due, "-"],
+        [
+            "No submission - Assignment is overdue by: 9 days 2 hours",
+            due,
+            "-",
+        ],
     ];
     let (due, early, after) = (
         "vendredi 5 mars 2027, 18:00",
@@ -91,8 +108,16 @@ fn extensions_overrides_and_drafts_are_read_in_both_languages() {
             due,
             after,
         ],
-        ["Remis pour évaluation", "mercredi 10 mars 2027, 18:00", after],
-        ["Remis pour évaluation - En retard de 2 jours 15 heures", due, after],
+        [
+            "Remis pour évaluation",
+            "mercredi 10 mars 2027, 18:00",
+            after,
+        ],
+        [
+            "Remis pour évaluation - En retard de 2 jours 15 heures",
+            due,
+            after,
+        ],
         ["Brouillon (non remis)", due, early],
         ["Rouvert", due, after],
         [
@@ -101,7 +126,8 @@ fn extensions_overrides_and_drafts_are_read_in_both_languages() {
             "-",
         ],
     ];
-    let uploads = [1, 2, 3, 4, 5].map(|number| upload(Platform::Moodle, &format!("Example {number}_{number}")));
+    let uploads = [1, 2, 3, 4, 5]
+        .map(|number| upload(Platform::Moodle, &format!("Example {number}_{number}")));
     for text in [worksheet(ENGLISH, &english), worksheet(FRENCH, &french)] {
         let roster = read(Some(&text), None, None, None);
         assert_eq!(roster.warnings, [""; 0]);
@@ -126,7 +152,11 @@ fn extensions_overrides_and_drafts_are_read_in_both_languages() {
 fn a_time_without_an_offset_needs_a_time_zone_if_work_is_due() {
     let file = tempfile::NamedTempFile::new().unwrap();
     let read = |submitted_at: &str, time_zone, due| {
-        fs_err::write(&file, format!("id,submitted_at\nada,\nbob,{submitted_at}\n")).unwrap();
+        fs_err::write(
+            &file,
+            format!("id,submitted_at\nada,\nbob,{submitted_at}\n"),
+        )
+        .unwrap();
         let mut rules = CourseRules {
             lacks_time_zone: true,
             ..CourseRules::default()
@@ -147,7 +177,10 @@ fn a_time_without_an_offset_needs_a_time_zone_if_work_is_due() {
         read("2027-03-05 17:30", Some("Europe/Paris"), due).unwrap(),
         time("05T16:30")
     );
-    assert_eq!(read("2027-03-05T17:30:00+01:00", None, due).unwrap(), time("05T16:30"));
+    assert_eq!(
+        read("2027-03-05T17:30:00+01:00", None, due).unwrap(),
+        time("05T16:30")
+    );
     assert!(read("2027-03-05 17:30", None, None).is_ok());
 }
 
@@ -175,11 +208,18 @@ fn a_time_zone_that_contradicts_the_statuses_is_reported() {
         let roster = read(Some(&text), None, None, None);
         assert!(roster.warnings[0].contains("`--time-zone`"), "{zone}");
         let is_flagged = |line: &Line| concerns(&line.student) == [Concern::Time];
-        assert_eq!(Vec::from_iter(roster.lines.iter().map(is_flagged)), flagged, "{zone}");
+        assert_eq!(
+            Vec::from_iter(roster.lines.iter().map(is_flagged)),
+            flagged,
+            "{zone}"
+        );
 
         let corrected = read(Some(&text), None, Some(zone), None);
         assert!(corrected.warnings.is_empty() && !corrected.lines.iter().any(is_flagged));
-        assert_eq!(corrected.lines[0].to_student().submitted_at, time("05T14:00"));
+        assert_eq!(
+            corrected.lines[0].to_student().submitted_at,
+            time("05T14:00")
+        );
         assert_eq!(read(Some(&text), None, None, Some(&corrected)), corrected);
     }
 }
@@ -199,8 +239,16 @@ fn a_worksheet_completes_a_roster() {
         assert_eq!((bob.lms_id.as_str(), bob.due), ("", None));
         assert!(roster.warnings[0].contains("that of bob"));
     }
-    let confirmed = read(Some("Identifier,upload\nParticipant 2,mine"), None, None, None);
-    assert_eq!(read(None, Some(&text), None, Some(&confirmed)).lines[1].upload, "mine");
+    let confirmed = read(
+        Some("Identifier,upload\nParticipant 2,mine"),
+        None,
+        None,
+        None,
+    );
+    assert_eq!(
+        read(None, Some(&text), None, Some(&confirmed)).lines[1].upload,
+        "mine"
+    );
 }
 
 #[test]
@@ -214,7 +262,9 @@ fn unknown_columns_are_named_in_every_layout() {
     ] {
         let commas = ",".repeat(heading.matches(',').count() - start.matches(',').count());
         let roster = read(
-            Some(&format!("{heading},Extension days,Extra time,\n{start}{commas},3,2,1")),
+            Some(&format!(
+                "{heading},Extension days,Extra time,\n{start}{commas},3,2,1"
+            )),
             None,
             None,
             None,

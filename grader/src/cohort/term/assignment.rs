@@ -42,11 +42,17 @@ impl Graded {
         let (class, mut course) = (Class::open(dir)?, course.clone());
         class.manifest.rubrics.apply_all(&mut course, dir);
         let mut rules = read_rules(&course).map_err(|error| other_course(dir, &error))?;
-        rules.selected_assignment.clone_from(&class.manifest.assignment);
+        rules
+            .selected_assignment
+            .clone_from(&class.manifest.assignment);
         let folder = fs_err::canonicalize(dir)?;
         let folder = folder.file_name().unwrap_or_default().to_string_lossy();
         Ok(Self {
-            name: class.manifest.assignment.clone().unwrap_or_else(|| folder.into_owned()),
+            name: class
+                .manifest
+                .assignment
+                .clone()
+                .unwrap_or_else(|| folder.into_owned()),
             decisions: adjustments::parse(&class, rules.scale)?,
             class,
             rules,
@@ -62,7 +68,9 @@ impl Graded {
 
     fn due_of(&self, student: &Student) -> Option<Timestamp> {
         let exercises = self.class.manifest.settings.exercises.keys();
-        exercises.filter_map(|id| student.due_date(&self.rules, id)).max()
+        exercises
+            .filter_map(|id| student.due_date(&self.rules, id))
+            .max()
     }
 
     /// Reports edits that are not applied, and uploads that are nobody's.
@@ -72,18 +80,29 @@ impl Graded {
             let text = format!("your edits of `{file}` are not in the marks; run `moulinette rescore {dir} --apply`");
             self.note(Concern::Pending, &text)
         });
-        let unmatched = self.class.manifest.students.iter().filter(|student| student.unmatched);
-        let unmatched = unmatched.filter_map(|student| student.upload.as_ref()).map(|upload| {
-            let text = format!("`{}` is left out until the roster says whose it is", upload.name);
-            self.note(Concern::Unmatched, &text)
-        });
+        let unmatched = self
+            .class
+            .manifest
+            .students
+            .iter()
+            .filter(|student| student.unmatched);
+        let unmatched = unmatched
+            .filter_map(|student| student.upload.as_ref())
+            .map(|upload| {
+                let text = format!(
+                    "`{}` is left out until the roster says whose it is",
+                    upload.name
+                );
+                self.note(Concern::Unmatched, &text)
+            });
         Ok(edits.chain(unmatched).collect())
     }
 
     /// Returns the files that the instructor has edited since the marks were recorded.
     fn unapplied_edits(&self) -> io::Result<Vec<String>> {
         let rubrics = self.class.edited_rubrics()?.into_iter();
-        let mut files = Vec::from_iter(rubrics.map(|(name, _)| format!("{APPLIED_RUBRICS}/{name}")));
+        let mut files =
+            Vec::from_iter(rubrics.map(|(name, _)| format!("{APPLIED_RUBRICS}/{name}")));
         let adjustments = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
         if adjustments != self.class.manifest.adjustments.as_bytes() {
             files.push(ADJUSTMENTS.to_owned());
@@ -99,39 +118,57 @@ impl Graded {
     /// Reads the exercises and their rubrics, unless no attempt that could count was late.
     pub fn prepare_scoring(&mut self, read: &ReadCatalog<'_>) -> Result<(), CohortError> {
         let Class { dir, manifest } = &self.class;
-        if !manifest.students.iter().any(|student| self.may_use_free_days(student)) {
+        if !manifest
+            .students
+            .iter()
+            .any(|student| self.may_use_free_days(student))
+        {
             return Ok(());
         }
         let catalog = read(&self.course, &self.class.exercises());
         let mut catalog = catalog.map_err(|error| other_course(dir, &error))?;
         let mut graded = manifest.settings.exercises.iter();
-        if let Some((id, _)) = graded.find(|(id, key)| catalog.packages.get(*id).is_none_or(|it| it.key != **key)) {
+        if let Some((id, _)) =
+            graded.find(|(id, key)| catalog.packages.get(*id).is_none_or(|it| it.key != **key))
+        {
             let dir = dir.display();
             return Err(CohortError::Input(format!(
                 "`{dir}` was graded with other checks for {id}, so free late days cannot be applied to it; use \
                  the same program and `--course`, or grade again with `moulinette cohort --output {dir}`"
             )));
         }
-        catalog.rules.selected_assignment.clone_from(&manifest.assignment);
+        catalog
+            .rules
+            .selected_assignment
+            .clone_from(&manifest.assignment);
         self.catalog = Some(catalog);
         Ok(())
     }
 
     /// Returns the scorer of the class, if [`Self::prepare_scoring`] found a use for it.
     pub fn marker(&self) -> Result<Option<Marker<'_>>, CohortError> {
-        let marker = self.catalog.as_ref().map(|catalog| Marker::new(&self.class, catalog));
+        let marker = self
+            .catalog
+            .as_ref()
+            .map(|catalog| Marker::new(&self.class, catalog));
         marker.transpose()
     }
 
     fn may_use_free_days(&self, student: &Student) -> bool {
         let outcome = self.class.manifest.marks.get(&student.id);
         let choice = self.decisions.choices.get(student.id.as_str()).copied();
-        let is_best = choice.unwrap_or(Choice::Rule(self.rules.attempts)) == Choice::Rule(AttemptRule::Best);
+        let is_best =
+            choice.unwrap_or(Choice::Rule(self.rules.attempts)) == Choice::Rule(AttemptRule::Best);
         outcome.is_some_and(|outcome| outcome.days_late > 0 || (is_best && outcome.attempts > 1))
     }
 
     /// Returns the recorded work of the student at `place` in the class, and adds to `attention`.
-    pub fn entry(&self, place: Option<usize>, weight: Weight, attention: &mut Vec<Attention>) -> TermEntry {
+    pub fn entry(
+        &self,
+        place: Option<usize>,
+        weight: Weight,
+        attention: &mut Vec<Attention>,
+    ) -> TermEntry {
         let student = place.map(|place| &self.class.manifest.students[place]);
         let work = match student.map(|student| self.recorded(student)) {
             Some(Ok(Work::Missing)) => {
@@ -175,16 +212,27 @@ impl Graded {
         }
         let has = |concern| student.attention.iter().any(|item| item.concern == concern);
         let marks = &outcome.marks;
-        let problem = match (outcome.status, settled(outcome.status, marks.overall, marks.at_most)) {
+        let problem = match (
+            outcome.status,
+            settled(outcome.status, marks.overall, marks.at_most),
+        ) {
             _ if has(Concern::Failed) => "an upload could not be read".to_owned(),
-            (Status::Absent, _) if has(Concern::Doubtful) => "an upload may be this student's".to_owned(),
-            (Status::Absent, _) if has(Concern::Conflict) => "the LMS shows work that the class lacks".to_owned(),
+            (Status::Absent, _) if has(Concern::Doubtful) => {
+                "an upload may be this student's".to_owned()
+            }
+            (Status::Absent, _) if has(Concern::Conflict) => {
+                "the LMS shows work that the class lacks".to_owned()
+            }
             (Status::Absent, _) => return Ok(Work::Missing),
             (_, Some(mark)) => {
                 let applied = self
                     .applied(student, outcome.attempt)
                     .map_err(|error| error.to_string())?;
-                let is_set = manifest.settings.exercises.keys().all(|id| is_replaced(&applied, id));
+                let is_set = manifest
+                    .settings
+                    .exercises
+                    .keys()
+                    .all(|id| is_replaced(&applied, id));
                 let charged = if is_set { 0 } else { outcome.days_late };
                 return Ok(Work::Marked {
                     before: mark,
@@ -228,7 +276,9 @@ impl Graded {
         if entry.row.attempt != self.class.manifest.marks[&student.id].attempt {
             for fewer in self.charged_days(&score(0)?)?..entry.row.days_late.min(left) {
                 let other = score(fewer)?;
-                if (other.row.mark, other.row.mark_at_most) == (entry.row.mark, entry.row.mark_at_most) {
+                if (other.row.mark, other.row.mark_at_most)
+                    == (entry.row.mark, entry.row.mark_at_most)
+                {
                     (entry, days) = (other, fewer);
                     break;
                 }
@@ -237,7 +287,10 @@ impl Graded {
         let row = &entry.row;
         let Some(mark) = settled(row.status, row.mark, row.mark_at_most) else {
             *work = Work::Pending;
-            let text = format!("with free late days, the status is `{}`: {}", row.status, row.reason);
+            let text = format!(
+                "with free late days, the status is `{}`: {}",
+                row.status, row.reason
+            );
             return Ok(Some(self.note(Concern::Pending, &text)));
         };
         let charged = self.charged_days(&entry)?;
@@ -256,13 +309,22 @@ impl Graded {
     fn charged_days(&self, Entry { row, card }: &Entry<'_>) -> Result<u32, CohortError> {
         let applied = self.applied(row.student, row.attempt)?;
         let exercises = card.iter().flat_map(|card| &card.exercises);
-        let charged = exercises.filter(|it| row.exercises.contains_key(&it.id) && !is_replaced(&applied, &it.id));
-        Ok(charged.filter_map(|it| Some(it.late.as_ref()?.days)).max().unwrap_or(0))
+        let charged = exercises
+            .filter(|it| row.exercises.contains_key(&it.id) && !is_replaced(&applied, &it.id));
+        Ok(charged
+            .filter_map(|it| Some(it.late.as_ref()?.days))
+            .max()
+            .unwrap_or(0))
     }
 
     /// Returns the adjustments that apply to the student's attempt with this number.
-    fn applied(&self, student: &Student, attempt: Option<usize>) -> Result<Vec<Adjustment>, CohortError> {
-        let upload = attempt.map(|number| &self.class.manifest.uploads[student.attempts[number - 1].upload]);
+    fn applied(
+        &self,
+        student: &Student,
+        attempt: Option<usize>,
+    ) -> Result<Vec<Adjustment>, CohortError> {
+        let upload =
+            attempt.map(|number| &self.class.manifest.uploads[student.attempts[number - 1].upload]);
         let key = upload.map_or(NO_UPLOAD, |upload| &upload.key);
         Ok(adjustments::select(&self.class, &self.decisions, student, key)?.0)
     }
@@ -279,7 +341,9 @@ impl Graded {
 }
 
 fn is_replaced(adjustments: &[Adjustment], exercise: &ExerciseId) -> bool {
-    adjustments.iter().any(|adjustment| adjustment.replaces(exercise))
+    adjustments
+        .iter()
+        .any(|adjustment| adjustment.replaces(exercise))
 }
 
 /// Returns the mark if it is final. An adjustment can make the bounds of a provisional one meet.

@@ -10,7 +10,9 @@ use super::{Term, Totals};
 use crate::cohort::class::MANIFEST;
 use crate::cohort::ledger::{Writer, describe_copy};
 use crate::cohort::outputs::{GRADES, PAGE};
-use crate::cohort::{Attention, CohortError, Concern, Row, Student, entry, grades, page, safe_cell};
+use crate::cohort::{
+    Attention, CohortError, Concern, Row, Student, entry, grades, page, safe_cell,
+};
 use crate::locale;
 use crate::model::points::Points;
 use crate::model::term::{Statement, TermEntry, Work};
@@ -50,13 +52,28 @@ impl Term {
         let mut csv = grades::writer();
         let first = Vec::from_iter("id name email section status mark letter passed".split(' '));
         let last = Vec::from_iter("dropped excused free_late_days_used attention notes".split(' '));
-        let names = self.assignments.iter().map(|graded| match graded.name.as_str() {
-            name if first.contains(&name) || last.contains(&name) => format!("{name} (assignment)"),
-            name => safe_cell(name),
-        });
+        let names = self
+            .assignments
+            .iter()
+            .map(|graded| match graded.name.as_str() {
+                name if first.contains(&name) || last.contains(&name) => {
+                    format!("{name} (assignment)")
+                }
+                name => safe_cell(name),
+            });
         let names = Vec::from_iter(names);
-        csv.write_record([&first[..], &Vec::from_iter(names.iter().map(String::as_str)), &last].concat())?;
-        let number = |mark: Option<Points>| mark.map(|mark| format!("{:.2}", mark.number())).unwrap_or_default();
+        csv.write_record(
+            [
+                &first[..],
+                &Vec::from_iter(names.iter().map(String::as_str)),
+                &last,
+            ]
+            .concat(),
+        )?;
+        let number = |mark: Option<Points>| {
+            mark.map(|mark| format!("{:.2}", mark.number()))
+                .unwrap_or_default()
+        };
         for (row, statement) in totals.rows.iter().zip(&totals.statements) {
             let list = |select: fn(&TermEntry) -> bool| {
                 let entries = statement.entries.iter().filter(|entry| select(entry));
@@ -70,9 +87,16 @@ impl Term {
                 row.status.to_string(),
                 number(row.mark),
                 row.letter.clone().unwrap_or_default(),
-                row.passed.map(|passed| passed.to_string()).unwrap_or_default(),
+                row.passed
+                    .map(|passed| passed.to_string())
+                    .unwrap_or_default(),
             ];
-            cells.extend(statement.entries.iter().map(|entry| number(entry.work.mark())));
+            cells.extend(
+                statement
+                    .entries
+                    .iter()
+                    .map(|entry| number(entry.work.mark())),
+            );
             cells.extend([
                 list(|entry| entry.is_dropped),
                 list(|entry| matches!(entry.work, Work::Excused(_))),
@@ -126,13 +150,26 @@ fn create(dir: &Path) -> Result<(), CohortError> {
     let absolute = path::absolute(dir).map_err(|error| unusable(error.to_string()))?;
     let (existing, new) = absolute
         .ancestors()
-        .find_map(|folder| Some((folder.canonicalize().ok()?, absolute.strip_prefix(folder).ok()?)))
+        .find_map(|folder| {
+            Some((
+                folder.canonicalize().ok()?,
+                absolute.strip_prefix(folder).ok()?,
+            ))
+        })
         .ok_or_else(|| unusable("none of its folders can be read".to_owned()))?;
     if new.components().any(|part| part == Component::ParentDir) {
-        return Err(unusable("`..` follows a folder that does not exist".to_owned()));
+        return Err(unusable(
+            "`..` follows a folder that does not exist".to_owned(),
+        ));
     }
-    if let Some(class) = existing.ancestors().find(|folder| folder.join(MANIFEST).exists()) {
-        return Err(unusable(format!("it would change the class in `{}`", class.display())));
+    if let Some(class) = existing
+        .ancestors()
+        .find(|folder| folder.join(MANIFEST).exists())
+    {
+        return Err(unusable(format!(
+            "it would change the class in `{}`",
+            class.display()
+        )));
     }
     let created = DirBuilder::new().recursive(true).mode(0o700).create(dir);
     created.map_err(|error| unusable(error.to_string()))

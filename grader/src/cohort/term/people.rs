@@ -44,8 +44,9 @@ impl Key {
     /// Returns whether two records with the same value of this key are one person's.
     fn proves(self, a: &Student, b: &Student) -> bool {
         // A folder's name and Canvas's form of a name differ from that in a roster.
-        let has_name =
-            |it: &Student| it.on_roster || matches!(it.lms_platform, Platform::Moodle | Platform::Gradescope);
+        let has_name = |it: &Student| {
+            it.on_roster || matches!(it.lms_platform, Platform::Moodle | Platform::Gradescope)
+        };
         match self {
             Self::Email => true,
             Self::Id if !has_name(a) || !has_name(b) => is_numbered(a) == is_numbered(b),
@@ -63,7 +64,10 @@ pub(super) fn join(classes: &[&Manifest], notes: &mut Vec<Attention>) -> Vec<Per
         let Some((student, None)) = records.iter().flatten().next_back() else {
             return true;
         };
-        let text = format!("{} was removed from their last class, and is left out", student.label());
+        let text = format!(
+            "{} was removed from their last class, and is left out",
+            student.label()
+        );
         notes.push(Attention::new(Concern::Ignored, text));
         false
     });
@@ -117,9 +121,15 @@ fn link<'a>(classes: &[&'a Manifest]) -> Vec<Records<'a>> {
         let mut open = Vec::from_iter(members(class));
         for key in KEYS {
             open.retain(|&(student, place)| {
-                let known = key.value(student).and_then(|value| index.get(&value).copied());
+                let known = key
+                    .value(student)
+                    .and_then(|value| index.get(&value).copied());
                 let is_free = |records: &Records<'a>| {
-                    records[at].is_none() && records.iter().flatten().all(|(old, _)| key.proves(old, student))
+                    records[at].is_none()
+                        && records
+                            .iter()
+                            .flatten()
+                            .all(|(old, _)| key.proves(old, student))
                 };
                 let person = known.filter(|person| is_free(&people[*person]));
                 person
@@ -135,8 +145,13 @@ fn link<'a>(classes: &[&'a Manifest]) -> Vec<Records<'a>> {
             );
         }
         for (person, records) in people.iter().enumerate() {
-            let own = records[at].into_iter().flat_map(|(student, _)| values(student));
-            index.extend(own.filter(|value| !shared.contains(value)).map(|value| (value, person)));
+            let own = records[at]
+                .into_iter()
+                .flat_map(|(student, _)| values(student));
+            index.extend(
+                own.filter(|value| !shared.contains(value))
+                    .map(|value| (value, person)),
+            );
         }
     }
     people
@@ -153,9 +168,12 @@ fn find_doubts(people: &[Records<'_>]) -> Vec<Option<Attention>> {
             let name = names::rotations(&student.name).into_iter().min();
             let name = name.or_else(|| is_numbered(student).then(String::new));
             let id = (!is_numbered(student)).then(|| names::fold(student.id.as_str()));
-            for value in [id.map(|id| (Key::Id, id)), name.map(|name| (Key::Name, name))]
-                .into_iter()
-                .flatten()
+            for value in [
+                id.map(|id| (Key::Id, id)),
+                name.map(|name| (Key::Name, name)),
+            ]
+            .into_iter()
+            .flatten()
             {
                 groups.entry(value).or_default().insert(at, student);
             }
@@ -190,7 +208,10 @@ fn merge(records: &Records<'_>) -> Student {
     all.sort_by_key(|student| (is_numbered(student), !student.on_roster));
     let first = |field: fn(&Student) -> &String| {
         let mut values = all.iter().map(|student| field(student));
-        values.find(|value| !value.is_empty()).cloned().unwrap_or_default()
+        values
+            .find(|value| !value.is_empty())
+            .cloned()
+            .unwrap_or_default()
     };
     let mut student = Student {
         id: all[0].id.clone(),

@@ -13,11 +13,17 @@ const FILE: &str = "course.toml";
 ///
 /// For each class, the first of these files counts: the one that `edited` has from `--rubrics`, the
 /// class's own, and the course's. They must all agree on what the total depends on.
-pub(super) fn resolve(assignments: &[Graded], edited: &Course) -> Result<(CourseRules, Vec<Attention>), CohortError> {
+pub(super) fn resolve(
+    assignments: &[Graded],
+    edited: &Course,
+) -> Result<(CourseRules, Vec<Attention>), CohortError> {
     let (mut all, mut notes) = (Vec::new(), Vec::new());
     for (at, graded) in assignments.iter().enumerate() {
         let (dir, manifest) = (&graded.class.dir, &graded.class.manifest);
-        if let Some(other) = assignments[..at].iter().find(|other| other.name == graded.name) {
+        if let Some(other) = assignments[..at]
+            .iter()
+            .find(|other| other.name == graded.name)
+        {
             return Err(CohortError::Input(format!(
                 "`{}` and `{}` both hold `{}`; give one class per assignment, with all its students",
                 other.class.dir.display(),
@@ -60,7 +66,12 @@ pub(super) fn resolve(assignments: &[Graded], edited: &Course) -> Result<(Course
 /// Fails if the marks of a class cannot enter a total with these `rules`, which come from `file`.
 fn check_class(graded: &Graded, rules: &CourseRules, file: &str) -> Result<(), CohortError> {
     let dir = graded.class.dir.display();
-    if graded.class.manifest.assignment.is_some() && rules.assignments.iter().all(|known| known.name != graded.name) {
+    if graded.class.manifest.assignment.is_some()
+        && rules
+            .assignments
+            .iter()
+            .all(|known| known.name != graded.name)
+    {
         return Err(CohortError::Input(format!(
             "`{dir}` holds the assignment `{}`, which `{file}` lacks; add it there",
             graded.name
@@ -88,7 +99,10 @@ fn difference(a: &CourseRules, b: &CourseRules, assignments: &[Graded]) -> Optio
             names.any(|name| a.assignment_weight(name) != b.assignment_weight(name)),
         ),
     ];
-    settings.into_iter().find(|setting| setting.1).map(|setting| setting.0)
+    settings
+        .into_iter()
+        .find(|setting| setting.1)
+        .map(|setting| setting.0)
 }
 
 /// Reports settings that have less effect than they seem to.
@@ -115,7 +129,9 @@ fn review(rules: &CourseRules, assignments: &[Graded]) -> Vec<Attention> {
         ));
     }
     if rules.term.drop_lowest as usize >= assignments.len() {
-        texts.push("`drop_lowest` would leave no mark, so each student's highest one counts".to_owned());
+        texts.push(
+            "`drop_lowest` would leave no mark, so each student's highest one counts".to_owned(),
+        );
     }
     texts
         .into_iter()

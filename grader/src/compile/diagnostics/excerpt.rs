@@ -51,7 +51,9 @@ pub(super) fn own_file(file: &str, directory: &Path) -> Option<String> {
 /// Returns the file named by an excerpt header such as `--> src/lib.rs:3:5`.
 fn place(line: &str) -> Option<&str> {
     let line = line.trim_start();
-    let place = line.strip_prefix("--> ").or_else(|| line.strip_prefix("::: "))?;
+    let place = line
+        .strip_prefix("--> ")
+        .or_else(|| line.strip_prefix("::: "))?;
     let mut parts = place.rsplitn(3, ':');
     let (_, _, file) = (parts.next(), parts.next(), parts.next());
     Some(file.unwrap_or(place))
@@ -69,7 +71,9 @@ fn in_excerpt(line: &str) -> bool {
 /// Makes paths below `directory` relative.
 pub(super) fn without_directory(line: &str, directory: &Path) -> String {
     match directory.to_str() {
-        Some(directory) if directory.len() > 1 => line.replace(&format!("{}/", directory.trim_end_matches('/')), ""),
+        Some(directory) if directory.len() > 1 => {
+            line.replace(&format!("{}/", directory.trim_end_matches('/')), "")
+        }
         _ => line.to_owned(),
     }
 }

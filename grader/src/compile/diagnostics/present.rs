@@ -28,12 +28,18 @@ const REMEDIES: &[(&str, &str)] = &[
         "missing_docs",
         "write a `///` comment above it that says what it is for",
     ),
-    ("unreachable_code", "remove it, or fix the control flow before it"),
+    (
+        "unreachable_code",
+        "remove it, or fix the control flow before it",
+    ),
     (
         "unreachable_patterns",
         "remove the arm, or move it before the one that covers it",
     ),
-    ("unused_assignments", "remove the assignment, or read the value"),
+    (
+        "unused_assignments",
+        "remove the assignment, or read the value",
+    ),
     ("unused_imports", "remove the import"),
     (
         "unused_must_use",
@@ -115,7 +121,10 @@ pub fn own_location(message: &Message, directory: &Path) -> Option<(String, u32,
     spans
         .iter()
         .flatten()
-        .flat_map(|span| span.places().zip([span.column].into_iter().chain(repeat(0))))
+        .flat_map(|span| {
+            span.places()
+                .zip([span.column].into_iter().chain(repeat(0)))
+        })
         .find_map(|((file, _, line), column)| {
             let file = own_file(file, directory)?;
             Some((file, line, column))

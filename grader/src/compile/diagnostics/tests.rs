@@ -28,7 +28,13 @@ fn read_one(line: &str) -> Message {
 
 #[test]
 fn a_message_is_read_with_its_location() {
-    let message = read_one(&line("error", "E0599", "no method `x`", "src/lib.rs", "error\n"));
+    let message = read_one(&line(
+        "error",
+        "E0599",
+        "no method `x`",
+        "src/lib.rs",
+        "error\n",
+    ));
     assert!(message.is_error());
     assert_eq!(
         (message.code.as_str(), message.text.as_str()),
@@ -36,7 +42,12 @@ fn a_message_is_read_with_its_location() {
     );
     let span = &message.spans[0];
     assert_eq!(
-        (span.file.as_str(), span.bytes.clone(), span.line, span.column),
+        (
+            span.file.as_str(),
+            span.bytes.clone(),
+            span.line,
+            span.column
+        ),
         ("src/lib.rs", 10..12, 2, 3)
     );
     assert_eq!((span.primary, span.label.as_str()), (true, "here"));
@@ -89,7 +100,10 @@ fn calls_of_macros_are_listed_from_the_inside_out() {
     }
     let text = serde_json::json!({"message": "m", "level": "error", "code": null, "rendered": null, "spans": [span], "children": []});
     let message = read_one(&text.to_string());
-    let files: Vec<_> = message.spans[0].places().map(|(file, ..)| file.to_owned()).collect();
+    let files: Vec<_> = message.spans[0]
+        .places()
+        .map(|(file, ..)| file.to_owned())
+        .collect();
     assert_eq!(files, ["0.rs", "1.rs", "2.rs"]);
 }
 
@@ -113,7 +127,11 @@ fn a_long_expansion_chain_is_dropped() {
 fn everything_is_bounded() {
     let long = "x".repeat(100_000);
     let message = read_one(&line("error", &long, &long, &long, &long));
-    assert!(message.text.len() < 2000 && message.code.len() < 2000 && message.spans[0].file.len() < 2000);
+    assert!(
+        message.text.len() < 2000
+            && message.code.len() < 2000
+            && message.spans[0].file.len() < 2000
+    );
     assert!(message.rendered.len() <= 64 << 10);
     let huge = "x".repeat(2 << 20);
     assert_eq!(read(line("error", "", &huge, "", "").as_bytes()), []);
@@ -183,7 +201,13 @@ fn errors_name_the_students_file() {
         )),
         read_one(&line("error", "E0432", "unresolved", "src/lib.rs", "")),
         read_one(&line("error", "E0080", "overflow", "/rustc/1/core.rs", "")),
-        read_one(&line("warning", "dead_code", "never used", "src/lib.rs", "")),
+        read_one(&line(
+            "warning",
+            "dead_code",
+            "never used",
+            "src/lib.rs",
+            "",
+        )),
     ];
     let errors = errors(&messages, Path::new("/home/me/sub/"));
     let places: Vec<_> = errors
@@ -288,8 +312,9 @@ fn json() -> impl Strategy<Value = serde_json::Value> {
         let key = prop::sample::select(keys.to_vec());
         prop_oneof![
             prop::collection::vec(inner.clone(), 0..5).prop_map(Value::from),
-            prop::collection::vec((key, inner), 0..9)
-                .prop_map(|pairs| Value::Object(pairs.into_iter().map(|(k, v)| (k.to_owned(), v)).collect())),
+            prop::collection::vec((key, inner), 0..9).prop_map(|pairs| Value::Object(
+                pairs.into_iter().map(|(k, v)| (k.to_owned(), v)).collect()
+            )),
         ]
     })
 }

@@ -137,10 +137,18 @@ impl<E: Expansion> RawMessage<E> {
                 level if level.starts_with("error") => Level::Error,
                 _ => Level::Note,
             },
-            code: self.code.map(|code| plain(&code.code, MAX_TEXT)).unwrap_or_default(),
+            code: self
+                .code
+                .map(|code| plain(&code.code, MAX_TEXT))
+                .unwrap_or_default(),
             text: plain(&self.message, MAX_TEXT),
             rendered: cut(self.rendered.unwrap_or_default(), MAX_RENDERED_BYTES),
-            spans: self.spans.into_iter().take(MAX_SPANS).map(RawSpan::build).collect(),
+            spans: self
+                .spans
+                .into_iter()
+                .take(MAX_SPANS)
+                .map(RawSpan::build)
+                .collect(),
             related,
             help,
         })
@@ -155,7 +163,10 @@ impl<E: Expansion> RawSpan<E> {
             line: self.line_start,
             column: self.column_start,
             primary: self.is_primary,
-            label: self.label.map(|label| plain(&label, MAX_TEXT)).unwrap_or_default(),
+            label: self
+                .label
+                .map(|label| plain(&label, MAX_TEXT))
+                .unwrap_or_default(),
             expanded_at: self.expansion.map(Expansion::places).unwrap_or_default(),
         }
     }

@@ -65,16 +65,23 @@ impl Build<'_> {
             library: library.to_owned(),
         };
         let package = |name: &str| {
-            let found = metadata.packages.iter().find(|package| package.name == name);
-            found.map(|package| &package.id).ok_or_else(|| missing(name))
+            let found = metadata
+                .packages
+                .iter()
+                .find(|package| package.name == name);
+            found
+                .map(|package| &package.id)
+                .ok_or_else(|| missing(name))
         };
         let allowed = dependencies(&metadata, package(&format!("{}-allowed", self.exercise))?);
         let dev = dependencies(&metadata, package(&format!("{}-dev", self.exercise))?);
         let checks = format!("{}-checks", self.exercise);
         let protocol = self.has_judge.then(|| package(&checks)).transpose()?;
         // The protocol shares a package with the judge, but must not use the judge's dependencies.
-        let is_public =
-            |it: &&NodeDep| !["judge", "proptest"].contains(&&*it.name) && Some(&it.pkg) != self.reference(&metadata);
+        let is_public = |it: &&NodeDep| {
+            !["judge", "proptest"].contains(&&*it.name)
+                && Some(&it.pkg) != self.reference(&metadata)
+        };
         let public = protocol
             .iter()
             .flat_map(|id| dependencies(&metadata, id))
@@ -104,23 +111,40 @@ impl Build<'_> {
         };
         let judged = match protocol {
             Some(protocol) => Some(Judged {
-                judge: self.copy_judge(artifacts.judge.as_deref().ok_or_else(|| missing("judge"))?)?,
-                protocol: library(&format!("{}_protocol", self.exercise.crate_name()), protocol)?,
+                judge: self
+                    .copy_judge(artifacts.judge.as_deref().ok_or_else(|| missing("judge"))?)?,
+                protocol: library(
+                    &format!("{}_protocol", self.exercise.crate_name()),
+                    protocol,
+                )?,
                 runner: library("runner", package("moulinette-runner")?)?,
             }),
             None => None,
         };
-        let script = self.reference(&metadata).and_then(|id| artifacts.scripts.get(id));
+        let script = self
+            .reference(&metadata)
+            .and_then(|id| artifacts.scripts.get(id));
         let script = script.filter(|_| self.generated.is_some());
         let generated = match &self.generated {
-            Some(to) => copy_tree(script.ok_or_else(|| missing("generated code"))?.out_dir.as_ref(), to)?,
+            Some(to) => copy_tree(
+                script
+                    .ok_or_else(|| missing("generated code"))?
+                    .out_dir
+                    .as_ref(),
+                to,
+            )?,
             None => Vec::new(),
         };
         let files = linked
             .values()
             .chain(judged.iter().map(|it| &it.judge))
             .chain(&generated);
-        let digest = |path: &PathBuf| Ok((path.clone(), cache::digest(path).map_err(file_error("read", path))?));
+        let digest = |path: &PathBuf| {
+            Ok((
+                path.clone(),
+                cache::digest(path).map_err(file_error("read", path))?,
+            ))
+        };
         Ok(ExerciseKit {
             digests: files.map(digest).collect::<Result<_, KitError>>()?,
             allowed: libraries(allowed)?,
@@ -139,7 +163,11 @@ impl Build<'_> {
     fn reference<'m>(&self, metadata: &'m Metadata) -> Option<&'m PackageId> {
         let manifest = format!("reference/{}/Cargo.toml", self.exercise);
         let mut packages = metadata.packages.iter();
-        Some(&packages.find(|package| package.manifest_path.ends_with(&manifest))?.id)
+        Some(
+            &packages
+                .find(|package| package.manifest_path.ends_with(&manifest))?
+                .id,
+        )
     }
 
     /// Copies the judge out of cargo's target, where the next build may overwrite it.
@@ -162,7 +190,11 @@ impl Build<'_> {
     ) -> io::Result<BTreeMap<PackageId, PathBuf>> {
         fs::create_dir_all(self.libraries)?;
         let mut links = BTreeMap::new();
-        for (id, built) in artifacts.libraries.iter().filter(|(id, _)| packages.contains(id)) {
+        for (id, built) in artifacts
+            .libraries
+            .iter()
+            .filter(|(id, _)| packages.contains(id))
+        {
             let link = self.libraries.join(built.file_name().unwrap_or_default());
             if link.exists() {
                 fs::remove_file(&link)?;
@@ -181,13 +213,20 @@ impl Build<'_> {
 
     fn metadata(&self) -> Result<Metadata, KitError> {
         let filter = self.toolchain.host().to_owned();
-        let mut command = self.cargo(&["metadata", "--format-version", "1", "--filter-platform", &filter]);
+        let mut command = self.cargo(&[
+            "metadata",
+            "--format-version",
+            "1",
+            "--filter-platform",
+            &filter,
+        ]);
         tracing::debug!("running `{command:?}`");
         let output = command.output().map_err(KitError::NoCargo)?;
         if !output.status.success() {
             return Err(self.failed(&output.stderr));
         }
-        serde_json::from_slice(&output.stdout).map_err(|error| self.failed(error.to_string().as_bytes()))
+        serde_json::from_slice(&output.stdout)
+            .map_err(|error| self.failed(error.to_string().as_bytes()))
     }
 
     fn build(&self, metadata: &Metadata, observer: &dyn Observer) -> Result<Artifacts, KitError> {
@@ -199,7 +238,10 @@ impl Build<'_> {
             "--bins",
             "--message-format=json-render-diagnostics",
         ]);
-        for suffix in ["allowed", "dev"].into_iter().chain(self.has_judge.then_some("checks")) {
+        for suffix in ["allowed", "dev"]
+            .into_iter()
+            .chain(self.has_judge.then_some("checks"))
+        {
             command.args(["-p", &format!("{}-{suffix}", self.exercise)]);
         }
         if let Some(reference) = self.reference(metadata).filter(|_| !self.has_judge) {
@@ -223,7 +265,10 @@ impl Build<'_> {
             // It may have ended by itself.
             let _ = kill(process, Signal::SIGTERM);
         });
-        let (stdout, mut stderr) = (child.stdout.take().expect("piped"), child.stderr.take().expect("piped"));
+        let (stdout, mut stderr) = (
+            child.stdout.take().expect("piped"),
+            child.stderr.take().expect("piped"),
+        );
         let log = thread::spawn(move || {
             let mut text = Vec::new();
             // A log that breaks off only shortens the message.
@@ -238,7 +283,10 @@ impl Build<'_> {
                 }
                 Message::CompilerArtifact(artifact) => {
                     // Progress is counted in packages, which may have several artifacts.
-                    if let Some(package) = metadata.packages.iter().find(|it| it.id == artifact.package_id)
+                    if let Some(package) = metadata
+                        .packages
+                        .iter()
+                        .find(|it| it.id == artifact.package_id)
                         && !artifact.target.is_custom_build()
                         && compiled.insert(&package.id)
                     {
@@ -254,7 +302,10 @@ impl Build<'_> {
         }
         // Wait without reaping, so that the process ID is not reused while it can still be
         // signalled.
-        let ended = waitid(Id::Pid(process), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT);
+        let ended = waitid(
+            Id::Pid(process),
+            WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT,
+        );
         drop(running);
         let status = ended
             .map_err(io::Error::from)
@@ -306,7 +357,11 @@ pub(super) fn command(directory: &Path, toolchain: &Toolchain) -> Command {
 /// Returns as much of the end of cargo's output as an error shows.
 pub(super) fn end_of_log(log: &[u8]) -> String {
     let text = String::from_utf8_lossy(log);
-    let start = text.char_indices().rev().nth(MAX_LOG_CHARS).map_or(0, |(at, _)| at);
+    let start = text
+        .char_indices()
+        .rev()
+        .nth(MAX_LOG_CHARS)
+        .map_or(0, |(at, _)| at);
     text[start..].trim().to_owned()
 }
 
@@ -317,7 +372,10 @@ fn program() -> OsString {
 
 /// Returns the output of `cargo --version`.
 pub fn version() -> Result<String, KitError> {
-    let output = Command::new(program()).arg("--version").current_dir("/").output();
+    let output = Command::new(program())
+        .arg("--version")
+        .current_dir("/")
+        .output();
     let output = output.map_err(KitError::NoCargo)?;
     Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
@@ -345,7 +403,9 @@ fn copy_tree(from: &Path, to: &Path) -> Result<Vec<PathBuf>, KitError> {
 /// Returns the direct dependencies of a package.
 fn dependencies<'m>(metadata: &'m Metadata, id: &PackageId) -> &'m [NodeDep] {
     let mut nodes = metadata.resolve.iter().flat_map(|resolve| &resolve.nodes);
-    nodes.find(|node| node.id == *id).map_or(&[], |node| &node.deps)
+    nodes
+        .find(|node| node.id == *id)
+        .map_or(&[], |node| &node.deps)
 }
 
 /// Returns the packages in `pending` and their transitive dependencies.
@@ -380,7 +440,8 @@ impl Artifacts {
             .into_iter()
             .find(|file| file.extension() == Some(extension))
         {
-            self.features.insert(artifact.package_id.clone(), artifact.features);
+            self.features
+                .insert(artifact.package_id.clone(), artifact.features);
             self.libraries.insert(artifact.package_id, file.into());
         }
     }

@@ -65,7 +65,10 @@ impl Kit {
         for selection in selections {
             let is_doc = selection == ["--doc"];
             let run = |arguments: &[&str]| {
-                let mut command = cargo::command(&root.path().join(format!("reference/{}", exercise.id)), toolchain);
+                let mut command = cargo::command(
+                    &root.path().join(format!("reference/{}", exercise.id)),
+                    toolchain,
+                );
                 command.args([
                     "test",
                     "--no-fail-fast",
@@ -74,8 +77,13 @@ impl Kit {
                     "--target",
                     toolchain.host(),
                 ]);
-                command.arg("--target-dir").arg(self.directory.join("target"));
-                command.env("RUSTDOC", toolchain.trusted_rustc().with_file_name("rustdoc"));
+                command
+                    .arg("--target-dir")
+                    .arg(self.directory.join("target"));
+                command.env(
+                    "RUSTDOC",
+                    toolchain.trusted_rustc().with_file_name("rustdoc"),
+                );
                 command
                     .args(&selection)
                     .arg("--")
@@ -93,7 +101,12 @@ impl Kit {
                     line.strip_prefix("test ")?.strip_suffix(" ... FAILED")
                 }));
             }
-            if is_doc { &mut found.doctests } else { &mut found.tests }.extend(names);
+            if is_doc {
+                &mut found.doctests
+            } else {
+                &mut found.tests
+            }
+            .extend(names);
             if !last.status.success() {
                 found.error = Some(cargo::end_of_log(&last.stderr));
             }
@@ -104,7 +117,11 @@ impl Kit {
 
 fn lines(output: &Output, select: impl Fn(&str) -> Option<&str>) -> Vec<String> {
     let printed = String::from_utf8_lossy(&output.stdout);
-    printed.lines().filter_map(select).map(str::to_owned).collect()
+    printed
+        .lines()
+        .filter_map(select)
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Returns the settings of the reference's manifest that change its behaviour, for a package
@@ -116,7 +133,11 @@ pub(super) fn profile_override(manifest: &Table) -> Table {
         .filter_map(|name| manifest.get("profile")?.get(name))
     {
         for key in ["overflow-checks", "debug-assertions"] {
-            settings.extend(profile.get(key).map(|value: &Value| (key.to_owned(), value.clone())));
+            settings.extend(
+                profile
+                    .get(key)
+                    .map(|value: &Value| (key.to_owned(), value.clone())),
+            );
         }
     }
     settings

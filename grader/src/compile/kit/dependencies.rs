@@ -17,14 +17,21 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Table {
             .get_key_value("features")
             .map(|(key, value)| (key.clone(), value.clone())),
     );
-    add(&mut tables, &manifest, &reference, "dependencies", &|_, _| true);
+    add(
+        &mut tables,
+        &manifest,
+        &reference,
+        "dependencies",
+        &|_, _| true,
+    );
     let inherited = exercise
         .crates
         .iter()
         .map(|name| (name.clone(), toml::toml! { workspace = true }.into()));
     let listed = Table::from_iter([("dependencies".to_owned(), Value::Table(inherited.collect()))]);
     add(&mut tables, &listed, "", "dependencies", &|_, _| true);
-    let is_required = |_: &str, entry: &Value| entry.get("optional").and_then(Value::as_bool) != Some(true);
+    let is_required =
+        |_: &str, entry: &Value| entry.get("optional").and_then(Value::as_bool) != Some(true);
     add(
         &mut tables,
         &read(course, &starter),
@@ -41,10 +48,13 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
     let [reference, starter] = folders(exercise);
     let spec = course.text(&format!("exercises/{}/spec.rs", exercise.id));
     let mut sources = course.texts(&reference);
-    sources.retain(|path, _| path.ends_with(".rs") && !path.starts_with("benches/") && !path.starts_with("examples/"));
+    sources.retain(|path, _| {
+        path.ends_with(".rs") && !path.starts_with("benches/") && !path.starts_with("examples/")
+    });
     // The library of a package may have another name, so only benchmarks and examples rule one out.
     let mentions = |text: &str, name: &str| words(text).any(|word| word == name.replace('-', "_"));
-    let others = ["benches", "examples"].map(|folder| course.texts(&format!("{reference}/{folder}")));
+    let others =
+        ["benches", "examples"].map(|folder| course.texts(&format!("{reference}/{folder}")));
     let is_needed = |name: &str, _: &Value| {
         let mut tests = sources.values().map(String::as_str).chain(spec.as_deref());
         tests.any(|text| mentions(text, name))
@@ -90,9 +100,15 @@ pub(super) fn patches(course: &Course, folder: &str) -> Option<(String, Value)> 
     let mut all = Table::new();
     for folder in ["", folder] {
         let manifest = read(course, folder);
-        for (source, entries) in manifest.get("patch").and_then(Value::as_table).into_iter().flatten() {
+        for (source, entries) in manifest
+            .get("patch")
+            .and_then(Value::as_table)
+            .into_iter()
+            .flatten()
+        {
             let entries = entries.as_table().into_iter().flatten();
-            table_at(&mut all, &[source]).extend(entries.map(|(name, entry)| (name.clone(), moved(entry, folder))));
+            table_at(&mut all, &[source])
+                .extend(entries.map(|(name, entry)| (name.clone(), moved(entry, folder))));
         }
     }
     (!all.is_empty()).then(|| ("patch".to_owned(), all.into()))
@@ -110,9 +126,20 @@ fn read(course: &Course, folder: &str) -> Table {
 
 /// Adds the entries under `key` of the manifest in `folder` to the dependencies in `tables`, for
 /// all platforms, if `keep` accepts them and their name is new.
-fn add(tables: &mut Table, manifest: &Table, folder: &str, key: &str, keep: &dyn Fn(&str, &Value) -> bool) {
-    let platforms = manifest.get("target").and_then(Value::as_table).into_iter().flatten();
-    let platforms = platforms.map(|(name, table)| (vec!["target", name, "dependencies"], table.get(key)));
+fn add(
+    tables: &mut Table,
+    manifest: &Table,
+    folder: &str,
+    key: &str,
+    keep: &dyn Fn(&str, &Value) -> bool,
+) {
+    let platforms = manifest
+        .get("target")
+        .and_then(Value::as_table)
+        .into_iter()
+        .flatten();
+    let platforms =
+        platforms.map(|(name, table)| (vec!["target", name, "dependencies"], table.get(key)));
     for (keys, entries) in platforms.chain([(vec!["dependencies"], manifest.get(key))]) {
         for (name, entry) in entries.and_then(Value::as_table).into_iter().flatten() {
             if keep(name, entry) {
@@ -137,6 +164,8 @@ fn moved(entry: &Value, folder: &str) -> Value {
 pub(super) fn table_at<'t>(root: &'t mut Table, keys: &[&str]) -> &'t mut Table {
     keys.iter().fold(root, |table, key| {
         let value = table.entry(*key).or_insert_with(|| Table::new().into());
-        value.as_table_mut().expect("only tables are stored under these keys")
+        value
+            .as_table_mut()
+            .expect("only tables are stored under these keys")
     })
 }

@@ -15,8 +15,12 @@ impl Kit {
         let mut unused = self.directories();
         unused.retain(|path| *path != self.directory);
         let runtime = format!("runtime-{}", self.key);
-        let is_current = |name: &str| name.contains(&self.key) && exercise_keys.iter().any(|key| name.contains(key));
-        for (name, path) in entries(&self.directory).chain(entries(&self.directory.join("baselines"))) {
+        let is_current = |name: &str| {
+            name.contains(&self.key) && exercise_keys.iter().any(|key| name.contains(key))
+        };
+        for (name, path) in
+            entries(&self.directory).chain(entries(&self.directory.join("baselines")))
+        {
             let is_versioned = name.starts_with("runtime-") || name.matches('-').count() >= 2;
             if is_versioned && name != runtime && !is_current(&name) {
                 unused.push(path);
@@ -24,15 +28,21 @@ impl Kit {
         }
         let exercises = entries(&self.directory).filter_map(|(name, _)| exercise_of(&name));
         let crates: BTreeSet<String> = exercises
-            .flat_map(|id| ["", "_protocol", "_judge", "_allowed", "_dev"].map(|suffix| id.crate_name() + suffix))
+            .flat_map(|id| {
+                ["", "_protocol", "_judge", "_allowed", "_dev"]
+                    .map(|suffix| id.crate_name() + suffix)
+            })
             .collect();
         let is_of_exercise = |name: &str| {
             let stem = name.split('.').next().unwrap_or_default();
             let without_hash = stem.rsplit_once('-').map_or(stem, |(name, _)| name);
             crates.contains(&stem.replace('-', "_")) || crates.contains(without_hash)
         };
-        let outputs = entries(&self.directory.join("target")).map(|(_, platform)| platform.join(super::PROFILE));
-        for (name, path) in outputs.flat_map(|output| entries(&output).chain(entries(&output.join("deps")))) {
+        let outputs = entries(&self.directory.join("target"))
+            .map(|(_, platform)| platform.join(super::PROFILE));
+        for (name, path) in
+            outputs.flat_map(|output| entries(&output).chain(entries(&output.join("deps"))))
+        {
             let name = name.strip_prefix("lib").unwrap_or(&name);
             // Cargo's list of sources shows which version of a runtime an artifact was built from.
             let is_old_runtime = (name.starts_with("judge-") || name.starts_with("runner-"))
@@ -50,7 +60,10 @@ impl Kit {
     /// Returns the kit directories of all toolchains and handouts in the cache, sorted.
     pub fn directories(&self) -> Vec<PathBuf> {
         let all = self.directory.parent().into_iter().flat_map(entries);
-        let mut directories: Vec<_> = all.map(|(_, path)| path).filter(|path| path.is_dir()).collect();
+        let mut directories: Vec<_> = all
+            .map(|(_, path)| path)
+            .filter(|path| path.is_dir())
+            .collect();
         directories.sort();
         directories
     }
@@ -64,7 +77,12 @@ fn exercise_of(name: &str) -> Option<ExerciseId> {
 /// Lists the names and paths in a directory, which may not exist.
 fn entries(directory: &Path) -> impl Iterator<Item = (String, PathBuf)> + use<> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    entries.map(|entry| (entry.file_name().to_string_lossy().into_owned(), entry.path()))
+    entries.map(|entry| {
+        (
+            entry.file_name().to_string_lossy().into_owned(),
+            entry.path(),
+        )
+    })
 }
 
 #[cfg(test)]

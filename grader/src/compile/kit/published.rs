@@ -18,7 +18,11 @@ pub fn index(exercise: &ExerciseId) -> String {
 }
 
 /// Returns the exercise's files, with their paths resolved against `root`.
-pub(super) fn read(handout: &Handout, exercise: &ExerciseId, root: &Path) -> Result<ExerciseKit, Damaged> {
+pub(super) fn read(
+    handout: &Handout,
+    exercise: &ExerciseId,
+    root: &Path,
+) -> Result<ExerciseKit, Damaged> {
     let index = index(exercise);
     let kit = serde_json::from_slice::<ExerciseKit>(&handout.read(&index)?);
     Ok(kit
@@ -27,7 +31,11 @@ pub(super) fn read(handout: &Handout, exercise: &ExerciseId, root: &Path) -> Res
 }
 
 /// Checks the exercise's files, and copies them to `mirror` if jobs cannot use them in place.
-pub(super) fn prepare(handout: &Handout, exercise: &ExerciseId, mirror: &Path) -> Result<ExerciseKit, KitError> {
+pub(super) fn prepare(
+    handout: &Handout,
+    exercise: &ExerciseId,
+    mirror: &Path,
+) -> Result<ExerciseKit, KitError> {
     let kit = read(handout, exercise, &handout.root)?;
     if let Some(file) = kit.damaged().pop() {
         return Err(Damaged(file).into());
@@ -49,7 +57,12 @@ pub(super) fn prepare(handout: &Handout, exercise: &ExerciseId, mirror: &Path) -
         permissions::create_dir_all(copy.parent().unwrap_or(mirror))?;
         // Another exercise's compiler may be scanning the shared library directory.
         let staged = mirror.join("staged");
-        fs::copy(handout.root.join(copy.strip_prefix(mirror).unwrap_or(&copy)), &staged)?;
+        fs::copy(
+            handout
+                .root
+                .join(copy.strip_prefix(mirror).unwrap_or(&copy)),
+            &staged,
+        )?;
         fs::set_permissions(&staged, Permissions::from_mode(0o755))?;
         fs::rename(&staged, &copy)?;
     }

@@ -25,10 +25,13 @@ pub(super) fn remove(damaged: &[PathBuf], kit: &Path) -> Result<(), KitError> {
         .filter_map(|path| fs::metadata(path).ok())
         .map(identity)
         .collect();
-    let names = WalkDir::new(kit.join(TARGET)).into_iter().flatten().filter(|entry| {
-        let metadata = entry.metadata().ok().filter(Metadata::is_file);
-        metadata.is_some_and(|metadata| inodes.contains(&identity(metadata)))
-    });
+    let names = WalkDir::new(kit.join(TARGET))
+        .into_iter()
+        .flatten()
+        .filter(|entry| {
+            let metadata = entry.metadata().ok().filter(Metadata::is_file);
+            metadata.is_some_and(|metadata| inodes.contains(&identity(metadata)))
+        });
     let names: Vec<PathBuf> = names.map(walkdir::DirEntry::into_path).collect();
     for path in names.iter().chain(damaged).filter(|path| path.exists()) {
         fs::remove_file(path)?;
@@ -52,7 +55,10 @@ fn discard(kit: &Path, folders: &[&str]) -> Result<(), KitError> {
     for entry in entries.flatten().map(|entry| entry.path()) {
         if folders.iter().any(|folder| entry.ends_with(folder)) {
             fs::remove_dir_all(&entry)?;
-        } else if entry.extension().is_some_and(|extension| extension == "json") {
+        } else if entry
+            .extension()
+            .is_some_and(|extension| extension == "json")
+        {
             fs::remove_file(&entry)?;
         }
     }
@@ -65,9 +71,21 @@ mod tests {
 
     /// The files below a folder, in order.
     fn files(folder: &Path) -> Vec<String> {
-        let files = WalkDir::new(folder).sort_by_file_name().into_iter().flatten();
+        let files = WalkDir::new(folder)
+            .sort_by_file_name()
+            .into_iter()
+            .flatten();
         let files = files.filter(|entry| entry.file_type().is_file());
-        let below = |entry: walkdir::DirEntry| Some(entry.path().strip_prefix(folder).ok()?.display().to_string());
+        let below = |entry: walkdir::DirEntry| {
+            Some(
+                entry
+                    .path()
+                    .strip_prefix(folder)
+                    .ok()?
+                    .display()
+                    .to_string(),
+            )
+        };
         files.filter_map(below).collect()
     }
 
@@ -75,7 +93,8 @@ mod tests {
         let kit = tempfile::tempdir().expect("a directory for temporary files");
         for name in names {
             let path = kit.path().join(name);
-            fs::create_dir_all(path.parent().expect("it is below the root")).expect("it can be made");
+            fs::create_dir_all(path.parent().expect("it is below the root"))
+                .expect("it can be made");
             fs::write(path, *name).expect("it can be written");
         }
         kit
@@ -91,7 +110,8 @@ mod tests {
         ]);
         let path = |name: &str| kit.path().join(name);
         fs::create_dir(path("ex00.lib")).expect("it can be made");
-        fs::hard_link(path("target/deps/liba.rlib"), path("ex00.lib/liba.rlib")).expect("it can be linked");
+        fs::hard_link(path("target/deps/liba.rlib"), path("ex00.lib/liba.rlib"))
+            .expect("it can be linked");
         remove(&[path("ex00.judge/judge")], kit.path()).expect("it can be removed");
         let left = [
             "ex00.lib/liba.rlib",
@@ -102,7 +122,11 @@ mod tests {
         assert_eq!(files(kit.path()), left, "a copy has no link in the target");
         let damaged = [path("ex00.lib/liba.rlib"), path("ex00.lib/gone.rlib")];
         remove(&damaged, kit.path()).expect("all can be removed");
-        assert_eq!(files(kit.path()), ["target/deps/libb.rlib"], "ex01 may depend on it");
+        assert_eq!(
+            files(kit.path()),
+            ["target/deps/libb.rlib"],
+            "ex01 may depend on it"
+        );
     }
 
     #[test]

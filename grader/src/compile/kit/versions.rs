@@ -47,7 +47,10 @@ struct Allowed {
 pub(super) fn describe(course: &Course) -> String {
     let Manifest { mut workspace } = parse(course, "Cargo.toml");
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
-    let mut pending = vec!["moulinette-runner".to_owned(), "moulinette-judge".to_owned()];
+    let mut pending = vec![
+        "moulinette-runner".to_owned(),
+        "moulinette-judge".to_owned(),
+    ];
     for member in locked.iter().filter(|package| package.source.is_none()) {
         if let Some(reference) = member.name.strip_suffix("-checks") {
             pending.extend([member.name.clone(), reference.to_owned()]);
@@ -61,7 +64,9 @@ pub(super) fn describe(course: &Course) -> String {
     let mut used = BTreeSet::new();
     while let Some(dependency) = pending.pop() {
         let (name, version) = split(&dependency);
-        let matches = |package: &&Locked| package.name == name && version.is_none_or(|it| it == package.version);
+        let matches = |package: &&Locked| {
+            package.name == name && version.is_none_or(|it| it == package.version)
+        };
         for package in locked.iter().filter(matches) {
             if used.insert((&package.name, &package.version, &package.source)) {
                 pending.extend_from_slice(&package.dependencies);
@@ -72,7 +77,9 @@ pub(super) fn describe(course: &Course) -> String {
         }
     }
     used.retain(|(_, _, source)| source.is_some());
-    workspace.dependencies.retain(|name, _| direct.contains(name));
+    workspace
+        .dependencies
+        .retain(|name, _| direct.contains(name));
     format!(
         "{}{}{}{used:?}",
         workspace.package, workspace.lints, workspace.dependencies
@@ -96,7 +103,12 @@ mod tests {
     #[test]
     fn only_crates_that_kits_use_are_described() {
         let versions = describe(&Course::embedded());
-        for used in ["\"proptest\"", "\"serde_derive\"", "\"openraft\"", "test-util"] {
+        for used in [
+            "\"proptest\"",
+            "\"serde_derive\"",
+            "\"openraft\"",
+            "test-util",
+        ] {
             assert!(versions.contains(used), "{used}: {versions}");
         }
         for unused in ["seccompiler", "indicatif", "-checks"] {

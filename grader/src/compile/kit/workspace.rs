@@ -22,7 +22,10 @@ const ROOT_KEYS: [&str; 3] = ["workspace", "profile", "patch"];
 pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError> {
     let table = manifest(course, &["grader/runner", "grader/judge"], "")?;
     write(&root.join("Cargo.toml"), table.to_string().as_bytes())?;
-    for (path, bytes) in course.below("grader/runner").chain(course.below("grader/judge")) {
+    for (path, bytes) in course
+        .below("grader/runner")
+        .chain(course.below("grader/judge"))
+    {
         write(&root.join(path), bytes)?;
     }
     Ok(())
@@ -62,7 +65,10 @@ pub(super) fn write_exercise(
         let name = format!("{id}-{folder}");
         let mut manifest = toml::toml! { package = { name = name, edition = "2024" } };
         manifest.extend(tables.clone());
-        write(&root.join(folder).join("Cargo.toml"), manifest.to_string().as_bytes())?;
+        write(
+            &root.join(folder).join("Cargo.toml"),
+            manifest.to_string().as_bytes(),
+        )?;
         write(&root.join(folder).join("src/lib.rs"), b"")?;
     }
     Ok(packages
@@ -72,15 +78,29 @@ pub(super) fn write_exercise(
 
 /// Writes a workspace in which cargo can test the reference with `profile`. The package gets the
 /// course's tests and data, and all crates that those may use.
-pub(super) fn write_reference(root: &Path, course: &Course, package: &Package, profile: &str) -> Result<(), KitError> {
-    let Package { exercise, suite, .. } = package;
+pub(super) fn write_reference(
+    root: &Path,
+    course: &Course,
+    package: &Package,
+    profile: &str,
+) -> Result<(), KitError> {
+    let Package {
+        exercise, suite, ..
+    } = package;
     let folder = format!("reference/{}", exercise.id);
-    let mut own: Table =
-        toml::from_slice(course.bytes(&format!("{folder}/Cargo.toml")).unwrap_or_default()).unwrap_or_default();
+    let mut own: Table = toml::from_slice(
+        course
+            .bytes(&format!("{folder}/Cargo.toml"))
+            .unwrap_or_default(),
+    )
+    .unwrap_or_default();
     let mut table = manifest(course, &[&folder], "")?;
-    dependencies::table_at(&mut table, &["profile", "test"]).insert("debug".to_owned(), false.into());
-    dependencies::table_at(&mut table, &["profile", "test"]).insert("incremental".to_owned(), false.into());
-    *dependencies::table_at(&mut table, &["profile", profile, "package", &suite.package]) = profile_override(&own);
+    dependencies::table_at(&mut table, &["profile", "test"])
+        .insert("debug".to_owned(), false.into());
+    dependencies::table_at(&mut table, &["profile", "test"])
+        .insert("incremental".to_owned(), false.into());
+    *dependencies::table_at(&mut table, &["profile", profile, "package", &suite.package]) =
+        profile_override(&own);
     write_root(root, table, course, exercise, &[&folder])?;
     for (path, bytes) in suite.files_for(true) {
         let is_own = course.bytes(&format!("{folder}/{path}")).is_some();
@@ -90,7 +110,10 @@ pub(super) fn write_reference(root: &Path, course: &Course, package: &Package, p
     }
     own.retain(|key, _| !ROOT_KEYS.contains(&key));
     dependencies::complete(&mut own, course, exercise);
-    overwrite(&root.join(folder).join("Cargo.toml"), own.to_string().as_bytes())
+    overwrite(
+        &root.join(folder).join("Cargo.toml"),
+        own.to_string().as_bytes(),
+    )
 }
 
 /// Writes a workspace's manifest and lockfile, the `members` that the course has, and its path
@@ -111,12 +134,16 @@ fn write_root(
     }
     for folder in members.iter().copied().chain(course.path_crates()) {
         for (path, bytes) in course.below(folder) {
-            let parsed = (path == format!("{folder}/Cargo.toml")).then(|| toml::from_slice::<Table>(bytes).ok());
+            let parsed = (path == format!("{folder}/Cargo.toml"))
+                .then(|| toml::from_slice::<Table>(bytes).ok());
             let member = parsed.flatten().map(|mut manifest| {
                 manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
                 manifest.to_string()
             });
-            overwrite(&root.join(path), member.as_ref().map_or(bytes, String::as_bytes))?;
+            overwrite(
+                &root.join(path),
+                member.as_ref().map_or(bytes, String::as_bytes),
+            )?;
         }
     }
     Ok(())
@@ -144,8 +171,12 @@ fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, K
     if let Some(dependencies) = kept.get_mut("dependencies").and_then(Value::as_table_mut) {
         dependencies.remove("moulinette");
         for name in ["runner", "judge"] {
-            let (package, path) = (format!("moulinette-{name}"), format!("{runtime}grader/{name}"));
-            let entry = [("package", package), ("path", path)].map(|(key, value)| (key.to_owned(), Value::from(value)));
+            let (package, path) = (
+                format!("moulinette-{name}"),
+                format!("{runtime}grader/{name}"),
+            );
+            let entry = [("package", package), ("path", path)]
+                .map(|(key, value)| (key.to_owned(), Value::from(value)));
             dependencies.insert(name.to_owned(), Table::from_iter(entry).into());
         }
     }

@@ -77,7 +77,11 @@ impl<'a> Editors<'a> {
     pub fn finish(self) -> Losses {
         Losses {
             first: self.editors.iter().find_map(|editor| editor.first.clone()),
-            parts: self.editors.into_iter().flat_map(|editor| editor.lost).collect(),
+            parts: self
+                .editors
+                .into_iter()
+                .flat_map(|editor| editor.lost)
+                .collect(),
         }
     }
 
@@ -89,7 +93,11 @@ impl<'a> Editors<'a> {
         loop {
             let is_module = !next.is_empty();
             // The module of an included file is unknown, so it gets one of its own.
-            let other = || others.next().map(|(file, _)| (file.clone(), vec![file.clone()], true));
+            let other = || {
+                others
+                    .next()
+                    .map(|(file, _)| (file.clone(), vec![file.clone()], true))
+            };
             let Some((file, module, owns_folder)) = next.pop().or_else(other) else {
                 break;
             };
@@ -120,7 +128,11 @@ impl<'a> Editors<'a> {
 
     /// Disables the code that would compile with another meaning. Returns whether there was any.
     fn follow_removals(&mut self) -> bool {
-        let removed = Vec::from_iter(self.editors.iter().flat_map(|editor| editor.removed.clone()));
+        let removed = Vec::from_iter(
+            self.editors
+                .iter()
+                .flat_map(|editor| editor.removed.clone()),
+        );
         if removed.is_empty() {
             return false;
         }
@@ -129,7 +141,8 @@ impl<'a> Editors<'a> {
         self.scopes.update(outlines.iter().flatten());
         let mut has_changed = false;
         for (editor, outline) in self.editors.iter_mut().zip(outlines) {
-            has_changed |= outline.is_some_and(|outline| editor.follow(outline, &removed, &self.scopes));
+            has_changed |=
+                outline.is_some_and(|outline| editor.follow(outline, &removed, &self.scopes));
         }
         has_changed
     }
@@ -137,7 +150,11 @@ impl<'a> Editors<'a> {
 
 /// Returns the possible files of the `mod name;` items in `outline`, each with its module and
 /// whether its own submodules are beside it.
-fn submodules(editor: &Editor, outline: &Outline, owns_folder: bool) -> Vec<(String, Module, bool)> {
+fn submodules(
+    editor: &Editor,
+    outline: &Outline,
+    owns_folder: bool,
+) -> Vec<(String, Module, bool)> {
     let file = Path::new(&editor.file);
     let beside = file.parent().unwrap_or(file);
     let folder = if owns_folder {
@@ -150,10 +167,17 @@ fn submodules(editor: &Editor, outline: &Outline, owns_folder: bool) -> Vec<(Str
         let stem = folder.join(module[editor.module.len()..].join("/"));
         let candidates = match path {
             Some(path) => vec![(beside.join(path), true)],
-            None => vec![(stem.with_extension("rs"), false), (stem.join("mod.rs"), true)],
+            None => vec![
+                (stem.with_extension("rs"), false),
+                (stem.join("mod.rs"), true),
+            ],
         };
         for (path, owns_folder) in candidates {
-            found.push((path.to_string_lossy().into_owned(), module.clone(), owns_folder));
+            found.push((
+                path.to_string_lossy().into_owned(),
+                module.clone(),
+                owns_folder,
+            ));
         }
     }
     found

@@ -95,7 +95,9 @@ impl Node {
         }
         let (mut name, mut children) = (String::new(), Vec::new());
         match rest {
-            UseTree::Name(leaf) if leaf.ident == "self" => name = path.last().cloned().unwrap_or_default(),
+            UseTree::Name(leaf) if leaf.ident == "self" => {
+                name = path.last().cloned().unwrap_or_default()
+            }
             UseTree::Name(leaf) => {
                 name = leaf.ident.to_string();
                 path.push(name.clone());
@@ -147,7 +149,11 @@ impl Node {
 
     fn lose(&mut self, bytes: &Range<usize>, lost: &mut Vec<Leaf>) {
         let touches = |node: &Self| node.bytes.start < bytes.end && bytes.start < node.bytes.end;
-        let within: Vec<_> = self.children.iter_mut().filter(|child| touches(child)).collect();
+        let within: Vec<_> = self
+            .children
+            .iter_mut()
+            .filter(|child| touches(child))
+            .collect();
         if !within.is_empty() {
             within.into_iter().for_each(|child| child.lose(bytes, lost));
         } else if !self.is_lost() {
@@ -165,9 +171,15 @@ impl Node {
     fn patches(&self, text: &str, patches: &mut Vec<Patch>) {
         if self.is_lost() {
             patches.push((self.bytes.clone(), blank(&text[self.bytes.clone()])));
-            patches.extend(self.comma.iter().map(|comma| (comma.clone(), " ".to_owned())));
+            patches.extend(
+                self.comma
+                    .iter()
+                    .map(|comma| (comma.clone(), " ".to_owned())),
+            );
         } else {
-            self.children.iter().for_each(|child| child.patches(text, patches));
+            self.children
+                .iter()
+                .for_each(|child| child.patches(text, patches));
         }
     }
 }

@@ -36,7 +36,13 @@ pub struct Disabled {
 
 impl Disabled {
     /// Describes the part `index` of `outline`.
-    pub(super) fn of(file: &str, outline: &Outline, index: usize, is_replaced: bool, loss: &Loss) -> Self {
+    pub(super) fn of(
+        file: &str,
+        outline: &Outline,
+        index: usize,
+        is_replaced: bool,
+        loss: &Loss,
+    ) -> Self {
         let part = &outline.parts[index];
         let names = || outline.names.within(&part.whole);
         let is_public = names()
@@ -44,7 +50,16 @@ impl Disabled {
             .any(|name| name.text == "pub");
         let is_unused = match part.kind {
             Kind::Call(_) => true,
-            _ => part.name == "_" || (!is_public && outline.names.all().filter(|it| it.text == part.name).count() == 1),
+            _ => {
+                part.name == "_"
+                    || (!is_public
+                        && outline
+                            .names
+                            .all()
+                            .filter(|it| it.text == part.name)
+                            .count()
+                            == 1)
+            }
         };
         Self {
             file: file.to_owned(),
@@ -65,7 +80,10 @@ impl Disabled {
 impl Losses {
     /// Returns why the part `name` of `file` was disabled, if it was.
     pub fn get(&self, file: &str, name: &str) -> Option<&Loss> {
-        let part = self.parts.iter().find(|part| part.file == file && part.name == name);
+        let part = self
+            .parts
+            .iter()
+            .find(|part| part.file == file && part.name == name);
         part.map(|part| &part.loss)
     }
 
@@ -75,7 +93,8 @@ impl Losses {
         let closeness = |part: &&Disabled| {
             let own = segments.iter().position(|segment| *segment == part.name);
             let below = segments[own.map_or(0, |own| own + 1)..].iter();
-            let mut numbers = below.filter_map(|segment| words(segment).find_map(|word| word.parse().ok()));
+            let mut numbers =
+                below.filter_map(|segment| words(segment).find_map(|word| word.parse().ok()));
             (
                 own.is_some() || part.name.is_empty(),
                 part.module
@@ -83,7 +102,8 @@ impl Losses {
                     .filter(|name| segments.contains(&name.as_str()))
                     .count(),
                 own.is_some(),
-                part.case.is_none_or(|case| numbers.any(|number: usize| number == case)),
+                part.case
+                    .is_none_or(|case| numbers.any(|number: usize| number == case)),
                 words(test).filter(|word| part.words.contains(word)).count(),
             )
         };

@@ -39,7 +39,10 @@ impl Definition {
             name: name.to_string(),
             module: module.clone(),
             line: name.span().start().line,
-            is_conditional: item.attrs.iter().any(|attribute| attribute.path().is_ident("cfg")),
+            is_conditional: item
+                .attrs
+                .iter()
+                .any(|attribute| attribute.path().is_ident("cfg")),
             rules: one_line(item.mac.tokens.clone()),
         })
     }
@@ -47,7 +50,12 @@ impl Definition {
 
 /// Expands the call `text` at `line` of `module` to one line. Returns `None` if the macro is not
 /// among `definitions`, or if the result is not a list of items.
-pub(super) fn expand(definitions: &[Definition], text: &str, module: &Module, line: usize) -> Option<String> {
+pub(super) fn expand(
+    definitions: &[Definition],
+    text: &str,
+    module: &Module,
+    line: usize,
+) -> Option<String> {
     let mut expander = Expander {
         definitions,
         module,
@@ -77,7 +85,11 @@ impl Expander<'_> {
         let text = rules::transcribe(&template, &captures, &clashes)?;
         let items = syn::parse_file(&text).ok()?.items;
         let mut conditions = String::new();
-        for attribute in call.attrs.iter().filter(|attribute| attribute.path().is_ident("cfg")) {
+        for attribute in call
+            .attrs
+            .iter()
+            .filter(|attribute| attribute.path().is_ident("cfg"))
+        {
             conditions += &format!(
                 "#[cfg({})] ",
                 one_line(attribute.meta.require_list().ok()?.tokens.clone())
@@ -86,7 +98,10 @@ impl Expander<'_> {
         let mut patches = Vec::new();
         for item in &items {
             let whole = bytes(item);
-            patches.push((whole, format!("{conditions}{}", self.nested(item, &text, depth))));
+            patches.push((
+                whole,
+                format!("{conditions}{}", self.nested(item, &text, depth)),
+            ));
         }
         Some(patch(&text, patches))
     }
@@ -116,14 +131,21 @@ impl Expander<'_> {
         let (first, last) = (&path.segments.first()?.ident, &path.segments.last()?.ident);
         let is_local = |definition: &Definition| {
             let modules = definition.module.iter().map(String::as_str);
-            path.get_ident().is_some() || modules.chain(["crate", "self", "super"]).any(|name| first == name)
+            path.get_ident().is_some()
+                || modules
+                    .chain(["crate", "self", "super"])
+                    .any(|name| first == name)
         };
-        let named = self.definitions.iter().filter(|it| *last == it.name && is_local(it));
+        let named = self
+            .definitions
+            .iter()
+            .filter(|it| *last == it.name && is_local(it));
         let mut named = Vec::from_iter(named);
         if named.len() > 1 {
             // The innermost and latest definition shadows the others.
             named.retain(|it| {
-                self.module.starts_with(&it.module) && (it.module != *self.module || it.line <= self.line)
+                self.module.starts_with(&it.module)
+                    && (it.module != *self.module || it.line <= self.line)
             });
             if path.get_ident().is_none() || named.iter().any(|it| it.is_conditional) {
                 return None;
@@ -131,21 +153,32 @@ impl Expander<'_> {
         }
         let innermost = named.iter().max_by_key(|it| (it.module.len(), it.line))?;
         // Lines of different modules may be in different files, and cannot be compared.
-        let rivals = named.iter().filter(|it| it.module == innermost.module).count();
+        let rivals = named
+            .iter()
+            .filter(|it| it.module == innermost.module)
+            .count();
         (innermost.module == *self.module || rivals == 1).then_some(innermost)
     }
 }
 
 /// Returns the variables that both a macro and its caller name. Hygiene keeps those apart, so the
 /// macro's must be renamed.
-fn clashes(template: &TokenStream, arguments: &TokenStream, expansion: &str) -> Option<BTreeSet<String>> {
+fn clashes(
+    template: &TokenStream,
+    arguments: &TokenStream,
+    expansion: &str,
+) -> Option<BTreeSet<String>> {
     let names = |tokens: TokenStream, is_wanted: fn(&Name) -> bool| -> BTreeSet<_> {
         let names = Names::of(tokens);
-        let is_variable = |name: &&Name| name.starts_path && syn::parse_str::<syn::Ident>(&name.text).is_ok();
+        let is_variable =
+            |name: &&Name| name.starts_path && syn::parse_str::<syn::Ident>(&name.text).is_ok();
         let wanted = names
             .all()
             .filter(|name| is_wanted(name) && !is_distinctive(&name.text));
-        wanted.filter(is_variable).map(|name| name.text.clone()).collect()
+        wanted
+            .filter(is_variable)
+            .map(|name| name.text.clone())
+            .collect()
     };
     let bound = names(expansion.parse().ok()?, |name| name.usage == Usage::Pattern);
     let is_plain = |name: &Name| !matches!(name.usage, Usage::Macro | Usage::Prefix);
@@ -157,12 +190,14 @@ pub(super) fn one_line(tokens: TokenStream) -> String {
     let print = |token| match token {
         TokenTree::Group(group) => delimit(group.delimiter(), &one_line(group.stream())),
         TokenTree::Punct(punct) if punct.spacing() == Spacing::Joint => punct.to_string(),
-        TokenTree::Literal(literal) if literal.to_string().contains('\n') => match Lit::new(literal.clone()) {
-            Lit::Str(text) => format!("{} ", Literal::string(&text.value())),
-            Lit::ByteStr(text) => format!("{} ", Literal::byte_string(&text.value())),
-            Lit::CStr(text) => format!("{} ", Literal::c_string(&text.value())),
-            _ => format!("{literal} "),
-        },
+        TokenTree::Literal(literal) if literal.to_string().contains('\n') => {
+            match Lit::new(literal.clone()) {
+                Lit::Str(text) => format!("{} ", Literal::string(&text.value())),
+                Lit::ByteStr(text) => format!("{} ", Literal::byte_string(&text.value())),
+                Lit::CStr(text) => format!("{} ", Literal::c_string(&text.value())),
+                _ => format!("{literal} "),
+            }
+        }
         _ => format!("{token} "),
     };
     tokens.into_iter().map(print).collect()

@@ -54,9 +54,13 @@ impl Names {
 
     /// Returns the identifiers in a byte range, in order.
     pub fn within(&self, bytes: &Range<usize>) -> impl Iterator<Item = &Name> + use<'_> {
-        let first = self.0.partition_point(|name| name.bytes.start < bytes.start);
+        let first = self
+            .0
+            .partition_point(|name| name.bytes.start < bytes.start);
         let end = bytes.end;
-        self.0[first..].iter().take_while(move |name| name.bytes.end <= end)
+        self.0[first..]
+            .iter()
+            .take_while(move |name| name.bytes.end <= end)
     }
 }
 
@@ -80,7 +84,9 @@ fn collect(tokens: TokenStream, in_pattern: bool, in_matches: bool, names: &mut 
                     ("!", _) => Usage::Macro,
                     ("{", _) => Usage::Value,
                     (":" | "|", _) if is_lowercase => Usage::Pattern,
-                    _ if in_pattern || (is_lowercase && matches!(before, "|" | "for")) => Usage::Pattern,
+                    _ if in_pattern || (is_lowercase && matches!(before, "|" | "for")) => {
+                        Usage::Pattern
+                    }
                     _ => Usage::Value,
                 };
                 names.push(Name {
@@ -121,7 +127,12 @@ fn patterns(words: &[String], in_matches: bool) -> Vec<bool> {
     let mut marks = vec![false; words.len()];
     let (mut is_open, mut arm) = (false, 0);
     for (at, word) in words.iter().enumerate() {
-        let is_struct_pattern = || matches!(words.get(at + 1).map(String::as_str), Some("=>" | "=" | "|" | "if"));
+        let is_struct_pattern = || {
+            matches!(
+                words.get(at + 1).map(String::as_str),
+                Some("=>" | "=" | "|" | "if")
+            )
+        };
         match word.as_str() {
             "let" => is_open = true,
             "=>" => marks[arm..at].fill(true),

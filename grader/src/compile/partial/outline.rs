@@ -133,13 +133,20 @@ impl Outline {
     /// Returns the index of the innermost part that contains the start of `bytes`.
     pub fn part_at(&self, bytes: &Range<usize>) -> Option<usize> {
         let around = |part: &Part| part.whole.start <= bytes.start && bytes.start < part.whole.end;
-        let parts = self.parts.iter().enumerate().filter(|(_, part)| around(part));
-        parts.min_by_key(|(_, part)| part.whole.len()).map(|(index, _)| index)
+        let parts = self
+            .parts
+            .iter()
+            .enumerate()
+            .filter(|(_, part)| around(part));
+        parts
+            .min_by_key(|(_, part)| part.whole.len())
+            .map(|(index, _)| index)
     }
 
     /// Returns the indices of the direct children of `parent`.
     pub fn children(&self, parent: usize) -> impl Iterator<Item = usize> {
-        let inside = move |(index, part): (usize, &Part)| (part.parent == Some(parent)).then_some(index);
+        let inside =
+            move |(index, part): (usize, &Part)| (part.parent == Some(parent)).then_some(index);
         self.parts.iter().enumerate().filter_map(inside)
     }
 
@@ -147,7 +154,11 @@ impl Outline {
     fn keep_macro_arguments(&mut self, items: &[Item]) {
         for item in items {
             if let Item::Macro(item) = item {
-                let named: Vec<_> = self.names.within(&bytes(item)).map(|name| name.text.clone()).collect();
+                let named: Vec<_> = self
+                    .names
+                    .within(&bytes(item))
+                    .map(|name| name.text.clone())
+                    .collect();
                 for part in &mut self.parts {
                     let is_function = matches!(part.kind, Kind::Function { .. });
                     part.keep |= is_function && part.parent.is_none() && named.contains(&part.name);

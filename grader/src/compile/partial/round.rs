@@ -109,8 +109,18 @@ impl<'a> Round<'a> {
         }
         let mut done = false;
         for place in &hit.places {
-            done |= match self.outline.imports.iter().position(|import| import.contains(place)) {
-                Some(import) if self.editor.role == Role::Driver && self.outline.imports[import].is_ours() => false,
+            done |= match self
+                .outline
+                .imports
+                .iter()
+                .position(|import| import.contains(place))
+            {
+                Some(import)
+                    if self.editor.role == Role::Driver
+                        && self.outline.imports[import].is_ours() =>
+                {
+                    false
+                }
                 Some(import) => self.lose_import(import, place, hit.message),
                 None => self
                     .outline
@@ -138,7 +148,10 @@ impl<'a> Round<'a> {
                     .iter()
                     .any(|(it, _)| it.ends_with(&[root.to_owned()]))
             {
-                let known = path.rsplit("::").next().and_then(|imported| self.earlier.get(imported));
+                let known = path
+                    .rsplit("::")
+                    .next()
+                    .and_then(|imported| self.earlier.get(imported));
                 loss = known.cloned().unwrap_or(loss);
             }
             self.first.get_or_insert_with(|| loss.clone());
@@ -154,9 +167,9 @@ impl<'a> Round<'a> {
     fn hit_part(&mut self, index: usize, place: &Range<usize>, hit: &Hit<'_>) -> bool {
         let part = &self.outline.parts[index];
         let section = match &part.kind {
-            Kind::Function { body: Some(body), .. } if body.start <= place.start && place.start < body.end => {
-                Section::Body
-            }
+            Kind::Function {
+                body: Some(body), ..
+            } if body.start <= place.start && place.start < body.end => Section::Body,
             _ => Section::Head,
         };
         if section == Section::Body
@@ -172,7 +185,10 @@ impl<'a> Round<'a> {
         if part.kind == Kind::Data {
             // When a field makes a derive fail, rustc points at the derive and only mentions the
             // field. Disable that field rather than the whole type.
-            let mentioned = hit.mentioned.iter().filter_map(|place| self.outline.part_at(place));
+            let mentioned = hit
+                .mentioned
+                .iter()
+                .filter_map(|place| self.outline.part_at(place));
             let fields: Vec<_> = mentioned
                 .filter(|field| self.outline.parts[*field].parent == Some(index))
                 .collect();
@@ -195,10 +211,14 @@ impl<'a> Round<'a> {
     /// Returns the driver field whose initializer contains `place`. Disabling only that field keeps
     /// the driver constructible.
     fn initialized_at(&self, place: &Range<usize>) -> Option<usize> {
-        let around = |start: &&Initializer| start.whole.start <= place.start && place.end <= start.whole.end;
+        let around =
+            |start: &&Initializer| start.whole.start <= place.start && place.end <= start.whole.end;
         let start = self.outline.initializers.iter().find(around)?;
         let field = |part: &Part| matches!(part.kind, Kind::Field(_)) && part.name == start.field;
-        let of_driver = |part: &Part| part.parent.is_some_and(|parent| self.outline.parts[parent].keep);
+        let of_driver = |part: &Part| {
+            part.parent
+                .is_some_and(|parent| self.outline.parts[parent].keep)
+        };
         self.outline
             .parts
             .iter()
@@ -217,14 +237,18 @@ impl<'a> Round<'a> {
             Kind::Field(field) => {
                 // A test may assert that the type has a trait or a size, which depends on the field.
                 let can_replace = self.editor.role != Role::Tests;
-                if can_replace && (&self.text[field.clone()] != "()" || self.actions.contains_key(&index)) {
+                if can_replace
+                    && (&self.text[field.clone()] != "()" || self.actions.contains_key(&index))
+                {
                     self.act(index, Action::Replace, loss);
                     return true;
                 }
                 parent.is_some_and(|parent| self.disable(parent, Section::Head, loss, ""))
             }
             Kind::Member if NO_SUCH_MEMBER.contains(&code) => self.act(index, Action::Remove, loss),
-            Kind::Member => parent.is_some_and(|parent| self.disable(parent, Section::Head, loss, "")),
+            Kind::Member => {
+                parent.is_some_and(|parent| self.disable(parent, Section::Head, loss, ""))
+            }
             Kind::Data if keep => self.blank_fields(index, loss),
             Kind::Case(_) => self.act(index, Action::Replace, loss),
             Kind::Call(_) if self.editor.role != Role::Driver => {
@@ -238,11 +262,16 @@ impl<'a> Round<'a> {
     fn divide_call(&mut self, index: usize) -> bool {
         if !self.calls.contains_key(&index) {
             let Part {
-                whole, module, kind, ..
+                whole,
+                module,
+                kind,
+                ..
             } = &self.outline.parts[index];
             let line = super::lines(&self.text[..whole.start]) + 1;
-            let expansion = super::macros::expand(&self.editor.macros, &self.text[whole.clone()], module, line);
-            let can_split = *kind != Kind::Call(String::new()) && self.outline.children(index).count() > 1;
+            let expansion =
+                super::macros::expand(&self.editor.macros, &self.text[whole.clone()], module, line);
+            let can_split =
+                *kind != Kind::Call(String::new()) && self.outline.children(index).count() > 1;
             if expansion.is_some() || can_split {
                 self.calls.insert(index, expansion);
             }
@@ -250,13 +279,21 @@ impl<'a> Round<'a> {
         self.calls.contains_key(&index)
     }
 
-    fn disable_function(&mut self, index: usize, section: Section, loss: &Loss, code: &str) -> bool {
+    fn disable_function(
+        &mut self,
+        index: usize,
+        section: Section,
+        loss: &Loss,
+        code: &str,
+    ) -> bool {
         let part = &self.outline.parts[index];
         let fresh = self.can_stub(part);
         if section == Section::Body && fresh {
             return self.act(index, Action::Replace, loss);
         }
-        let parent = part.parent.map(|parent| (parent, &self.outline.parts[parent]));
+        let parent = part
+            .parent
+            .map(|parent| (parent, &self.outline.parts[parent]));
         match parent {
             Some((_, owner)) if owner.kind == Kind::TraitImpl && owner.keep => {
                 fresh && self.act(index, Action::Replace, loss)
@@ -264,7 +301,9 @@ impl<'a> Round<'a> {
             Some((_, owner)) if owner.kind == Kind::TraitImpl && NO_SUCH_MEMBER.contains(&code) => {
                 self.act(index, Action::Remove, loss)
             }
-            Some((parent, owner)) if owner.kind == Kind::TraitImpl => self.disable(parent, Section::Head, loss, ""),
+            Some((parent, owner)) if owner.kind == Kind::TraitImpl => {
+                self.disable(parent, Section::Head, loss, "")
+            }
             _ if part.keep => fresh && self.act(index, Action::Replace, loss),
             _ => self.act(index, Action::Remove, loss),
         }
@@ -278,7 +317,8 @@ impl<'a> Round<'a> {
                 stub_kind,
             } => {
                 let body = self.text[body.clone()].trim_start_matches("{ async move ");
-                *stub_kind != Stub::Nothing && !body.starts_with(&format!("{{ {}(", self.editor.stub))
+                *stub_kind != Stub::Nothing
+                    && !body.starts_with(&format!("{{ {}(", self.editor.stub))
             }
             _ => false,
         }
@@ -299,7 +339,10 @@ impl<'a> Round<'a> {
     }
 
     fn act(&mut self, index: usize, action: Action, loss: &Loss) -> bool {
-        let known = self.actions.entry(index).or_insert_with(|| (action, loss.clone()));
+        let known = self
+            .actions
+            .entry(index)
+            .or_insert_with(|| (action, loss.clone()));
         known.0 = known.0.max(action);
         let part = &self.outline.parts[index];
         let loses_name = action == Action::Remove || matches!(part.kind, Kind::Field(_));
@@ -335,13 +378,25 @@ impl<'a> Round<'a> {
                 .get(index)
                 .is_some_and(|(action, _)| *action == Action::Remove)
         };
-        removed(&index) || self.outline.parts[index].parent.is_some_and(|parent| removed(&parent))
+        removed(&index)
+            || self.outline.parts[index]
+                .parent
+                .is_some_and(|parent| removed(&parent))
     }
 
     /// Disables the users of a driver's removed types now, which saves a compilation.
     pub fn cascade(&mut self) {
-        while let Some(name) = self.pending.pop().filter(|_| self.editor.role == Role::Driver) {
-            let Some(loss) = self.gone.get(&name).filter(|_| is_distinctive(&name)).cloned() else {
+        while let Some(name) = self
+            .pending
+            .pop()
+            .filter(|_| self.editor.role == Role::Driver)
+        {
+            let Some(loss) = self
+                .gone
+                .get(&name)
+                .filter(|_| is_distinctive(&name))
+                .cloned()
+            else {
                 continue;
             };
             for index in 0..self.outline.parts.len() {
@@ -391,7 +446,8 @@ impl<'a> Round<'a> {
         let quoted = std::iter::once(message.text.as_str())
             .chain(labels)
             .flat_map(|text| text.split('`').skip(1).step_by(2));
-        let mut quoted = quoted.flat_map(|code| code.split(|c: char| !c.is_alphanumeric() && c != '_'));
+        let mut quoted =
+            quoted.flat_map(|code| code.split(|c: char| !c.is_alphanumeric() && c != '_'));
         let line = self.line_from(place);
         // An expanded macro call has many items on one line.
         let line = match line.len() > super::MAX_MESSAGE_CHARS {
@@ -438,7 +494,11 @@ impl<'a> Round<'a> {
         });
         for index in 0..self.outline.parts.len() {
             let part = &self.outline.parts[index];
-            let loss = self.actions.get(&index).map_or(&loss, |(_, known)| known).clone();
+            let loss = self
+                .actions
+                .get(&index)
+                .map_or(&loss, |(_, known)| known)
+                .clone();
             match (&part.kind, part.keep, part.parent) {
                 (Kind::Data, true, _) => self.blank_fields(index, &loss),
                 (Kind::Function { .. }, true, _) | (Kind::Function { .. }, false, Some(_)) => {

@@ -68,12 +68,17 @@ impl Scopes {
             for import in &outline.imports {
                 let scope = self.modules.entry(import.module.clone()).or_default();
                 for leaf in import.leaves() {
-                    scope.globs.extend(leaf.path.strip_suffix("::*").map(str::to_owned));
+                    scope
+                        .globs
+                        .extend(leaf.path.strip_suffix("::*").map(str::to_owned));
                     scope.names.insert(leaf.name.clone());
-                    self.roots.extend(leaf.path.split("::").next().map(str::to_owned));
+                    self.roots
+                        .extend(leaf.path.split("::").next().map(str::to_owned));
                 }
             }
-            let is_used = |name: &&Name| name.starts_path && matches!(name.usage, Usage::Call | Usage::Prefix);
+            let is_used = |name: &&Name| {
+                name.starts_path && matches!(name.usage, Usage::Call | Usage::Prefix)
+            };
             let used = outline.names.all().filter(is_used);
             self.not_macros.extend(used.map(|name| name.text.clone()));
         }
@@ -81,7 +86,8 @@ impl Scopes {
 
     /// Follows the glob imports of `from`, in search of `name`, which `owner` has lost.
     fn lookup(&self, from: &Module, name: &str, owner: &Module) -> Lookup {
-        let (mut found, mut seen, mut next) = (Lookup::default(), BTreeSet::new(), vec![from.clone()]);
+        let (mut found, mut seen, mut next) =
+            (Lookup::default(), BTreeSet::new(), vec![from.clone()]);
         while let Some(module) = next.pop() {
             let scope = self.modules.get(&module);
             if scope.is_some_and(|scope| scope.names.contains(name)) {
@@ -89,7 +95,8 @@ impl Scopes {
             } else if seen.insert(module.clone()) {
                 // An included file shares its scope with the submission, and perhaps with others.
                 found.has_other |= is_included(&module);
-                found.was_visible |= module == *owner || (is_included(&module) && is_included(owner));
+                found.was_visible |=
+                    module == *owner || (is_included(&module) && is_included(owner));
                 for glob in scope.iter().flat_map(|scope| &scope.globs) {
                     let target = self.resolve(&module, glob, owner);
                     found.has_other |= target.is_none();
@@ -111,20 +118,31 @@ impl Scopes {
                     _ => module.push(segment.to_owned()),
                 }
             }
-            (self.modules.contains_key(&module) || module == *owner || is_included(&module)).then_some(module)
+            (self.modules.contains_key(&module) || module == *owner || is_included(&module))
+                .then_some(module)
         };
         walk(from.clone()).or_else(|| walk(Module::new()))
     }
 
     /// Returns whether `found`, in the module `from`, may compile without the `removed` name that
     /// it stood for. `is_variable` tells whether the surrounding item binds the name itself.
-    pub fn may_change(&self, removed: &Removed, found: &Name, from: &Module, is_variable: impl Fn() -> bool) -> bool {
+    pub fn may_change(
+        &self,
+        removed: &Removed,
+        found: &Name,
+        from: &Module,
+        is_variable: impl Fn() -> bool,
+    ) -> bool {
         let name = found.text.as_str();
         let Some(owner) = &removed.module else {
             return name == removed.name && found.usage == Usage::Macro;
         };
         if removed.name == "*" {
-            let is_named = |module| self.modules.get(module).is_some_and(|scope| scope.names.contains(name));
+            let is_named = |module| {
+                self.modules
+                    .get(module)
+                    .is_some_and(|scope| scope.names.contains(name))
+            };
             return found.usage == Usage::Pattern
                 && is_distinctive(name)
                 && name != "None"

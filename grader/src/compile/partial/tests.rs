@@ -32,7 +32,10 @@ fn error(code: &str, text: &str, bytes: Range<usize>) -> Message {
 
 /// An error at the first occurrence of `needle`.
 fn error_at(editor: &Editor, needle: &str, code: &str) -> Message {
-    let start = editor.text().find(needle).expect("the needle is in the text");
+    let start = editor
+        .text()
+        .find(needle)
+        .expect("the needle is in the text");
     error(code, "no `x` here", start..start + needle.len())
 }
 
@@ -55,7 +58,8 @@ fn editor_of(file: &str, text: &str, role: Role) -> Editor {
 impl Editor {
     fn lost(&self) -> BTreeMap<String, Loss> {
         let lost = self.lost.iter().rev();
-        lost.map(|part| (part.name.clone(), part.loss.clone())).collect()
+        lost.map(|part| (part.name.clone(), part.loss.clone()))
+            .collect()
     }
 }
 
@@ -76,8 +80,15 @@ fn an_empty_initializer_of_a_missing_field_is_omitted() {
     let text = "fn a() -> S {\n    S { n: 1, x: None, y: false }\n}\nfn b() -> S {\n    S { x: Some(1), n: 2 }\n}\n";
     let mut editor = editor(text);
     let errors = ["x: None", "y: false", "x: Some"].map(|needle| {
-        let start = editor.text().find(needle).expect("the needle is in the text");
-        error("E0560", "struct `S` has no field named `x`", start..start + 1)
+        let start = editor
+            .text()
+            .find(needle)
+            .expect("the needle is in the text");
+        error(
+            "E0560",
+            "struct `S` has no field named `x`",
+            start..start + 1,
+        )
     });
     assert_eq!(editor.apply(&errors), Progress::Edited);
     let left = "fn a() -> S {\n    S { n: 1,                   }\n}\n";
@@ -107,13 +118,20 @@ fn users_of_a_missing_type_are_disabled_in_the_same_round() {
     let mut editor = editor(
         "use x::{A, b};\npub struct Driver { a: Vec<A>, n: u8 }\nfn helper(a: A) {}\nfn user() { matches!(1, A::One); }\nfn other() { y.A; m::A; b() }\n",
     );
-    let (a, b) = (error_at(&editor, "A", "E0432"), error_at(&editor, "b}", "E0432"));
+    let (a, b) = (
+        error_at(&editor, "A", "E0432"),
+        error_at(&editor, "b}", "E0432"),
+    );
     assert_eq!(editor.apply(&[a, b]), Progress::Edited);
     assert_eq!(
         editor.lost().keys().collect::<Vec<_>>(),
         ["Driver::a", "helper", "user"]
     );
-    assert!(editor.text().contains("Driver { a: (), n: u8 }"), "{}", editor.text());
+    assert!(
+        editor.text().contains("Driver { a: (), n: u8 }"),
+        "{}",
+        editor.text()
+    );
     assert!(
         editor.text().contains("fn other() { y.A; m::A; b() }"),
         "{}",
@@ -134,10 +152,16 @@ fn the_driver_and_its_protocol_impl_are_kept() {
     assert!(editor.text().contains("Driver { a: (), b: () }"));
     for needle in ["Default", "Steps for"] {
         let stuck = error_at(&editor, needle, "E0277");
-        assert_eq!(editor.apply(std::slice::from_ref(&stuck)), Progress::Stuck(vec![stuck]));
+        assert_eq!(
+            editor.apply(std::slice::from_ref(&stuck)),
+            Progress::Stuck(vec![stuck])
+        );
     }
     let signature = error_at(&editor, "&mut self", "E0053");
-    assert_eq!(editor.apply(std::slice::from_ref(&signature)), Progress::Edited);
+    assert_eq!(
+        editor.apply(std::slice::from_ref(&signature)),
+        Progress::Edited
+    );
     assert_eq!(
         editor.lost().keys().collect::<Vec<_>>(),
         ["Driver::a", "Driver::b", "Steps::s"]
@@ -176,7 +200,9 @@ fn a_driver_with_a_disabled_field_is_constructible() {
     let before = error_at(&editor, "let c", "E0308");
     assert_eq!(editor.apply(&[before]), Progress::Edited);
     assert!(
-        editor.text().contains("fn default() -> Self { runner::unavailable("),
+        editor
+            .text()
+            .contains("fn default() -> Self { runner::unavailable("),
         "{}",
         editor.text()
     );
@@ -188,7 +214,10 @@ fn a_message_that_names_nothing_shows_the_line() {
     let start = editor.text().find("clock").expect("it is in the text");
     let mismatch = error("E0308", "mismatched types", start..start + 5);
     assert_eq!(editor.apply(&[mismatch]), Progress::Edited);
-    assert_eq!(editor.lost()["a"].message, "mismatched types, in `clock.get(1)`");
+    assert_eq!(
+        editor.lost()["a"].message,
+        "mismatched types, in `clock.get(1)`"
+    );
 }
 
 #[test]
@@ -199,7 +228,10 @@ fn a_derive_takes_out_the_field_that_it_mentions() {
     field.primary = false;
     message.spans.push(field);
     assert_eq!(editor.apply(&[message]), Progress::Edited);
-    assert_eq!(editor.text(), "#[derive(Clone, Copy)]\nstruct Pair { a: A, b: () }\n");
+    assert_eq!(
+        editor.text(),
+        "#[derive(Clone, Copy)]\nstruct Pair { a: A, b: () }\n"
+    );
 }
 
 #[test]
@@ -211,16 +243,27 @@ fn functions_that_are_called_by_name_stay() {
         .map(|at| error_at(&editor, at, "E0412"))
         .into();
     assert_eq!(editor.apply(&errors), Progress::Edited);
-    assert!(editor.text().contains("fn a(size: Gone) { runner::unavailable("));
-    assert!(editor.text().contains("fn b() -> Gone { runner::unavailable("));
+    assert!(
+        editor
+            .text()
+            .contains("fn a(size: Gone) { runner::unavailable(")
+    );
+    assert!(
+        editor
+            .text()
+            .contains("fn b() -> Gone { runner::unavailable(")
+    );
     assert!(!editor.text().contains("fn c") && !editor.text().contains("fn d"));
 }
 
 #[test]
 fn an_opaque_return_type_is_stubbed_or_removed() {
-    let mut editor =
-        editor("fn a() -> impl Future<Output = u8> { gone1 }\nfn b() -> Option<impl Iterator> { gone2 }\n");
-    let errors: Vec<_> = ["gone1", "gone2"].map(|at| error_at(&editor, at, "E0425")).into();
+    let mut editor = editor(
+        "fn a() -> impl Future<Output = u8> { gone1 }\nfn b() -> Option<impl Iterator> { gone2 }\n",
+    );
+    let errors: Vec<_> = ["gone1", "gone2"]
+        .map(|at| error_at(&editor, at, "E0425"))
+        .into();
     assert_eq!(editor.apply(&errors), Progress::Edited);
     assert!(
         editor
@@ -254,7 +297,10 @@ fn errors_in_other_files_are_ignored() {
     assert_eq!(editor.apply(&[elsewhere.clone()]), Progress::Nothing);
     elsewhere.spans[0].file = "other_driver.rs".to_owned();
     assert_eq!(editor.apply(&[elsewhere]), Progress::Nothing);
-    assert_eq!(editor.apply(&[error("E0425", "no", 0..1000)]), Progress::Nothing);
+    assert_eq!(
+        editor.apply(&[error("E0425", "no", 0..1000)]),
+        Progress::Nothing
+    );
 }
 
 #[test]
@@ -271,12 +317,19 @@ fn a_message_about_another_source_may_mention_this_one() {
         let mut primary = message.related[0].clone();
         primary.file = file.to_owned();
         message.spans = vec![primary];
-        assert_eq!(editor.apply(std::slice::from_ref(&message)), progress, "{file}");
+        assert_eq!(
+            editor.apply(std::slice::from_ref(&message)),
+            progress,
+            "{file}"
+        );
     }
     let mut keys = editor_of("driver/keys.rs", "fn read() {}\n", Role::Driver);
     message.related[0].file = "runner/driver/keys.rs".to_owned();
     message.spans[0].file = "runner/driver.rs".to_owned();
-    assert_eq!(keys.apply(std::slice::from_ref(&message)), Progress::Nothing);
+    assert_eq!(
+        keys.apply(std::slice::from_ref(&message)),
+        Progress::Nothing
+    );
 }
 
 #[test]
@@ -292,7 +345,11 @@ fn reasons_carry_over_between_modules() {
     keys.learn(&driver.causes);
     for (needle, code, text) in [
         ("helper;", "E0432", "unresolved import `super::helper`"),
-        ("helper()", "E0425", "cannot find function `helper` in this scope"),
+        (
+            "helper()",
+            "E0425",
+            "cannot find function `helper` in this scope",
+        ),
     ] {
         let mut later = error_at(&keys, needle, code);
         later.text = text.to_owned();

@@ -29,7 +29,11 @@ pub(super) fn is_complete(path: &Path) -> bool {
 fn archive_length(file: &File, length: u64) -> Option<u64> {
     let mut end = 8;
     while end < length {
-        let size: u64 = str::from_utf8(&read::<10>(file, end + 48)?).ok()?.trim().parse().ok()?;
+        let size: u64 = str::from_utf8(&read::<10>(file, end + 48)?)
+            .ok()?
+            .trim()
+            .parse()
+            .ok()?;
         end += MEMBER_HEADER + size.next_multiple_of(2);
     }
     Some(end)

@@ -17,7 +17,12 @@ const MAX_CAUSES: usize = 5;
 const MAX_MESSAGE: usize = 600;
 
 /// Returns the skipped files and the manifest lines that may have caused the errors in `messages`.
-pub(super) fn find(admitted: &Admitted, allowed: &[Library], triple: &str, messages: &[Message]) -> Vec<CompileError> {
+pub(super) fn find(
+    admitted: &Admitted,
+    allowed: &[Library],
+    triple: &str,
+    messages: &[Message],
+) -> Vec<CompileError> {
     let (sources, manifest) = (admitted.sources(), admitted.manifest());
     let errors = || messages.iter().filter(|message| message.is_error());
     let mut causes = Vec::new();
@@ -40,25 +45,35 @@ pub(super) fn find(admitted: &Admitted, allowed: &[Library], triple: &str, messa
         add(path, 0, &format!("this file was not loaded: {reason}"));
     }
 
-    let in_code: HashSet<_> = sources.files.values().flat_map(|text| words(text)).collect();
+    let in_code: HashSet<_> = sources
+        .files
+        .values()
+        .flat_map(|text| words(text))
+        .collect();
     let in_errors: HashSet<_> = errors().flat_map(|error| words(&error.rendered)).collect();
     let dependencies = manifest.dependencies(triple);
     let used = dependencies
         .iter()
         .filter(|dependency| in_code.contains(&*dependency.name));
-    let mismatches = used.filter_map(|one| Some((one, mismatch(one, allowed, in_errors.contains(&*one.name))?)));
+    let mismatches =
+        used.filter_map(|one| Some((one, mismatch(one, allowed, in_errors.contains(&*one.name))?)));
     for (dependency, message) in mismatches.take(MAX_CAUSES) {
         add(FILE, manifest.line(&dependency.keys), &message);
     }
 
     if manifest.has_build_script() && !admitted.exercise().generated {
-        let message = "build scripts are not run; remove this line and put the generated code in `src/`";
+        let message =
+            "build scripts are not run; remove this line and put the generated code in `src/`";
         add(FILE, manifest.line(&["package", "build"]), message);
-    } else if sources.findings.iter().any(|finding| finding.rule == "build-script")
+    } else if sources
+        .findings
+        .iter()
+        .any(|finding| finding.rule == "build-script")
         && errors().any(|error| error.text.contains("environment variable"))
     {
         // Cargo runs `build.rs` even if the manifest does not name it.
-        let message = "build scripts are not run; put the code or values that `build.rs` generates in `src/`";
+        let message =
+            "build scripts are not run; put the code or values that `build.rs` generates in `src/`";
         add("build.rs", 0, message);
     }
     let edition_line = manifest.line(&["package", "edition"]);
@@ -73,7 +88,11 @@ pub(super) fn find(admitted: &Admitted, allowed: &[Library], triple: &str, messa
 }
 
 /// Describes how a dependency differs from the prebuilt crate, and what to write instead.
-fn mismatch(dependency: &ActiveDependency<'_>, allowed: &[Library], in_errors: bool) -> Option<String> {
+fn mismatch(
+    dependency: &ActiveDependency<'_>,
+    allowed: &[Library],
+    in_errors: bool,
+) -> Option<String> {
     let ActiveDependency { package, entry, .. } = dependency;
     let Some(library) = allowed.iter().find(|library| library.name == *package) else {
         let names: Vec<_> = ["std"]
@@ -88,7 +107,11 @@ fn mismatch(dependency: &ActiveDependency<'_>, allowed: &[Library], in_errors: b
         });
     };
     let version = &library.version;
-    if let Some(wanted) = entry.try_req().ok().filter(|wanted| !wanted.matches(version)) {
+    if let Some(wanted) = entry
+        .try_req()
+        .ok()
+        .filter(|wanted| !wanted.matches(version))
+    {
         return Some(format!(
             "`{package}` {wanted} is requested, but the grader has {version}; write the version \"={version}\" and adapt the code"
         ));
@@ -98,11 +121,24 @@ fn mismatch(dependency: &ActiveDependency<'_>, allowed: &[Library], in_errors: b
             "the grader uses `{package}` from crates.io; replace this source with `version = \"={version}\"`"
         ));
     }
-    let is_missing = |feature: &&str| library.disabled_features.iter().any(|disabled| disabled == feature);
-    let missing: Vec<_> = dependency.features.iter().copied().filter(is_missing).collect();
+    let is_missing = |feature: &&str| {
+        library
+            .disabled_features
+            .iter()
+            .any(|disabled| disabled == feature)
+    };
+    let missing: Vec<_> = dependency
+        .features
+        .iter()
+        .copied()
+        .filter(is_missing)
+        .collect();
     let lacks = if !missing.is_empty() {
         format!("the features {missing:?}; remove them")
-    } else if in_errors && is_missing(&"default") && entry.detail().is_none_or(|detail| detail.default_features) {
+    } else if in_errors
+        && is_missing(&"default")
+        && entry.detail().is_none_or(|detail| detail.default_features)
+    {
         "its default features; write `default-features = false`".to_owned()
     } else {
         return None;

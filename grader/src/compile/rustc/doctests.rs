@@ -30,11 +30,23 @@ impl Builder<'_> {
         target: &Target,
     ) -> Result<Result<Vec<Listed>, String>, BuildError> {
         let (sources, root) = (reference.sources(), self.directory.join("documented"));
-        if !sources.files.values().any(|text| doctests::may_have_examples(text)) {
+        if !sources
+            .files
+            .values()
+            .any(|text| doctests::may_have_examples(text))
+        {
             return Ok(Ok(Vec::new()));
         }
-        let files = sources.files.iter().map(|(path, text)| (path, text.as_bytes()));
-        for (path, bytes) in files.chain(sources.assets.iter().map(|(path, bytes)| (path, &bytes[..]))) {
+        let files = sources
+            .files
+            .iter()
+            .map(|(path, text)| (path, text.as_bytes()));
+        for (path, bytes) in files.chain(
+            sources
+                .assets
+                .iter()
+                .map(|(path, bytes)| (path, &bytes[..])),
+        ) {
             write(&root.join(path), bytes)?;
         }
         let job = self.example_job(reference, crates, &root);
@@ -46,7 +58,11 @@ impl Builder<'_> {
         };
         let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
         let output = Command::new(&rustdoc)
-            .args(["-Zunstable-options", "--output-format=doctest", "--cap-lints=allow"])
+            .args([
+                "-Zunstable-options",
+                "--output-format=doctest",
+                "--cap-lints=allow",
+            ])
             .args([
                 "--crate-name",
                 &target.crate_name(),
@@ -62,7 +78,9 @@ impl Builder<'_> {
             .stdin(Stdio::null())
             .output();
         let listed = match output {
-            Ok(output) if output.status.success() => doctests::parse(&output.stdout, target, self.toolchain.host()),
+            Ok(output) if output.status.success() => {
+                doctests::parse(&output.stdout, target, self.toolchain.host())
+            }
             Ok(output) => Err(format!(
                 "rustdoc failed:\n{}",
                 String::from_utf8_lossy(&output.stderr).trim_end()
@@ -80,14 +98,17 @@ impl Builder<'_> {
         let root = self.write_test_root(reference, false)?;
         for listed in &mut programs {
             for example in &mut listed.examples {
-                let (must_fail, path) = (example.expects == Expectation::CompileFail, file(example));
+                let (must_fail, path) =
+                    (example.expects == Expectation::CompileFail, file(example));
                 if !must_fail && !listed.ignored.contains(&example.test) {
                     continue;
                 }
                 let outcome = self.compile_alone(reference, crates, example, &root)?;
                 if must_fail {
                     let unresolved = errors_of(&outcome).into_iter().filter(is_unresolved);
-                    example.unresolved = unresolved.filter_map(|error| offset_in(&error, &path)).collect();
+                    example.unresolved = unresolved
+                        .filter_map(|error| offset_in(&error, &path))
+                        .collect();
                 } else if !outcome.termination.success() {
                     // `ignore` also marks fragments that were never meant to compile.
                     listed.tests.retain(|test| *test != example.test);
@@ -114,7 +135,12 @@ impl Builder<'_> {
         );
         let stub = |body: &str| doctests::test_function("", body, &alias);
         let unavailable = |reason: &str| stub(&format!("::{alias}::unavailable({reason:?}) as ()"));
-        let is_graded = |example: &&Example| self.suite.tests.iter().any(|test| test.id.name() == example.name);
+        let is_graded = |example: &&Example| {
+            self.suite
+                .tests
+                .iter()
+                .any(|test| test.id.name() == example.name)
+        };
         let examples: Vec<_> = listed.examples.iter().filter(is_graded).collect();
         let (mut texts, mut modules) = (BTreeMap::new(), String::new());
         for example in &examples {
@@ -122,7 +148,9 @@ impl Builder<'_> {
                 Expectation::CompileFail => {
                     let outcome = self.compile_alone(admitted, crates, example, &root)?;
                     match wrong_failure(example, &outcome) {
-                        _ if outcome.termination.success() => stub(r#"assert!(false, "the example must not compile")"#),
+                        _ if outcome.termination.success() => {
+                            stub(r#"assert!(false, "the example must not compile")"#)
+                        }
                         Some(reason) => unavailable(&reason),
                         None => stub(""),
                     }
@@ -175,13 +203,18 @@ impl Builder<'_> {
                 error.is_none()
             });
             if intact.len() == before {
-                return Err(self.checks_error(&describe(&outcome), errors(&found, &outcome, &root, &entry)));
+                return Err(
+                    self.checks_error(&describe(&outcome), errors(&found, &outcome, &root, &entry))
+                );
             }
         }
         Ok(TestProgram {
             path: self.keep(&output, "debug/deps")?,
             root,
-            listed: examples.iter().map(|example| example.test.clone()).collect(),
+            listed: examples
+                .iter()
+                .map(|example| example.test.clone())
+                .collect(),
             ..TestProgram::default()
         })
     }
@@ -195,7 +228,10 @@ impl Builder<'_> {
         root: &Path,
     ) -> Result<Outcome, BuildError> {
         let (source, output) = (root.join(file(example)), self.out().join("example.o"));
-        let imports = macros::import_standard(&self.suite.listing.tested_macros, &harness::alias(admitted.sources()));
+        let imports = macros::import_standard(
+            &self.suite.listing.tested_macros,
+            &harness::alias(admitted.sources()),
+        );
         write(&source, format!("{}\n{imports}", example.code))?;
         let mut job = self.example_job(admitted, crates, root);
         // Some errors are found only when code is generated.
@@ -223,10 +259,16 @@ fn errors_of(outcome: &Outcome) -> Vec<Message> {
 fn wrong_failure(example: &Example, outcome: &Outcome) -> Option<String> {
     let (errors, path) = (errors_of(outcome), file(example));
     if errors.iter().all(|error| error.spans.is_empty()) {
-        return Some(format!("the compiler did not finish: {}", describe(outcome)));
+        return Some(format!(
+            "the compiler did not finish: {}",
+            describe(outcome)
+        ));
     }
-    let is_intended =
-        |error: &Message| offset_in(error, &path).is_some_and(|offset| example.unresolved.contains(&offset));
-    let missing = errors.iter().find(|error| is_unresolved(error) && !is_intended(error));
+    let is_intended = |error: &Message| {
+        offset_in(error, &path).is_some_and(|offset| example.unresolved.contains(&offset))
+    };
+    let missing = errors
+        .iter()
+        .find(|error| is_unresolved(error) && !is_intended(error));
     missing.map(|error| error.text.clone())
 }

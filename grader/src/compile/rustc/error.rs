@@ -31,7 +31,9 @@ pub enum BuildError {
     #[error("`{0}` of the kit is damaged, so no mark is given; try again, it will be rebuilt")]
     DamagedKit(PathBuf),
     /// The compiler succeeded, but this output is shorter than its headers say.
-    #[error("the compiler's output `{0}` is incomplete, so no mark is given; check that disk, or set TMPDIR")]
+    #[error(
+        "the compiler's output `{0}` is incomplete, so no mark is given; check that disk, or set TMPDIR"
+    )]
     Truncated(PathBuf),
     /// The control program failed.
     #[error(

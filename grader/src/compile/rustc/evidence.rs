@@ -6,7 +6,9 @@ use crate::compile::diagnostics::{self, Message};
 use crate::host::isolation;
 
 /// Errors that rustc reports at a line of source when it cannot load a crate.
-const LOAD_ERRORS: [&str; 7] = ["E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0786"];
+const LOAD_ERRORS: [&str; 7] = [
+    "E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0786",
+];
 
 /// Returns whether a failed compiler call shows that the code is at fault: by errors that point
 /// into it, or by reaching one of the job's own `limits`.
@@ -27,7 +29,8 @@ pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits, sandbox: &dyn San
 
 fn is_in_code(error: &Message) -> bool {
     // Unreadable files and procedural macros are reported at the line that needs them.
-    let is_system_error = runner::os_error::is_mentioned(&error.text) || error.text.contains(".so: ");
+    let is_system_error =
+        runner::os_error::is_mentioned(&error.text) || error.text.contains(".so: ");
     !error.spans.is_empty() && !LOAD_ERRORS.contains(&error.code.as_str()) && !is_system_error
 }
 
@@ -35,11 +38,12 @@ fn is_in_code(error: &Message) -> bool {
 mod tests {
     use super::*;
 
-    const SPAN: &str =
-        r#"{"file_name":"src/lib.rs","byte_start":0,"byte_end":1,"line_start":1,"column_start":1,"is_primary":true}"#;
+    const SPAN: &str = r#"{"file_name":"src/lib.rs","byte_start":0,"byte_end":1,"line_start":1,"column_start":1,"is_primary":true}"#;
 
     fn error(text: &str, code: &str, span: &str) -> String {
-        format!(r#"{{"message":"{text}","level":"error","code":{{"code":"{code}"}},"spans":[{span}]}}"#) + "\n"
+        format!(
+            r#"{{"message":"{text}","level":"error","code":{{"code":"{code}"}},"spans":[{span}]}}"#
+        ) + "\n"
     }
 
     fn is_evidence(termination: Termination, stderr: &str) -> bool {
@@ -63,7 +67,11 @@ mod tests {
             format!("{syntax}{linker}"),
             linker,
             error("can't find crate for `std`", "E0463", SPAN),
-            error("couldn't read `a.rs`: Input/output error (os error 5)", "", SPAN),
+            error(
+                "couldn't read `a.rs`: Input/output error (os error 5)",
+                "",
+                SPAN,
+            ),
         ] {
             assert!(!is_evidence(Termination::Exited(1), &stderr), "{stderr}");
         }

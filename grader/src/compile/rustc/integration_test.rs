@@ -25,14 +25,25 @@ impl Builder<'_> {
             write(&folder.join(path), text)?;
         }
         let mut job = self.job("replay", self.directory);
-        job.args.extend(["--test", "--edition", edition].map(OsString::from));
         job.args
-            .push(flag(&format!("--extern={}=", self.suite.crate_name), library));
-        for prebuilt in self.kit.allowed.iter().filter(|it| crates.contains(&it.name)) {
-            job.args
-                .push(flag(&format!("--extern={}=", prebuilt.name), &prebuilt.path));
+            .extend(["--test", "--edition", edition].map(OsString::from));
+        job.args.push(flag(
+            &format!("--extern={}=", self.suite.crate_name),
+            library,
+        ));
+        for prebuilt in self
+            .kit
+            .allowed
+            .iter()
+            .filter(|it| crates.contains(&it.name))
+        {
+            job.args.push(flag(
+                &format!("--extern={}=", prebuilt.name),
+                &prebuilt.path,
+            ));
         }
-        job.args.extend([flag("-o", &program), folder.join("replay.rs").into()]);
+        job.args
+            .extend([flag("-o", &program), folder.join("replay.rs").into()]);
         job.reads
             .extend([&folder, library.parent().unwrap_or(&folder)].map(Path::to_owned));
         let outcome = self.run(&job, &program)?;
@@ -45,6 +56,9 @@ impl Builder<'_> {
         let first = diagnostics::read(&outcome.stderr)
             .into_iter()
             .find(|message| message.is_error());
-        Ok(Err(first.map_or_else(|| describe(&outcome), |message| message.rendered)))
+        Ok(Err(first.map_or_else(
+            || describe(&outcome),
+            |message| message.rendered,
+        )))
     }
 }

@@ -79,7 +79,12 @@ impl Builder<'_> {
         let root = self.directory.join("crate");
         write_sources(&root, sources, admitted.exercise())?;
         let mut programs = self.suite.programs();
-        let first = self.suite.library().is_none().then(|| programs.next()).flatten();
+        let first = self
+            .suite
+            .library()
+            .is_none()
+            .then(|| programs.next())
+            .flatten();
         let first = Unit {
             program: first.map(|program| program.name.as_str()),
             entry: entry.as_deref().unwrap_or(expected),
@@ -87,17 +92,22 @@ impl Builder<'_> {
             emit,
         };
         let is_built = |path| sources.files.contains_key(path);
-        let others = programs.filter(|program| is_built(&program.path)).map(|program| Unit {
-            program: Some(&program.name),
-            entry: &program.path,
-            ..first
-        });
+        let others = programs
+            .filter(|program| is_built(&program.path))
+            .map(|program| Unit {
+                program: Some(&program.name),
+                entry: &program.path,
+                ..first
+            });
         let (mut crates, mut findings) = (Crates::default(), Vec::new());
         for unit in [first].into_iter().chain(others) {
             match self.compile_unit(admitted, unit, &crates)? {
                 Ok(more) => {
                     // A module may be part of several crates.
-                    let new: Vec<_> = more.into_iter().filter(|it| !findings.contains(it)).collect();
+                    let new: Vec<_> = more
+                        .into_iter()
+                        .filter(|it| !findings.contains(it))
+                        .collect();
                     findings.extend(new);
                 }
                 Err(failure) => return Ok(failure),
@@ -129,7 +139,10 @@ impl Builder<'_> {
         Ok(match self.submission(admitted, emit)? {
             Compiled::Refused(findings) => Err(RunResults::Refused { findings }),
             Compiled::Rejected(errors) => Err(RunResults::BuildFailed { errors, findings }),
-            Compiled::Built { crates, findings: more } => Ok((crates, [findings, more].concat())),
+            Compiled::Built {
+                crates,
+                findings: more,
+            } => Ok((crates, [findings, more].concat())),
         })
     }
 
@@ -140,10 +153,13 @@ impl Builder<'_> {
         unit: Unit<'_>,
         crates: &Crates,
     ) -> Result<Result<Vec<Finding>, Compiled>, BuildError> {
-        let (sources, manifest, Unit { entry, root, .. }) = (admitted.sources(), admitted.manifest(), unit);
+        let (sources, manifest, Unit { entry, root, .. }) =
+            (admitted.sources(), admitted.manifest(), unit);
         let job = self.unit_job(admitted, unit, crates);
         let (outcome, mut messages) = self.run_lowering_lints(job, sources, &self.output(unit))?;
-        messages.retain(|message| message.is_error() || !admitted.exercise().allowed_lints.contains(&message.code));
+        messages.retain(|message| {
+            message.is_error() || !admitted.exercise().allowed_lints.contains(&message.code)
+        });
 
         let Some(compiled) = self.files_read(&outcome, root) else {
             // The compiler's messages are dropped, because they could quote the file.
@@ -158,14 +174,22 @@ impl Builder<'_> {
         if findings.is_empty() {
             findings = admitted.scan_code(&compiled, &cfg);
         }
-        if findings.iter().any(|finding| finding.rule == rules::UNSAFE.id) {
+        if findings
+            .iter()
+            .any(|finding| finding.rule == rules::UNSAFE.id)
+        {
             return Ok(Err(Compiled::Refused(findings)));
         }
         if outcome.termination == Termination::Exited(0) && self.output(unit).is_file() {
             findings.extend(diagnostics::findings(&messages, root));
             return Ok(Ok(findings));
         }
-        let mut all = causes::find(admitted, &self.kit.allowed, self.toolchain.host(), &messages);
+        let mut all = causes::find(
+            admitted,
+            &self.kit.allowed,
+            self.toolchain.host(),
+            &messages,
+        );
         all.extend(errors(&messages, &outcome, root, entry));
         Ok(Err(Compiled::Rejected(all)))
     }
@@ -190,12 +214,18 @@ impl Builder<'_> {
             let (outcome, _) = self.run_lowering_lints(job, &sources, &self.output(unit))?;
             Ok(outcome.termination.success().then_some(()))
         };
-        shims::apply(&admitted.exercise().shims, &admitted.sources().files, compile).map(drop)
+        shims::apply(
+            &admitted.exercise().shims,
+            &admitted.sources().files,
+            compile,
+        )
+        .map(drop)
     }
 
     /// Returns the path of the library that is compiled in this directory.
     pub fn library(&self) -> PathBuf {
-        self.out().join(format!("lib{}.rlib", self.suite.crate_name))
+        self.out()
+            .join(format!("lib{}.rlib", self.suite.crate_name))
     }
 
     fn output(&self, Unit { program, emit, .. }: Unit<'_>) -> PathBuf {
@@ -219,7 +249,10 @@ impl Builder<'_> {
         };
         if admitted.exercise().optimised && !self.has_debug_info {
             job.args.push(flags::OPTIMISED.into());
-        } else if unit.program.is_none() && self.kit.judged.is_some() && is_async(admitted.sources()) {
+        } else if unit.program.is_none()
+            && self.kit.judged.is_some()
+            && is_async(admitted.sources())
+        {
             job.args.push(flags::EAGER_CODEGEN.into());
         }
         job.args.extend([
@@ -233,28 +266,43 @@ impl Builder<'_> {
         }
         self.add_manifest_settings(&mut job, admitted.manifest(), crates);
         self.add_cargo_variables(&mut job, admitted.manifest(), root);
-        job.args
-            .extend([flag("--out-dir=", &self.out()), root.join(unit.entry).into()]);
+        job.args.extend([
+            flag("--out-dir=", &self.out()),
+            root.join(unit.entry).into(),
+        ]);
         job
     }
 
     /// Adds the edition, features, profile and dependencies of a submission's manifest to a job.
-    pub(super) fn add_manifest_settings(&self, job: &mut Job, manifest: &Manifest, crates: &Crates) {
+    pub(super) fn add_manifest_settings(
+        &self,
+        job: &mut Job,
+        manifest: &Manifest,
+        crates: &Crates,
+    ) {
         let mut flags = vec![format!("--edition={}", manifest.edition())];
         let features = manifest.features();
-        flags.extend(features.iter().map(|name| format!("--cfg=feature=\"{name}\"")));
+        flags.extend(
+            features
+                .iter()
+                .map(|name| format!("--cfg=feature=\"{name}\"")),
+        );
         if !self.is_measured {
             let assertions = manifest.test_setting(|profile| profile.debug_assertions);
             flags.extend(assertions.map(|on| format!("-Cdebug-assertions={on}")));
         }
         // This applies to budgets too, since code that relies on wrapping would otherwise panic.
-        let overflow = manifest.test_setting(|profile| profile.overflow_checks).unwrap_or(true);
+        let overflow = manifest
+            .test_setting(|profile| profile.overflow_checks)
+            .unwrap_or(true);
         flags.push(format!("-Coverflow-checks={overflow}"));
         job.args.extend(flags.into_iter().map(OsString::from));
 
         // The crates that the course gives out are available even if the manifest does not list them.
         let allowed = &self.kit.allowed;
-        let is_given = |library: &&Library| !manifest.has_package() || !self.suite.must_declare.contains(&library.name);
+        let is_given = |library: &&Library| {
+            !manifest.has_package() || !self.suite.must_declare.contains(&library.name)
+        };
         let mut linked: Vec<_> = allowed.iter().filter(is_given).cloned().collect();
         for dependency in manifest.dependencies(self.toolchain.host()) {
             let named = |name: &str| allowed.iter().find(|library| library.name == name);
@@ -271,11 +319,16 @@ impl Builder<'_> {
     /// Lets a job read the package in `root`, and sets the variables that cargo would for `env!`.
     pub(super) fn add_cargo_variables(&self, job: &mut Job, manifest: &Manifest, root: &Path) {
         let variables = manifest.environment(&self.suite.package);
-        job.env
-            .extend(variables.into_iter().map(|(name, value)| (name.into(), value.into())));
+        job.env.extend(
+            variables
+                .into_iter()
+                .map(|(name, value)| (name.into(), value.into())),
+        );
         job.env.push(("CARGO_MANIFEST_DIR".into(), root.into()));
-        job.env
-            .push(("CARGO_MANIFEST_PATH".into(), root.join(manifest::FILE).into()));
+        job.env.push((
+            "CARGO_MANIFEST_PATH".into(),
+            root.join(manifest::FILE).into(),
+        ));
         job.reads.push(root.to_owned());
     }
 
@@ -301,8 +354,13 @@ impl Builder<'_> {
                 .collect();
             // An error of code generation may be in unused code, which cargo would not generate.
             if !outcome.termination.success()
-                && codes.iter().all(|code| ["", "E0080", "E0275"].contains(code))
-                && let Some(at) = job.args.iter().position(|flag| flag == flags::EAGER_CODEGEN)
+                && codes
+                    .iter()
+                    .all(|code| ["", "E0080", "E0275"].contains(code))
+                && let Some(at) = job
+                    .args
+                    .iter()
+                    .position(|flag| flag == flags::EAGER_CODEGEN)
             {
                 job.args.remove(at);
                 continue;
@@ -320,8 +378,11 @@ impl Builder<'_> {
             if codes.is_empty() || retries == MAX_RETRIES || !codes.iter().all(can_lower) {
                 return Ok((outcome, messages));
             }
-            job.args
-                .extend(codes.iter().map(|lint| format!("--force-warn={lint}").into()));
+            job.args.extend(
+                codes
+                    .iter()
+                    .map(|lint| format!("--force-warn={lint}").into()),
+            );
             retries += 1;
         }
     }
@@ -330,7 +391,9 @@ impl Builder<'_> {
     ///
     /// Returns `None` if the compiler read a file that is neither submitted nor generated.
     pub(super) fn files_read(&self, outcome: &Outcome, root: &Path) -> Option<Vec<String>> {
-        let inside = |path: &str, folder: &Path| normalize(Path::new(path).strip_prefix(folder).ok()?.to_str()?);
+        let inside = |path: &str, folder: &Path| {
+            normalize(Path::new(path).strip_prefix(folder).ok()?.to_str()?)
+        };
         String::from_utf8_lossy(&outcome.stdout)
             .lines()
             .filter(|line| !line.starts_with('#'))
@@ -350,14 +413,21 @@ fn is_async(sources: &Sources) -> bool {
     sources.files.values().any(|text| text.contains("async fn"))
 }
 
-pub(super) fn write_sources(root: &Path, sources: &Sources, exercise: &Exercise) -> Result<(), BuildError> {
+pub(super) fn write_sources(
+    root: &Path,
+    sources: &Sources,
+    exercise: &Exercise,
+) -> Result<(), BuildError> {
     let restrict = if exercise.may_use(Module::Unsafe) {
         str::to_owned
     } else {
         rewrite::disable_assembly
     };
     for (path, text) in &sources.files {
-        write(&root.join(path), restrict(&rewrite::neutralize_attributes(text)))?;
+        write(
+            &root.join(path),
+            restrict(&rewrite::neutralize_attributes(text)),
+        )?;
     }
     for (path, bytes) in &sources.assets {
         // `include!` and `#[path]` can turn any text file into code.
@@ -375,7 +445,9 @@ pub(super) fn outside_file(entry: &str) -> Finding {
 }
 
 pub(super) fn unsafe_code(messages: &[Message], root: &Path) -> Vec<Finding> {
-    let uses = messages.iter().filter(|message| UNSAFE_LINTS.contains(&&*message.code));
+    let uses = messages
+        .iter()
+        .filter(|message| UNSAFE_LINTS.contains(&&*message.code));
     uses.take(MAX_REFUSALS)
         .map(|message| {
             let (file, line, column) = diagnostics::own_location(message, root).unwrap_or_default();

@@ -42,15 +42,21 @@ impl Builder<'_> {
         let output = self.out().join(scaffold.name);
         let mut job = self.job(scaffold.name, self.directory);
         self.instrument(&mut job);
-        job.args
-            .extend(["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from));
+        job.args.extend(
+            ["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from),
+        );
         let runtime = self
             .kit
             .judged
             .iter()
             .flat_map(|it| [it.runner.clone(), it.protocol.clone()]);
-        self.link_crates(&mut job, crates, &[&runtime.collect::<Vec<_>>(), &self.kit.allowed]);
-        job.args.extend([flag("-o", &output), folder.join("main.rs").into()]);
+        self.link_crates(
+            &mut job,
+            crates,
+            &[&runtime.collect::<Vec<_>>(), &self.kit.allowed],
+        );
+        job.args
+            .extend([flag("-o", &output), folder.join("main.rs").into()]);
         job.reads.push(folder);
         let sources = Editable {
             root: self.directory,
@@ -91,16 +97,25 @@ impl Builder<'_> {
                 write(&folder.join(name), text)?;
             }
             if changed.is_empty() {
-                let text: Vec<_> = all_errors().map(|message| message.rendered.clone()).take(3).collect();
+                let text: Vec<_> = all_errors()
+                    .map(|message| message.rendered.clone())
+                    .take(3)
+                    .collect();
                 let text = if text.is_empty() {
                     describe(&outcome)
                 } else {
                     text.join("\n")
                 };
-                return Err(self.checks_error(&text, errors(&messages, &outcome, sources.root, "src/lib.rs")));
+                return Err(self.checks_error(
+                    &text,
+                    errors(&messages, &outcome, sources.root, "src/lib.rs"),
+                ));
             }
         }
-        Err(self.checks_error("too many rounds of removing checks that do not compile", Vec::new()))
+        Err(self.checks_error(
+            "too many rounds of removing checks that do not compile",
+            Vec::new(),
+        ))
     }
 
     /// Returns the rules for editing this exercise's tests.

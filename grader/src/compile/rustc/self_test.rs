@@ -25,7 +25,11 @@ pub struct SelfTestError {
 
 /// Compiles and links a program in the sandbox, below `scratch`. Then starts it in both ways that a
 /// runner is started: directly, and as a judge does.
-pub fn self_test(toolchain: &Toolchain, sandbox: &dyn Sandbox, scratch: &Path) -> Result<(), SelfTestError> {
+pub fn self_test(
+    toolchain: &Toolchain,
+    sandbox: &dyn Sandbox,
+    scratch: &Path,
+) -> Result<(), SelfTestError> {
     let workdir = Workdir::create(scratch).map_err(at("run jobs"))?;
     let program = build(toolchain, sandbox, &workdir)?;
     let directory = |name| workdir.scratch(name).map_err(at("run jobs"));
@@ -48,14 +52,23 @@ pub fn self_test(toolchain: &Toolchain, sandbox: &dyn Sandbox, scratch: &Path) -
 
     let step = "run a program as a judge does";
     let launcher = sandbox.launcher(&job).map_err(at(step))?;
-    let mut job = Job::new(&launcher.argv()[0], directory("judge")?, job.limits, Profile::Trusted);
+    let mut job = Job::new(
+        &launcher.argv()[0],
+        directory("judge")?,
+        job.limits,
+        Profile::Trusted,
+    );
     job.args = launcher.argv()[1..].to_vec();
     job.stdin = GREETING.to_vec();
     let outcome = sandbox.run(&job).map_err(at(step))?;
     require_echo(&outcome, &outcome.stdout).map_err(at(step))
 }
 
-fn build(toolchain: &Toolchain, sandbox: &dyn Sandbox, workdir: &Workdir) -> Result<PathBuf, SelfTestError> {
+fn build(
+    toolchain: &Toolchain,
+    sandbox: &dyn Sandbox,
+    workdir: &Workdir,
+) -> Result<PathBuf, SelfTestError> {
     let step = "compile and link a program";
     let sources = workdir.scratch("src").map_err(at(step))?;
     let out = workdir.scratch("out").map_err(at(step))?;
@@ -65,7 +78,10 @@ fn build(toolchain: &Toolchain, sandbox: &dyn Sandbox, workdir: &Workdir) -> Res
     let limits = ProcessLimits::default().compiling();
     let mut job = Job::new(toolchain.rustc(), out, limits, Profile::Compile);
     let flags = flags::COMMON.iter();
-    job.args = flags.chain(&["--edition=2024", "-o"]).map(OsString::from).collect();
+    job.args = flags
+        .chain(&["--edition=2024", "-o"])
+        .map(OsString::from)
+        .collect();
     job.args.extend([built.clone().into(), main.into()]);
     job.reads = vec![sources];
     job.reads.extend(toolchain.readable());
@@ -83,10 +99,20 @@ fn build(toolchain: &Toolchain, sandbox: &dyn Sandbox, workdir: &Workdir) -> Res
 fn compiler_error(outcome: &Outcome) -> String {
     let messages = diagnostics::read(&outcome.stderr);
     let first = messages.iter().find(|message| message.is_error());
-    let text = first.map_or_else(|| String::from_utf8_lossy(&outcome.stderr), |it| (&it.rendered).into());
+    let text = first.map_or_else(
+        || String::from_utf8_lossy(&outcome.stderr),
+        |it| (&it.rendered).into(),
+    );
     // The linker's command line is longer than everything else together.
-    let lines: Vec<_> = text.lines().filter(|line| !line.contains("\"cc\"")).collect();
-    format!("the compiler {}\n{}", outcome.termination, lines.join("\n").trim_end())
+    let lines: Vec<_> = text
+        .lines()
+        .filter(|line| !line.contains("\"cc\""))
+        .collect();
+    format!(
+        "the compiler {}\n{}",
+        outcome.termination,
+        lines.join("\n").trim_end()
+    )
 }
 
 fn require_echo(outcome: &Outcome, reply: &[u8]) -> Result<(), String> {

@@ -72,7 +72,10 @@ impl Builder<'_> {
         let folder = target.path.split('/').next().unwrap_or_default();
         let sources = self.suite.files_for(is_secret).filter_map(|(path, bytes)| {
             let name = path.strip_prefix(folder)?.strip_prefix('/')?;
-            let mut text = str::from_utf8(bytes).ok().filter(|_| name.ends_with(".rs"))?.to_owned();
+            let mut text = str::from_utf8(bytes)
+                .ok()
+                .filter(|_| name.ends_with(".rs"))?
+                .to_owned();
             if path == target.path {
                 text += &format!("\nextern crate {alias};\n");
                 if text.contains("macro_use") {
@@ -118,8 +121,14 @@ impl Builder<'_> {
     }
 
     /// Writes the submission with the course's tests and data, and returns the folder.
-    pub(super) fn write_test_root(&self, admitted: &Admitted, is_secret: bool) -> Result<PathBuf, BuildError> {
-        let root = self.directory.join(if is_secret { "secret" } else { "public" });
+    pub(super) fn write_test_root(
+        &self,
+        admitted: &Admitted,
+        is_secret: bool,
+    ) -> Result<PathBuf, BuildError> {
+        let root = self
+            .directory
+            .join(if is_secret { "secret" } else { "public" });
         for (path, bytes) in test_files(admitted, self.suite.files_for(is_secret)) {
             write(&root.join(path), bytes)?;
         }
@@ -128,11 +137,19 @@ impl Builder<'_> {
 
     /// Returns a compiler job for a test program below `root`, with the flags and variables that
     /// cargo would give it. The caller adds the edition, the crates, the input and the output.
-    pub(super) fn test_job(&self, admitted: &Admitted, crates: &Crates, name: &str, root: &Path) -> Job {
+    pub(super) fn test_job(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        name: &str,
+        root: &Path,
+    ) -> Job {
         let mut job = self.job(name, root);
-        job.args.extend(["--test", harness::LINKER_FLAG].map(OsString::from));
+        job.args
+            .extend(["--test", harness::LINKER_FLAG].map(OsString::from));
         let alias = harness::alias(admitted.sources());
-        job.args.push(flag(&format!("--extern={alias}="), &self.kit.harness));
+        job.args
+            .push(flag(&format!("--extern={alias}="), &self.kit.harness));
         let features = self.suite.features.iter();
         job.args
             .extend(features.map(|name| format!("--cfg=feature=\"{name}\"").into()));
@@ -144,7 +161,11 @@ impl Builder<'_> {
     }
 
     /// Returns the tests that `program` lists with the further `arguments`. No test runs.
-    pub fn list_tests(&self, program: &Path, arguments: &[&str]) -> Result<Vec<String>, BuildError> {
+    pub fn list_tests(
+        &self,
+        program: &Path,
+        arguments: &[&str],
+    ) -> Result<Vec<String>, BuildError> {
         let scratch = self.directory.join("list");
         permissions::create_dir_all(&scratch).map_err(|source| BuildError::Write {
             path: scratch.clone(),
@@ -163,11 +184,16 @@ impl Builder<'_> {
             None => attempt()?,
         };
         if !is_done(&outcome) {
-            let text = format!("the test program cannot list its tests: it {}", outcome.termination);
+            let text = format!(
+                "the test program cannot list its tests: it {}",
+                outcome.termination
+            );
             return Err(self.checks_error(&text, Vec::new()));
         }
         let printed = String::from_utf8_lossy(&outcome.stdout);
-        let names = printed.lines().filter_map(|line| line.strip_suffix(": test"));
+        let names = printed
+            .lines()
+            .filter_map(|line| line.strip_suffix(": test"));
         Ok(names.map(str::to_owned).collect())
     }
 }
@@ -195,6 +221,9 @@ pub fn test_files<'a>(
         .iter()
         .map(|(path, bytes)| (path.as_str(), bytes.as_slice()));
     let mut files: BTreeMap<_, _> = given.collect();
-    files.extend(code.chain(assets).filter(|(path, _)| path.starts_with("src/")));
+    files.extend(
+        code.chain(assets)
+            .filter(|(path, _)| path.starts_with("src/")),
+    );
     files
 }

@@ -36,7 +36,9 @@ impl<'a> Index<'a> {
                 let tokens: Vec<_> = module.into_iter().collect();
                 for item in tokens.split_inclusive(ends_item) {
                     match item {
-                        [.., Ident(keyword), Ident(_), Group(body)] if keyword == "mod" => modules.push(body.stream()),
+                        [.., Ident(keyword), Ident(_), Group(body)] if keyword == "mod" => {
+                            modules.push(body.stream())
+                        }
                         _ => index.add(file, item),
                     }
                 }
@@ -78,7 +80,8 @@ impl<'a> Index<'a> {
                         .filter_map(|token| identifier(&token))
                         .collect();
                     let methods = words.windows(2).filter(|pair| pair[0] == "fn");
-                    self.impls.push((header, methods.map(|pair| pair[1].clone()).collect()));
+                    self.impls
+                        .push((header, methods.map(|pair| pair[1].clone()).collect()));
                 }
             }
             _ => {}
@@ -104,7 +107,9 @@ fn private_fields(body: &proc_macro2::Group) -> BTreeMap<String, Range<usize>> {
         }
         let start = field.first()?.span().byte_range().start;
         let (end, next) = match field {
-            [Ident(word), Group(scope), next, ..] if word == "pub" => (scope.span().byte_range().end, next),
+            [Ident(word), Group(scope), next, ..] if word == "pub" => {
+                (scope.span().byte_range().end, next)
+            }
             [Ident(word), ..] if word == "pub" => return None,
             _ => (start, &field[0]),
         };

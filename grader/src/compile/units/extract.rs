@@ -49,7 +49,10 @@ pub fn extract(
             });
         }
     }
-    for Module { file, .. } in modules.iter().filter(|module| !solution.contains_key(&module.file)) {
+    for Module { file, .. } in modules
+        .iter()
+        .filter(|module| !solution.contains_key(&module.file))
+    {
         let text = || patch(&sources.files[file], path_attributes(&modules, file));
         tests.modules.entry(file.clone()).or_insert_with(text);
     }
@@ -61,13 +64,21 @@ pub fn extract(
     let called = Macros::of(texts(&tests).map(|(_, text)| text)).called;
     tests.tested_macros = &called & &Macros::of(solution.values()).defined;
     // A file that the solution reads too is the student's to write.
-    let shared: BTreeSet<_> = solution.iter().flat_map(|(file, text)| included(file, text)).collect();
-    let paths: Vec<_> = texts(&tests).flat_map(|(file, text)| included(file, text)).collect();
+    let shared: BTreeSet<_> = solution
+        .iter()
+        .flat_map(|(file, text)| included(file, text))
+        .collect();
+    let paths: Vec<_> = texts(&tests)
+        .flat_map(|(file, text)| included(file, text))
+        .collect();
     for path in paths {
         if shared.contains(&path) || solution.contains_key(&path) || is_provided(&path) {
             continue;
         }
-        let asset = sources.assets.get(&path).map(|bytes| String::from_utf8(bytes.clone()));
+        let asset = sources
+            .assets
+            .get(&path)
+            .map(|bytes| String::from_utf8(bytes.clone()));
         let asset = asset.transpose().map_err(|_| {
             format!("the unit tests include `{path}`, which is not text; add it to `data` under `[tests]`")
         })?;
@@ -82,8 +93,14 @@ pub fn extract(
 ///
 /// # Errors
 /// Names the first test that it lacks, with advice for the course's author.
-pub fn check_complete<'t>(tests: &UnitTests, listed: impl IntoIterator<Item = &'t String>) -> Result<(), String> {
-    match listed.into_iter().find(|test| item_of(tests, test).is_none()) {
+pub fn check_complete<'t>(
+    tests: &UnitTests,
+    listed: impl IntoIterator<Item = &'t String>,
+) -> Result<(), String> {
+    match listed
+        .into_iter()
+        .find(|test| item_of(tests, test).is_none())
+    {
         Some(test) => Err(format!(
             "the unit test `{test}` cannot be separated from the solution; \
              move it, or the macro call that makes it, into a `#[cfg(test)]` module"
@@ -95,8 +112,13 @@ pub fn check_complete<'t>(tests: &UnitTests, listed: impl IntoIterator<Item = &'
 /// Returns the item that defines the test with the path `test`.
 pub fn item_of<'u>(tests: &'u UnitTests, test: &str) -> Option<&'u TestItem> {
     let defines = |item: &&TestItem| {
-        let mut segments = test.split("::").map(|segment| segment.trim_start_matches("r#"));
-        let mut module = item.module.split("::").filter(|segment| !segment.is_empty());
+        let mut segments = test
+            .split("::")
+            .map(|segment| segment.trim_start_matches("r#"));
+        let mut module = item
+            .module
+            .split("::")
+            .filter(|segment| !segment.is_empty());
         module.all(|segment| segments.next() == Some(segment))
             && (item.name == "*" || segments.next() == Some(&item.name))
     };

@@ -55,9 +55,11 @@ impl Merge<'_> {
         let shadowed = &standard & &(&own.defined | &own.imported);
         let prepare = |text: &str| {
             let locate = |text: String, file: &String| {
-                let path = self
-                    .root
-                    .join(self.course_file(file, 0, self.files.get(file) == tests.modules.get(file)));
+                let path = self.root.join(self.course_file(
+                    file,
+                    0,
+                    self.files.get(file) == tests.modules.get(file),
+                ));
                 text.replace(&format!("\"$crate/{file}\""), &format!("{path:?}"))
             };
             tests
@@ -81,8 +83,16 @@ impl Merge<'_> {
             .filter(|module| !module.is_test)
         {
             let text = &self.files[&module.file];
-            let ours: Vec<_> = tests.items.iter().filter(|item| item.module == module.path).collect();
-            let at = |position| ours.iter().copied().filter(move |item| item.position == position);
+            let ours: Vec<_> = tests
+                .items
+                .iter()
+                .filter(|item| item.module == module.path)
+                .collect();
+            let at = |position| {
+                ours.iter()
+                    .copied()
+                    .filter(move |item| item.position == position)
+            };
             let (replaced, kept): (Vec<_>, Vec<_>) = module
                 .items
                 .iter()
@@ -109,21 +119,34 @@ impl Merge<'_> {
             }
             end.extend(at(Position::ExternCrate).map(|item| format!("\n{}", item.text)));
             // The last line of a file may be a comment.
-            let newline = if module.body.end == text.len() { "\n" } else { "" };
+            let newline = if module.body.end == text.len() {
+                "\n"
+            } else {
+                ""
+            };
             let patches = patches.entry(module.file.clone()).or_default();
             let mut start = Some(start);
             for item in replaced {
                 let before = start
                     .take_if(|_| item.bytes.start == module.body.start)
                     .unwrap_or_default();
-                patches.push((item.bytes.clone(), before + &blank(&text[item.bytes.clone()])));
+                patches.push((
+                    item.bytes.clone(),
+                    before + &blank(&text[item.bytes.clone()]),
+                ));
             }
-            let before = start.take_if(|_| module.body.is_empty()).unwrap_or_default();
+            let before = start
+                .take_if(|_| module.body.is_empty())
+                .unwrap_or_default();
             patches.extend(start.map(|start| (module.body.start..module.body.start, start)));
-            patches.push((module.body.end..module.body.end, format!("{newline}{before}{end}")));
+            patches.push((
+                module.body.end..module.body.end,
+                format!("{newline}{before}{end}"),
+            ));
         }
         // The other macros that the tests call come from the tests themselves or from other crates.
-        let clashing: BTreeSet<_> = &(&(&used.called & &own.defined) - &standard) - &tests.tested_macros;
+        let clashing: BTreeSet<_> =
+            &(&(&used.called & &own.defined) - &standard) - &tests.tested_macros;
         let edit = |(file, text): (&String, &String)| {
             let text = patch(text, patches.remove(file).unwrap_or_default());
             (file.clone(), macros::rename(&text, &clashing, alias))
@@ -139,7 +162,11 @@ impl Merge<'_> {
     /// same lines, and otherwise as `NAME.course.rs`.
     fn course_file(&self, file: &str, number: usize, is_same: bool) -> String {
         let mark = if is_same { "" } else { ".course" };
-        format!("{}.{}_{number}{mark}.rs", file.trim_end_matches(".rs"), self.alias)
+        format!(
+            "{}.{}_{number}{mark}.rs",
+            file.trim_end_matches(".rs"),
+            self.alias
+        )
     }
 }
 
@@ -147,9 +174,17 @@ impl Merge<'_> {
 /// `listed`, proves that the course's code is in it.
 ///
 /// Without this proof, a macro could define a module and tests of the expected names.
-pub fn missing_module<'u>(tests: &'u UnitTests, test: &str, listed: &BTreeSet<String>, alias: &str) -> Option<&'u str> {
+pub fn missing_module<'u>(
+    tests: &'u UnitTests,
+    test: &str,
+    listed: &BTreeSet<String>,
+    alias: &str,
+) -> Option<&'u str> {
     let module = item_of(tests, test).map_or("", |item| &item.module);
-    let depth = module.split("::").filter(|segment| !segment.is_empty()).count();
+    let depth = module
+        .split("::")
+        .filter(|segment| !segment.is_empty())
+        .count();
     let canary: Vec<_> = test.split("::").take(depth).chain([alias]).collect();
     (!listed.contains(&canary.join("::"))).then_some(module)
 }
@@ -174,15 +209,20 @@ fn is_replaced(item: &Item, text: &str, ours: &[&TestItem], keep_helpers: bool) 
     };
     let is_module = item.keyword == "mod";
     let holds_tests = item.is_test_function || is_module && item.name.starts_with("test");
-    item.is_test && (!keep_helpers || holds_tests) || (item.is_test || is_module) && ours.iter().any(is_same)
+    item.is_test && (!keep_helpers || holds_tests)
+        || (item.is_test || is_module) && ours.iter().any(is_same)
 }
 
 /// Returns the names that `items` of the file `text` define or import.
 fn bound_names(items: &[&Item], text: &str) -> BTreeSet<String> {
     let uses = items.iter().filter(|item| item.keyword == "use");
-    let imported = imports(&String::from_iter(uses.map(|item| &text[item.bytes.clone()])));
+    let imported = imports(&String::from_iter(
+        uses.map(|item| &text[item.bytes.clone()]),
+    ));
     let names = imported.into_iter().map(|(name, _)| name);
-    names.chain(items.iter().map(|item| item.name.clone())).collect()
+    names
+        .chain(items.iter().map(|item| item.name.clone()))
+        .collect()
 }
 
 /// Returns the names that the `use` items in `text` import, each with the edit that imports it as `_`.
@@ -190,8 +230,14 @@ fn imports(text: &str) -> Vec<(String, Patch)> {
     with_lexer(|| {
         let tokens = Tokens::read(text);
         let leaf = |at: usize| {
-            let is_last = matches!(tokens.kind(at + 1)?, Kind::Punct(',' | ';', _) | Kind::Close(_));
-            let (name, bytes) = (tokens.word(at).filter(|_| is_last)?, tokens.span(at).byte_range());
+            let is_last = matches!(
+                tokens.kind(at + 1)?,
+                Kind::Punct(',' | ';', _) | Kind::Close(_)
+            );
+            let (name, bytes) = (
+                tokens.word(at).filter(|_| is_last)?,
+                tokens.span(at).byte_range(),
+            );
             let is_renamed = tokens.keyword(at - 1) == Some("as");
             let anonymous = if is_renamed {
                 "_".to_owned()
@@ -200,7 +246,9 @@ fn imports(text: &str) -> Vec<(String, Patch)> {
             };
             Some((name.to_owned(), (bytes, anonymous)))
         };
-        let start = tokens.siblings(0).find(|at| tokens.keyword(*at) == Some("use"));
+        let start = tokens
+            .siblings(0)
+            .find(|at| tokens.keyword(*at) == Some("use"));
         (start.map_or(tokens.len(), |at| at + 1)..tokens.len())
             .filter_map(leaf)
             .collect()
@@ -211,9 +259,17 @@ fn imports(text: &str) -> Vec<(String, Patch)> {
 /// line as in `text`, and otherwise on the same line as in the reference.
 ///
 /// An import of a name that is `taken` by the submission becomes anonymous.
-fn lay_out(items: &[&TestItem], module: &Module, text: &str, taken: &BTreeSet<String>) -> (String, bool) {
+fn lay_out(
+    items: &[&TestItem],
+    module: &Module,
+    text: &str,
+    taken: &BTreeSet<String>,
+) -> (String, bool) {
     let own_line = |our: &&TestItem| {
-        let same = module.items.iter().find(|item| text[item.bytes.clone()] == our.text)?;
+        let same = module
+            .items
+            .iter()
+            .find(|item| text[item.bytes.clone()] == our.text)?;
         Some(text[..same.bytes.start].matches('\n').count() + 1)
     };
     let own_lines: Option<Vec<_>> = items.iter().map(own_line).collect();
@@ -228,7 +284,10 @@ fn lay_out(items: &[&TestItem], module: &Module, text: &str, taken: &BTreeSet<St
             .into_iter()
             .filter(|(name, _)| item.name.is_empty() && taken.contains(name));
         code += &"\n".repeat(gap);
-        code += &patch(&item.text, clashes.map(|(_, anonymous)| anonymous).collect());
+        code += &patch(
+            &item.text,
+            clashes.map(|(_, anonymous)| anonymous).collect(),
+        );
         line += gap + item.text.matches('\n').count();
     }
     (code, own_lines.is_some())

@@ -22,7 +22,9 @@ fn cfg() -> Cfg {
 fn extracted(reference: &[(&str, &str)]) -> UnitTests {
     let sources = Sources {
         files: files(reference),
-        assets: BTreeMap::from(["src/cases.txt", "src/table.txt"].map(|path| (path.to_owned(), path.into()))),
+        assets: BTreeMap::from(
+            ["src/cases.txt", "src/table.txt"].map(|path| (path.to_owned(), path.into())),
+        ),
         ..Sources::default()
     };
     extract(&sources, "src/lib.rs", &cfg(), |_| false).expect("the files are text")
@@ -84,8 +86,13 @@ fn extraction_takes_test_items_and_no_solution() {
 #[test]
 fn test_outside_extracted_code_is_an_error() {
     let tests = extracted(&[("src/lib.rs", "mod r#type { mod tests {} } cases!(made);")]);
-    assert_eq!(check_complete(&tests, [&"r#type::tests::a".to_owned()]), Ok(()));
-    assert!(check_complete(&tests, [&"made".to_owned()]).is_err_and(|error| error.contains("`made`")));
+    assert_eq!(
+        check_complete(&tests, [&"r#type::tests::a".to_owned()]),
+        Ok(())
+    );
+    assert!(
+        check_complete(&tests, [&"made".to_owned()]).is_err_and(|error| error.contains("`made`"))
+    );
 }
 
 #[test]
@@ -107,11 +114,25 @@ fn module_named_like_tests_stays_if_the_library_uses_it() {
 #[test]
 fn unchanged_tests_keep_the_lines_of_the_submission() {
     let module = "#[cfg(test)]\nmod tests {}";
-    let same = merged(module, &format!("fn f() {{}}\n\n{module}\nfn g() {{}} // end"), false);
-    assert_eq!(same.course, files(&[("src/lib.h_1.rs", &format!("\n\n{module}\n"))]));
-    let lines: Vec<_> = same.submitted["src/lib.rs"].lines().map(str::trim).collect();
+    let same = merged(
+        module,
+        &format!("fn f() {{}}\n\n{module}\nfn g() {{}} // end"),
+        false,
+    );
+    assert_eq!(
+        same.course,
+        files(&[("src/lib.h_1.rs", &format!("\n\n{module}\n"))])
+    );
+    let lines: Vec<_> = same.submitted["src/lib.rs"]
+        .lines()
+        .map(str::trim)
+        .collect();
     assert_eq!(lines[..5], ["fn f() {}", "", "", "", "fn g() {} // end"]);
-    assert!(merged(module, "", false).course.contains_key("src/lib.h_1.course.rs"));
+    assert!(
+        merged(module, "", false)
+            .course
+            .contains_key("src/lib.h_1.course.rs")
+    );
     assert_eq!(
         clean("::h::std::vec![] at src/lib.h_12.rs:3", "h"),
         "vec![] at src/lib.rs:3"
@@ -132,7 +153,11 @@ fn helpers_are_kept_only_on_request() {
 
 #[test]
 fn imports_that_the_submission_has_become_anonymous() {
-    let merged = merged("#[cfg(test)] use a::{B, C as D, E};", "use a::{B}; struct D;", false);
+    let merged = merged(
+        "#[cfg(test)] use a::{B, C as D, E};",
+        "use a::{B}; struct D;",
+        false,
+    );
     assert_eq!(
         merged.course["src/lib.h_1.course.rs"],
         "#[cfg(test)] use a::{B as _, C as _, E};\n"

@@ -99,7 +99,13 @@ pub fn adjustments(
             let path = format!("adjustment.{index}");
             source.require_line(&format!("{path}.reason"), &table.reason);
             let attempt = table.attempt.map(|number| number as usize);
-            let ids = find_either(members, [&table.student, &table.team], attempt, &path, source);
+            let ids = find_either(
+                members,
+                [&table.student, &table.team],
+                attempt,
+                &path,
+                source,
+            );
             if let Some(id) = table.exercise.as_ref().filter(|id| !exercises.contains(id)) {
                 let message = format!("{id} is not graded in this class");
                 source.report(
@@ -125,13 +131,22 @@ pub fn adjustments(
         }
         for (index, table) in file.choice.iter().enumerate() {
             let path = format!("choice.{index}");
-            let is_repeat = |other: &ChoiceTable| (&other.student, &other.team) == (&table.student, &table.team);
+            let is_repeat = |other: &ChoiceTable| {
+                (&other.student, &other.team) == (&table.student, &table.team)
+            };
             if file.choice[..index].iter().any(is_repeat) {
-                source.report(&path, "there is a choice for them already", "keep one of the two");
+                source.report(
+                    &path,
+                    "there is a choice for them already",
+                    "keep one of the two",
+                );
             }
             add_choice(&mut decisions, table, members, &path, source);
         }
-        source.require_unique("excuse.*.student", file.excuse.iter().map(|table| &table.student));
+        source.require_unique(
+            "excuse.*.student",
+            file.excuse.iter().map(|table| &table.student),
+        );
         for (index, table) in file.excuse.into_iter().enumerate() {
             source.require_line(&format!("excuse.{index}.reason"), &table.reason);
             find(
@@ -164,7 +179,13 @@ fn add_choice(
             return source.report(path, "expected exactly one of `attempt` and `rule`", remedy);
         }
     };
-    for id in find_either(members, [&table.student, &table.team], attempt, path, source) {
+    for id in find_either(
+        members,
+        [&table.student, &table.team],
+        attempt,
+        path,
+        source,
+    ) {
         if table.student.is_some() || !decisions.choices.contains_key(id) {
             decisions.choices.insert(id.to_owned(), choice);
         }
@@ -203,7 +224,13 @@ fn find<'a>(
     path: &str,
     source: &mut Source<'_>,
 ) -> Vec<&'a str> {
-    let name_of = |member: &Member<'a>| if key == "team" { member.team } else { member.id };
+    let name_of = |member: &Member<'a>| {
+        if key == "team" {
+            member.team
+        } else {
+            member.id
+        }
+    };
     let found = members
         .iter()
         .filter(|member| !name.is_empty() && name_of(member) == name);
@@ -212,7 +239,11 @@ fn find<'a>(
     let found = found.filter(|member| attempt.is_none() || !has_uploads || member.attempts > 0);
     match (found.clone().map(|member| member.attempts).min(), attempt) {
         (None, _) => {
-            let remedy = suggest(name, members.iter().map(name_of), "write it as in grades.csv");
+            let remedy = suggest(
+                name,
+                members.iter().map(name_of),
+                "write it as in grades.csv",
+            );
             let message = format!("the class has no {key} `{name}`");
             source.report(&format!("{path}.{key}"), message, &remedy);
         }
@@ -222,7 +253,8 @@ fn find<'a>(
             "remove this",
         ),
         (Some(count), Some(number)) if !(1..=count).contains(&number) => {
-            let remedy = format!("write a number from 1 to {count}; the class page lists the attempts");
+            let remedy =
+                format!("write a number from 1 to {count}; the class page lists the attempts");
             source.report(
                 &format!("{path}.attempt"),
                 format!("`{name}` has no attempt {number}"),
@@ -234,15 +266,32 @@ fn find<'a>(
     found.map(|member| member.id).collect()
 }
 
-fn change(table: &AdjustmentTable, scale: Scale, path: &str, source: &mut Source<'_>) -> Option<Change> {
+fn change(
+    table: &AdjustmentTable,
+    scale: Scale,
+    path: &str,
+    source: &mut Source<'_>,
+) -> Option<Change> {
     match (table.points, table.mark) {
         (Some(points), None) => {
-            source.require_range(&format!("{path}.points"), points, -f64::from(scale)..=scale.into());
-            let change = if points < 0.0 { Change::Subtract } else { Change::Add };
+            source.require_range(
+                &format!("{path}.points"),
+                points,
+                -f64::from(scale)..=scale.into(),
+            );
+            let change = if points < 0.0 {
+                Change::Subtract
+            } else {
+                Change::Add
+            };
             Some(change(Points::rounded(points.abs())))
         }
         (None, Some(mark)) => {
-            source.require_range(&format!("{path}.mark"), mark, Points::ZERO..=scale.maximum());
+            source.require_range(
+                &format!("{path}.mark"),
+                mark,
+                Points::ZERO..=scale.maximum(),
+            );
             Some(Change::Set(mark))
         }
         _ => {
@@ -263,12 +312,19 @@ mod tests {
             team: "red",
             attempts: 2,
         });
-        adjustments("", text, &members, &["ex00".parse().unwrap()], Scale::default())
+        adjustments(
+            "",
+            text,
+            &members,
+            &["ex00".parse().unwrap()],
+            Scale::default(),
+        )
     }
 
     #[test]
     fn a_choice_for_a_student_overrides_that_for_the_team() {
-        let valid = "[[choice]]\nstudent = 'alice'\nrule = 'best'\n[[choice]]\nteam = 'red'\nattempt = 2";
+        let valid =
+            "[[choice]]\nstudent = 'alice'\nrule = 'best'\n[[choice]]\nteam = 'red'\nattempt = 2";
         assert_eq!(
             Vec::from_iter(parse(valid).unwrap().choices.into_values()),
             [Choice::Rule(AttemptRule::Best), Choice::Attempt(2)]
@@ -280,13 +336,18 @@ mod tests {
             ("team = 'red'", "student = 'alice'", 4),
             ("rule = 'best'", "", 1),
         ] {
-            assert_eq!(parse(&valid.replace(old, new)).unwrap_err()[0].line(), line, "{new}");
+            assert_eq!(
+                parse(&valid.replace(old, new)).unwrap_err()[0].line(),
+                line,
+                "{new}"
+            );
         }
     }
 
     #[test]
     fn mistakes_are_located() {
-        let valid = "[[adjustment]]\nstudent = 'alice'\nexercise = 'ex00'\npoints = -2.5\nreason = 'Why'";
+        let valid =
+            "[[adjustment]]\nstudent = 'alice'\nexercise = 'ex00'\npoints = -2.5\nreason = 'Why'";
         assert_eq!(
             parse(valid).unwrap().adjustments["alice"][0].change,
             Change::Subtract(Points::rounded(2.5))
@@ -302,7 +363,11 @@ mod tests {
             ("Why", " ", 5),
             ("reason = 'Why'", "", 1),
         ] {
-            assert_eq!(parse(&valid.replace(old, new)).unwrap_err()[0].line(), line, "{new}");
+            assert_eq!(
+                parse(&valid.replace(old, new)).unwrap_err()[0].line(),
+                line,
+                "{new}"
+            );
         }
     }
 }

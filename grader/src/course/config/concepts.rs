@@ -65,7 +65,9 @@ pub fn concepts(path: &str, text: &str) -> Result<Concepts, Vec<Diagnostic>> {
 
 /// Requires a well-formed concept code.
 pub(super) fn require_code(source: &mut Source<'_>, path: &str, code: &str) {
-    let is_word = |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+    let is_word = |part: &str| {
+        !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
+    };
     if !code.contains('.') || !code.split('.').all(is_word) {
         source.report(
             path,

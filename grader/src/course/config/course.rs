@@ -16,7 +16,8 @@ use crate::model::language::Language;
 use crate::model::points::{Points, Weight};
 use crate::model::rubric::{Critical, Penalties};
 use crate::model::rules::{
-    Assignment, AttemptRule, BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters, LettersError,
+    Assignment, AttemptRule, BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters,
+    LettersError,
 };
 use crate::model::scale::Scale;
 use crate::model::term::TermRules;
@@ -129,7 +130,10 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
         source.require_range("critical_cap", critical_cap, Points::ZERO..=Points::FULL);
         source.require_range("term.drop_lowest", file.term.drop_lowest, 0..=100);
         source.require_range("term.free_late_days", file.term.free_late_days, 0..=365);
-        source.require_unique("assignment.*.name", file.assignment.iter().map(|table| &table.name));
+        source.require_unique(
+            "assignment.*.name",
+            file.assignment.iter().map(|table| &table.name),
+        );
         if file.late.is_none()
             && let Some(index) = file.assignment.iter().position(|table| table.due.is_some())
         {
@@ -142,11 +146,19 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
         let languages = file.languages.unwrap_or_else(|| vec![Language::English]);
         source.require_unique("languages.*", &languages);
         if languages.is_empty() {
-            source.report("languages", "the course has no language", "list at least one");
+            source.report(
+                "languages",
+                "the course has no language",
+                "list at least one",
+            );
         }
         let letters = parse_letters(file.letter, source);
         let zone = file.time_zone.map(|name| find_zone(&name, source));
-        let mut resolver = Resolver { source, known, zone };
+        let mut resolver = Resolver {
+            source,
+            known,
+            zone,
+        };
         for id in file.weights.keys() {
             resolver.require_exercise(&format!("weights.{id}"), id);
         }
@@ -187,7 +199,11 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
 pub fn check_assignments(path: &str, text: &str, known: &[String]) -> Result<(), Vec<Diagnostic>> {
     parse(path, text, |file: CourseFile, source| {
         let zone = None;
-        let mut resolver = Resolver { source, known, zone };
+        let mut resolver = Resolver {
+            source,
+            known,
+            zone,
+        };
         for (index, table) in file.assignment.iter().enumerate() {
             resolver.require_exercises(index, &table.exercises);
         }
@@ -201,7 +217,9 @@ fn require_percentage(path: &str, threshold: Points, scale: Scale, source: &mut 
         let (meant, means) = (scale.percent(threshold).round(), scale.threshold(threshold));
         source.report(
             path,
-            format!("thresholds are percentages, so `{threshold}` would mean {means} out of {scale}"),
+            format!(
+                "thresholds are percentages, so `{threshold}` would mean {means} out of {scale}"
+            ),
             &format!("write `{meant}` for {threshold} out of {scale}"),
         );
     }
@@ -235,7 +253,9 @@ fn parse_letters(letters: Vec<Letter>, source: &mut Source<'_>) -> Option<Letter
     for error in letters.as_ref().err().into_iter().flatten() {
         let (index, key, remedy) = match *error {
             LettersError::Duplicate { at, .. } => (at, "letter", "list each letter once"),
-            LettersError::NotFalling { at } => (at, "from", "order the letters from the highest mark down"),
+            LettersError::NotFalling { at } => {
+                (at, "from", "order the letters from the highest mark down")
+            }
             LettersError::NoLast => (last, "from", "add a `[[letter]]` with `from = 0`"),
         };
         source.report(&format!("letter.{index}.{key}"), error, remedy);
@@ -266,16 +286,31 @@ impl Resolver<'_, '_> {
     }
 
     /// Requires the date at `path` to be after the release of the assignment `name`.
-    fn require_order(&mut self, path: &str, name: &str, release: Option<Timestamp>, due: Option<Timestamp>) {
-        if release.zip(due).is_some_and(|(release, due)| due <= release) {
-            let message = format!("with this date, work of assignment `{name}` is due at or before its release");
-            self.source.report(path, message, "correct this date or `release`");
+    fn require_order(
+        &mut self,
+        path: &str,
+        name: &str,
+        release: Option<Timestamp>,
+        due: Option<Timestamp>,
+    ) {
+        if release
+            .zip(due)
+            .is_some_and(|(release, due)| due <= release)
+        {
+            let message = format!(
+                "with this date, work of assignment `{name}` is due at or before its release"
+            );
+            self.source
+                .report(path, message, "correct this date or `release`");
         }
     }
 
     /// Checks the due dates that assignments take from `[late]`, and the keys that need one.
     fn check_dates(&mut self, rules: &CourseRules) {
-        for Assignment { name, exercises, .. } in &rules.assignments {
+        for Assignment {
+            name, exercises, ..
+        } in &rules.assignments
+        {
             let mut inherited = BTreeMap::new();
             for id in exercises {
                 let dates = rules.dates(Some(name), id);
@@ -291,13 +326,21 @@ impl Resolver<'_, '_> {
                 self.require_order(&path, name, release, Some(due));
             }
         }
-        if rules.hidden_results == HiddenResults::AfterDue && rules.exercises.iter().all(|id| rules.due(id).is_none()) {
+        if rules.hidden_results == HiddenResults::AfterDue
+            && rules.exercises.iter().all(|id| rules.due(id).is_none())
+        {
             let remedy = "set `due` in `[late]` or in an `[[assignment]]`";
-            self.source.report("hidden_results", "nothing has a due date", remedy);
+            self.source
+                .report("hidden_results", "nothing has a due date", remedy);
         }
     }
 
-    fn resolve_date(&mut self, path: &str, value: Option<DateValue>, bound: Bound) -> Option<Timestamp> {
+    fn resolve_date(
+        &mut self,
+        path: &str,
+        value: Option<DateValue>,
+        bound: Bound,
+    ) -> Option<Timestamp> {
         let text = match value?.0 {
             toml::Value::String(text) => text,
             // The parsed value may have lost digits.
@@ -317,12 +360,17 @@ impl Resolver<'_, '_> {
     }
 
     fn resolve_late(&mut self, table: LateTable) -> LatePolicy {
-        self.source
-            .require_range("late.grace_minutes", table.grace_minutes, 0..=MAX_GRACE_MINUTES);
+        self.source.require_range(
+            "late.grace_minutes",
+            table.grace_minutes,
+            0..=MAX_GRACE_MINUTES,
+        );
         self.source
             .require_range("late.percent_per_day", table.percent_per_day, 0.0..=100.0);
-        self.source.require_range("late.max_days", table.max_days, 0..=MAX_DAYS);
-        self.source.require_range("late.floor", table.floor, 0.0..=100.0);
+        self.source
+            .require_range("late.max_days", table.max_days, 0..=MAX_DAYS);
+        self.source
+            .require_range("late.floor", table.floor, 0.0..=100.0);
         let exercises = table.exercises.into_iter().filter_map(|(id, due)| {
             let path = format!("late.exercises.{id}");
             self.require_exercise(&path, &id);
@@ -352,13 +400,19 @@ impl Resolver<'_, '_> {
         self.source.require_line(&at("name"), &name);
         self.source.require_unique(&at("exercises.*"), &exercises);
         if exercises.is_empty() {
-            self.source
-                .report(&at("exercises"), "the assignment has no exercise", "list at least one");
+            self.source.report(
+                &at("exercises"),
+                "the assignment has no exercise",
+                "list at least one",
+            );
         }
         if !sections.is_empty() && due.is_none() {
             let remedy = "add the `due` date of students in no listed section";
-            self.source
-                .report(&at("sections"), "the assignment has `sections` but no `due`", remedy);
+            self.source.report(
+                &at("sections"),
+                "the assignment has `sections` but no `due`",
+                remedy,
+            );
         }
         let release = self.resolve_date(&at("release"), release, Bound::Start);
         let sections = self.resolve_sections(&at("sections"), &name, sections, release);
@@ -395,9 +449,15 @@ impl Resolver<'_, '_> {
                     "no roster can have this section",
                     "write a name without spaces around it",
                 );
-            } else if resolved.keys().any(|other| other.to_lowercase() == name.to_lowercase()) {
-                self.source
-                    .report(&path, "two sections differ only in case", "keep one of them");
+            } else if resolved
+                .keys()
+                .any(|other| other.to_lowercase() == name.to_lowercase())
+            {
+                self.source.report(
+                    &path,
+                    "two sections differ only in case",
+                    "keep one of them",
+                );
             }
             let due = self.resolve_due(&path, Some(due));
             self.require_order(&path, assignment, release, due);

@@ -45,7 +45,10 @@ fn validate_settings(exercise: &Exercise, crates: &BTreeSet<String>, source: &mu
             "write a path such as `src/lib.rs`",
         );
     }
-    source.require_unique("allows.*", exercise.allows.iter().map(|module| *module as u8));
+    source.require_unique(
+        "allows.*",
+        exercise.allows.iter().map(|module| *module as u8),
+    );
     source.require_unique("crates.*", &exercise.crates);
     for (index, name) in exercise.crates.iter().enumerate() {
         if name.replace('-', "_") == exercise.id.crate_name() {
@@ -60,15 +63,26 @@ fn validate_settings(exercise: &Exercise, crates: &BTreeSet<String>, source: &mu
                 crates,
                 "add it to `[workspace.dependencies]` in the course's Cargo.toml",
             );
-            source.report(&format!("crates.{index}"), format!("unknown crate `{name}`"), &remedy);
+            source.report(
+                &format!("crates.{index}"),
+                format!("unknown crate `{name}`"),
+                &remedy,
+            );
         }
     }
-    source.require_unique("tests.kinds.*", exercise.tests.kinds.iter().map(|kind| *kind as u8));
+    source.require_unique(
+        "tests.kinds.*",
+        exercise.tests.kinds.iter().map(|kind| *kind as u8),
+    );
     source.require_range("limits.cpu_ms", limits.cpu_ms, 10..=600_000);
     source.require_range("limits.memory_mib", limits.memory_mib, 16..=4096);
     source.require_range("limits.output_kib", limits.output_kib, 1..=16_384);
     source.require_range("limits.threads", limits.threads, 1..=4096);
-    source.require_range("limits.compile_cpu_ms", limits.compile_cpu_ms, 1000..=600_000);
+    source.require_range(
+        "limits.compile_cpu_ms",
+        limits.compile_cpu_ms,
+        1000..=600_000,
+    );
 }
 
 fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) {
@@ -99,7 +113,12 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
     }
 }
 
-fn validate_invariants(Exercise { core, invariants, .. }: &Exercise, source: &mut Source<'_>) {
+fn validate_invariants(
+    Exercise {
+        core, invariants, ..
+    }: &Exercise,
+    source: &mut Source<'_>,
+) {
     source.require_unique("core.*", core);
     if core.is_empty() && !invariants.is_empty() {
         source.report(
@@ -108,12 +127,21 @@ fn validate_invariants(Exercise { core, invariants, .. }: &Exercise, source: &mu
             "list the operations that their checks call, as in `core = [\"Log::append\"]`",
         );
     }
-    source.require_unique("invariant.*.id", invariants.iter().map(|invariant| &invariant.id));
+    source.require_unique(
+        "invariant.*.id",
+        invariants.iter().map(|invariant| &invariant.id),
+    );
     for (index, invariant) in invariants.iter().enumerate() {
         let at = |key: &str| format!("invariant.{index}.{key}");
         let number = invariant.id.strip_prefix('I');
-        if !number.is_some_and(|digits| !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit())) {
-            source.report(&at("id"), "invalid invariant ID", "write `I` and a number, as in `I2`");
+        if !number
+            .is_some_and(|digits| !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit()))
+        {
+            source.report(
+                &at("id"),
+                "invalid invariant ID",
+                "write `I` and a number, as in `I2`",
+            );
         }
         source.require_text(&at("text"), &invariant.text.unwrapped());
         source.require_unique(&at("checks.*"), &invariant.checks);
@@ -128,13 +156,24 @@ fn validate_invariants(Exercise { core, invariants, .. }: &Exercise, source: &mu
 }
 
 fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
-    source.require_unique("budget.*.id", exercise.budgets.iter().map(|budget| &budget.id));
+    source.require_unique(
+        "budget.*.id",
+        exercise.budgets.iter().map(|budget| &budget.id),
+    );
     for (index, budget) in exercise.budgets.iter().enumerate() {
         let at = |key: &str| format!("budget.{index}.{key}");
         if format!("budget/{}", budget.id).parse::<CheckId>().is_err() {
-            source.report(&at("id"), "invalid budget ID", "use letters, digits, `-` and `_`");
+            source.report(
+                &at("id"),
+                "invalid budget ID",
+                "use letters, digits, `-` and `_`",
+            );
         }
-        if exercise.requirements.iter().all(|known| known.id != budget.requirement) {
+        if exercise
+            .requirements
+            .iter()
+            .all(|known| known.id != budget.requirement)
+        {
             source.report(
                 &at("requirement"),
                 "unknown requirement",
@@ -149,8 +188,12 @@ fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
             }
         }
         if budget.kind == BudgetUnit::Growth {
-            if budget.size.is_some() || budget.sizes.len() < 3 || !budget.sizes.is_sorted_by(|a, b| a < b) {
-                let message = "a growth budget needs at least three increasing `sizes` and no `size`";
+            if budget.size.is_some()
+                || budget.sizes.len() < 3
+                || !budget.sizes.is_sorted_by(|a, b| a < b)
+            {
+                let message =
+                    "a growth budget needs at least three increasing `sizes` and no `size`";
                 source.report(&at("sizes"), message, "write `sizes = [64, 256, 1024]`");
             }
         } else if budget.size.is_none() || !budget.sizes.is_empty() {

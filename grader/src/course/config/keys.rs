@@ -13,13 +13,17 @@ use crate::model::exercise::Exercise;
 /// Returns the schema of `F`, without references.
 pub fn schema<F: JsonSchema>() -> Value {
     let settings = SchemaSettings::default().with(|settings| settings.inline_subschemas = true);
-    settings.into_generator().into_root_schema_for::<F>().to_value()
+    settings
+        .into_generator()
+        .into_root_schema_for::<F>()
+        .to_value()
 }
 
 /// Says where the key at byte `offset` belongs, if that is another table or another file.
 pub fn advise(document: &DeValue<'_>, own: &Value, offset: usize) -> Option<String> {
     let key = undeclared_key(document, own, offset)?;
-    let within = |schema: &Value| Some(places(schema, "", key).join(" or ")).filter(|text| !text.is_empty());
+    let within =
+        |schema: &Value| Some(places(schema, "", key).join(" or ")).filter(|text| !text.is_empty());
     let place = within(own).or_else(|| {
         let files = [
             ("course.toml", schema::<CourseFile>()),
@@ -42,7 +46,9 @@ fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> 
             let name: &str = key.get_ref();
             match schema["properties"].get(name) {
                 Some(schema) => undeclared_key(value.get_ref(), schema, offset),
-                None => (key.span().contains(&offset) || value.span().contains(&offset)).then_some(name),
+                None => {
+                    (key.span().contains(&offset) || value.span().contains(&offset)).then_some(name)
+                }
             }
         }),
         _ => None,
@@ -60,6 +66,7 @@ fn places(schema: &Value, path: &str, key: &str) -> Vec<String> {
         return vec![place];
     }
     let children = table["properties"].as_object().into_iter().flatten();
-    let below = children.map(|(name, child)| places(child, format!("{path}.{name}").trim_start_matches('.'), key));
+    let below = children
+        .map(|(name, child)| places(child, format!("{path}.{name}").trim_start_matches('.'), key));
     below.flatten().collect()
 }

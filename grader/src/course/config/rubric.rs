@@ -13,7 +13,9 @@ use crate::model::exact::Exact;
 use crate::model::ids::{CheckId, CriterionId, ExerciseId};
 use crate::model::language::Text;
 use crate::model::points::{Points, Weight};
-use crate::model::rubric::{Criterion, Critical, Penalties, Penalty, Rubric, RubricError, Rule, Visibility};
+use crate::model::rubric::{
+    Criterion, Critical, Penalties, Penalty, Rubric, RubricError, Rule, Visibility,
+};
 use crate::model::rules::CourseRules;
 
 /// The marking scheme of one exercise: `rubrics/exNN.toml`.
@@ -112,7 +114,10 @@ impl Match {
 }
 
 /// Returns the values of the most specific selectors that match `check`.
-fn best_matches<'a, T>(check: &CheckInfo, selectors: impl IntoIterator<Item = (&'a String, T)>) -> Vec<T> {
+fn best_matches<'a, T>(
+    check: &CheckInfo,
+    selectors: impl IntoIterator<Item = (&'a String, T)>,
+) -> Vec<T> {
     let matches: Vec<_> = selectors
         .into_iter()
         .filter_map(|(selector, value)| Some((Match::of(selector, check)?, value)))
@@ -142,7 +147,12 @@ pub fn rubric(
                 &format!("write `{exercise}`, or rename the file"),
             );
         }
-        for (index, table) in file.criterion.iter().enumerate().filter(|(_, table)| table.manual) {
+        for (index, table) in file
+            .criterion
+            .iter()
+            .enumerate()
+            .filter(|(_, table)| table.manual)
+        {
             let keys = [
                 ("checks", !table.checks.is_empty()),
                 ("weights", !table.weights.is_empty()),
@@ -151,7 +161,11 @@ pub fn rubric(
             ];
             for (key, _) in keys.into_iter().filter(|(_, is_given)| *is_given) {
                 let message = format!("a criterion that is marked by hand has no `{key}`");
-                source.report(&format!("criterion.{index}.{key}"), message, "remove it, or `manual`");
+                source.report(
+                    &format!("criterion.{index}.{key}"),
+                    message,
+                    "remove it, or `manual`",
+                );
             }
         }
         let members = assign_checks(&file.criterion, checks, &file.void, source);
@@ -173,7 +187,10 @@ pub fn rubric(
         }
         let penalties = Penalties {
             warning: file.penalties.warning.unwrap_or(rules.penalties.warning),
-            missing_docs: file.penalties.missing_docs.unwrap_or(rules.penalties.missing_docs),
+            missing_docs: file
+                .penalties
+                .missing_docs
+                .unwrap_or(rules.penalties.missing_docs),
             policy: file.penalties.policy.unwrap_or(rules.penalties.policy),
         };
         validate_selectors("critical", &file.critical, checks, source);
@@ -191,7 +208,10 @@ pub fn rubric(
             cap: file.critical_cap.unwrap_or(rules.critical_cap),
         };
         source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
-        let last = criteria.iter().rposition(|criterion| !criterion.bonus).unwrap_or(0);
+        let last = criteria
+            .iter()
+            .rposition(|criterion| !criterion.bonus)
+            .unwrap_or(0);
         let rubric = Rubric::new(file.exercise, criteria, penalties);
         for error in rubric.as_ref().err().into_iter().flatten() {
             let (index, key, remedy) = match *error {
@@ -200,22 +220,35 @@ pub fn rubric(
                     "points",
                     "adjust `points` (or `cap`) of the criteria without `bonus`",
                 ),
-                RubricError::DuplicateCriterion { criterion, .. } => (criterion, "id", "rename one of them"),
+                RubricError::DuplicateCriterion { criterion, .. } => {
+                    (criterion, "id", "rename one of them")
+                }
                 RubricError::NoChecks { criterion } => (
                     criterion,
                     "checks",
                     "select checks, write `manual = true`, or remove the criterion",
                 ),
-                RubricError::NoAutomaticPoints => (last, "points", "leave some points to criteria with checks"),
-                RubricError::NoPoints { criterion } => (criterion, "points", "give it points, or remove it"),
-                RubricError::Cap { criterion, .. } => (criterion, "cap", "write a cap above 0 and at most `points`"),
+                RubricError::NoAutomaticPoints => {
+                    (last, "points", "leave some points to criteria with checks")
+                }
+                RubricError::NoPoints { criterion } => {
+                    (criterion, "points", "give it points, or remove it")
+                }
+                RubricError::Cap { criterion, .. } => {
+                    (criterion, "cap", "write a cap above 0 and at most `points`")
+                }
                 RubricError::OwnedTwice { criterion, .. } => {
                     (criterion, "checks", "list its ID in exactly one criterion")
                 }
             };
             source.report(&format!("criterion.{index}.{key}"), error, remedy);
         }
-        void_checks(rubric.ok()?.with_critical(critical), file.void, checks, source)
+        void_checks(
+            rubric.ok()?.with_critical(critical),
+            file.void,
+            checks,
+            source,
+        )
     })
 }
 
@@ -230,7 +263,11 @@ fn void_checks(
         source.require_text(&path, reason);
         if checks.iter().all(|check| check.id != *id) {
             let known = checks.iter().map(|check| &check.id);
-            let remedy = suggest(&id.to_string(), known, "`moulinette rubric show` lists the checks");
+            let remedy = suggest(
+                &id.to_string(),
+                known,
+                "`moulinette rubric show` lists the checks",
+            );
             source.report(&path, format!("unknown check `{id}`"), &remedy);
         }
     }
@@ -246,10 +283,18 @@ fn void_checks(
 }
 
 /// Reports the selectors of the list at `path` that are repeated or match nothing.
-fn validate_selectors(path: &str, selectors: &[String], checks: &[CheckInfo], source: &mut Source<'_>) {
+fn validate_selectors(
+    path: &str,
+    selectors: &[String],
+    checks: &[CheckInfo],
+    source: &mut Source<'_>,
+) {
     source.require_unique(&format!("{path}.*"), selectors);
     for (at, selector) in selectors.iter().enumerate() {
-        if checks.iter().all(|check| Match::of(selector, check).is_none()) {
+        if checks
+            .iter()
+            .all(|check| Match::of(selector, check).is_none())
+        {
             let remedy = suggest(
                 selector,
                 checks.iter().map(|check| &check.id),
@@ -274,7 +319,12 @@ fn assign_checks<'c>(
 ) -> Vec<Vec<&'c CheckInfo>> {
     let mut selectors = Vec::new();
     for (index, table) in tables.iter().enumerate() {
-        validate_selectors(&format!("criterion.{index}.checks"), &table.checks, checks, source);
+        validate_selectors(
+            &format!("criterion.{index}.checks"),
+            &table.checks,
+            checks,
+            source,
+        );
         selectors.extend(table.checks.iter().map(|selector| (selector, index)));
     }
     // A mistyped selector already explains why its checks are left over.
@@ -317,7 +367,10 @@ fn assign_weights(
 ) -> Vec<(CheckId, Weight)> {
     let path = format!("criterion.{index}.weights");
     for selector in table.weights.keys() {
-        if members.iter().all(|check| Match::of(selector, check).is_none()) {
+        if members
+            .iter()
+            .all(|check| Match::of(selector, check).is_none())
+        {
             let message = format!("`{selector}` matches no check of this criterion");
             source.report(
                 &format!("{path}.{selector}"),

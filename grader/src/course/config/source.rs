@@ -57,7 +57,8 @@ pub fn parse<F: DeserializeOwned + JsonSchema, T>(
     }
     if errors.is_empty() {
         // serde_ignored writes `?` for each `Option` on the path.
-        let unknown = |path: serde_ignored::Path<'_>| source.unknown_key(&path.to_string().replace("?.", ""));
+        let unknown =
+            |path: serde_ignored::Path<'_>| source.unknown_key(&path.to_string().replace("?.", ""));
         match serde_ignored::deserialize(Deserializer::from(table), unknown) {
             Ok(parsed) => {
                 if let Some(value) = validate(parsed, &mut source)
@@ -125,7 +126,11 @@ impl Source<'_> {
     /// Requires a single line that is not blank.
     pub fn require_line(&mut self, path: &str, text: &str) {
         if text.trim().is_empty() || text.contains(char::is_control) {
-            self.report(path, "expected one line of text", "write a text without line breaks");
+            self.report(
+                path,
+                "expected one line of text",
+                "write a text without line breaks",
+            );
         }
     }
 
@@ -138,7 +143,12 @@ impl Source<'_> {
     }
 
     /// Requires a number within `range`.
-    pub fn require_range<N: PartialOrd + Display + Copy>(&mut self, path: &str, number: N, range: RangeInclusive<N>) {
+    pub fn require_range<N: PartialOrd + Display + Copy>(
+        &mut self,
+        path: &str,
+        number: N,
+        range: RangeInclusive<N>,
+    ) {
         if !range.contains(&number) {
             let remedy = format!("write a number from {} to {}", range.start(), range.end());
             self.report(path, format!("`{number}` is out of range"), &remedy);
@@ -183,8 +193,12 @@ impl Source<'_> {
     fn push(&mut self, span: Option<Range<usize>>, message: impl Display, remedy: &str) {
         if self.problems.len() < MAX_PROBLEMS {
             let start = span.as_ref().map(|span| span.start);
-            let advice = start.and_then(|start| keys::advise(self.root.get_ref(), &self.schema, start));
-            let remedy = advice.map_or_else(|| remedy.to_owned(), |advice| format!("{advice}; otherwise, {remedy}"));
+            let advice =
+                start.and_then(|start| keys::advise(self.root.get_ref(), &self.schema, start));
+            let remedy = advice.map_or_else(
+                || remedy.to_owned(),
+                |advice| format!("{advice}; otherwise, {remedy}"),
+            );
             self.problems.push(Diagnostic {
                 location: span.map(|span| Location::of(self.text, span)),
                 ..Diagnostic::about(self.file, message.to_string(), remedy)
@@ -194,8 +208,15 @@ impl Source<'_> {
 }
 
 /// Returns a remedy that names the candidate closest to `word`, or `fallback` if none is close.
-pub fn suggest(word: &str, candidates: impl IntoIterator<Item = impl Display>, fallback: &str) -> String {
-    let names: Vec<String> = candidates.into_iter().map(|name| name.to_string()).collect();
+pub fn suggest(
+    word: &str,
+    candidates: impl IntoIterator<Item = impl Display>,
+    fallback: &str,
+) -> String {
+    let names: Vec<String> = candidates
+        .into_iter()
+        .map(|name| name.to_string())
+        .collect();
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
     match similar::get_close_matches(word, &names, 1, 0.7).first() {
         Some(closest) => format!("did you mean `{closest}`?"),

@@ -120,7 +120,13 @@ fn read_rubric(text: &str) -> Result<Rubric, Vec<Diagnostic>> {
             String::new(),
         )
     });
-    rubric("rubrics/ex07.toml", text, &id(), &checks, &read_course(COURSE)?)
+    rubric(
+        "rubrics/ex07.toml",
+        text,
+        &id(),
+        &checks,
+        &read_course(COURSE)?,
+    )
 }
 
 fn read_course(text: &str) -> Result<CourseRules, Vec<Diagnostic>> {
@@ -128,12 +134,17 @@ fn read_course(text: &str) -> Result<CourseRules, Vec<Diagnostic>> {
 }
 
 /// Applies each `(from, to, message)` separately, and expects the message on the edited line.
-fn assert_rejected<T>(text: &str, read: fn(&str) -> Result<T, Vec<Diagnostic>>, edits: &[(&str, &str, &str)]) {
+fn assert_rejected<T>(
+    text: &str,
+    read: fn(&str) -> Result<T, Vec<Diagnostic>>,
+    edits: &[(&str, &str, &str)],
+) {
     for (from, to, message) in edits {
         let line = text[..text.find(from).expect(from)].matches('\n').count() + 1;
         let problems = read(&text.replacen(from, to, 1)).err().expect(to);
         let matches = |problem: &Diagnostic| {
-            problem.line() == line && format!("{}; {}", problem.message, problem.remedy).contains(message)
+            problem.line() == line
+                && format!("{}; {}", problem.message, problem.remedy).contains(message)
         };
         assert!(problems.iter().any(matches), "{to}: {problems:#?}");
     }
@@ -151,11 +162,18 @@ fn an_exercise_is_read_as_it_is_written() {
     assert_eq!(read.limits.threads, 16);
     assert_eq!(read.requirements[0].concepts, ["5.4.7.a", "5.4.7.ab"]);
     assert_eq!(
-        (read.budgets[0].sizes.len(), read.budgets[1].size, read.budgets[1].limit),
+        (
+            read.budgets[0].sizes.len(),
+            read.budgets[1].size,
+            read.budgets[1].limit
+        ),
         (3, Some(1024), 2.0)
     );
     // The published schema describes this very file.
-    assert_eq!(toml::from_str::<Exercise>(EXERCISE).expect("the schema's shape"), read);
+    assert_eq!(
+        toml::from_str::<Exercise>(EXERCISE).expect("the schema's shape"),
+        read
+    );
 }
 
 #[test]
@@ -164,14 +182,21 @@ fn a_rubric_is_read_as_it_is_written() {
     let [ids, cost, extra] = read.criteria() else {
         panic!("three criteria")
     };
-    assert_eq!((ids.rule, ids.checks[1].1.number()), (Rule::AllOrNothing, 2.0));
+    assert_eq!(
+        (ids.rule, ids.checks[1].1.number()),
+        (Rule::AllOrNothing, 2.0)
+    );
     assert_eq!(cost.possible(), Points::rounded(39.5));
     assert_eq!(
         (extra.bonus, extra.visibility, read.bonus()),
         (true, Visibility::Hidden, Points::rounded(5.0))
     );
     assert_eq!(read.penalties().policy.cap, Points::rounded(20.0));
-    assert_eq!(read.penalties().warning.cap, Points::rounded(9.0), "the course default");
+    assert_eq!(
+        read.penalties().warning.cap,
+        Points::rounded(9.0),
+        "the course default"
+    );
 }
 
 #[test]
@@ -254,7 +279,11 @@ fn course_errors_name_their_line() {
             ("resit", "first", "duplicate"),
             ("2027-01-31", "2027-01-01", "before its release"),
             ("2027-01-31", "\"soon\"", "incomplete date"),
-            ("2027-01-31", "2027-01-31T18:00:00.0000000001", "cannot be represented"),
+            (
+                "2027-01-31",
+                "2027-01-31T18:00:00.0000000001",
+                "cannot be represented",
+            ),
             ("2027-01-31", "2027-03-28T02:30:00", "clocks change"),
             (
                 "floor = 30",
@@ -273,8 +302,16 @@ fn misplaced_keys_are_told_where_they_belong() {
         COURSE,
         read_course,
         &[
-            ("release = 2027-01-18", "scale = 20", "`scale` belongs at the top"),
-            ("release = 2027-01-18", "floor = 20", "`floor` belongs in `[late]`"),
+            (
+                "release = 2027-01-18",
+                "scale = 20",
+                "`scale` belongs at the top",
+            ),
+            (
+                "release = 2027-01-18",
+                "floor = 20",
+                "`floor` belongs in `[late]`",
+            ),
             (
                 "critical_cap = 55",
                 "due = 2027-01-31",
@@ -286,24 +323,45 @@ fn misplaced_keys_are_told_where_they_belong() {
                 "in the rubric of an exercise, at the top",
             ),
             ("ex07 = 2", "scale = 20", "`scale` belongs at the top"),
-            ("ex07 = 2", "time_zone = 'UTC'", "`time_zone` belongs at the top"),
+            (
+                "ex07 = 2",
+                "time_zone = 'UTC'",
+                "`time_zone` belongs at the top",
+            ),
         ],
     );
     assert_rejected(
         RUBRIC,
         read_rubric,
         &[
-            ("bonus = true", "critical = []", "`critical` belongs at the top"),
+            (
+                "bonus = true",
+                "critical = []",
+                "`critical` belongs at the top",
+            ),
             ("bonus = true", "pass_mark = 50", "belongs in course.toml"),
-            ("bonus = true", "cpu_ms = 50", "in exercise.toml, in `[limits]`"),
+            (
+                "bonus = true",
+                "cpu_ms = 50",
+                "in exercise.toml, in `[limits]`",
+            ),
         ],
     );
 }
 
 /// Sets each number of `text` to the bounds in its schema, and just outside them.
-fn assert_ranges<F: schemars::JsonSchema, T>(text: &str, read: fn(&str) -> Result<T, Vec<Diagnostic>>) {
+fn assert_ranges<F: schemars::JsonSchema, T>(
+    text: &str,
+    read: fn(&str) -> Result<T, Vec<Diagnostic>>,
+) {
     fn numbers(value: &Value, schema: &Value, pointer: &str) -> Vec<(String, Value)> {
-        let below = |key: &str, value, schema| numbers(value, schema, &format!("{pointer}/{}", key.replace('/', "~1")));
+        let below = |key: &str, value, schema| {
+            numbers(
+                value,
+                schema,
+                &format!("{pointer}/{}", key.replace('/', "~1")),
+            )
+        };
         let entries = schema["patternProperties"]
             .as_object()
             .and_then(|it| it.values().next());
@@ -314,7 +372,9 @@ fn assert_ranges<F: schemars::JsonSchema, T>(text: &str, read: fn(&str) -> Resul
                 .flat_map(|(at, item)| below(&at.to_string(), item, &schema["items"]))
                 .collect(),
             Value::Object(table) => (table.iter())
-                .flat_map(|(key, value)| below(key, value, schema["properties"].get(key).unwrap_or(entries)))
+                .flat_map(|(key, value)| {
+                    below(key, value, schema["properties"].get(key).unwrap_or(entries))
+                })
                 .collect(),
             _ => Vec::new(),
         }
@@ -330,12 +390,17 @@ fn assert_ranges<F: schemars::JsonSchema, T>(text: &str, read: fn(&str) -> Resul
         for number in [least - 1, least, most, most + 1] {
             let mut file = file.clone();
             *file.pointer_mut(&pointer).unwrap() = number.into();
-            let problems = read(&toml::to_string(&file).unwrap()).err().unwrap_or_default();
+            let problems = read(&toml::to_string(&file).unwrap())
+                .err()
+                .unwrap_or_default();
             let is_in_range = (least..=most).contains(&number);
             let is_refused = problems
                 .iter()
                 .any(|it| !is_in_range || it.message.contains("out of range"));
-            assert_eq!(is_refused, !is_in_range, "{pointer} = {number}: {problems:#?}");
+            assert_eq!(
+                is_refused, !is_in_range,
+                "{pointer} = {number}: {problems:#?}"
+            );
         }
     }
 }
@@ -353,13 +418,23 @@ fn schemas_have_the_ranges_that_are_enforced() {
 
 #[test]
 fn errors_across_tables_are_reported() {
-    let rubric = |from, to| read_rubric(&RUBRIC.replace(from, to)).unwrap_err().remove(0).message;
+    let rubric = |from, to| {
+        read_rubric(&RUBRIC.replace(from, to))
+            .unwrap_err()
+            .remove(0)
+            .message
+    };
     assert!(rubric("60.5", "55.5").contains("95 points"));
     assert_eq!(
         rubric("\"spec/test_ids\", ", ""),
         "no criterion selects `spec/test_ids`"
     );
-    let course = |from, to| read_course(&COURSE.replace(from, to)).unwrap_err().remove(0).message;
+    let course = |from, to| {
+        read_course(&COURSE.replace(from, to))
+            .unwrap_err()
+            .remove(0)
+            .message
+    };
     assert_eq!(course("late =", "#"), "a due date needs a late policy");
     assert!(
         read_course(&format!(
@@ -387,7 +462,12 @@ fn the_most_specific_selector_wins() {
 #[test]
 fn dropping_checks_rescales_the_rest() {
     let rubric = read_rubric(RUBRIC).unwrap();
-    let ids = ["hidden/ids_are_not_zero", "spec/test_ids", "budget/parse-growth"].map(|id| id.parse().unwrap());
+    let ids = [
+        "hidden/ids_are_not_zero",
+        "spec/test_ids",
+        "budget/parse-growth",
+    ]
+    .map(|id| id.parse().unwrap());
     let points = |count: usize| -> Option<Vec<f64>> {
         Some(
             rubric
@@ -409,7 +489,10 @@ fn assignment_dates_are_in_the_course_time_zone() {
     let time = |text: &str| text.parse::<jiff::Timestamp>().unwrap();
     let mut rules = read_course(COURSE).unwrap();
     let release = rules.dates(Some("first"), &id()).release;
-    assert_eq!(release.map(|date| date.time), Some(time("2027-01-17T23:00Z")));
+    assert_eq!(
+        release.map(|date| date.time),
+        Some(time("2027-01-17T23:00Z"))
+    );
     assert_eq!(rules.due(&id()), Some(time("2027-06-30T10:00Z")));
     rules.selected_assignment = Some("first".to_owned());
     assert_eq!(rules.due(&id()), Some(time("2027-01-31T22:59:59Z")));
@@ -436,12 +519,20 @@ fn critical_checks_use_selectors_and_inherit_the_cap() {
     let read = |keys: &str| read_rubric(&format!("{keys}\n{RUBRIC}"));
     let rubric = read("critical = ['R2', 'hidden/*']").unwrap();
     assert_eq!(
-        (rubric.critical().checks.len(), rubric.critical().cap.number()),
+        (
+            rubric.critical().checks.len(),
+            rubric.critical().cap.number()
+        ),
         (3, 55.0)
     );
-    let reduced = rubric.without(&["budget/parse-time".parse().unwrap()]).unwrap();
+    let reduced = rubric
+        .without(&["budget/parse-time".parse().unwrap()])
+        .unwrap();
     assert_eq!(reduced.critical().checks.len(), 2);
-    assert_eq!(read("critical_cap = 40").unwrap().critical().cap.number(), 40.0);
+    assert_eq!(
+        read("critical_cap = 40").unwrap().critical().cap.number(),
+        40.0
+    );
     assert!(read("critical_cap = 101").is_err());
     assert!(
         read("critical = ['spec/test_id']").unwrap_err()[0]

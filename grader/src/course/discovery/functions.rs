@@ -20,10 +20,17 @@ pub struct Documented {
 /// Returns the functions of the crate whose root file is `root`, by path. `text` reads a file.
 ///
 /// Functions that macros generate, and modules with a `path` attribute, are left out.
-pub fn functions(root: &str, text: &dyn Fn(&str) -> Option<String>) -> BTreeMap<String, Documented> {
+pub fn functions(
+    root: &str,
+    text: &dyn Fn(&str) -> Option<String>,
+) -> BTreeMap<String, Documented> {
     let items = |file: &str| Some(parse(file, &text(file)?).ok()?.items);
     let folder = root.rsplit_once('/').map_or(".", |(folder, _)| folder);
-    let mut pending = vec![(String::new(), folder.to_owned(), items(root).unwrap_or_default())];
+    let mut pending = vec![(
+        String::new(),
+        folder.to_owned(),
+        items(root).unwrap_or_default(),
+    )];
     let mut found = BTreeMap::new();
     while let Some((prefix, folder, module)) = pending.pop() {
         for item in module {
@@ -31,8 +38,12 @@ pub fn functions(root: &str, text: &dyn Fn(&str) -> Option<String>) -> BTreeMap<
                 Item::Fn(function) => {
                     let (name, header) = (&function.sig.ident, Header::optional(&function.attrs));
                     let line = line_of(name.span());
-                    let mut attributes = function.attrs.iter().filter_map(|it| it.path().segments.last());
-                    let looks_like_test = attributes.any(|last| last.ident.to_string().ends_with("test"));
+                    let mut attributes = function
+                        .attrs
+                        .iter()
+                        .filter_map(|it| it.path().segments.last());
+                    let looks_like_test =
+                        attributes.any(|last| last.ident.to_string().ends_with("test"));
                     found.insert(
                         format!("{prefix}{name}"),
                         Documented {
@@ -44,7 +55,10 @@ pub fn functions(root: &str, text: &dyn Fn(&str) -> Option<String>) -> BTreeMap<
                 }
                 Item::Mod(module) => {
                     let folder = format!("{folder}/{}", module.ident);
-                    let in_file = || items(&format!("{folder}.rs")).or_else(|| items(&format!("{folder}/mod.rs")));
+                    let in_file = || {
+                        items(&format!("{folder}.rs"))
+                            .or_else(|| items(&format!("{folder}/mod.rs")))
+                    };
                     let content = module.content.map(|(_, items)| items).or_else(in_file);
                     pending.push((
                         format!("{prefix}{}::", module.ident),

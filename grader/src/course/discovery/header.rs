@@ -34,7 +34,9 @@ impl Header {
         }
         let summary = summary.trim();
         if summary.is_empty() {
-            return Err("does not say what it checks: write a sentence after the requirement".to_owned());
+            return Err(
+                "does not say what it checks: write a sentence after the requirement".to_owned(),
+            );
         }
         Ok(Self {
             requirements,
@@ -59,8 +61,15 @@ fn is_requirement(id: &str) -> bool {
 /// Returns the first paragraph of the doc comment, on one line.
 pub(super) fn first_paragraph(attributes: &[Attribute]) -> String {
     let lines = attributes.iter().filter_map(doc_line);
-    let lines = lines.flat_map(|line| line.split('\n').map(|line| line.trim().to_owned()).collect::<Vec<_>>());
-    lines.take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ")
+    let lines = lines.flat_map(|line| {
+        line.split('\n')
+            .map(|line| line.trim().to_owned())
+            .collect::<Vec<_>>()
+    });
+    lines
+        .take_while(|line| !line.is_empty())
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// Returns the text of a `///` comment.
@@ -68,7 +77,8 @@ fn doc_line(attribute: &Attribute) -> Option<String> {
     match &attribute.meta {
         Meta::NameValue(pair) if pair.path.is_ident("doc") => match &pair.value {
             Expr::Lit(ExprLit {
-                lit: Lit::Str(text), ..
+                lit: Lit::Str(text),
+                ..
             }) => Some(text.value()),
             _ => None,
         },

@@ -37,7 +37,11 @@ pub struct Check {
 /// # Errors
 ///
 /// Fails if there is no check, or if one is misplaced, duplicated or undocumented.
-pub fn hidden_checks(file: &str, text: &str, modules: &BTreeMap<String, String>) -> Result<Vec<Check>, Vec<Problem>> {
+pub fn hidden_checks(
+    file: &str,
+    text: &str,
+    modules: &BTreeMap<String, String>,
+) -> Result<Vec<Check>, Vec<Problem>> {
     let root = parse(file, text).map_err(|problem| vec![problem])?.items;
     invocation(file, &root, &["judge", "main"]).map_err(|problem| vec![problem])?;
     let mut found = Found::default();
@@ -45,7 +49,8 @@ pub fn hidden_checks(file: &str, text: &str, modules: &BTreeMap<String, String>)
     let declared = found.declared_modules(file, &root, modules);
     for (name, text) in modules {
         // Parsing is slow, and most other files are models or generators.
-        let may_have_checks = text.contains("PropertyRunner") || header_lines(text).next().is_some();
+        let may_have_checks =
+            text.contains("PropertyRunner") || header_lines(text).next().is_some();
         if name.ends_with(".rs") && may_have_checks {
             let path = format!("{}/{name}", file.trim_end_matches(".rs"));
             match parse(&path, text) {
@@ -54,7 +59,10 @@ pub fn hidden_checks(file: &str, text: &str, modules: &BTreeMap<String, String>)
             }
         }
     }
-    let Found { mut checks, problems } = found;
+    let Found {
+        mut checks,
+        problems,
+    } = found;
     if !problems.is_empty() {
         return Err(problems);
     }
@@ -63,7 +71,13 @@ pub fn hidden_checks(file: &str, text: &str, modules: &BTreeMap<String, String>)
         return Err(vec![Problem::of_file(file, message)]);
     }
     // IDs have no leading zeros, so the shorter one has the smaller number.
-    checks.sort_by_cached_key(|check| check.header.requirements.first().map(|id| (id.len(), id.clone())));
+    checks.sort_by_cached_key(|check| {
+        check
+            .header
+            .requirements
+            .first()
+            .map(|id| (id.len(), id.clone()))
+    });
     Ok(checks)
 }
 
@@ -76,7 +90,12 @@ struct Found {
 
 impl Found {
     /// Returns the names of the files that the `mod` items of `root` declare.
-    fn declared_modules(&mut self, file: &str, root: &[Item], modules: &BTreeMap<String, String>) -> BTreeSet<String> {
+    fn declared_modules(
+        &mut self,
+        file: &str,
+        root: &[Item],
+        modules: &BTreeMap<String, String>,
+    ) -> BTreeSet<String> {
         let mut declared = BTreeSet::new();
         for item in root {
             let Item::Mod(module) = item else { continue };
@@ -88,8 +107,11 @@ impl Found {
             let own = format!("{stem}.rs");
             if !modules.contains_key(&own) && !modules.contains_key(&format!("{stem}/mod.rs")) {
                 let folder = file.trim_end_matches(".rs");
-                let message = format!("`mod {name}` is the file `{folder}/{own}`, which does not exist: write it");
-                self.problems.push(Problem::new(file, module.ident.span(), message));
+                let message = format!(
+                    "`mod {name}` is the file `{folder}/{own}`, which does not exist: write it"
+                );
+                self.problems
+                    .push(Problem::new(file, module.ident.span(), message));
             }
             declared.insert(own);
         }
@@ -113,21 +135,26 @@ impl Found {
                 }
                 if let Err(message) = self.add_check(file, function) {
                     let name = &function.sig.ident;
-                    self.problems
-                        .push(Problem::new(file, name.span(), format!("`{name}` {message}")));
+                    self.problems.push(Problem::new(
+                        file,
+                        name.span(),
+                        format!("`{name}` {message}"),
+                    ));
                 }
             }
         }
-        self.problems.extend(misplaced.into_iter().map(|line| Problem {
-            line,
-            ..Problem::of_file(file, MISPLACED)
-        }));
+        self.problems
+            .extend(misplaced.into_iter().map(|line| Problem {
+                line,
+                ..Problem::of_file(file, MISPLACED)
+            }));
     }
 
     /// Adds a check. The error message is meant to follow the function's name.
     fn add_check(&mut self, file: &str, function: &ItemFn) -> Result<(), String> {
-        let header = Header::of(&function.attrs)
-            .map_err(|message| format!("{message}; for a part of other checks, start it with `/// {HELPER}`"))?;
+        let header = Header::of(&function.attrs).map_err(|message| {
+            format!("{message}; for a part of other checks, start it with `/// {HELPER}`")
+        })?;
         let name = function.sig.ident.to_string();
         if self.checks.iter().any(|check| check.name == name) {
             return Err("is the name of two checks: rename one of them".to_owned());
@@ -154,17 +181,25 @@ fn header_lines(text: &str) -> impl Iterator<Item = u32> {
 
 /// Returns whether a function takes only a `PropertyRunner` and returns a `Verdict`.
 fn has_signature_of_check(signature: &Signature) -> bool {
-    let (Some(FnArg::Typed(first)), ReturnType::Type(_, output)) = (signature.inputs.first(), &signature.output) else {
+    let (Some(FnArg::Typed(first)), ReturnType::Type(_, output)) =
+        (signature.inputs.first(), &signature.output)
+    else {
         return false;
     };
-    signature.inputs.len() == 1 && is_named(&first.ty, "PropertyRunner") && is_named(output, "Verdict")
+    signature.inputs.len() == 1
+        && is_named(&first.ty, "PropertyRunner")
+        && is_named(output, "Verdict")
 }
 
 /// Returns whether a type is called `name`, or is a reference to such a type.
 fn is_named(written: &Type, name: &str) -> bool {
     match written {
         Type::Reference(reference) => is_named(&reference.elem, name),
-        Type::Path(named) => named.path.segments.last().is_some_and(|last| last.ident == name),
+        Type::Path(named) => named
+            .path
+            .segments
+            .last()
+            .is_some_and(|last| last.ident == name),
         _ => false,
     }
 }

@@ -19,7 +19,11 @@ pub fn protocol_steps(file: &str, text: &str) -> Result<Vec<String>, Problem> {
 }
 
 /// Returns the arguments of the macro `path`, which must be invoked exactly once in `items`.
-pub(super) fn invocation(file: &str, items: &[Item], path: &[&str]) -> Result<TokenStream, Problem> {
+pub(super) fn invocation(
+    file: &str,
+    items: &[Item],
+    path: &[&str],
+) -> Result<TokenStream, Problem> {
     let mut found = items.iter().filter_map(|item| match item {
         Item::Macro(item) if is(&item.mac, path) => Some(item.mac.tokens.clone()),
         _ => None,
@@ -59,7 +63,9 @@ fn names_of_methods(body: TokenStream) -> Vec<String> {
     for token in body {
         match token {
             TokenTree::Ident(ident) if ident == "trait" => after_trait = true,
-            TokenTree::Group(group) if after_trait && group.delimiter() == proc_macro2::Delimiter::Brace => {
+            TokenTree::Group(group)
+                if after_trait && group.delimiter() == proc_macro2::Delimiter::Brace =>
+            {
                 names.extend(names_after_fn(group.stream()));
                 after_trait = false;
             }

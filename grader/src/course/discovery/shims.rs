@@ -22,10 +22,17 @@ pub fn shims(file: &str, text: &str) -> Result<Vec<Shim>, Problem> {
     for item in &parsed.items {
         let found = match item {
             Item::Struct(item) => {
-                let fields = item.fields.iter().enumerate().map(|(index, field)| Shim::Field {
-                    owner: item.ident.to_string(),
-                    name: field.ident.as_ref().map_or(index.to_string(), ToString::to_string),
-                });
+                let fields = item
+                    .fields
+                    .iter()
+                    .enumerate()
+                    .map(|(index, field)| Shim::Field {
+                        owner: item.ident.to_string(),
+                        name: field
+                            .ident
+                            .as_ref()
+                            .map_or(index.to_string(), ToString::to_string),
+                    });
                 Some(fields.collect())
             }
             Item::Impl(block) if block.trait_.is_none() => methods(text, block),
@@ -42,7 +49,9 @@ fn methods(text: &str, block: &ItemImpl) -> Option<Vec<Shim>> {
         return None;
     };
     let method = |item: &ImplItem| {
-        let ImplItem::Fn(method) = item else { return None };
+        let ImplItem::Fn(method) = item else {
+            return None;
+        };
         Some(Shim::Method {
             owner: owner.path.get_ident()?.to_string(),
             name: method.sig.ident.to_string(),

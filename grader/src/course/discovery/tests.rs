@@ -22,14 +22,21 @@ const MODULES: [(&str, &str); 3] = [
         "order.rs",
         "//! Order.\n/// R10: sorts.\npub fn sort(t: T) {}\n/// R2, R3: compares.\npub fn compare(t: T) {}\n",
     ),
-    ("plain.rs", "mod model;\n/// R1: deep.\npub fn deep(t: T) {}\n"),
+    (
+        "plain.rs",
+        "mod model;\n/// R1: deep.\npub fn deep(t: T) {}\n",
+    ),
     ("plain/model.rs", "/// A model.\npub fn model() {}\n"),
 ];
 
 /// Reads the judge, with `from` replaced by `to` in all its files.
 fn edited_judge(from: &str, to: &str) -> Result<Vec<Check>, Vec<Problem>> {
     let modules = MODULES.map(|(name, text)| (name.to_owned(), text.replace(from, to)));
-    hidden_checks("ex00/judge.rs", &JUDGE.replace(from, to), &BTreeMap::from(modules))
+    hidden_checks(
+        "ex00/judge.rs",
+        &JUDGE.replace(from, to),
+        &BTreeMap::from(modules),
+    )
 }
 
 #[test]
@@ -37,7 +44,10 @@ fn hidden_checks_are_found_in_the_order_of_their_requirements() {
     let checks = edited_judge("", "").unwrap();
     let shown = checks.iter().map(|check| {
         let requirements = check.header.requirements.join(" ");
-        format!("{}:{} {} {requirements}", check.file, check.line, check.name)
+        format!(
+            "{}:{} {} {requirements}",
+            check.file, check.line, check.name
+        )
     });
     let expected = [
         "ex00/judge/plain.rs:3 deep R1",
@@ -51,15 +61,31 @@ fn hidden_checks_are_found_in_the_order_of_their_requirements() {
 #[test]
 fn mistakes_in_a_judge_name_file_and_line() {
     for (from, to, expected) in [
-        ("/// R2: ticks", "/// Ticks", ".rs:7: `ticks` names no requirement"),
-        ("/// R2: ticks", "/// r2: ticks", ".rs:7: `ticks` names `r2` where"),
+        (
+            "/// R2: ticks",
+            "/// Ticks",
+            ".rs:7: `ticks` names no requirement",
+        ),
+        (
+            "/// R2: ticks",
+            "/// r2: ticks",
+            ".rs:7: `ticks` names `r2` where",
+        ),
         (
             "/// R1: deep",
             "/// R1 deep",
             "/plain.rs:3: `deep` names no requirement",
         ),
-        ("/// Helper: ticks twice.", "", ".rs:9: `twice` names no requirement"),
-        ("fn deep", "fn ticks", "/plain.rs:3: `ticks` is the name of two checks"),
+        (
+            "/// Helper: ticks twice.",
+            "",
+            ".rs:9: `twice` names no requirement",
+        ),
+        (
+            "fn deep",
+            "fn ticks",
+            "/plain.rs:3: `ticks` is the name of two checks",
+        ),
         ("mod plain;", "", "/plain.rs:2: this check would not run"),
         (
             "/// A model",
@@ -86,7 +112,11 @@ fn mistakes_in_a_judge_name_file_and_line() {
             "mod gone; mod order;",
             ".rs:2: `mod gone` is the file `ex00/judge/gone.rs`, which does not",
         ),
-        ("judge::main!", "judge::other!", ".rs: `judge::main!` is missing"),
+        (
+            "judge::main!",
+            "judge::other!",
+            ".rs: `judge::main!` is missing",
+        ),
         ("/// R", "/// Helper: R", ".rs: has no check"),
         ("{ todo() }", "{", ".rs:"),
     ] {
@@ -120,7 +150,9 @@ fn steps_are_listed_by_name() {
         ["tick", "merge", "get"]
     );
     assert_eq!(
-        protocol_steps("protocol.rs", "fn a() {}").unwrap_err().to_string(),
+        protocol_steps("protocol.rs", "fn a() {}")
+            .unwrap_err()
+            .to_string(),
         "protocol.rs: `runner::protocol!` is missing: add it at the top level of the file"
     );
     assert!(

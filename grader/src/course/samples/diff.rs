@@ -15,7 +15,10 @@ pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
         patch += &format!("Delete: {path}\n");
     }
     patch.push('\n');
-    for (path, text) in edited.iter().filter(|(path, text)| base.get(*path) != Some(text)) {
+    for (path, text) in edited
+        .iter()
+        .filter(|(path, text)| base.get(*path) != Some(text))
+    {
         let original = base.get(path);
         let name = original.map_or("/dev/null".to_owned(), |_| format!("a/{path}"));
         patch += &format!("--- {name}\n+++ b/{path}\n");
@@ -27,7 +30,9 @@ pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
 fn hunks(original: &str, edited: &str) -> String {
     let [old, new] = [original, edited].map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
     let operations = similar::capture_diff_slices(Algorithm::RawMyers, &old, &new);
-    let changes = operations.iter().filter(|change| change.tag() != DiffTag::Equal);
+    let changes = operations
+        .iter()
+        .filter(|change| change.tag() != DiffTag::Equal);
     let mut changes = changes
         .map(|change| (change.old_range(), change.new_range()))
         .peekable();
@@ -45,7 +50,10 @@ fn hunks(original: &str, edited: &str) -> String {
             body.extend(after.iter().copied().map(Line::Context));
             continue;
         };
-        let leading = hunk.iter().take_while(|line| matches!(line, Line::Context(_))).count();
+        let leading = hunk
+            .iter()
+            .take_while(|line| matches!(line, Line::Context(_)))
+            .count();
         text += format!("@@ {}", enclosing_function(&old, start - leading).trim()).trim_end();
         text.push('\n');
         text.extend(hunk.iter().map(Line::to_string));
@@ -58,7 +66,10 @@ fn hunks(original: &str, edited: &str) -> String {
 fn removal<'a>(lines: &[&'a str]) -> Vec<Line<'a>> {
     let mut removal: Vec<_> = lines.iter().copied().map(Line::Removed).collect();
     if lines.len() > 3 * QUOTED {
-        removal.splice(QUOTED..lines.len() - QUOTED, [Line::Omitted(lines.len() - 2 * QUOTED)]);
+        removal.splice(
+            QUOTED..lines.len() - QUOTED,
+            [Line::Omitted(lines.len() - 2 * QUOTED)],
+        );
     }
     removal
 }
@@ -91,7 +102,8 @@ fn add_context<'a>(
     };
     let longest = locate(start, after.len())?;
     let sizes = (0..=start + after.len()).flat_map(|total| {
-        (total.saturating_sub(start)..=total.min(after.len())).map(move |trailing| (total - trailing, trailing))
+        (total.saturating_sub(start)..=total.min(after.len()))
+            .map(move |trailing| (total - trailing, trailing))
     });
     let mut unique = sizes.filter_map(|(leading, trailing)| locate(leading, trailing));
     unique
@@ -103,7 +115,11 @@ fn add_context<'a>(
 fn enclosing_function<'a>(lines: &[&'a str], at: usize) -> &'a str {
     let indent = |line: &str| line.len() - line.trim_start_matches(' ').len();
     let mut depth = usize::MAX;
-    for line in lines[..at].iter().rev().filter(|line| !line.trim().is_empty()) {
+    for line in lines[..at]
+        .iter()
+        .rev()
+        .filter(|line| !line.trim().is_empty())
+    {
         let is_function = line.split_whitespace().any(|word| word == "fn") && !line.contains("//");
         if is_function && indent(line) < depth && !line.trim_end().ends_with(['}', ';']) {
             return line;
@@ -124,7 +140,8 @@ mod tests {
 
     #[test]
     fn hunks_have_the_least_context_and_omit_long_removals() {
-        let original = "fn a() {\n    todo\n}\nfn b() {\n    todo\n}\nfn c() {\n1\n2\n3\n4\n5\n6\n} // c\n";
+        let original =
+            "fn a() {\n    todo\n}\nfn b() {\n    todo\n}\nfn c() {\n1\n2\n3\n4\n5\n6\n} // c\n";
         assert_eq!(
             hunks(original, "fn a() {\n    done\n}\nfn b() {\n    todo\n}\n"),
             "@@\n fn a() {\n-    todo\n+    done\n@@\n-fn c() {\n-1\n~ 4 lines\n-6\n-} // c\n"

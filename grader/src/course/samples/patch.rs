@@ -60,7 +60,12 @@ impl<'a> Line<'a> {
             ("\n", _) => Some(Self::Context(text)),
             ("-", rest) => Some(Self::Removed(rest)),
             ("+", rest) => Some(Self::Added(rest)),
-            ("~", rest) => rest.trim().strip_suffix(" lines")?.parse().ok().map(Self::Omitted),
+            ("~", rest) => rest
+                .trim()
+                .strip_suffix(" lines")?
+                .parse()
+                .ok()
+                .map(Self::Omitted),
             _ => None,
         }
     }
@@ -119,7 +124,10 @@ pub fn apply(mut files: Files, patch: &str) -> Result<Files, PatchError> {
         } else {
             remove(&mut files, path, line)?
         };
-        if files.insert(path.to_owned(), edit(&original, &section)?).is_some() {
+        if files
+            .insert(path.to_owned(), edit(&original, &section)?)
+            .is_some()
+        {
             return Err(error(line, format!("the base already has `{path}`")));
         }
     }
@@ -127,7 +135,10 @@ pub fn apply(mut files: Files, patch: &str) -> Result<Files, PatchError> {
 }
 
 /// Returns the ranges of `file` that the unchanged and removed lines of `hunk` match.
-pub(super) fn matches<'a>(file: &'a [&str], hunk: &'a [Line<'_>]) -> impl Iterator<Item = (usize, usize)> {
+pub(super) fn matches<'a>(
+    file: &'a [&str],
+    hunk: &'a [Line<'_>],
+) -> impl Iterator<Item = (usize, usize)> {
     let end = |start: usize| {
         hunk.iter().try_fold(start, |at, line| match *line {
             Line::Context(text) | Line::Removed(text) => (*file.get(at)? == text).then_some(at + 1),
@@ -138,7 +149,9 @@ pub(super) fn matches<'a>(file: &'a [&str], hunk: &'a [Line<'_>]) -> impl Iterat
     (0..=file.len()).filter_map(move |start| Some((start, end(start)?)))
 }
 
-fn parse<'a>(lines: impl Iterator<Item = (usize, &'a str)>) -> Result<Vec<Section<'a>>, PatchError> {
+fn parse<'a>(
+    lines: impl Iterator<Item = (usize, &'a str)>,
+) -> Result<Vec<Section<'a>>, PatchError> {
     let (mut lines, mut sections) = (lines.peekable(), Vec::new());
     while let Some((line, mut text)) = lines.next() {
         if let Some(original) = text.strip_prefix("--- ")
@@ -153,7 +166,8 @@ fn parse<'a>(lines: impl Iterator<Item = (usize, &'a str)>) -> Result<Vec<Sectio
             continue;
         }
         let section = sections.last_mut();
-        let section = section.ok_or_else(|| error(line, "expected `--- a/FILE` and `+++ b/FILE`"))?;
+        let section =
+            section.ok_or_else(|| error(line, "expected `--- a/FILE` and `+++ b/FILE`"))?;
         if text.starts_with("@@") {
             section.hunks.push((line, Vec::new()));
             continue;
@@ -161,8 +175,14 @@ fn parse<'a>(lines: impl Iterator<Item = (usize, &'a str)>) -> Result<Vec<Sectio
         if lines.next_if(|(_, next)| *next == NO_NEWLINE).is_some() {
             text = text.trim_end_matches('\n');
         }
-        let (_, hunk) = section.hunks.last_mut().ok_or_else(|| error(line, "expected `@@`"))?;
-        hunk.push(Line::parse(text).ok_or_else(|| error(line, "expected a space, `-`, `+` or `~ N lines`"))?);
+        let (_, hunk) = section
+            .hunks
+            .last_mut()
+            .ok_or_else(|| error(line, "expected `@@`"))?;
+        hunk.push(
+            Line::parse(text)
+                .ok_or_else(|| error(line, "expected a space, `-`, `+` or `~ N lines`"))?,
+        );
     }
     Ok(sections)
 }
@@ -180,7 +200,8 @@ fn edit(original: &str, section: &Section<'_>) -> Result<String, PatchError> {
                 ));
             }
             _ => {
-                let message = format!("this hunk matches `{path}` in several places; add a line of context");
+                let message =
+                    format!("this hunk matches `{path}` in several places; add a line of context");
                 return Err(error(*line, message));
             }
         };
@@ -248,7 +269,10 @@ mod tests {
             ("@@\n-a\nb\n", "line 7: expected a space"),
             ("--- /dev/null\n+++ b/../x\n", "line 5: `../x` is outside"),
             ("--- /dev/null\n+++ b//x\n", "line 5: `/x` is outside"),
-            ("--- /dev/null\n+++ b/lib.rs\n", "line 5: the base already has"),
+            (
+                "--- /dev/null\n+++ b/lib.rs\n",
+                "line 5: the base already has",
+            ),
             ("--- a/x\n+++ b/x\n", "line 5: the base has no `x`"),
         ] {
             let error = apply_to("a\n", hunks).unwrap_err();

@@ -15,7 +15,11 @@ use crate::model::ids::{CheckId, CheckKind};
 const COMPILES: &str = "compiles";
 
 /// Returns the tests to grade, by program and then in the order of their source.
-pub(super) fn of(course: &Course, exercise: &Exercise, suite: &Suite) -> Result<Vec<(Test, CheckInfo)>, Diagnostic> {
+pub(super) fn of(
+    course: &Course,
+    exercise: &Exercise,
+    suite: &Suite,
+) -> Result<Vec<(Test, CheckInfo)>, Diagnostic> {
     let programs = &suite.listing.programs;
     let mut programs_with: BTreeMap<&str, Vec<&Listed>> = BTreeMap::new();
     for listed in programs {
@@ -25,15 +29,23 @@ pub(super) fn of(course: &Course, exercise: &Exercise, suite: &Suite) -> Result<
     }
     let mut checks = Vec::new();
     for (index, listed) in programs.iter().enumerate() {
-        let (functions, is_secret) = (functions(course, exercise, suite, listed), suite.is_secret(listed));
+        let (functions, is_secret) = (
+            functions(course, exercise, suite, listed),
+            suite.is_secret(listed),
+        );
         let is_graded = |name: &&String| exercise.tests.ignored || !listed.ignored.contains(name);
         let start = checks.len();
         for name in listed.tests.iter().filter(is_graded) {
             // Parameterised tests are modules with the name of their function.
-            let mut paths = std::iter::successors(Some(name.as_str()), |path| Some(path.rsplit_once("::")?.0));
+            let mut paths =
+                std::iter::successors(Some(name.as_str()), |path| Some(path.rsplit_once("::")?.0));
             let function = paths.find_map(|path| functions.get(path));
             let others = &programs_with[name.as_str()];
-            let shares_target = others.iter().filter(|other| other.target == listed.target).count() > 1;
+            let shares_target = others
+                .iter()
+                .filter(|other| other.target == listed.target)
+                .count()
+                > 1;
             let example = listed.examples.iter().find(|example| example.test == *name);
             let id = match listed.kind {
                 TargetKind::Doc => example.map_or(name, |example| &example.name).clone(),
@@ -42,7 +54,9 @@ pub(super) fn of(course: &Course, exercise: &Exercise, suite: &Suite) -> Result<
                 TargetKind::Bin if shares_target => format!("bin::{}::{name}", listed.target),
                 _ => format!("{}::{name}", listed.target),
             };
-            let header = function.map(|function| function.header.clone()).unwrap_or_default();
+            let header = function
+                .map(|function| function.header.clone())
+                .unwrap_or_default();
             let test = Test {
                 id: CheckId::new(CheckKind::Spec, id),
                 program: Some(index),
@@ -52,7 +66,11 @@ pub(super) fn of(course: &Course, exercise: &Exercise, suite: &Suite) -> Result<
             };
             // A comment without a requirement was not written for students.
             let is_shown = !is_secret || !header.requirements.is_empty();
-            let summary = if is_shown { header.summary } else { String::new() };
+            let summary = if is_shown {
+                header.summary
+            } else {
+                String::new()
+            };
             let check = CheckInfo {
                 is_secret,
                 command: (!is_secret).then(|| command(listed, name)),
@@ -103,11 +121,24 @@ fn command(listed: &Listed, name: &String) -> String {
 }
 
 /// Returns the functions in the source of a test program, by path.
-fn functions(course: &Course, exercise: &Exercise, suite: &Suite, listed: &Listed) -> BTreeMap<String, Documented> {
+fn functions(
+    course: &Course,
+    exercise: &Exercise,
+    suite: &Suite,
+    listed: &Listed,
+) -> BTreeMap<String, Documented> {
     let text = |path: &str| match suite.files.get(path) {
         Some(bytes) => String::from_utf8(bytes.clone()).ok(),
-        None => Some(course.text(&format!("reference/{}/{path}", exercise.id))?.into_owned()),
+        None => Some(
+            course
+                .text(&format!("reference/{}/{path}", exercise.id))?
+                .into_owned(),
+        ),
     };
-    let target = suite.target(listed).filter(|_| listed.kind != TargetKind::Doc);
-    target.map_or_else(BTreeMap::new, |target| discovery::functions(&target.path, &text))
+    let target = suite
+        .target(listed)
+        .filter(|_| listed.kind != TargetKind::Doc);
+    target.map_or_else(BTreeMap::new, |target| {
+        discovery::functions(&target.path, &text)
+    })
 }

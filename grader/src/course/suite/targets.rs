@@ -20,15 +20,23 @@ impl AbstractFilesystem for Files<'_> {
             "" | "." => Some(*path),
             _ => path.strip_prefix(folder)?.strip_prefix('/'),
         });
-        Ok(below.filter_map(|path| path.split('/').next()).map(Box::from).collect())
+        Ok(below
+            .filter_map(|path| path.split('/').next())
+            .map(Box::from)
+            .collect())
     }
 }
 
 /// Returns a suite with the names, features and targets of the package that consists of `files`.
-pub(super) fn read(course: &Course, exercise: &Exercise, files: &BTreeMap<&str, &[u8]>) -> Result<Suite, Diagnostic> {
+pub(super) fn read(
+    course: &Course,
+    exercise: &Exercise,
+    files: &BTreeMap<&str, &[u8]>,
+) -> Result<Suite, Diagnostic> {
     let file = course.label(&format!("reference/{}/Cargo.toml", exercise.id));
     let wrong = |message: String, remedy: &str| Diagnostic::about(file.clone(), message, remedy);
-    let manifest = parse(course, files).map_err(|error| wrong(error.to_string(), "correct the manifest"))?;
+    let manifest =
+        parse(course, files).map_err(|error| wrong(error.to_string(), "correct the manifest"))?;
     let Some(package) = &manifest.package else {
         return Err(wrong(
             "it has no `[package]`".to_owned(),
@@ -40,7 +48,10 @@ pub(super) fn read(course: &Course, exercise: &Exercise, files: &BTreeMap<&str, 
     let others = ["example", "bench"]
         .into_iter()
         .filter_map(|key| raw.get(key)?.as_array());
-    if others.flatten().any(|target| target.get("test") == Some(&true.into())) {
+    if others
+        .flatten()
+        .any(|target| target.get("test") == Some(&true.into()))
+    {
         return Err(wrong(
             "an example or benchmark has `test = true`, but its tests cannot be graded".to_owned(),
             "move them to `tests/`, or remove that line",
@@ -63,19 +74,27 @@ pub(super) fn read(course: &Course, exercise: &Exercise, files: &BTreeMap<&str, 
     let is_graded = |kind| exercise.tests.kinds.contains(&kind);
     let mut targets = Vec::new();
     for (kind, test_kind, products) in kinds {
-        let is_built = |product: &&Product| product.required_features.iter().all(|name| features.contains(name));
+        let is_built = |product: &&Product| {
+            product
+                .required_features
+                .iter()
+                .all(|name| features.contains(name))
+        };
         for product in products.iter().filter(is_built) {
             let name = product.name.clone().unwrap_or_else(|| package.name.clone());
             let has_tests = product.test && is_graded(test_kind);
             if product.proc_macro {
                 return Err(wrong(
-                    "the library is a procedural macro, which would run inside the compiler".to_owned(),
+                    "the library is a procedural macro, which would run inside the compiler"
+                        .to_owned(),
                     "such exercises cannot be graded",
                 ));
             }
             if has_tests && !product.harness {
                 return Err(wrong(
-                    format!("the target `{name}` has `harness = false`, so nothing proves that its tests ran"),
+                    format!(
+                        "the target `{name}` has `harness = false`, so nothing proves that its tests ran"
+                    ),
                     "write `#[test]` functions, or leave it out with `test = false`",
                 ));
             }
@@ -91,13 +110,24 @@ pub(super) fn read(course: &Course, exercise: &Exercise, files: &BTreeMap<&str, 
                     .to_owned(),
                 edition: edition.to_string(),
                 has_tests,
-                has_doctests: kind == TargetKind::Lib && product.doctest && is_graded(TestKind::Doc),
+                has_doctests: kind == TargetKind::Lib
+                    && product.doctest
+                    && is_graded(TestKind::Doc),
             });
         }
     }
     // Without a library, the program of `entry` comes first.
-    targets.sort_by_key(|target| (target.kind, target.path != exercise.entry, target.name.clone()));
-    let Some(first) = targets.first().filter(|target| target.kind != TargetKind::Test) else {
+    targets.sort_by_key(|target| {
+        (
+            target.kind,
+            target.path != exercise.entry,
+            target.name.clone(),
+        )
+    });
+    let Some(first) = targets
+        .first()
+        .filter(|target| target.kind != TargetKind::Test)
+    else {
         return Err(wrong(
             "the package has no library or program".to_owned(),
             &format!("write `{}`", exercise.entry),
@@ -106,7 +136,10 @@ pub(super) fn read(course: &Course, exercise: &Exercise, files: &BTreeMap<&str, 
     let starter = course.bytes(&format!("templates/{}/Cargo.toml", exercise.id));
     let starter = starter.and_then(|bytes| Manifest::from_slice(bytes).ok());
     let is_added = |name: &&String| {
-        !exercise.crates.contains(name) && starter.as_ref().is_some_and(|it| !it.dependencies.contains_key(*name))
+        !exercise.crates.contains(name)
+            && starter
+                .as_ref()
+                .is_some_and(|it| !it.dependencies.contains_key(*name))
     };
     let added = manifest.dependencies.keys().filter(is_added);
     Ok(Suite {
@@ -121,8 +154,13 @@ pub(super) fn read(course: &Course, exercise: &Exercise, files: &BTreeMap<&str, 
 
 fn parse(course: &Course, files: &BTreeMap<&str, &[u8]>) -> Result<Manifest, cargo_toml::Error> {
     let mut manifest = Manifest::from_slice(files.get("Cargo.toml").copied().unwrap_or_default())?;
-    let root = course.manifest().filter(|_| manifest.needs_workspace_inheritance());
-    manifest.complete_from_abstract_filesystem(Files(files), root.map(|root| (root, Path::new("../.."))))?;
+    let root = course
+        .manifest()
+        .filter(|_| manifest.needs_workspace_inheritance());
+    manifest.complete_from_abstract_filesystem(
+        Files(files),
+        root.map(|root| (root, Path::new("../.."))),
+    )?;
     Ok(manifest)
 }
 
@@ -132,9 +170,20 @@ fn default_features(manifest: &Manifest) -> BTreeSet<String> {
     let mut pending = vec!["default"];
     while let Some(value) = pending.pop() {
         let name = value.split('/').next().unwrap_or(value);
-        let is_optional = manifest.dependencies.get(name).is_some_and(|it| it.optional());
-        if (is_optional || manifest.features.contains_key(name)) && enabled.insert(name.to_owned()) {
-            pending.extend(manifest.features.get(name).into_iter().flatten().map(String::as_str));
+        let is_optional = manifest
+            .dependencies
+            .get(name)
+            .is_some_and(|it| it.optional());
+        if (is_optional || manifest.features.contains_key(name)) && enabled.insert(name.to_owned())
+        {
+            pending.extend(
+                manifest
+                    .features
+                    .get(name)
+                    .into_iter()
+                    .flatten()
+                    .map(String::as_str),
+            );
         }
     }
     enabled

@@ -23,7 +23,13 @@ impl Comment<'_> {
     /// Returns the lines of a comment in the same place that says `text`.
     pub fn render(&self, text: &str) -> String {
         let space = if self.prefix.is_empty() { "" } else { " " };
-        let line = |line: &str| format!("{}{}{line}\n", self.prefix, if line.is_empty() { "" } else { space });
+        let line = |line: &str| {
+            format!(
+                "{}{}{line}\n",
+                self.prefix,
+                if line.is_empty() { "" } else { space }
+            )
+        };
         text.lines().map(line).collect()
     }
 }
@@ -38,13 +44,17 @@ pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
         _ => &[],
     };
     let prefix_of = |line: &'a str| {
-        let marker = markers.iter().find(|marker| line.trim_start().starts_with(**marker))?;
+        let marker = markers
+            .iter()
+            .find(|marker| line.trim_start().starts_with(**marker))?;
         Some(&line[..line.find(marker)? + marker.len()])
     };
     let (mut comments, mut end) = (Vec::new(), 0);
     for run in lines.chunk_by(|a, b| prefix_of(a) == prefix_of(b)) {
         end += run.len();
-        let Some(prefix) = prefix_of(run[0]) else { continue };
+        let Some(prefix) = prefix_of(run[0]) else {
+            continue;
+        };
         let strip = |line: &&'a str| match line[prefix.len()..].strip_prefix(' ') {
             Some(rest) if !prefix.is_empty() => rest,
             _ => &line[prefix.len()..],
@@ -69,7 +79,9 @@ pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
 
 /// Returns the first name in `lines` after any attributes, if it is on the first such line.
 fn item_name<'a>(lines: &[&'a str]) -> Option<&'a str> {
-    let line = lines.iter().find(|line| !line.trim_start().starts_with("#["))?;
+    let line = lines
+        .iter()
+        .find(|line| !line.trim_start().starts_with("#["))?;
     let code = line.split("//").next()?;
     let mut words = code.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     words.find(|word| !word.is_empty() && KEYWORDS.split(' ').all(|keyword| keyword != *word))
@@ -80,7 +92,10 @@ mod tests {
     use super::*;
 
     fn keys(path: &str, file: &str) -> Vec<String> {
-        find(path, file).into_iter().map(|comment| comment.key).collect()
+        find(path, file)
+            .into_iter()
+            .map(|comment| comment.key)
+            .collect()
     }
 
     #[test]
@@ -99,13 +114,19 @@ mod tests {
                 (7..8, "    //", "d", "text")
             ]
         );
-        assert_eq!(found[2].render("un\n\n  deux"), "    // un\n    //\n    //   deux\n");
+        assert_eq!(
+            found[2].render("un\n\n  deux"),
+            "    // un\n    //\n    //   deux\n"
+        );
     }
 
     #[test]
     fn a_key_changes_with_the_words_but_not_with_the_wrapping() {
         let original = keys("lib.rs", "/// a b\nfn f() {}");
-        assert_eq!(keys("lib.rs", "\n/// a\n/// b\npub fn f(x: u8) {}"), original);
+        assert_eq!(
+            keys("lib.rs", "\n/// a\n/// b\npub fn f(x: u8) {}"),
+            original
+        );
         assert_ne!(keys("lib.rs", "/// a c\nfn f() {}"), original);
     }
 

@@ -30,7 +30,9 @@ struct ProcessTable {
 
 impl ProcessTable {
     fn refresh(&mut self) {
-        let age = self.updated.map_or(Duration::MAX, |updated| updated.elapsed());
+        let age = self
+            .updated
+            .map_or(Duration::MAX, |updated| updated.elapsed());
         if age < SAMPLE_INTERVAL {
             return;
         }
@@ -47,7 +49,9 @@ impl ProcessTable {
     /// Returns whether `root` and all its descendants are known to be asleep.
     fn is_tree_asleep(&self, root: i32) -> bool {
         let mut children = self.parents.iter().filter(|(_, parent)| **parent == root);
-        self.parents.contains_key(&root) && children.all(|(pid, _)| self.is_tree_asleep(*pid)) && is_asleep(root)
+        self.parents.contains_key(&root)
+            && children.all(|(pid, _)| self.is_tree_asleep(*pid))
+            && is_asleep(root)
     }
 }
 
@@ -55,9 +59,11 @@ fn is_asleep(pid: i32) -> bool {
     Process::new(pid)
         .and_then(|process| process.tasks())
         .is_ok_and(|threads| {
-            threads
-                .flatten()
-                .all(|thread| thread.stat().is_ok_and(|stat| !matches!(stat.state, 'R' | 'D')))
+            threads.flatten().all(|thread| {
+                thread
+                    .stat()
+                    .is_ok_and(|stat| !matches!(stat.state, 'R' | 'D'))
+            })
         })
 }
 

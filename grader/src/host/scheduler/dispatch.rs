@@ -124,7 +124,9 @@ impl Dispatcher {
 
     /// Returns whether a job may start although other graders hold the remaining slots.
     fn may_run_without_slot(&self, state: &mut State) -> bool {
-        let recent = state.suspended.filter(|(_, at)| at.elapsed() < SUSPENSION_INTERVAL);
+        let recent = state
+            .suspended
+            .filter(|(_, at)| at.elapsed() < SUSPENSION_INTERVAL);
         let counted = recent.unwrap_or_else(|| (self.host.count_suspended(), Instant::now()));
         state.suspended = Some(counted);
         if state.held < counted.0 {
@@ -134,8 +136,13 @@ impl Dispatcher {
         if state.held > 0 {
             return false;
         }
-        let waited = state.starved_since.get_or_insert_with(Instant::now).elapsed();
-        if waited >= waiting::ANNOUNCE_AFTER && !std::mem::replace(&mut state.has_announced_wait, true) {
+        let waited = state
+            .starved_since
+            .get_or_insert_with(Instant::now)
+            .elapsed();
+        if waited >= waiting::ANNOUNCE_AFTER
+            && !std::mem::replace(&mut state.has_announced_wait, true)
+        {
             waiting::announce(&tr!("waiting-slots"));
         }
         waited >= STARVATION_TIMEOUT

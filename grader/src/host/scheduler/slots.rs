@@ -33,7 +33,10 @@ impl HostSlots {
         let directory = env::var_os("MOULINETTE_SLOTS").filter(|directory| !directory.is_empty());
         let allowed = sched_getaffinity(Pid::from_raw(0)).unwrap_or_default();
         let cpus = (0..CpuSet::count()).filter(|cpu| allowed.is_set(*cpu) == Ok(true));
-        Self::new(directory.as_ref().map_or(Path::new(SYSFS_CPUS), Path::new), cpus)
+        Self::new(
+            directory.as_ref().map_or(Path::new(SYSFS_CPUS), Path::new),
+            cpus,
+        )
     }
 
     pub(super) fn new(directory: &Path, cpus: impl IntoIterator<Item = usize>) -> Self {

@@ -46,7 +46,11 @@ fn only_overlapping_cpu_sets_compete_for_slots() {
 #[test]
 fn an_unusable_slot_directory_does_not_block() {
     let slots = HostSlots::new("/dev/null/slots".as_ref(), [0]);
-    assert!([slots.try_acquire(), slots.try_acquire()].iter().all(Option::is_some));
+    assert!(
+        [slots.try_acquire(), slots.try_acquire()]
+            .iter()
+            .all(Option::is_some)
+    );
 }
 
 #[test]
@@ -54,7 +58,12 @@ fn older_queues_go_first() {
     with_one_slot(async |scheduler| {
         let queues = [(); 3].map(|()| scheduler.queue());
         let held = scheduler.dispatcher.acquire(None).await;
-        let jobs = join_all(queues.iter().rev().map(|queue| queue.run(Stage::Build, Instant::now)));
+        let jobs = join_all(
+            queues
+                .iter()
+                .rev()
+                .map(|queue| queue.run(Stage::Build, Instant::now)),
+        );
         let (starts, ()) = tokio::join!(biased; jobs, async { drop(held) });
         assert!(starts.iter().rev().is_sorted());
     });

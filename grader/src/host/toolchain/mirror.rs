@@ -30,7 +30,12 @@ struct Part {
 
 /// Returns the mirror of a toolchain, creating it atomically if needed. An updated toolchain gets a
 /// new mirror.
-pub(super) fn prepare(sysroot: &Path, host: &str, version: &str, mirrors: &Path) -> io::Result<PathBuf> {
+pub(super) fn prepare(
+    sysroot: &Path,
+    host: &str,
+    version: &str,
+    mirrors: &Path,
+) -> io::Result<PathBuf> {
     let parts = parts(sysroot, host)?;
     let mirror = mirrors.join(key(version, &parts));
     if mirror.is_dir() {
@@ -42,7 +47,9 @@ pub(super) fn prepare(sysroot: &Path, host: &str, version: &str, mirrors: &Path)
         return Ok(mirror);
     }
     remove_unfinished(mirrors)?;
-    let building = tempfile::Builder::new().prefix(UNFINISHED).tempdir_in(mirrors)?;
+    let building = tempfile::Builder::new()
+        .prefix(UNFINISHED)
+        .tempdir_in(mirrors)?;
     for part in &parts {
         let target = building.path().join(&part.name);
         permissions::create_dir_all(target.parent().unwrap_or(building.path()))?;
@@ -74,7 +81,11 @@ fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
         let entry = match entry {
             Ok(entry) => entry,
             // Not every toolchain brings linkers.
-            Err(error) if error.depth() == 0 && error.path().is_some_and(|path| path.ends_with("bin")) => continue,
+            Err(error)
+                if error.depth() == 0 && error.path().is_some_and(|path| path.ends_with("bin")) =>
+            {
+                continue;
+            }
             Err(error) => return Err(error.into()),
         };
         if let Some(parent) = entry.path().parent().filter(|parent| *parent != folder) {
@@ -91,7 +102,11 @@ fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
         }
         let mode = metadata.permissions().mode();
         parts.push(Part {
-            name: entry.path().strip_prefix(sysroot).map_err(io::Error::other)?.to_owned(),
+            name: entry
+                .path()
+                .strip_prefix(sysroot)
+                .map_err(io::Error::other)?
+                .to_owned(),
             file,
             length: metadata.len(),
             modified: metadata
@@ -151,7 +166,12 @@ mod tests {
     fn toolchain(directory: &Path) -> PathBuf {
         let sysroot = directory.join("sysroot");
         let target = "lib/rustlib/host";
-        for folder in ["bin", "lib", &format!("{target}/lib"), &format!("{target}/bin/gcc-ld")] {
+        for folder in [
+            "bin",
+            "lib",
+            &format!("{target}/lib"),
+            &format!("{target}/bin/gcc-ld"),
+        ] {
             fs::create_dir_all(sysroot.join(folder)).unwrap();
         }
         for file in [
@@ -173,7 +193,10 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let sysroot = toolchain(directory.path());
         let mirror = prepare(&sysroot, "host", "1", &directory.path().join("mirrors")).unwrap();
-        assert_eq!(fs::read_to_string(mirror.join("bin/rustc")).unwrap(), "bin/rustc");
+        assert_eq!(
+            fs::read_to_string(mirror.join("bin/rustc")).unwrap(),
+            "bin/rustc"
+        );
         assert_eq!(
             fs::read_to_string(mirror.join("lib/libalias.so")).unwrap(),
             "lib/libdriver.so"
@@ -221,7 +244,10 @@ mod tests {
             let builders: Vec<_> = (0..8)
                 .map(|_| scope.spawn(|| prepare(&sysroot, "host", "1", &mirrors).unwrap()))
                 .collect();
-            builders.into_iter().map(|builder| builder.join().unwrap()).collect()
+            builders
+                .into_iter()
+                .map(|builder| builder.join().unwrap())
+                .collect()
         });
         assert!(made.iter().all(|mirror| *mirror == made[0]));
         assert_eq!(fs::read_dir(&mirrors).unwrap().count(), 2);

@@ -38,7 +38,9 @@ pub fn locate(
             Ok(()) => return Ok(toolchain),
             Err(found) => found,
         },
-        Err(ToolchainError::NoRustc { .. } | ToolchainError::NotRustc { .. }) => "no working rustc".to_owned(),
+        Err(ToolchainError::NoRustc { .. } | ToolchainError::NotRustc { .. }) => {
+            "no working rustc".to_owned()
+        }
         Err(error) => return Err(error),
     };
     if explicit.is_none()
@@ -66,8 +68,16 @@ fn read_library(toolchain: &Toolchain, library: &Path, cache: &Path) -> Result<(
         let mut argument = OsString::from("--extern=library=");
         argument.push(library);
         let mut command = Command::new(toolchain.trusted_rustc());
-        command.args(["probe.rs", "--crate-type=lib", "--emit=metadata", "--cap-lints=allow"]);
-        command.arg(argument).current_dir(&scratch).stdin(Stdio::null());
+        command.args([
+            "probe.rs",
+            "--crate-type=lib",
+            "--emit=metadata",
+            "--cap-lints=allow",
+        ]);
+        command
+            .arg(argument)
+            .current_dir(&scratch)
+            .stdin(Stdio::null());
         tracing::debug!("running `{command:?}`");
         let output = command.output()?;
         if output.status.success() {
@@ -91,7 +101,14 @@ fn ask_rustup(release: &str) -> Option<String> {
         .env("RUSTUP_AUTO_INSTALL", "0")
         .current_dir("/");
     tracing::debug!("running `{command:?}`");
-    String::from_utf8(command.output().ok().filter(|output| output.status.success())?.stdout).ok()
+    String::from_utf8(
+        command
+            .output()
+            .ok()
+            .filter(|output| output.status.success())?
+            .stdout,
+    )
+    .ok()
 }
 
 fn host(version: &str) -> &str {

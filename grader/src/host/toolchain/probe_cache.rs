@@ -26,7 +26,11 @@ impl ProbeCache {
     }
 
     /// Returns the output cached under `key`, or calls `ask` and caches its output.
-    pub fn get<E>(&self, key: Option<Key>, ask: impl FnOnce() -> Result<String, E>) -> Result<String, E> {
+    pub fn get<E>(
+        &self,
+        key: Option<Key>,
+        ask: impl FnOnce() -> Result<String, E>,
+    ) -> Result<String, E> {
         let Some(key) = key else { return ask() };
         let path = self.directory.join(key.0.finalize().to_hex().as_str());
         if let Some(answer) = cache::read_checked(&path) {
@@ -66,7 +70,9 @@ impl Key {
         let identity = |file: &Path| fs::metadata(file).ok().map(|file| (file.dev(), file.ino()));
         if identity(&real) == identity(&real.with_file_name("rustup")) {
             let mut variables: Vec<(OsString, OsString)> = env::vars_os()
-                .filter(|(name, _)| name == "HOME" || name.as_encoded_bytes().starts_with(b"RUSTUP_"))
+                .filter(|(name, _)| {
+                    name == "HOME" || name.as_encoded_bytes().starts_with(b"RUSTUP_")
+                })
                 .collect();
             variables.sort();
             for (name, value) in &variables {
@@ -74,11 +80,16 @@ impl Key {
                 key.text(value.as_encoded_bytes());
             }
             let home = env::var_os("RUSTUP_HOME").map(PathBuf::from);
-            let home = home.or_else(|| Some(PathBuf::from(env::var_os("HOME")?).join(".rustup")))?;
+            let home =
+                home.or_else(|| Some(PathBuf::from(env::var_os("HOME")?).join(".rustup")))?;
             for name in ["settings.toml", "toolchains"] {
                 key.file(&home.join(name));
             }
-            for name in ["/etc/rustup/settings.toml", "/rust-toolchain", "/rust-toolchain.toml"] {
+            for name in [
+                "/etc/rustup/settings.toml",
+                "/rust-toolchain",
+                "/rust-toolchain.toml",
+            ] {
                 key.file(Path::new(name));
             }
             return Some(key);
@@ -99,7 +110,12 @@ impl Key {
                 for number in [file.dev(), file.ino(), file.len()] {
                     self.0.update(&number.to_le_bytes());
                 }
-                for number in [file.mtime(), file.mtime_nsec(), file.ctime(), file.ctime_nsec()] {
+                for number in [
+                    file.mtime(),
+                    file.mtime_nsec(),
+                    file.ctime(),
+                    file.ctime_nsec(),
+                ] {
                     self.0.update(&number.to_le_bytes());
                 }
             }
@@ -142,7 +158,9 @@ mod tests {
                 asked.set(asked.get() + 1);
                 Ok::<_, ()>(format!("{question}\nanswer {}", asked.get()))
             };
-            probes.get(Key::of_compiler(question, &compiler), ask).unwrap()
+            probes
+                .get(Key::of_compiler(question, &compiler), ask)
+                .unwrap()
         };
         assert_eq!([get("a"), get("a")], ["a\nanswer 1", "a\nanswer 1"]);
         assert_eq!(get("b"), "b\nanswer 2");
@@ -156,7 +174,10 @@ mod tests {
         let probes = ProbeCache::new(directory.path());
         let key = || Key::of_compiler("q", Path::new("/proc/self/exe"));
         assert_eq!(probes.get(key(), || Err("no")), Err("no"));
-        assert_eq!(probes.get(key(), || Ok::<_, ()>("yes".into())), Ok("yes".into()));
+        assert_eq!(
+            probes.get(key(), || Ok::<_, ()>("yes".into())),
+            Ok("yes".into())
+        );
         assert_eq!(probes.get(key(), || Err("no")), Ok("yes".into()));
         for entry in fs::read_dir(directory.path().join("toolchain-probes")).unwrap() {
             fs::write(entry.unwrap().path(), "0\nforged").unwrap();

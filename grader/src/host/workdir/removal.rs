@@ -48,7 +48,11 @@ pub fn remove_tree(path: &Path) -> io::Result<()> {
             }
         }
     }
-    Ok(unlinkat(&parent, name.as_c_str(), UnlinkatFlags::RemoveDir)?)
+    Ok(unlinkat(
+        &parent,
+        name.as_c_str(),
+        UnlinkatFlags::RemoveDir,
+    )?)
 }
 
 /// Empties the directory `name` of `top` by removing leaves and moving other directories up to
@@ -82,7 +86,12 @@ fn remove_leaf(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<bool> {
     }
 }
 
-fn move_up(from: BorrowedFd<'_>, name: &CStr, top: BorrowedFd<'_>, moved: &mut u64) -> nix::Result<()> {
+fn move_up(
+    from: BorrowedFd<'_>,
+    name: &CStr,
+    top: BorrowedFd<'_>,
+    moved: &mut u64,
+) -> nix::Result<()> {
     // Moving a directory changes its `..` entry, which requires write permission.
     reopen(from, name)?;
     loop {
@@ -98,7 +107,12 @@ fn move_up(from: BorrowedFd<'_>, name: &CStr, top: BorrowedFd<'_>, moved: &mut u
 
 /// Returns up to one batch of entry names.
 fn list(directory: BorrowedFd<'_>) -> nix::Result<Vec<CString>> {
-    let mut listing = Dir::openat(directory, c".", OFlag::O_DIRECTORY | OFlag::O_CLOEXEC, Mode::empty())?;
+    let mut listing = Dir::openat(
+        directory,
+        c".",
+        OFlag::O_DIRECTORY | OFlag::O_CLOEXEC,
+        Mode::empty(),
+    )?;
     let mut names = Vec::new();
     for entry in listing.iter() {
         let entry = entry?;

@@ -82,7 +82,10 @@ impl ExerciseStats {
         // `verify` lets a starter pass up to a tenth of the checks.
         let is_started = exercise.passed() * 10 > exercise.checks.len();
         for check in decided(exercise) {
-            let position = *self.positions.entry(check.id.clone()).or_insert(self.checks.len());
+            let position = *self
+                .positions
+                .entry(check.id.clone())
+                .or_insert(self.checks.len());
             if position == self.checks.len() {
                 self.checks.push(CheckStats {
                     id: check.id.clone(),
@@ -92,7 +95,12 @@ impl ExerciseStats {
             }
             let passed = check.verdict.earns();
             // Unwritten code says nothing about the fairness of a check.
-            let is_todo = || failures::Failure { checks: vec![check] }.is_todo();
+            let is_todo = || {
+                failures::Failure {
+                    checks: vec![check],
+                }
+                .is_todo()
+            };
             if passed || (is_started && check.verdict != Verdict::NotRun && !is_todo()) {
                 self.checks[position].attempts.push((row, passed));
             }
@@ -105,7 +113,11 @@ impl ExerciseStats {
     /// Returns the checks that strong students fail often, and at least twice as often as the
     /// exercise's other checks.
     pub fn suspects(&self, rows: &[Row]) -> Vec<Suspect<'_>> {
-        let mut all: Vec<_> = self.checks.iter().filter_map(|check| check.split(rows)).collect();
+        let mut all: Vec<_> = self
+            .checks
+            .iter()
+            .filter_map(|check| check.split(rows))
+            .collect();
         let failures: usize = all.iter().map(|check| check.strong.count).sum();
         let attempts: usize = all.iter().map(|check| check.strong.total).sum();
         all.retain(|Suspect { strong, .. }| {
@@ -113,7 +125,8 @@ impl ExerciseStats {
                 count: failures - strong.count,
                 total: attempts - strong.total,
             };
-            strong.count >= MIN_FAILURES && strong.value() >= MIN_FAILURE_RATE.max(2.0 * usual.value())
+            strong.count >= MIN_FAILURES
+                && strong.value() >= MIN_FAILURE_RATE.max(2.0 * usual.value())
         });
         all
     }
@@ -153,7 +166,9 @@ impl CheckStats {
 fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
     match exercise.state {
         State::BuildFailed => exercise.errors.first().map(view::compile_error),
-        State::Refused => Some(vec![escape::line(&view::finding(view::findings(exercise).first()?))]),
+        State::Refused => Some(vec![escape::line(&view::finding(
+            view::findings(exercise).first()?,
+        ))]),
         _ => {
             let failed = decided(exercise).filter(|check| !check.verdict.earns());
             let check = failed.min_by_key(|check| {
@@ -166,7 +181,9 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
             Some(view::failure(
                 card,
                 exercise,
-                &failures::Failure { checks: vec![check] },
+                &failures::Failure {
+                    checks: vec![check],
+                },
             ))
         }
     }
@@ -178,6 +195,8 @@ fn shorten(mut lines: Vec<String>) -> String {
         let middle = EXAMPLE_LINES / 2..lines.len() - EXAMPLE_LINES / 2;
         lines.splice(middle, ["...".to_owned()]);
     }
-    let cut = lines.iter().map(|line| escape::truncate(line, EXAMPLE_COLUMNS));
+    let cut = lines
+        .iter()
+        .map(|line| escape::truncate(line, EXAMPLE_COLUMNS));
     cut.collect::<Vec<_>>().join("\n")
 }

@@ -15,10 +15,18 @@ const FAILED: RGBColor = RGBColor(224, 130, 60);
 const GREY: RGBColor = RGBColor(128, 128, 128);
 
 pub(super) fn render(page: &ClassPage) -> Markup {
-    let mut marks: Vec<f64> = page.rows.iter().filter_map(|row| Some(row.mark?.number())).collect();
+    let mut marks: Vec<f64> = page
+        .rows
+        .iter()
+        .filter_map(|row| Some(row.mark?.number()))
+        .collect();
     marks.sort_by(f64::total_cmp);
     let count = marks.len();
-    let passed = page.rows.iter().filter(|row| row.mark.is_some() && row.passed).count();
+    let passed = page
+        .rows
+        .iter()
+        .filter(|row| row.mark.is_some() && row.passed)
+        .count();
     let undecided = page.rows.iter().filter(|row| row.is_undecided).count();
     html! {
         dl.figures {
@@ -76,10 +84,16 @@ fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<
             .draw()?;
         // Failures are drawn over the totals, which splits a bin that contains the pass mark.
         for (counts, color) in [(all, PASSED), (failed, FAILED)] {
-            let bins = counts.into_iter().enumerate().filter(|(_, count)| *count > 0);
+            let bins = counts
+                .into_iter()
+                .enumerate()
+                .filter(|(_, count)| *count > 0);
             chart.draw_series(bins.map(|(bin, count)| {
                 let left = bin as f64 * width;
-                Rectangle::new([(left + 0.04 * width, 0), (left + 0.96 * width, count)], color.filled())
+                Rectangle::new(
+                    [(left + 0.04 * width, 0), (left + 0.96 * width, count)],
+                    color.filled(),
+                )
             }))?;
         }
         chart.draw_series([PathElement::new(

@@ -83,16 +83,24 @@ fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
     let cells = page.rows.iter().filter_map(|row| row.cells.get(id));
     let graded = cells.filter(|cell| !matches!(cell.state, State::Missing | State::Unfinished));
     let sum: u64 = graded.clone().map(|cell| cell.mark.hundredths()).sum();
-    sum.checked_div(graded.count() as u64).map(Points::from_hundredths)
+    sum.checked_div(graded.count() as u64)
+        .map(Points::from_hundredths)
 }
 
 /// Drops the decimals that a cell has no room for. Rounds down, so that only full marks look full.
 fn abridge(mark: Points, scale: Scale) -> Points {
-    let step = if scale.maximum() < Points::FULL { 10 } else { 100 };
+    let step = if scale.maximum() < Points::FULL {
+        10
+    } else {
+        100
+    };
     Points::from_hundredths(mark.hundredths() / step * step)
 }
 
 /// Returns the CSS class of a mark: one for each fifth of the scale, and one for full marks.
 pub(super) fn shade(mark: Points, scale: Scale) -> String {
-    format!("h{}", (mark.hundredths() * 5 / scale.maximum().hundredths()).min(5))
+    format!(
+        "h{}",
+        (mark.hundredths() * 5 / scale.maximum().hundredths()).min(5)
+    )
 }

@@ -34,7 +34,12 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
 fn suspects(page: &ClassPage) -> Markup {
     let mut suspects = Vec::new();
     for (id, stats) in &page.exercises {
-        suspects.extend(stats.suspects(&page.rows).into_iter().map(|suspect| (id, suspect)));
+        suspects.extend(
+            stats
+                .suspects(&page.rows)
+                .into_iter()
+                .map(|suspect| (id, suspect)),
+        );
     }
     suspects.sort_by(|(_, a), (_, b)| b.strong.value().total_cmp(&a.strong.value()));
     if suspects.is_empty() {
@@ -87,7 +92,10 @@ fn failures(page: &ClassPage) -> Markup {
 }
 
 fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -> Markup {
-    let (mut shared, single): (Vec<_>, Vec<_>) = stats.groups.iter().partition(|(_, group)| group.rows.len() > 1);
+    let (mut shared, single): (Vec<_>, Vec<_>) = stats
+        .groups
+        .iter()
+        .partition(|(_, group)| group.rows.len() > 1);
     shared.sort_by_key(|(_, group)| Reverse(group.rows.len()));
     let students: usize = stats.groups.values().map(|group| group.rows.len()).sum();
     html! {
@@ -134,7 +142,11 @@ fn check_ids(stats: &ExerciseStats, positions: &[usize]) -> Markup {
 }
 
 /// Links to the exercise `id` in the report of each student.
-fn links<'a>(page: &ClassPage, id: &ExerciseId, rows: impl IntoIterator<Item = &'a usize>) -> Markup {
+fn links<'a>(
+    page: &ClassPage,
+    id: &ExerciseId,
+    rows: impl IntoIterator<Item = &'a usize>,
+) -> Markup {
     html! {
         @for (at, &row) in rows.into_iter().enumerate() {
             @let student = &page.rows[row].student;

@@ -57,7 +57,11 @@ impl TermPage<'_> {
             ..ClassPage::default()
         };
         let sections = [
-            ("attention", "Needs attention", uploads::attention(&overview)),
+            (
+                "attention",
+                "Needs attention",
+                uploads::attention(&overview),
+            ),
             ("marks", "Totals", distribution::render(&overview)),
             ("assignments", "Assignments", self.assignments()),
             ("students", "Students", self.students(&overview.rows)),
@@ -85,13 +89,23 @@ impl TermPage<'_> {
     }
 
     fn assignment(&self, at: usize, assignment: &TermAssignment) -> Markup {
-        let entries = || self.students.iter().map(|(_, statement)| &statement.entries[at]);
-        let number = |select: fn(&TermEntry) -> bool| entries().filter(|entry| select(entry)).count();
+        let entries = || {
+            self.students
+                .iter()
+                .map(|(_, statement)| &statement.entries[at])
+        };
+        let number =
+            |select: fn(&TermEntry) -> bool| entries().filter(|entry| select(entry)).count();
         let submitted = entries().filter(|entry| entry.work != Work::Missing);
-        let marks = Vec::from_iter(submitted.filter_map(|entry| Some((Exact::from(entry.work.mark()?), Weight::ONE))));
+        let marks = Vec::from_iter(
+            submitted.filter_map(|entry| Some((Exact::from(entry.work.mark()?), Weight::ONE))),
+        );
         let mean = (!marks.is_empty()).then(|| decimal(Exact::mean(marks).round()));
         let figures = [
-            self.rules.assignment_weight(&assignment.name).number().to_string(),
+            self.rules
+                .assignment_weight(&assignment.name)
+                .number()
+                .to_string(),
             mean.unwrap_or_default(),
             number(|entry| entry.work == Work::Missing).to_string(),
             number(|entry| matches!(entry.work, Work::Excused(_))).to_string(),
@@ -148,12 +162,19 @@ impl TermPage<'_> {
 
     fn cell(&self, entry: &TermEntry) -> Markup {
         let (shade, shown) = match &entry.work {
-            Work::Marked { mark, .. } => (Some(heat_map::shade(*mark, self.rules.scale)), decimal(*mark)),
+            Work::Marked { mark, .. } => (
+                Some(heat_map::shade(*mark, self.rules.scale)),
+                decimal(*mark),
+            ),
             Work::Missing => (None, "missing".to_owned()),
             Work::Excused(_) => (None, "excused".to_owned()),
             Work::Pending => (None, "pending".to_owned()),
         };
-        let value = entry.work.mark().map(|mark| mark.to_string()).unwrap_or_default();
+        let value = entry
+            .work
+            .mark()
+            .map(|mark| mark.to_string())
+            .unwrap_or_default();
         html! {
             td class=[shade] data-value=(value) {
                 @if entry.is_dropped { s { (shown) } }

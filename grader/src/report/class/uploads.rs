@@ -15,7 +15,11 @@ pub(super) fn attention(page: &ClassPage) -> Markup {
     if page.attention.is_empty() {
         return html! { p { "Nothing needs attention." } };
     }
-    let rows: BTreeMap<&str, &Row> = page.rows.iter().map(|row| (row.student.id.as_str(), row)).collect();
+    let rows: BTreeMap<&str, &Row> = page
+        .rows
+        .iter()
+        .map(|row| (row.student.id.as_str(), row))
+        .collect();
     let names = |ids: &[String]| {
         html! {
             @for (at, row) in ids.iter().filter_map(|id| rows.get(id.as_str())).enumerate() {

@@ -15,7 +15,12 @@ pub fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
 }
 
 /// Renders the content of a `details` element. `max_rows` limits a space-time diagram.
-pub fn render(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>, max_rows: usize) -> Markup {
+pub fn render(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+    max_rows: usize,
+) -> Markup {
     let check = failure.first();
     let timing = card.timing.exercises.get(&exercise.id);
     let measurement = |id| timing?.checks.get(id)?.measurement.as_ref();

@@ -40,7 +40,10 @@ pub fn definitions() -> Markup {
 
 /// Draws `run` with one group per row.
 pub fn render(run: &Run<'_>) -> Markup {
-    let mut lanes = Lanes { run, kinds: Vec::new() };
+    let mut lanes = Lanes {
+        run,
+        kinds: Vec::new(),
+    };
     for message in run.messages.values() {
         let kind = split_kind(message.label).0;
         if !lanes.kinds.contains(&kind) {
@@ -70,16 +73,26 @@ impl Lanes<'_> {
 
     fn between(&self, from: usize, to: usize, share: f64) -> String {
         let lane = from as f64 + (to as f64 - from as f64) * share;
-        format!("{:.1}%", (lane + 0.5) * 100.0 / self.run.nodes.len().max(1) as f64)
+        format!(
+            "{:.1}%",
+            (lane + 0.5) * 100.0 / self.run.nodes.len().max(1) as f64
+        )
     }
 
     fn color(&self, message: &Message<'_>) -> usize {
         let kind = split_kind(message.label).0;
-        self.kinds.iter().take_while(|known| **known != kind).count() % COLORS
+        self.kinds
+            .iter()
+            .take_while(|known| **known != kind)
+            .count()
+            % COLORS
     }
 
     /// Returns the first row, the top and the bottom of each stretch of rows that are `alike`.
-    fn stretches(&self, alike: impl Fn(&Row<'_>, &Row<'_>) -> bool) -> Vec<(&Row<'_>, usize, usize)> {
+    fn stretches(
+        &self,
+        alike: impl Fn(&Row<'_>, &Row<'_>) -> bool,
+    ) -> Vec<(&Row<'_>, usize, usize)> {
         let mut end = 0;
         let stretches = self.run.rows.chunk_by(|a, b| alike(a, b)).map(|rows| {
             let top = if end == 0 { 0 } else { y(end) };
@@ -173,7 +186,10 @@ impl Lanes<'_> {
 
     fn lost(&self, at: usize, message: &Message<'_>) -> Markup {
         let share = 1.0 - LOST_GAP / message.from.abs_diff(message.to).max(1) as f64;
-        let (color, x) = (self.color(message), self.between(message.from, message.to, share));
+        let (color, x) = (
+            self.color(message),
+            self.between(message.from, message.to, share),
+        );
         html! {
             line class={ "lost c" (color) } x1=(self.x(message.from)) y1=(departure(at, message)) x2=(x) y2=(y(at)) {}
             text.cross x=(x) y=(y(at) + 7) { "×" }
@@ -184,7 +200,11 @@ impl Lanes<'_> {
     /// Labels an event at `node`, opposite the arrow that comes `from` a node. Narrow screens move
     /// an `outer` label inwards.
     fn label(&self, at: usize, from: usize, node: usize, class: &str, text: &str) -> Markup {
-        let side = if from > node || node == 0 { "left" } else { "right" };
+        let side = if from > node || node == 0 {
+            "left"
+        } else {
+            "right"
+        };
         let is_outer = node == 0 || node >= self.run.nodes.len().saturating_sub(1);
         html! { text.(class).(side).outer[is_outer] x=(self.x(node)) y=(y(at)) { (caption(text)) } }
     }

@@ -17,7 +17,11 @@ const COST_RANGE: (f64, f64) = (1e-3, 1e15);
 
 /// Renders bars for one input size, or curves and a table for several.
 pub fn render(measurement: &Measurement) -> Markup {
-    let names = [tr!("plot-submission"), tr!("plot-limit"), tr!("plot-reference")];
+    let names = [
+        tr!("plot-submission"),
+        tr!("plot-limit"),
+        tr!("plot-reference"),
+    ];
     let fill = |series: usize| {
         let RGBColor(red, green, blue) = COLORS[series];
         format!("background:rgb({red},{green},{blue})")
@@ -79,7 +83,10 @@ fn costs(measurement: &Measurement, point: &MeasuredPoint) -> [f64; 3] {
     let first = measurement.points.first().unwrap_or(point);
     let limit = match measurement.unit.as_str() {
         "ratio" => point.reference * measurement.limit,
-        "exponent" => first.submission * (point.size as f64 / first.size.max(1) as f64).powf(measurement.limit),
+        "exponent" => {
+            first.submission
+                * (point.size as f64 / first.size.max(1) as f64).powf(measurement.limit)
+        }
         _ => measurement.limit,
     };
     [point.submission, limit, point.reference]
@@ -106,7 +113,10 @@ fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
             .margin(12)
             .x_label_area_size(40)
             .y_label_area_size(56)
-            .build_cartesian_2d(range(|point| point.0).log_scale(), range(|point| point.1).log_scale())?;
+            .build_cartesian_2d(
+                range(|point| point.0).log_scale(),
+                range(|point| point.1).log_scale(),
+            )?;
         chart
             .configure_mesh()
             .max_light_lines(0)
@@ -124,7 +134,11 @@ fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
             chart.draw_series([PathElement::new(curve.clone(), color.stroke_width(2))])?;
             // `report.css` dashes the limit. The dashes of plotters call `hypotf`, which needs glibc 2.35.
             if color != GREY {
-                chart.draw_series(curve.iter().map(|point| Circle::new(*point, 4, color.filled())))?;
+                chart.draw_series(
+                    curve
+                        .iter()
+                        .map(|point| Circle::new(*point, 4, color.filled())),
+                )?;
             }
         }
         area.present()?;

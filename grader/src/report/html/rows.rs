@@ -49,7 +49,10 @@ pub struct Snapshot<'d> {
 impl Snapshot<'_> {
     /// Returns the index of the group that contains `node`.
     pub fn group(&self, node: usize) -> usize {
-        self.groups.iter().take_while(|group| !group.contains(&node)).count()
+        self.groups
+            .iter()
+            .take_while(|group| !group.contains(&node))
+            .count()
     }
 }
 
@@ -154,7 +157,9 @@ impl<'d> Run<'d> {
             Event::State { node, ref text } => {
                 let row = self.last();
                 let before = row.after.states.insert(node, text);
-                if before.map_or(row.node == Some(node), |before| badge(before) != badge(text)) {
+                if before.map_or(row.node == Some(node), |before| {
+                    badge(before) != badge(text)
+                }) {
                     row.badges.extend(badge(text).map(|badge| (node, badge)));
                 }
             }
@@ -189,8 +194,13 @@ impl<'d> Run<'d> {
 
 /// Returns a short state in full, or else the role before its first comma or bracket, if short.
 fn badge(state: &str) -> Option<&str> {
-    let role = state.split_once([',', '[', '(', '{']).map(|(role, _)| role.trim());
-    let role = role.filter(|role| role.chars().all(|c| c.is_alphanumeric() || " -".contains(c)));
+    let role = state
+        .split_once([',', '[', '(', '{'])
+        .map(|(role, _)| role.trim());
+    let role = role.filter(|role| {
+        role.chars()
+            .all(|c| c.is_alphanumeric() || " -".contains(c))
+    });
     [Some(state), role]
         .into_iter()
         .flatten()

@@ -107,7 +107,10 @@ fn describe(run: &Run<'_>, row: &Row<'_>) -> String {
     });
     let sent: Vec<_> = row.sent.iter().map(|id| &run.messages[id]).collect();
     let broadcasts = sent.chunk_by(|a, b| a.label == b.label).map(|messages| {
-        let to: Vec<&str> = messages.iter().map(|message| run.name(message.to)).collect();
+        let to: Vec<&str> = messages
+            .iter()
+            .map(|message| run.name(message.to))
+            .collect();
         tr!(
             "diagram-sends",
             from = run.name(messages[0].from),
@@ -115,7 +118,11 @@ fn describe(run: &Run<'_>, row: &Row<'_>) -> String {
             to = to.join(", ")
         )
     });
-    event.into_iter().chain(broadcasts).collect::<Vec<_>>().join(" · ")
+    event
+        .into_iter()
+        .chain(broadcasts)
+        .collect::<Vec<_>>()
+        .join(" · ")
 }
 
 /// Formats a partition as `n1 n2 | n3`.
@@ -125,5 +132,8 @@ fn groups(run: &Run<'_>, snapshot: &Snapshot<'_>) -> String {
         groups[snapshot.group(node)].push(name.as_str());
     }
     let groups = groups.iter().filter(|group| !group.is_empty());
-    groups.map(|group| group.join(" ")).collect::<Vec<_>>().join(" | ")
+    groups
+        .map(|group| group.join(" "))
+        .collect::<Vec<_>>()
+        .join(" | ")
 }

@@ -35,9 +35,16 @@ fn a_reply_leaves_in_the_row_of_its_request() {
         vec![Event::Lose { id: 2 }],
     ]);
     let run = Run::new(&diagram, 10);
-    let rows: Vec<_> = run.rows.iter().map(|row| (row.node, row.violates)).collect();
+    let rows: Vec<_> = run
+        .rows
+        .iter()
+        .map(|row| (row.node, row.violates))
+        .collect();
     assert_eq!(rows, [(None, false), (Some(1), false), (None, true)]);
-    assert_eq!((run.messages[&2].row, run.messages[&2].in_flight), (1, false));
+    assert_eq!(
+        (run.messages[&2].row, run.messages[&2].in_flight),
+        (1, false)
+    );
 }
 
 #[test]
@@ -55,9 +62,15 @@ fn omitted_rows_keep_their_effects() {
 
 #[test]
 fn unknown_indices_are_tolerated_and_labels_escaped() {
-    let events = vec![Event::Lose { id: 9 }, send(1, 7, usize::MAX), Event::Deliver { id: 1 }];
+    let events = vec![
+        Event::Lose { id: 9 },
+        send(1, 7, usize::MAX),
+        Event::Deliver { id: 1 },
+    ];
     let html = space_time::render(&diagram(vec![events]), 10).into_string();
-    assert!(html.contains("? → ? &lt;i&gt;") && !html.contains("<i>") && !html.contains('\u{202e}'));
+    assert!(
+        html.contains("? → ? &lt;i&gt;") && !html.contains("<i>") && !html.contains('\u{202e}')
+    );
 }
 
 #[test]

@@ -12,7 +12,10 @@ use crate::report::escape;
 pub fn render(operations: &[Operation]) -> Markup {
     let mut operations: Vec<&Operation> = operations.iter().collect();
     operations.sort_by_key(|operation| operation.called_at);
-    let clients: BTreeSet<usize> = operations.iter().map(|operation| operation.client).collect();
+    let clients: BTreeSet<usize> = operations
+        .iter()
+        .map(|operation| operation.client)
+        .collect();
     let times = operations
         .iter()
         .flat_map(|operation| [Some(operation.called_at), operation.returned_at]);
@@ -40,7 +43,9 @@ pub fn render(operations: &[Operation]) -> Markup {
 
 fn operation_box(operation: &Operation, area: &str) -> Markup {
     let (class, mark, remark) = match &operation.placement {
-        Placement::Ordered { position, state } => ("ordered", position.to_string(), escape::line(state)),
+        Placement::Ordered { position, state } => {
+            ("ordered", position.to_string(), escape::line(state))
+        }
         Placement::Impossible => ("impossible", "×".to_owned(), tr!("timeline-impossible")),
         Placement::Unreached => ("unreached", String::new(), String::new()),
     };

@@ -9,7 +9,8 @@ use crate::report::class::{ClassPage, Student};
 /// Returns a scorecard with checks `hidden/c0` to `hidden/c19`, all passed but those in `open`.
 fn with_verdict(verdict: Verdict, open: &[usize]) -> Scorecard {
     let mut card = card();
-    card.exercises.retain(|exercise| exercise.state == State::Graded);
+    card.exercises
+        .retain(|exercise| exercise.state == State::Graded);
     card.exercises.truncate(1);
     let checks = &mut card.exercises[0].checks;
     let model = checks
@@ -19,7 +20,11 @@ fn with_verdict(verdict: Verdict, open: &[usize]) -> Scorecard {
     *checks = vec![model.clone(); 20];
     for (at, check) in checks.iter_mut().enumerate() {
         check.id = format!("hidden/c{at}").parse().expect("a check ID");
-        check.verdict = if open.contains(&at) { verdict } else { Verdict::Passed };
+        check.verdict = if open.contains(&at) {
+            verdict
+        } else {
+            Verdict::Passed
+        };
     }
     card.mark = Some(Points::rounded(100.0 - 5.0 * open.len() as f64));
     card
@@ -36,13 +41,18 @@ fn section(id: &str, class: &[(usize, Option<Scorecard>)]) -> String {
         (0..*count).for_each(|_| page.add(Student::default(), card.as_ref()));
     }
     let html = page.render("");
-    let (_, rest) = html.split_once(&format!("<section id=\"{id}\">")).expect("the section");
+    let (_, rest) = html
+        .split_once(&format!("<section id=\"{id}\">"))
+        .expect("the section");
     rest.split_once("</section>").expect("its end").0.to_owned()
 }
 
 #[test]
 fn students_without_a_mark_do_not_lower_the_mean() {
-    let html = section("marks", &[(1, failing(&[])), (1, failing(&[1, 2])), (5, None)]);
+    let html = section(
+        "marks",
+        &[(1, failing(&[])), (1, failing(&[1, 2])), (5, None)],
+    );
     for figure in [
         "No mark</dt><dd>5<",
         "Mean</dt><dd>95.0<",
@@ -62,7 +72,10 @@ fn a_check_is_suspect_only_if_strong_students_fail_it() {
         (20, failing(&[1, 2, 3, 4, 5, 6])),
     ];
     let html = section("suspects", &class);
-    assert!(html.contains("hidden/c0") && html.contains("8 of 20"), "{html}");
+    assert!(
+        html.contains("hidden/c0") && html.contains("8 of 20"),
+        "{html}"
+    );
     assert_eq!(html.matches("hidden/c").count(), 1, "{html}");
 }
 
@@ -82,7 +95,11 @@ fn inconclusive_checks_are_not_failures() {
 fn groups_share_all_failures_and_show_one_counterexample() {
     let html = section(
         "failures",
-        &[(2, failing(&[1])), (3, failing(&[1, 2])), (1, failing(&[3]))],
+        &[
+            (2, failing(&[1])),
+            (3, failing(&[1, 2])),
+            (1, failing(&[3])),
+        ],
     );
     let position = |text: &str| html.find(text).unwrap_or_else(|| panic!("{text}: {html}"));
     assert!(position("3 students") < position("2 students"));

@@ -30,12 +30,20 @@ fn gated(outcome: GateOutcome) -> Scorecard {
 
 #[test]
 fn unmet_gate_replaces_passed_in_every_format_and_language() {
-    for (language, passed) in [(Language::English, "passed (pass"), (Language::French, "validé")] {
+    for (language, passed) in [
+        (Language::English, "passed (pass"),
+        (Language::French, "validé"),
+    ] {
         for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
-            let text = |outcome| locale::with(language, || render(&gated(outcome), format)).replace('\\', "");
+            let text = |outcome| {
+                locale::with(language, || render(&gated(outcome), format)).replace('\\', "")
+            };
             assert!(text(GateOutcome::Met).contains(passed), "{format:?}");
             for text in [GateOutcome::Failed, GateOutcome::Undecided].map(text) {
-                assert!(text.contains("--fail-under 71.5") && !text.contains(passed), "{text}");
+                assert!(
+                    text.contains("--fail-under 71.5") && !text.contains(passed),
+                    "{text}"
+                );
             }
         }
     }
@@ -55,7 +63,10 @@ fn last_line_names_the_unmet_gate_at_any_width() {
         ),
     ] {
         let text = crate::report::render(&gated(outcome), Format::Terminal, &options);
-        assert!(text.ends_with(end) && text.contains("Gates met: --baseline"), "{text}");
+        assert!(
+            text.ends_with(end) && text.contains("Gates met: --baseline"),
+            "{text}"
+        );
     }
 }
 

@@ -8,7 +8,10 @@ use crate::report::{self, explain};
 
 #[test]
 fn the_summary_in_french() {
-    assert_snapshot!(locale::with(Language::French, || render(&card(), Format::Terminal)));
+    assert_snapshot!(locale::with(Language::French, || render(
+        &card(),
+        Format::Terminal
+    )));
 }
 
 #[test]
@@ -30,15 +33,20 @@ fn the_french_summary_fits_a_narrow_terminal() {
 #[test]
 fn every_format_but_json_is_translated() {
     let mut card = student();
-    card.exercises[0].title_translations = [(Language::French, "Horloge traduite".to_owned())].into();
+    card.exercises[0].title_translations =
+        [(Language::French, "Horloge traduite".to_owned())].into();
     for format in FORMATS {
-        let [english, french] = Language::ALL.map(|language| locale::with(language, || render(&card, format)));
+        let [english, french] =
+            Language::ALL.map(|language| locale::with(language, || render(&card, format)));
         if format == Format::Json {
             assert_eq!(english, french);
             continue;
         }
         for text in ["Note 23,16 à 23,96", "Horloge traduite"] {
-            assert!(french.contains(text) && !english.contains(text), "{text}: {french}");
+            assert!(
+                french.contains(text) && !english.contains(text),
+                "{text}: {french}"
+            );
         }
         for text in [
             "Mark",
@@ -67,7 +75,10 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
     {
         example.violation = "call:     f()\nexpected: one leader\nactual:   two".to_owned();
     }
-    let text = locale::with(Language::French, || explain(&card, None, None, &Options::default())).unwrap();
+    let text = locale::with(Language::French, || {
+        explain(&card, None, None, &Options::default())
+    })
+    .unwrap();
     assert!(
         text.contains("Indice : Relisez Lamport.\n  Notions du cours à revoir"),
         "{text}"

@@ -24,18 +24,32 @@ fn ten_github_errors_cover_every_exercise() {
     for count in [5, 30] {
         let card = many_failures(count);
         let text = render(&card, Format::Github);
-        let errors: Vec<&str> = text.lines().filter(|line| line.starts_with("::error")).collect();
+        let errors: Vec<&str> = text
+            .lines()
+            .filter(|line| line.starts_with("::error"))
+            .collect();
         assert_eq!(errors.len(), 10);
-        assert!(errors[..9].iter().all(|line| line.starts_with("::error file=")));
+        assert!(
+            errors[..9]
+                .iter()
+                .all(|line| line.starts_with("::error file="))
+        );
         for (index, exercise) in card.exercises.iter().enumerate() {
-            assert!(errors[index.min(9)].contains(exercise.id.as_str()), "{text}");
+            assert!(
+                errors[index.min(9)].contains(exercise.id.as_str()),
+                "{text}"
+            );
         }
     }
 }
 
 #[test]
 fn findings_that_cost_nothing_are_not_ci_errors() {
-    for kind in [FindingKind::Files, FindingKind::Policy, FindingKind::Warning] {
+    for kind in [
+        FindingKind::Files,
+        FindingKind::Policy,
+        FindingKind::Warning,
+    ] {
         let mut card = student();
         let mut finding = card.exercises[0].findings[0].clone();
         finding.kind = kind;
@@ -76,7 +90,10 @@ fn junit_has_reasons_in_element_text() {
 fn junit_names_do_not_depend_on_the_result_or_the_language() {
     let names = |card: &Scorecard| {
         let xml = render(card, Format::Junit);
-        assert_eq!(xml.matches("<skipped").count(), xml.matches(" name=\"notes\"").count());
+        assert_eq!(
+            xml.matches("<skipped").count(),
+            xml.matches(" name=\"notes\"").count()
+        );
         let names = xml.split(" name=\"").zip(xml.split(" name=\"").skip(1));
         let names = names.filter(|(before, _)| !before.ends_with("<property"));
         Vec::from_iter(names.map(|(_, rest)| rest.split('"').next().unwrap().to_owned()))
@@ -110,19 +127,33 @@ fn classroom50_scores_are_whole_bounded_and_add_up() {
         for (exercise, percentage) in card.exercises.iter_mut().zip(percentages) {
             exercise.set_percentage(Exact::decimal(percentage), None);
         }
-        card.mark = Some(Exact::mean(card.exercises.iter().map(|it| (it.exact.clone(), it.weight))).round());
+        card.mark = Some(
+            Exact::mean(
+                card.exercises
+                    .iter()
+                    .map(|it| (it.exact.clone(), it.weight)),
+            )
+            .round(),
+        );
         let options = Options {
             max_score: Some(Points::from_hundredths(maximum * 100)),
             ..Options::default()
         };
-        let result: Value = serde_json::from_str(&crate::report::render(&card, Format::Classroom50, &options)).unwrap();
+        let result: Value =
+            serde_json::from_str(&crate::report::render(&card, Format::Classroom50, &options))
+                .unwrap();
         let tests = result["tests"].as_array().unwrap();
-        let column = |key: &str| Vec::from_iter(tests.iter().map(|test| test[key].as_u64().unwrap()));
+        let column =
+            |key: &str| Vec::from_iter(tests.iter().map(|test| test[key].as_u64().unwrap()));
         assert_eq!(
             [&result["score"], &result["max-score"]],
             [total, maximum].map(Value::from).each_ref()
         );
-        assert_eq!(column("score"), [&scores[..], &[0]].concat(), "{percentages:?}");
+        assert_eq!(
+            column("score"),
+            [&scores[..], &[0]].concat(),
+            "{percentages:?}"
+        );
         assert_eq!(column("max-score").iter().sum::<u64>(), maximum);
     }
     (card.mark, card.incomplete, card.passed) = (None, true, false);
@@ -136,13 +167,19 @@ fn every_format_labels_the_automatic_part_and_shows_comments() {
     let criterion = &mut card.exercises[1].criteria[0];
     (criterion.manual, criterion.comment) = (true, format!("Well\nargued {}", super::HOSTILE));
     card.automatic_only = true;
-    for format in super::FORMATS.into_iter().filter(|format| *format != Format::Json) {
+    for format in super::FORMATS
+        .into_iter()
+        .filter(|format| *format != Format::Json)
+    {
         let text = render(&card, format);
         assert!(
             text.contains("Automatic part") && text.contains("Well argued"),
             "{text}"
         );
-        assert!(!text.contains("pass mark") && !text.contains('\u{1b}'), "{text}");
+        assert!(
+            !text.contains("pass mark") && !text.contains('\u{1b}'),
+            "{text}"
+        );
     }
 }
 
@@ -155,7 +192,9 @@ fn gradescope_tests_add_up_to_the_score_and_the_maximum() {
             max_score: Some(Points::from_hundredths(max)),
             ..Options::default()
         };
-        let results: Value = serde_json::from_str(&crate::report::render(&card, Format::Gradescope, &options)).unwrap();
+        let results: Value =
+            serde_json::from_str(&crate::report::render(&card, Format::Gradescope, &options))
+                .unwrap();
         let hundredths = |value: &Value| Points::rounded(value.as_f64().unwrap()).hundredths();
         let sum = |key: &str| {
             results["tests"]
@@ -166,7 +205,11 @@ fn gradescope_tests_add_up_to_the_score_and_the_maximum() {
                 .sum::<u64>()
         };
         assert_eq!(
-            (hundredths(&results["score"]), sum("score"), sum("max_score")),
+            (
+                hundredths(&results["score"]),
+                sum("score"),
+                sum("max_score")
+            ),
             (score, score, max)
         );
     }
@@ -175,7 +218,10 @@ fn gradescope_tests_add_up_to_the_score_and_the_maximum() {
 #[test]
 fn gradescope_hides_the_total_of_an_incomplete_or_provisional_grading() {
     let mut card = student();
-    assert!(card.provisional && render(&card, Format::Gradescope).contains("\"visibility\": \"hidden\""));
+    assert!(
+        card.provisional
+            && render(&card, Format::Gradescope).contains("\"visibility\": \"hidden\"")
+    );
     card.provisional = false;
     assert!(!render(&card, Format::Gradescope).contains("\"visibility\""));
     (card.mark, card.incomplete, card.exercises[4].state) = (None, true, State::Unfinished);

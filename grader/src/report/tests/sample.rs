@@ -75,7 +75,12 @@ fn rubric(exercise: &str) -> Rubric {
             "hidden/merge_learns",
         ],
     );
-    let cost = criterion("cost", "Coût", 10.0, &["budget/merge-time", "budget/compare-growth"]);
+    let cost = criterion(
+        "cost",
+        "Coût",
+        10.0,
+        &["budget/merge-time", "budget/compare-growth"],
+    );
     let criteria = vec![
         criterion("counters", "Compteurs", 15.0, &["spec/test_tick"]),
         merge,
@@ -113,7 +118,10 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
     let requirement = |id: &str, text: &str, concepts: &[&str]| Requirement {
         id: id.to_owned(),
         text: text.into(),
-        concepts: concepts.iter().map(|concept| (*concept).to_owned()).collect(),
+        concepts: concepts
+            .iter()
+            .map(|concept| (*concept).to_owned())
+            .collect(),
         ..Requirement::default()
     };
     let merge = "`merge` prend le maximum composante par composante, y compris pour les nœuds que seule l'horloge reçue connaît, puis ajoute 1 au compteur du nœud local.";
@@ -133,7 +141,11 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         requirements: vec![
             requirement("R1", "`tick` ajoute 1.", &["5.4.4.h"]),
             requirement("R2", merge, &["5.4.4.i", "5.4.4.l"]),
-            requirement("R3", "`known_nodes` rend chaque nœud une seule fois.", &["5.4.4.k"]),
+            requirement(
+                "R3",
+                "`known_nodes` rend chaque nœud une seule fois.",
+                &["5.4.4.k"],
+            ),
             requirement("R4", "`merge` coûte un temps linéaire.", &["5.4.4.k"]),
         ],
         core: Vec::new(),
@@ -195,7 +207,9 @@ fn long_counterexample() -> Counterexample {
     ];
     Counterexample {
         steps,
-        violation: format!("call:     c0.known_nodes()\nexpected: 12 nodes\nactual:   a node is missing {HOSTILE}"),
+        violation: format!(
+            "call:     c0.known_nodes()\nexpected: 12 nodes\nactual:   a node is missing {HOSTILE}"
+        ),
         found_after: 41,
         diagram: None,
         script: None,
@@ -267,9 +281,18 @@ fn graded() -> RunResults {
         ),
         CheckRecord {
             resource: Some(Resource::Memory),
-            ..record("hidden/threads", Verdict::Exhausted, "used more than 512 MiB")
+            ..record(
+                "hidden/threads",
+                Verdict::Exhausted,
+                "used more than 512 MiB",
+            )
         },
-        measured("budget/merge-time", Verdict::Failed, "ratio", [5.21456, 4.9, 5.6, 4.0]),
+        measured(
+            "budget/merge-time",
+            Verdict::Failed,
+            "ratio",
+            [5.21456, 4.9, 5.6, 4.0],
+        ),
         measured(
             "budget/compare-growth",
             Verdict::Inconclusive,
@@ -278,8 +301,18 @@ fn graded() -> RunResults {
         ),
     ];
     let findings = vec![
-        finding(FindingKind::Warning, "unused_variables", 3, "unused variable: `x`"),
-        finding(FindingKind::Warning, "dead_code", 9, "function `f` is never used"),
+        finding(
+            FindingKind::Warning,
+            "unused_variables",
+            3,
+            "unused variable: `x`",
+        ),
+        finding(
+            FindingKind::Warning,
+            "dead_code",
+            9,
+            "function `f` is never used",
+        ),
         finding(FindingKind::Warning, "dead_code", 12, HOSTILE),
         finding(
             FindingKind::MissingDocs,
@@ -326,7 +359,9 @@ fn refused() -> RunResults {
 /// Returns a scorecard with passed, failed, unbuilt, refused and missing exercises.
 pub fn card() -> Scorecard {
     let checks = CHECKS.map(|(check, requirement, summary)| CheckInfo {
-        command: check.strip_prefix("spec/").map(|name| format!("cargo test {name}")),
+        command: check
+            .strip_prefix("spec/")
+            .map(|name| format!("cargo test {name}")),
         ..CheckInfo::new(id(check), vec![requirement.to_owned()], summary.to_owned())
     });
     let passed = RunResults::Graded {
@@ -384,7 +419,8 @@ fn rules() -> CourseRules {
     };
     CourseRules {
         pass_mark: number(50.0),
-        letters: Letters::new(vec![letter("A", 90.0), letter("E", 50.0), letter("F", 0.0)]).expect("a scale"),
+        letters: Letters::new(vec![letter("A", 90.0), letter("E", 50.0), letter("F", 0.0)])
+            .expect("a scale"),
         late,
         weights: BTreeMap::new(),
         concepts: [

@@ -13,7 +13,10 @@ use crate::score::{self, gates};
 
 /// Scores an exercise whose hidden check is critical, with a cap of 49.98.
 fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
-    let mut subject = subject("ex00", vec![criterion("all", 100.0, &["spec/a", "hidden/secret"])]);
+    let mut subject = subject(
+        "ex00",
+        vec![criterion("all", 100.0, &["spec/a", "hidden/secret"])],
+    );
     subject.rubric = subject.rubric.with_critical(Critical {
         checks: [check_id("hidden/secret")].into(),
         cap: points(49.98),
@@ -55,7 +58,10 @@ fn marks_are_shown_and_judged_on_the_scale() {
         assert!(!text.contains("/ 100"), "{text}");
     }
     assert_eq!(gradescope(&card, None)["score"], 10.0);
-    assert_eq!(gradescope(&card, Some(Points::FULL))["tests"][0]["score"], 50.0);
+    assert_eq!(
+        gradescope(&card, Some(Points::FULL))["tests"][0]["score"],
+        50.0
+    );
     for gate in [gates::fail_under, gates::fail_under_each] {
         let outcomes = [50.0, 50.05].map(|percent| gate(&card, percent).outcome);
         assert_eq!(outcomes, [GateOutcome::Met, GateOutcome::Failed]);
@@ -78,11 +84,14 @@ fn withheld_results_change_no_report_until_the_grace_period_ends() {
         ..CourseRules::default()
     };
     (rules.late.due, rules.late.grace_minutes) = ("2027-01-31T12:00Z".parse().ok(), 30);
-    let cards = |now| [Verdict::Passed, Verdict::Failed, Verdict::Inconclusive].map(|it| card(&rules, it, now));
+    let cards = |now| {
+        [Verdict::Passed, Verdict::Failed, Verdict::Inconclusive].map(|it| card(&rules, it, now))
+    };
     let (before, after) = ("2027-01-31T12:30:00Z", "2027-01-31T12:30:01Z");
     for (now, is_withheld) in [(before, true), (after, false)] {
         for format in FORMATS {
-            let [passed, failed, open] = cards(now).map(|card| render(&card.for_audience(Audience::Student), format));
+            let [passed, failed, open] =
+                cards(now).map(|card| render(&card.for_audience(Audience::Student), format));
             assert_eq!(passed == failed && failed == open, is_withheld, "{failed}");
             assert_eq!(failed.contains("withheld"), is_withheld, "{failed}");
             assert_eq!(failed.contains("secret"), !is_withheld, "{failed}");

@@ -47,7 +47,10 @@ fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
         text.ends_with("Mark 40.00 to 100.00 / 100, undecided (pass mark 50), provisional\n"),
         "{text}"
     );
-    assert!(text.contains("if this inconclusive critical check fails"), "{text}");
+    assert!(
+        text.contains("if this inconclusive critical check fails"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -110,7 +113,10 @@ fn a_preview_is_not_called_incomplete() {
 fn part_of_a_name_suggests_the_check() {
     let error = explain(&student(), None, Some("learns"), &Options::default()).unwrap_err();
     let text = error.to_string();
-    assert!(text.contains("did you mean `hidden/merge_learns`"), "{text}");
+    assert!(
+        text.contains("did you mean `hidden/merge_learns`"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -144,7 +150,11 @@ fn every_report_explains_a_cap() {
         .into_iter()
         .chain([explain(&card, None, None, &Options::default()).unwrap()])
     {
-        let words = text.replace('\\', "").split_whitespace().collect::<Vec<_>>().join(" ");
+        let words = text
+            .replace('\\', "")
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ");
         let expected = "Capped at 60 (91 points uncapped) because 1 critical check did not pass: hidden/threads";
         assert!(words.contains(expected), "{text}");
     }
@@ -158,7 +168,13 @@ fn explain_starts_with_the_critical_failure() {
         (check.verdict, check.detail) = (Verdict::Failed, check.id.to_string());
     }
     exercise.checks[6].critical = true;
-    let text = explain(&card, Some(&card.exercises[1].id), None, &Options::default()).unwrap();
+    let text = explain(
+        &card,
+        Some(&card.exercises[1].id),
+        None,
+        &Options::default(),
+    )
+    .unwrap();
     let first = text.lines().find(|line| line.contains('✗')).unwrap();
     assert!(first.contains("hidden/threads failed (critical)"), "{text}");
 }
@@ -170,9 +186,18 @@ fn explain_counts_most_undocumented_items() {
     let is_undocumented = |finding: &&Finding| finding.kind == FindingKind::MissingDocs;
     let finding = findings.iter().find(is_undocumented).unwrap().clone();
     findings.extend(vec![finding; 199]);
-    let text = explain(&card, Some(&card.exercises[0].id), None, &Options::default()).unwrap();
+    let text = explain(
+        &card,
+        Some(&card.exercises[0].id),
+        None,
+        &Options::default(),
+    )
+    .unwrap();
     assert_eq!(text.matches("missing documentation").count(), 3, "{text}");
-    assert!(text.contains("and 197 more without documentation"), "{text}");
+    assert!(
+        text.contains("and 197 more without documentation"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -188,7 +213,13 @@ fn an_assertion_keeps_its_lines_and_precedes_the_checks_with_the_same_cause() {
         "{summary}"
     );
     assert!(render(&card, Format::Markdown).contains("\n  left: 1\n right: 2\n"));
-    let details = explain(&card, Some(&card.exercises[1].id), None, &Options::default()).unwrap();
+    let details = explain(
+        &card,
+        Some(&card.exercises[1].id),
+        None,
+        &Options::default(),
+    )
+    .unwrap();
     let (reason, others) = details.split_once("Same cause").unwrap();
     assert!(
         reason.contains("right: 2") && others.contains("and 5 more"),

@@ -33,18 +33,27 @@ impl Execution {
     pub fn new(outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
         let (mut reply, mut hang) = (None, None);
         match outcome.termination {
-            Termination::Exited(status) => reply = Reply::authenticate(&outcome.channel, status, token),
+            Termination::Exited(status) => {
+                reply = Reply::authenticate(&outcome.channel, status, token)
+            }
             Termination::Stalled => hang = detected,
             Termination::TimedOut(Clock::Cpu) => hang = Some(Hang::Busy),
             Termination::TimedOut(Clock::Wall) => hang = Some(Hang::Idle),
             _ => {}
         }
-        Self { outcome, reply, hang }
+        Self {
+            outcome,
+            reply,
+            hang,
+        }
     }
 
     /// Returns the cost of a passed check. The CPU time excludes process startup.
     pub(super) fn cost(&self) -> Option<Cost> {
-        let reply = self.reply.as_ref().filter(|reply| reply.result == TestResult::Passed)?;
+        let reply = self
+            .reply
+            .as_ref()
+            .filter(|reply| reply.result == TestResult::Passed)?;
         Some(Cost {
             cpu: Duration::from_micros(reply.cpu_us),
             wall: self.outcome.wall,
@@ -68,7 +77,9 @@ impl Execution {
     /// Returns the output of a replay, where both streams are merged, without libtest's own lines.
     pub(super) fn printed(&self) -> String {
         let merged = String::from_utf8_lossy(&self.outcome.stderr);
-        let rest = merged.split_once(" ... ").map_or(&*merged, |(_, rest)| rest);
+        let rest = merged
+            .split_once(" ... ")
+            .map_or(&*merged, |(_, rest)| rest);
         let end = ["FAILED\n\nfailures:", "ok\n\ntest result:"]
             .iter()
             .find_map(|end| rest.rfind(end));
@@ -77,7 +88,10 @@ impl Execution {
 
     fn verdict(&self) -> (Verdict, String) {
         if let Some(hang) = self.hang {
-            return (Verdict::TimedOut, format!("the test did not finish: {hang}"));
+            return (
+                Verdict::TimedOut,
+                format!("the test did not finish: {hang}"),
+            );
         }
         let Some(reply) = &self.reply else {
             return self.describe_crash();
@@ -90,7 +104,10 @@ impl Execution {
         let is_placeholder = PLACEHOLDERS.iter().any(|start| message.starts_with(start));
         match reply.result {
             // The message has the time taken, which varies.
-            _ if self.is_overdue() => (Verdict::TimedOut, "the test exceeded its own `#[timeout]`".to_owned()),
+            _ if self.is_overdue() => (
+                Verdict::TimedOut,
+                "the test exceeded its own `#[timeout]`".to_owned(),
+            ),
             TestResult::Passed if is_placeholder && self.should_panic() => (
                 Verdict::Failed,
                 format!("a placeholder is not the expected panic: {panic}"),
@@ -105,10 +122,14 @@ impl Execution {
     pub(super) fn is_overdue(&self) -> bool {
         self.reply.as_ref().is_some_and(
             |Reply {
-                 result, place, message, ..
+                 result,
+                 place,
+                 message,
+                 ..
              }| {
-                let is_rstest =
-                    place.contains("rstest") && message.starts_with("Timeout ") && message.ends_with(" expired");
+                let is_rstest = place.contains("rstest")
+                    && message.starts_with("Timeout ")
+                    && message.ends_with(" expired");
                 let is_ntest = message.starts_with("timeout: the function call took ");
                 (is_rstest || is_ntest) && (*result == TestResult::Failed || self.should_panic())
             },
@@ -151,11 +172,16 @@ impl Execution {
     }
 
     fn describe_crash(&self) -> (Verdict, String) {
-        let overflowed = || String::from_utf8_lossy(&self.outcome.stderr).contains("overflowed its stack");
+        let overflowed =
+            || String::from_utf8_lossy(&self.outcome.stderr).contains("overflowed its stack");
         let detail = match self.outcome.termination {
-            exhausted @ Termination::Exhausted(_) => return (Verdict::Exhausted, format!("the test {exhausted}")),
+            exhausted @ Termination::Exhausted(_) => {
+                return (Verdict::Exhausted, format!("the test {exhausted}"));
+            }
             Termination::Exited(0) => "the process exited before the test finished".to_owned(),
-            Termination::Signalled(SIGABRT) if overflowed() => judge::Termination::StackOverflow.to_string(),
+            Termination::Signalled(SIGABRT) if overflowed() => {
+                judge::Termination::StackOverflow.to_string()
+            }
             Termination::Signalled(signal) => judge::Termination::Killed(signal).to_string(),
             other => format!("the process {other}"),
         };
@@ -174,7 +200,12 @@ mod tests {
 
     const TOKEN: u64 = 0x1234_5678_9abc_def0;
 
-    fn verdict(termination: Termination, reply: &str, stdout: &str, stderr: &str) -> (Verdict, String) {
+    fn verdict(
+        termination: Termination,
+        reply: &str,
+        stdout: &str,
+        stderr: &str,
+    ) -> (Verdict, String) {
         let outcome = Outcome {
             stdout: stdout.into(),
             stderr: stderr.into(),
@@ -187,7 +218,12 @@ mod tests {
     #[test]
     fn output_and_status_alone_are_no_pass() {
         for status in [0, status(TOKEN, true)] {
-            let (verdict, _) = verdict(Termination::Exited(status), "", "test result: ok. 1 passed", "");
+            let (verdict, _) = verdict(
+                Termination::Exited(status),
+                "",
+                "test result: ok. 1 passed",
+                "",
+            );
             assert_eq!(verdict, Verdict::Crashed);
         }
     }
@@ -195,12 +231,23 @@ mod tests {
     #[test]
     fn a_placeholder_does_not_satisfy_should_panic() {
         let passed = Termination::Exited(status(TOKEN, true));
-        let of = |message, stdout| verdict(passed, &format!("TOKEN passed 0\nsrc/lib.rs:1\n{message}"), stdout, "").0;
+        let of = |message, stdout| {
+            verdict(
+                passed,
+                &format!("TOKEN passed 0\nsrc/lib.rs:1\n{message}"),
+                stdout,
+                "",
+            )
+            .0
+        };
         assert_eq!(
             of("not yet implemented", "test a - should panic ... ok"),
             Verdict::Failed
         );
-        assert_eq!(of("the list is empty", "test a - should panic ... ok"), Verdict::Passed);
+        assert_eq!(
+            of("the list is empty", "test a - should panic ... ok"),
+            Verdict::Passed
+        );
         assert_eq!(
             of("not yet implemented", "test a ... b - should panic ... "),
             Verdict::Passed
@@ -219,7 +266,10 @@ mod tests {
                 "tests/a.rs:1\ntimeout: the function call took 6 ms. Max time 5 ms",
                 Verdict::TimedOut,
             ),
-            ("tests/a.rs:1\nTest failed: not yet implemented.", Verdict::Failed),
+            (
+                "tests/a.rs:1\nTest failed: not yet implemented.",
+                Verdict::Failed,
+            ),
             ("src/lib.rs:1\nTimeout 5ms expired", Verdict::Passed),
         ] {
             let (passed, reply) = (
@@ -248,7 +298,12 @@ mod tests {
 
     #[test]
     fn a_hang_after_the_reply_is_a_timeout() {
-        let (late, _) = verdict(Termination::TimedOut(Clock::Wall), "TOKEN passed 0\n\n", "", "");
+        let (late, _) = verdict(
+            Termination::TimedOut(Clock::Wall),
+            "TOKEN passed 0\n\n",
+            "",
+            "",
+        );
         assert_eq!(late, Verdict::TimedOut);
     }
 }

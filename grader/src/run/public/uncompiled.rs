@@ -24,20 +24,28 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
     if suite.optional_fields || !suite.tests.iter().all(|test| has_passed(&test.id)) {
         return;
     }
-    let graded = |index| suite.tests.iter().filter(move |test| test.program == Some(index));
+    let graded = |index| {
+        suite
+            .tests
+            .iter()
+            .filter(move |test| test.program == Some(index))
+    };
     let listed = &suite.listing.programs;
     let has_ungraded = |index: usize| listed[index].tests.len() > graded(index).count();
     for (index, program) in &tests.programs {
         // Other errors may belong to an ignored test, which costs nothing. A file without tests may
         // hold the helpers of any program.
-        let is_excused =
-            has_ungraded(*index) || (listed[*index].tests.is_empty() && (0..listed.len()).any(has_ungraded));
+        let is_excused = has_ungraded(*index)
+            || (listed[*index].tests.is_empty() && (0..listed.len()).any(has_ungraded));
         let error = match program {
             Err(message) => Some(message.clone()),
             Ok(program) => {
                 let assertion = program.lost.parts.iter().find(|part| part.is_assertion);
                 let first = program.lost.first.as_ref().filter(|_| !is_excused);
-                assertion.map(|part| &part.loss).or(first).map(ToString::to_string)
+                assertion
+                    .map(|part| &part.loss)
+                    .or(first)
+                    .map(ToString::to_string)
             }
         };
         if let Some(error) = error
@@ -48,7 +56,9 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
             check.verdict = Verdict::NotCompiled;
             check.detail = match suite.is_secret(&listed[*index]) {
                 true => WITHHELD.to_owned(),
-                false => format!("`cargo test` fails, because code outside the tests does not compile: {error}"),
+                false => format!(
+                    "`cargo test` fails, because code outside the tests does not compile: {error}"
+                ),
             };
             return;
         }

@@ -28,10 +28,22 @@ fn graded(except: &[(&str, Verdict)]) -> Scorecard {
 
 #[test]
 fn thresholds_are_undecided_only_inside_the_range_of_the_mark() {
-    let card = graded(&[("spec/b", Verdict::Failed), ("spec/c", Verdict::Inconclusive)]);
-    for (threshold, outcome) in [(50.0, Met), (50.01, Undecided), (75.0, Undecided), (75.01, Failed)] {
+    let card = graded(&[
+        ("spec/b", Verdict::Failed),
+        ("spec/c", Verdict::Inconclusive),
+    ]);
+    for (threshold, outcome) in [
+        (50.0, Met),
+        (50.01, Undecided),
+        (75.0, Undecided),
+        (75.01, Failed),
+    ] {
         assert_eq!(fail_under(&card, threshold).outcome, outcome, "{threshold}");
-        assert_eq!(fail_under_each(&card, threshold).outcome, outcome, "{threshold}");
+        assert_eq!(
+            fail_under_each(&card, threshold).outcome,
+            outcome,
+            "{threshold}"
+        );
     }
 }
 
@@ -44,7 +56,10 @@ fn critical_gate_does_not_depend_on_the_cap() {
     assert_eq!(outcome(below_cap), Failed);
     assert_eq!(outcome(graded(&[("spec/b", Verdict::Failed)])), Met);
     assert_eq!(outcome(graded(&[("spec/a", Verdict::NotCompiled)])), Failed);
-    assert_eq!(outcome(graded(&[("spec/a", Verdict::Inconclusive)])), Undecided);
+    assert_eq!(
+        outcome(graded(&[("spec/a", Verdict::Inconclusive)])),
+        Undecided
+    );
     assert_eq!(outcome(card(&[subject.with(RunResults::Missing)])), Failed);
 }
 
@@ -56,7 +71,10 @@ fn critical_gate_ignores_voided_checks() {
         .void([(check_id("spec/a"), "Unfair".into())].into())
         .unwrap();
     let card = card(&[subject.with(RunResults::Missing)]);
-    assert_eq!(fail_on_critical(&card, |_| &subject.rubric).outcome, NotApplicable);
+    assert_eq!(
+        fail_on_critical(&card, |_| &subject.rubric).outcome,
+        NotApplicable
+    );
 }
 
 #[test]

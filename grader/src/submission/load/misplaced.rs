@@ -40,15 +40,26 @@ impl<'a> Search<'a> {
     /// Reads the Rust files that belong to no exercise.
     pub(super) fn new(layout: &Layout, limits: &'a LoadLimits) -> Self {
         let files = layout.unassigned.iter().flat_map(|folder| {
-            let files = read_files(&folder.path, 1, limits).filter(|(path, _)| archive::stem(path).is_none());
-            files.map(|(path, text)| (Path::new(&folder.name).join(path).display().to_string(), text))
+            let files = read_files(&folder.path, 1, limits)
+                .filter(|(path, _)| archive::stem(path).is_none());
+            files.map(|(path, text)| {
+                (
+                    Path::new(&folder.name).join(path).display().to_string(),
+                    text,
+                )
+            })
         });
         let outside = files.take(limits.files).collect();
         Self { outside, limits }
     }
 
     /// Adds a finding to the `outcome` of reading `folder` for each file that may hold the work.
-    pub(super) fn annotate(&self, mut outcome: LoadOutcome, folder: &Folder, exercise: &Exercise) -> LoadOutcome {
+    pub(super) fn annotate(
+        &self,
+        mut outcome: LoadOutcome,
+        folder: &Folder,
+        exercise: &Exercise,
+    ) -> LoadOutcome {
         let LoadOutcome::Received(sources) = &mut outcome else {
             return outcome;
         };
@@ -56,16 +67,22 @@ impl<'a> Search<'a> {
             return outcome;
         };
         let graded = find_modules(sources, &entry, exercise);
-        let inside = read_files(&folder.path, self.limits.depth, self.limits).take(self.limits.files);
+        let inside =
+            read_files(&folder.path, self.limits.depth, self.limits).take(self.limits.files);
         let outside = self.outside.iter().filter(|_| folder.depth > 0);
         let outside = outside.map(|(path, text)| ("../".repeat(folder.depth) + path, text.clone()));
         let unused = inside.chain(outside).filter(|(path, text)| {
-            let is_copy = archive::stem(path).is_none() && graded.values().any(|other| other == text);
+            let is_copy =
+                archive::stem(path).is_none() && graded.values().any(|other| other == text);
             !is_copy && !graded.contains_key(path) && !sources.assets.contains_key(path)
         });
         let notes = unused.filter_map(|(path, text)| {
             let original = find_original(&path, &text, &graded, &entry)?;
-            let message = msg!("files-misplaced-entry", path = path.as_str(), entry = original);
+            let message = msg!(
+                "files-misplaced-entry",
+                path = path.as_str(),
+                entry = original
+            );
             Some(note(MISPLACED_ENTRY, &path, message))
         });
         let notes: Vec<_> = notes.take(MAX_REPORTED).collect();
@@ -76,7 +93,9 @@ impl<'a> Search<'a> {
 
 /// Returns the graded file of which the file at `path` may be another version.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
-    let is_named_like_entry = entry.to_lowercase().ends_with(&format!("/{}", path.to_lowercase()));
+    let is_named_like_entry = entry
+        .to_lowercase()
+        .ends_with(&format!("/{}", path.to_lowercase()));
     if !path.contains('/') && (is_named_like_entry || archive::stem(path).is_some()) {
         return Some(entry);
     }
@@ -91,7 +110,8 @@ fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) 
 /// Returns the names of the functions, types and traits that unindented `lines` define.
 fn list_items<'a>(lines: impl Iterator<Item = &'a str>) -> BTreeSet<&'a str> {
     let name = |line: &'a str| {
-        let is_qualifier = |word: &&str| ["pub", "crate", "const", "async", "unsafe"].contains(word);
+        let is_qualifier =
+            |word: &&str| ["pub", "crate", "const", "async", "unsafe"].contains(word);
         let mut words = words(line).skip_while(is_qualifier);
         let is_item = ["fn", "struct", "enum", "trait"].contains(&words.next()?);
         words
@@ -133,13 +153,22 @@ fn find_modules(sources: &Sources, entry: &str, exercise: &Exercise) -> Files {
 }
 
 /// Returns the archives and readable Rust files at most `depth` levels below `folder`, in order.
-fn read_files(folder: &Path, depth: usize, limits: &LoadLimits) -> impl Iterator<Item = (String, String)> {
+fn read_files(
+    folder: &Path,
+    depth: usize,
+    limits: &LoadLimits,
+) -> impl Iterator<Item = (String, String)> {
     let is_searched = |entry: &DirEntry| {
         let name = entry.file_name().to_string_lossy();
         entry.depth() == 0 || !(name.starts_with('.') || OTHER_TARGETS.contains(&&*name))
     };
-    let walk = WalkDir::new(folder).follow_root_links(false).max_depth(depth);
-    let entries = walk.sort_by_file_name().into_iter().filter_entry(is_searched);
+    let walk = WalkDir::new(folder)
+        .follow_root_links(false)
+        .max_depth(depth);
+    let entries = walk
+        .sort_by_file_name()
+        .into_iter()
+        .filter_entry(is_searched);
     let files = entries
         .take(MAX_ENTRIES)
         .flatten()
@@ -151,7 +180,9 @@ fn read_files(folder: &Path, depth: usize, limits: &LoadLimits) -> impl Iterator
             return Some((path.to_owned(), String::new()));
         }
         let name = entry.file_name().to_str()?.to_lowercase();
-        name.split('.').skip(1).find(|extension| *extension == "rs")?;
+        name.split('.')
+            .skip(1)
+            .find(|extension| *extension == "rs")?;
         let bytes = read_inside(&folder.canonicalize().ok()?, path, limits.file_bytes).ok()?;
         let text = String::from_utf8_lossy(&bytes);
         Some((

@@ -66,7 +66,11 @@ const WORKSPACE_LEVELS: usize = 3;
 /// # Errors
 ///
 /// Fails if the host cannot read one of them.
-pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) -> Result<LoadOutcome, LoadError> {
+pub(super) fn exercise(
+    folder: &Path,
+    exercise: &Exercise,
+    limits: &LoadLimits,
+) -> Result<LoadOutcome, LoadError> {
     if folder.is_symlink() {
         let message = msg!("files-linked-folder");
         return Ok(LoadOutcome::Malformed(vec![note("symlink", "", message)]));
@@ -84,12 +88,18 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) 
     reader.load_manifests();
     if !exercise.generated && folder.join("build.rs").exists() {
         let message = msg!("files-build-script");
-        reader.sources.findings.push(note("build-script", "build.rs", message));
+        reader
+            .sources
+            .findings
+            .push(note("build-script", "build.rs", message));
     }
     let manifest = Manifest::read(&reader.sources);
     let candidates = manifest.entry_candidates(&exercise.entry);
     for path in &candidates {
-        if reader.observe(path, folder.join(path).symlink_metadata()).is_ok() {
+        if reader
+            .observe(path, folder.join(path).symlink_metadata())
+            .is_ok()
+        {
             reader.load(path);
         }
     }
@@ -101,7 +111,9 @@ pub(super) fn exercise(folder: &Path, exercise: &Exercise, limits: &LoadLimits) 
             reader.load_named_files(&entry);
             LoadOutcome::Received(reader.sources)
         }
-        None => LoadOutcome::Malformed(vec![reader.explain_missing_entry(&candidates, &exercise.entry)]),
+        None => LoadOutcome::Malformed(vec![
+            reader.explain_missing_entry(&candidates, &exercise.entry),
+        ]),
     };
     reader.fault.into_inner().map_or(Ok(outcome), Err)
 }
@@ -137,22 +149,28 @@ impl Reader<'_> {
 
     fn load_manifests(&mut self) {
         let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-        let read = |folder: &Path| read_inside(folder, manifest::FILE, self.limits.file_bytes).map(text);
+        let read =
+            |folder: &Path| read_inside(folder, manifest::FILE, self.limits.file_bytes).map(text);
         match self.observe(manifest::FILE, read(&self.folder)) {
             Ok(own) => {
                 let parents = self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS);
-                let mut manifests =
-                    parents.filter_map(|parent| Some((self.folder.strip_prefix(parent).ok()?, read(parent).ok()?)));
+                let mut manifests = parents.filter_map(|parent| {
+                    Some((self.folder.strip_prefix(parent).ok()?, read(parent).ok()?))
+                });
                 self.sources.workspace = manifests
                     .find(|(_, text)| manifest::is_workspace(text))
-                    .filter(|(member, text)| manifest::inherits(&own) || manifest::sets_profile_of(text, member))
+                    .filter(|(member, text)| {
+                        manifest::inherits(&own) || manifest::sets_profile_of(text, member)
+                    })
                     .map(|(_, text)| text);
                 self.sources.manifest = Some(own);
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => {
                 let message = msg!("files-ignored-manifest", reason = describe(error));
-                self.sources.findings.push(note("unreadable", manifest::FILE, message));
+                self.sources
+                    .findings
+                    .push(note("unreadable", manifest::FILE, message));
             }
         }
     }
@@ -182,7 +200,11 @@ impl Reader<'_> {
     fn is_named(&self, path: &str, is_dir: bool) -> bool {
         let name = path.rsplit('/').next().unwrap_or(path);
         let may_be_module = (is_dir || name.ends_with(".rs")) && !name.starts_with('.');
-        let known = if may_be_module { &self.words } else { &self.quoted_words };
+        let known = if may_be_module {
+            &self.words
+        } else {
+            &self.quoted_words
+        };
         path != "target" && words(name.trim_end_matches(".rs")).all(|word| known.contains(word))
     }
 
@@ -190,12 +212,24 @@ impl Reader<'_> {
     fn list(&mut self, folder: &str) -> Vec<(String, bool)> {
         let entries = self.observe(folder, fs::read_dir(self.folder.join(folder)));
         let mut paths = Vec::new();
-        for entry in entries.into_iter().flatten().take(MAX_ENTRIES - self.entries) {
-            let Ok(entry) = self.observe(folder, entry) else { break };
+        for entry in entries
+            .into_iter()
+            .flatten()
+            .take(MAX_ENTRIES - self.entries)
+        {
+            let Ok(entry) = self.observe(folder, entry) else {
+                break;
+            };
             self.entries += 1;
             let path = Path::new(folder).join(entry.file_name());
-            if let Some(path) = path.to_str().filter(|path| !path.contains(char::is_control)) {
-                paths.push((path.to_owned(), entry.file_type().is_ok_and(|kind| kind.is_dir())));
+            if let Some(path) = path
+                .to_str()
+                .filter(|path| !path.contains(char::is_control))
+            {
+                paths.push((
+                    path.to_owned(),
+                    entry.file_type().is_ok_and(|kind| kind.is_dir()),
+                ));
             }
         }
         paths.sort();
@@ -227,7 +261,9 @@ impl Reader<'_> {
         if let Err(error) = self.try_load(path)
             && self.sources.skipped.len() < self.limits.files
         {
-            self.sources.skipped.insert(path.to_owned(), describe(error));
+            self.sources
+                .skipped
+                .insert(path.to_owned(), describe(error));
         }
     }
 
@@ -253,11 +289,14 @@ impl Reader<'_> {
             return Ok(());
         }
         let text = str::from_utf8(&bytes).map_err(|error| {
-            let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
+            let line = bytes[..error.valid_up_to()]
+                .split(|byte| *byte == b'\n')
+                .count();
             io::Error::other(msg!("files-encoding", line = line.to_string()))
         })?;
         let quoted = text.lines().filter(|line| line.contains('"'));
-        self.quoted_words.extend(quoted.flat_map(words).map(str::to_owned));
+        self.quoted_words
+            .extend(quoted.flat_map(words).map(str::to_owned));
         self.words.extend(words(text).map(str::to_owned));
         let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
         self.sources.files.insert(path.to_owned(), text);
@@ -310,7 +349,10 @@ pub(super) fn read_inside(folder: &Path, path: &str, limit: u64) -> io::Result<V
     }
     // Without O_NONBLOCK, opening a named pipe waits for a writer.
     let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
-    let file = OpenOptions::new().read(true).custom_flags(flags.bits()).open(path)?;
+    let file = OpenOptions::new()
+        .read(true)
+        .custom_flags(flags.bits())
+        .open(path)?;
     let metadata = file.metadata()?;
     if !metadata.is_file() {
         return Err(io::Error::other(msg!("files-special-file")));

@@ -43,7 +43,10 @@ fn folders_are_found_in_any_spelling_and_others_are_listed() {
         write(&root, others, b"");
     }
     let submission = read_all(&root);
-    assert!(matches!(submission.exercises[&id("ex00")], LoadOutcome::Received(_)));
+    assert!(matches!(
+        submission.exercises[&id("ex00")],
+        LoadOutcome::Received(_)
+    ));
     assert_eq!(submission.ignored, ["ex77", "notes"]);
 }
 
@@ -67,11 +70,28 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
 fn a_folder_of_one_exercise_is_a_submission_of_it() {
     let root = TempDir::new().expect("a directory");
     write(&root, "src/lib.rs", b"pub fn f() {}\n");
-    let submission = read(root.path(), &course(), &[], &[id("ex01")], &LoadLimits::default()).expect("read");
-    assert_eq!(submission.exercises.keys().collect::<Vec<_>>(), [&id("ex01")]);
+    let submission = read(
+        root.path(),
+        &course(),
+        &[],
+        &[id("ex01")],
+        &LoadLimits::default(),
+    )
+    .expect("read");
+    assert_eq!(
+        submission.exercises.keys().collect::<Vec<_>>(),
+        [&id("ex01")]
+    );
     let named = TempDir::new().expect("a directory");
     write(&named, "ex00/src/lib.rs", b"");
-    let inside = read(&named.path().join("ex00"), &course(), &[], &[], &LoadLimits::default()).expect("read");
+    let inside = read(
+        &named.path().join("ex00"),
+        &course(),
+        &[],
+        &[],
+        &LoadLimits::default(),
+    )
+    .expect("read");
     assert_eq!(inside.exercises.keys().collect::<Vec<_>>(), [&id("ex00")]);
 }
 
@@ -109,7 +129,10 @@ fn another_version_of_a_graded_file_is_reported_wherever_it_is() {
         "src/mean.rs",
         "src/main.rs",
     ] {
-        assert_eq!(misplaced(STARTER, &[(&format!("ex00/{path}"), WORK)]), [path]);
+        assert_eq!(
+            misplaced(STARTER, &[(&format!("ex00/{path}"), WORK)]),
+            [path]
+        );
     }
     for path in ["lib.rs", "src/lib.rs", "work/final.rs"] {
         assert_eq!(misplaced(STARTER, &[(path, WORK)]), [format!("../{path}")]);
@@ -123,7 +146,11 @@ fn another_version_of_a_graded_file_is_reported_wherever_it_is() {
 fn copies_modules_and_unrelated_files_are_not_reported_as_misplaced() {
     for (declaration, path, text) in [
         ("", "ex00/lib.rs", STARTER),
-        ("", "ex00/src/main.rs", "fn main() {\n    ex00::mean();\n}\n"),
+        (
+            "",
+            "ex00/src/main.rs",
+            "fn main() {\n    ex00::mean();\n}\n",
+        ),
         ("", "ex00/tests/model.rs", WORK),
         ("", "ex00/src/bin/tool.rs", WORK),
         ("", "ex01/src/lib.rs", WORK),

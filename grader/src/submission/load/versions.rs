@@ -54,7 +54,8 @@ pub fn read_versions(
     let (mut is_ordered, mut passed_over, mut rivals) = (true, Vec::new(), BTreeMap::new());
     for (id, copies) in layout.copies.iter().filter(|(_, copies)| copies.len() > 1) {
         let preferred = &layout.exercises[id];
-        let is_preferred = |folder: &Folder| preferred.iter().any(|other| other.name == folder.name);
+        let is_preferred =
+            |folder: &Folder| preferred.iter().any(|other| other.name == folder.name);
         // A crate inside another is a part of it, unless it came in an archive of its own.
         let is_nested = |folder: &Folder| {
             let mut outer = copies.iter().filter(|outer| outer.depth < folder.depth);
@@ -64,7 +65,8 @@ pub fn read_versions(
             .iter()
             .filter(|folder| is_preferred(folder) || !is_nested(folder))
             .collect();
-        let is_spare = |folder: &Folder| !is_preferred(folder) && locate::is_spare_copy(&folder.name);
+        let is_spare =
+            |folder: &Folder| !is_preferred(folder) && locate::is_spare_copy(&folder.name);
         copies.sort_by_key(|folder| {
             (
                 !is_spare(folder),
@@ -75,7 +77,8 @@ pub fn read_versions(
         });
         let mut kept = Vec::new();
         for (index, folder) in copies.into_iter().rev().enumerate() {
-            let outcome = (index < MAX_VERSIONS).then(|| read::exercise(&folder.path, &course[id], limits));
+            let outcome =
+                (index < MAX_VERSIONS).then(|| read::exercise(&folder.path, &course[id], limits));
             match outcome.transpose()? {
                 Some(outcome) if kept.iter().any(|(_, later)| *later == outcome) => {}
                 Some(outcome) if !is_spare(folder) => kept.push((folder, outcome)),
@@ -98,20 +101,33 @@ pub fn read_versions(
             let Some((folder, outcome)) = kept.get(age).or(kept.last()) else {
                 continue;
             };
-            let name = if folder.name.is_empty() { "." } else { &folder.name };
+            let name = if folder.name.is_empty() {
+                "."
+            } else {
+                &folder.name
+            };
             // This replaces the note on the folder that `locate` chose.
-            submission
-                .notes
-                .retain(|note| note.args.get("exercise").is_none_or(|about| about.text != id.as_str()));
-            submission
-                .notes
-                .push(msg!("note-renamed-folder", exercise = id.as_str(), folder = name));
+            submission.notes.retain(|note| {
+                note.args
+                    .get("exercise")
+                    .is_none_or(|about| about.text != id.as_str())
+            });
+            submission.notes.push(msg!(
+                "note-renamed-folder",
+                exercise = id.as_str(),
+                folder = name
+            ));
             let outcome = search.annotate(outcome.clone(), folder, &course[*id]);
             submission.exercises.insert((*id).clone(), outcome);
-            submission.folders.insert((*id).clone(), folder.name.clone());
+            submission
+                .folders
+                .insert((*id).clone(), folder.name.clone());
             folders.extend((kept.len() > 1).then(|| name.to_owned()));
         }
-        Version { folders, submission }
+        Version {
+            folders,
+            submission,
+        }
     };
     Ok(Versions {
         versions: (0..count).rev().map(version).collect(),

@@ -66,16 +66,22 @@ pub fn contents(folder: &Path) -> Contents {
 /// wins. In a course of numbered exercises, the result may be a number that the course lacks.
 pub fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
     let given = words(name);
-    let slugs = course.iter().filter(|id| id.number().is_none()).filter_map(|id| {
-        let wanted = words(id.as_str());
-        let quality = match given.windows(wanted.len()).position(|window| window == wanted)? {
-            0 if name == id.as_str() => Match::Exact,
-            0 if given == wanted => Match::OtherCase,
-            0 => Match::Prefix,
-            _ => Match::Loose,
-        };
-        Some((id.clone(), quality))
-    });
+    let slugs = course
+        .iter()
+        .filter(|id| id.number().is_none())
+        .filter_map(|id| {
+            let wanted = words(id.as_str());
+            let quality = match given
+                .windows(wanted.len())
+                .position(|window| window == wanted)?
+            {
+                0 if name == id.as_str() => Match::Exact,
+                0 if given == wanted => Match::OtherCase,
+                0 => Match::Prefix,
+                _ => Match::Loose,
+            };
+            Some((id.clone(), quality))
+        });
     let numbered = by_number(name).filter(|_| course.iter().any(|id| id.number().is_some()));
     slugs
         .chain(numbered)
@@ -84,9 +90,13 @@ pub fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)>
 
 /// Returns the exercise whose `folder` setting is the longest that `path` ends with.
 pub fn by_folder<'c>(path: &Path, course: &'c Sought) -> Option<&'c ExerciseId> {
-    let settings = course.iter().filter_map(|(id, folder)| Some((id, folder.as_ref()?)));
+    let settings = course
+        .iter()
+        .filter_map(|(id, folder)| Some((id, folder.as_ref()?)));
     let matching = settings.filter(|(_, folder)| path.ends_with(folder));
-    matching.max_by_key(|(_, folder)| folder.len()).map(|(id, _)| id)
+    matching
+        .max_by_key(|(_, folder)| folder.len())
+        .map(|(id, _)| id)
 }
 
 fn by_number(name: &str) -> Option<(ExerciseId, Match)> {
@@ -103,9 +113,16 @@ fn by_number(name: &str) -> Option<(ExerciseId, Match)> {
         let rest = ["exercise", "exercice", "exo", "ex"]
             .iter()
             .find_map(|prefix| word.strip_prefix(prefix))?;
-        let digits = if rest.is_empty() { words.get(index + 1)? } else { rest };
+        let digits = if rest.is_empty() {
+            words.get(index + 1)?
+        } else {
+            rest
+        };
         let number: u8 = digits.parse().ok()?;
-        Some((ExerciseId::from_folder(&format!("ex{number:02}"))?, Match::Loose))
+        Some((
+            ExerciseId::from_folder(&format!("ex{number:02}"))?,
+            Match::Loose,
+        ))
     })
 }
 
@@ -121,7 +138,8 @@ pub fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
 
 /// Returns whether `path` is named like a backup or a copy of the starter code.
 pub fn is_spare_copy(path: &str) -> bool {
-    const WORDS: &str = "old backup bak copy orig draft template starter handout ancien copie sauvegarde brouillon";
+    const WORDS: &str =
+        "old backup bak copy orig draft template starter handout ancien copie sauvegarde brouillon";
     words(path).iter().any(|word| {
         let word = word.trim_end_matches(|c: char| c == 's' || c.is_ascii_digit());
         WORDS.split(' ').any(|known| known == word)
@@ -130,5 +148,8 @@ pub fn is_spare_copy(path: &str) -> bool {
 
 fn words(name: &str) -> Vec<String> {
     let words = name.split(|c: char| !c.is_alphanumeric());
-    words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+    words
+        .filter(|word| !word.is_empty())
+        .map(str::to_lowercase)
+        .collect()
 }

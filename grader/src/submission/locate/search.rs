@@ -80,7 +80,10 @@ impl Search {
         while let Some(mut folder) = queue.pop_front() {
             folder.contents = identify::contents(&folder.path);
             let depth = folder.depth;
-            let has_own_label = folder.label.as_ref().is_some_and(|label| label.depth == depth);
+            let has_own_label = folder
+                .label
+                .as_ref()
+                .is_some_and(|label| label.depth == depth);
             // The name of an uploaded archive counts only if nothing inside identifies the code.
             if (!has_own_label || (depth == 0 && folder.archived))
                 && folder.contents != Contents::Empty
@@ -110,7 +113,8 @@ impl Search {
                     // A closed folder such as `lost+found` matters only if it is named after an exercise.
                     Err(source)
                         if is_host_fault(&source)
-                            && (folder.label.is_some() || source.kind() != io::ErrorKind::PermissionDenied) =>
+                            && (folder.label.is_some()
+                                || source.kind() != io::ErrorKind::PermissionDenied) =>
                     {
                         return Err(LoadError::Read {
                             path: folder.path,
@@ -137,7 +141,9 @@ impl Search {
         let mut children = Vec::new();
         for entry in entries {
             let name = entry.file_name().to_string_lossy().into_owned();
-            if name.starts_with('.') || ["target", "__MACOSX", "node_modules"].contains(&name.as_str()) {
+            if name.starts_with('.')
+                || ["target", "__MACOSX", "node_modules"].contains(&name.as_str())
+            {
                 continue;
             }
             let depth = parent.depth + 1;
@@ -168,7 +174,11 @@ impl Search {
 
     /// Extracts an archive and walks its contents. A bad archive becomes a note.
     pub fn open(&mut self, folder: Folder) -> Result<(), LoadError> {
-        let name = folder.path.file_name().unwrap_or_default().to_string_lossy();
+        let name = folder
+            .path
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy();
         self.opened += 1;
         if self.opened > MAX_ARCHIVES {
             self.archives.clear();
@@ -178,7 +188,10 @@ impl Search {
         }
         let scratch = match &mut self.scratch {
             Some(scratch) => scratch,
-            empty => empty.insert(Workdir::create(&env::temp_dir()).map_err(|error| LoadError::Extract(error.into()))?),
+            empty => empty.insert(
+                Workdir::create(&env::temp_dir())
+                    .map_err(|error| LoadError::Extract(error.into()))?,
+            ),
         };
         let path = scratch.path().join(self.opened.to_string());
         fs::DirBuilder::new()

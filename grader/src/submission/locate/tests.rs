@@ -27,7 +27,9 @@ fn folder(files: &Files<'_>) -> TempDir {
 fn zip(files: &Files<'_>) -> Vec<u8> {
     let mut writer = zip::ZipWriter::new(Cursor::new(Vec::new()));
     for (name, bytes) in files {
-        writer.start_file(name, SimpleFileOptions::default()).unwrap();
+        writer
+            .start_file(name, SimpleFileOptions::default())
+            .unwrap();
         writer.write_all(bytes).unwrap();
     }
     writer.finish().unwrap().into_inner()
@@ -67,7 +69,10 @@ fn the_same_folders_are_chosen_on_disk_and_in_archives() {
     let cases: &[(&[&str], &[&str])] = &[
         (&["hw/ex00"], &["__MACOSX/hw/ex00", "target/ex01"]),
         (&["home/a/src/week1/ex00", "week2/EX01-hash"], &[]),
-        (&["ex00"], &["ex00_old", "ex00-v2", "ex00 (1)", "EX00", "kept/ex00"]),
+        (
+            &["ex00"],
+            &["ex00_old", "ex00-v2", "ex00 (1)", "EX00", "kept/ex00"],
+        ),
         (&["ex00-clock"], &["ex00-clock copy", "backup/ex00"]),
         (&["hw/ex00"], &["ex00_old", "templates/ex00"]),
         (&["ex00/ex00", "ex01/ring"], &["ex00-v2", "ex01-v2"]),
@@ -86,7 +91,9 @@ fn the_same_folders_are_chosen_on_disk_and_in_archives() {
         for bytes in [zip(&files), tar_gz(&files)] {
             let layout = find(&folder(&[("upload", &bytes)]).path().join("upload"), &[]);
             assert_eq!(chosen(&layout), *expected);
-            let file = layout.exercises.values().next().unwrap()[0].path.join("src/lib.rs");
+            let file = layout.exercises.values().next().unwrap()[0]
+                .path
+                .join("src/lib.rs");
             assert_eq!(fs::read(&file).unwrap(), CODE);
             drop(layout);
             assert!(!file.exists());
@@ -116,7 +123,11 @@ fn skipped_siblings_are_reported() {
 fn nested_archives_are_opened_but_folders_take_precedence() {
     let inner = zip(&[("src\\lib.rs", CODE)]);
     let outer = tar_gz(&[("ex00.zip", &inner), ("ex01.ZIP", &inner)]);
-    let root = folder(&[("hw.tgz", &outer), ("._hw.tgz", b"x"), ("ex00/src/lib.rs", CODE)]);
+    let root = folder(&[
+        ("hw.tgz", &outer),
+        ("._hw.tgz", b"x"),
+        ("ex00/src/lib.rs", CODE),
+    ]);
     let layout = find(root.path(), &[]);
     assert_eq!(chosen(&layout), ["ex00", "hw.tgz/ex01.ZIP"]);
     assert_eq!(
@@ -130,7 +141,11 @@ fn an_unnamed_crate_is_identified_by_the_request_or_its_package() {
     let root = folder(&[("ring/src/lib.rs", CODE), ("ring/tests/a.rs", CODE)]);
     assert!(find(root.path(), &[]).is_empty);
     assert_eq!(chosen(&find(root.path(), &["ex00"])), ["ring"]);
-    fs::write(root.path().join("ring/Cargo.toml"), "[package]\nname = 'ex01'").unwrap();
+    fs::write(
+        root.path().join("ring/Cargo.toml"),
+        "[package]\nname = 'ex01'",
+    )
+    .unwrap();
     assert!(chosen(&find(root.path(), &["ex00"])).is_empty());
     assert_eq!(
         Message::join(&find(root.path(), &[]).notes, "\n"),
@@ -185,7 +200,10 @@ fn unusable_uploads_are_empty_with_a_reason() {
     ];
     for (bytes, reason) in cases {
         let layout = find(folder(&[("hw.zip", bytes)]).path(), &[]);
-        assert!(layout.is_empty && layout.notes[0].text.contains(reason), "{layout:?}");
+        assert!(
+            layout.is_empty && layout.notes[0].text.contains(reason),
+            "{layout:?}"
+        );
     }
 }
 
@@ -207,7 +225,8 @@ fn each_limit_stops_extraction_and_build_output_is_not_written() {
     };
     for bytes in [zip(&files), tar_gz(&files)] {
         let root = folder(&[("a", &bytes)]);
-        let extract = |mut budget| archive::extract(&root.path().join("a"), folder(&[]).path(), &mut budget);
+        let extract =
+            |mut budget| archive::extract(&root.path().join("a"), folder(&[]).path(), &mut budget);
         assert_eq!(extract(enough).unwrap(), 0);
         for budget in [
             Budget { files: 2, ..enough },
@@ -215,13 +234,19 @@ fn each_limit_stops_extraction_and_build_output_is_not_written() {
                 written_bytes: 5,
                 ..enough
             },
-            Budget { entries: 1, ..enough },
+            Budget {
+                entries: 1,
+                ..enough
+            },
             Budget {
                 read_bytes: 50,
                 ..enough
             },
         ] {
-            assert!(matches!(extract(budget), Err(ArchiveError::TooLarge)), "{budget:?}");
+            assert!(
+                matches!(extract(budget), Err(ArchiveError::TooLarge)),
+                "{budget:?}"
+            );
         }
     }
 }
@@ -233,7 +258,9 @@ fn only_regular_files_inside_the_destination_are_written() {
         .add_symlink("link", "file", SimpleFileOptions::default())
         .unwrap();
     for name in ["../notes.txt", "file", "file/below"] {
-        writer.start_file(name, SimpleFileOptions::default()).unwrap();
+        writer
+            .start_file(name, SimpleFileOptions::default())
+            .unwrap();
     }
     let root = folder(&[("a", &writer.finish().unwrap().into_inner())]);
     let out = root.path().join("out");
@@ -256,7 +283,11 @@ fn a_slug_is_found_in_any_spelling_and_not_confused_with_a_longer_one() {
         "exercise 1/raft-log",
     ] {
         let upload = folder(&[(&format!("{name}/src/lib.rs"), CODE)]);
-        let found = |course, wanted| locate(upload.path(), &by_id(course), &known, wanted).unwrap().exercises;
+        let found = |course, wanted| {
+            locate(upload.path(), &by_id(course), &known, wanted)
+                .unwrap()
+                .exercises
+        };
         assert!(found(&known, &[]).keys().eq(&known[1..]), "{name}");
         assert!(found(&known[..1], &known[..1]).is_empty(), "{name}");
     }
@@ -270,7 +301,8 @@ fn the_folder_setting_wins_over_similar_names() {
         ("one", "a/lab"),
         ("two", "b/lab"),
     ];
-    let course = Sought::from(settings.map(|(id, folder)| (id.parse().unwrap(), Some(folder.to_owned()))));
+    let course =
+        Sought::from(settings.map(|(id, folder)| (id.parse().unwrap(), Some(folder.to_owned()))));
     let names = [
         "x/traits/09_from",
         "x/a/lab",
@@ -281,7 +313,10 @@ fn the_folder_setting_wins_over_similar_names() {
     let files = names.map(|name| format!("{name}/src/lib.rs"));
     let files = files.each_ref().map(|name| (name.as_str(), CODE));
     let (upload, archive) = (folder(&files), folder(&[("work.zip", &zip(&files))]));
-    assert_eq!(chosen(&locate(upload.path(), &course, &[], &[]).unwrap()), names[..4]);
+    assert_eq!(
+        chosen(&locate(upload.path(), &course, &[], &[]).unwrap()),
+        names[..4]
+    );
     assert_eq!(
         chosen(&locate(&archive.path().join("work.zip"), &course, &[], &[]).unwrap()),
         names[..4]

@@ -14,7 +14,10 @@ fn edition_follows_cargo_and_falls_back_to_2024() {
     assert_eq!(read("edition = '2021'").edition(), Edition::E2021);
     assert_eq!(read("").edition(), Edition::E2015);
     assert_eq!(read("edition.workspace = true").edition(), Edition::E2024);
-    assert_eq!(Manifest::read(&Sources::default()).edition(), Edition::E2024);
+    assert_eq!(
+        Manifest::read(&Sources::default()).edition(),
+        Edition::E2024
+    );
     let invalid = read("edition = ");
     assert_eq!(
         (invalid.edition(), invalid.error.map(|error| error.line)),
@@ -48,21 +51,32 @@ fn default_features_and_the_target_select_dependencies() {
         .collect();
     assert_eq!(
         found,
-        [("json", "serde_json", 4), ("serde", "serde", 5), ("tokio", "tokio", 7)]
+        [
+            ("json", "serde_json", 4),
+            ("serde", "serde", 5),
+            ("tokio", "tokio", 7)
+        ]
     );
     assert_eq!(active[1].features, ["rc"].into());
 }
 
 #[test]
 fn values_are_inherited_from_the_workspace() {
-    let mut sources = sources("version.workspace = true\n[dependencies]\nrand.workspace = true", "");
-    sources.workspace = Some("[workspace]\npackage.version = '1.2.3'\ndependencies.rand = '0.9'".to_owned());
+    let mut sources = sources(
+        "version.workspace = true\n[dependencies]\nrand.workspace = true",
+        "",
+    );
+    sources.workspace =
+        Some("[workspace]\npackage.version = '1.2.3'\ndependencies.rand = '0.9'".to_owned());
     let manifest = Manifest::read(&sources);
     let variables = manifest.environment("ex00");
     assert!(variables.contains(&("CARGO_PKG_VERSION_MINOR", "2".to_owned())));
     assert!(variables.contains(&("CARGO_CRATE_NAME", "my_clocks".to_owned())));
     let rand = &manifest.dependencies(TRIPLE)[0];
-    assert_eq!((&*rand.entry.req().to_string(), manifest.line(&rand.keys)), ("^0.9", 5));
+    assert_eq!(
+        (&*rand.entry.req().to_string(), manifest.line(&rand.keys)),
+        ("^0.9", 5)
+    );
 }
 
 #[test]
@@ -71,12 +85,19 @@ fn entry_is_the_manifest_path_then_the_expected_file_then_lib_rs() {
         ("[lib]\npath = './code/a.rs'", "", "code/a.rs", "code/a.rs"),
         ("[lib]\npath = 'src/crdt.rs'", "", "src/b.rs", "src/lib.rs"),
         ("", "", "src/crdt.rs", "src/crdt.rs"),
-        ("", "mod crdt; pub use crdt::*;", "src/crdt.rs", "src/lib.rs"),
+        (
+            "",
+            "mod crdt; pub use crdt::*;",
+            "src/crdt.rs",
+            "src/lib.rs",
+        ),
     ] {
         let mut sources = sources(manifest, lib);
         sources.files.insert(other.to_owned(), String::new());
         assert_eq!(
-            Manifest::read(&sources).entry(&sources, "src/crdt.rs").as_deref(),
+            Manifest::read(&sources)
+                .entry(&sources, "src/crdt.rs")
+                .as_deref(),
             Some(entry)
         );
     }

@@ -33,7 +33,10 @@ pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
             continue;
         }
         let start = at;
-        let mut segments = groups.last().map(|(_, prefix)| prefix.clone()).unwrap_or_default();
+        let mut segments = groups
+            .last()
+            .map(|(_, prefix)| prefix.clone())
+            .unwrap_or_default();
         let mut name = segments.last().copied();
         while let Some(word) = segment(at) {
             if word != "self" {

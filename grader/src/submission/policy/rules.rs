@@ -78,7 +78,11 @@ pub(super) const RESTRICTED: &[Restricted] = &[
     Restricted::new(PROCESSES, "tokio::process", &[]),
     Restricted::new(FILES, "std::fs", &[]),
     Restricted::new(FILES, "tokio::fs", &[]),
-    Restricted::new(NETWORK, "std::net", &["TcpListener", "TcpStream", "UdpSocket"]),
+    Restricted::new(
+        NETWORK,
+        "std::net",
+        &["TcpListener", "TcpStream", "UdpSocket"],
+    ),
     Restricted::new(
         NETWORK,
         "tokio::net",
@@ -89,7 +93,11 @@ pub(super) const RESTRICTED: &[Restricted] = &[
 
 impl Restricted {
     const fn new(rule: Rule, module: &'static str, items: &'static [&'static str]) -> Self {
-        Self { rule, module, items }
+        Self {
+            rule,
+            module,
+            items,
+        }
     }
 
     /// Returns the name of the restricted item that `path` refers to, if any.

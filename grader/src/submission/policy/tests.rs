@@ -47,8 +47,14 @@ fn restricted_items_are_found_through_imports() {
         ("use {tokio::fs::File};", "files"),
         ("use std::net; struct S(net::TcpStream);", "network"),
         ("fn f() { m!(std::panic::take_hook()) }", "panic-hook"),
-        ("#[cfg(all(unix, feature = \"on\", not(test)))] use std::fs;", "files"),
-        ("cfg_select! { windows => {} _ => { use std::fs; } }", "files"),
+        (
+            "#[cfg(all(unix, feature = \"on\", not(test)))] use std::fs;",
+            "files",
+        ),
+        (
+            "cfg_select! { windows => {} _ => { use std::fs; } }",
+            "files",
+        ),
         ("#[unsafe(no_mangle)] fn f() {}", "unsafe-code"),
     ] {
         assert_eq!(rules_of(code), [rule], "{code}");
@@ -69,7 +75,10 @@ fn unsafe_code_in_an_exported_macro_is_refused_unless_allowed() {
         assert_eq!(rules_of(&exported), ["unsafe-code"], "{body}");
         assert_eq!(findings(&exported, &allowing), []);
         assert_eq!(findings(&definition, &exercise()), []);
-        assert_eq!(findings(&format!("#[cfg(test)] {exported}"), &exercise()), []);
+        assert_eq!(
+            findings(&format!("#[cfg(test)] {exported}"), &exercise()),
+            []
+        );
     }
     let variable = "#[macro_export] macro_rules! m { () => { let export_name = \"unsafe\"; } }";
     assert_eq!(findings(variable, &exercise()), []);

@@ -56,7 +56,9 @@ pub(super) fn linearize<S: Sequential>(
     let mut by_return: Vec<usize> = (0..history.len()).collect();
     by_return.sort_by_key(|at| history[*at].returned_at);
     let known = bits((0..history.len()).filter(|at| history[*at].returned_at != UNKNOWN));
-    let earlier: Vec<u64> = (0..history.len()).map(|at| earlier_equals(history, at)).collect();
+    let earlier: Vec<u64> = (0..history.len())
+        .map(|at| earlier_equals(history, at))
+        .collect();
 
     let mut states = States::new(initial);
     let mut visited: HashMap<(u64, usize), Vec<u64>> = HashMap::new();
@@ -94,7 +96,10 @@ pub(super) fn linearize<S: Sequential>(
             best = parent;
         }
         let pending = by_return.iter().copied().filter(|at| done & (1 << at) == 0);
-        let deadline = pending.clone().next().map_or(UNKNOWN, |at| history[at].returned_at);
+        let deadline = pending
+            .clone()
+            .next()
+            .map_or(UNKNOWN, |at| history[at].returned_at);
         for at in pending
             .rev()
             .filter(|at| history[*at].called_at <= deadline && earlier[*at] & !done == 0)
@@ -161,7 +166,12 @@ impl<S: Sequential> States<S> {
     }
 
     /// Applies the operation with index `at` to the state with index `from`.
-    fn step(&mut self, from: usize, at: usize, recorded: &Recorded<S::Operation, S::Returned>) -> Option<usize> {
+    fn step(
+        &mut self,
+        from: usize,
+        at: usize,
+        recorded: &Recorded<S::Operation, S::Returned>,
+    ) -> Option<usize> {
         *self.transitions.entry((from, at)).or_insert_with(|| {
             let after = self.all[from].step(&recorded.operation, &recorded.returned)?;
             Some(*self.indices.entry(after).or_insert_with_key(|after| {

@@ -66,12 +66,18 @@ fn the_timeline_marks_the_stale_read() {
     let Diagram::History(operations) = *violation.diagram.unwrap() else {
         panic!("not a history")
     };
-    let placements: Vec<_> = operations.into_iter().map(|operation| operation.placement).collect();
+    let placements: Vec<_> = operations
+        .into_iter()
+        .map(|operation| operation.placement)
+        .collect();
     let first = Placement::Ordered {
         position: 1,
         state: "1".into(),
     };
-    assert_eq!(placements, [first, Placement::Impossible, Placement::Unreached]);
+    assert_eq!(
+        placements,
+        [first, Placement::Impossible, Placement::Unreached]
+    );
 }
 
 #[test]
@@ -95,7 +101,9 @@ fn a_value_that_nobody_wrote_is_refused() {
 #[test]
 fn unknown_writes_may_take_effect_in_any_order_but_only_once() {
     for count in [15, 60] {
-        let mut history: Vec<_> = (1..=count).map(|value| write(value, value.into(), UNKNOWN)).collect();
+        let mut history: Vec<_> = (1..=count)
+            .map(|value| write(value, value.into(), UNKNOWN))
+            .collect();
         history.extend([read(2, 100, 101), read(1, 102, 103)]);
         assert_eq!(check(0, 0_u8, &history), Ok(()));
         history.push(read(2, 104, 105));
@@ -114,5 +122,10 @@ fn a_search_that_runs_out_of_steps_gives_up() {
 fn giving_up_is_not_a_violation() {
     let history: Vec<_> = (0..65).map(|at| read(0, 2 * at, 2 * at + 1)).collect();
     assert_eq!(check(0, 0_u8, &history[..64]), Ok(()));
-    assert!(check(0, 0_u8, &history).unwrap_err().undecided_reason().is_some());
+    assert!(
+        check(0, 0_u8, &history)
+            .unwrap_err()
+            .undecided_reason()
+            .is_some()
+    );
 }

@@ -61,16 +61,25 @@ fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
             Action::Copy { from, to } => transfer(*from, *to, "copy"),
             Action::Merge { into, from } => transfer(*from, *into, "merge"),
             Action::Read(slot, value) => {
-                if !matches!(actions[..at].last(), Some(Action::Read(previous, _)) if previous == slot) {
+                if !matches!(actions[..at].last(), Some(Action::Read(previous, _)) if previous == slot)
+                {
                     values.clear();
                 }
                 values.push(value);
                 trace[at].push(Event::Local(name(*slot), format!("read {value}")));
-                trace[at].push(Event::State(name(*slot), format!("last read: {}", values.join(", "))));
+                trace[at].push(Event::State(
+                    name(*slot),
+                    format!("last read: {}", values.join(", ")),
+                ));
             }
             Action::Write(slot) => {
-                let method = calls[at].split_once('.').map_or(&*calls[at], |(_, method)| method);
-                trace[at].push(Event::Local(name(*slot), method.trim_end_matches(';').to_owned()));
+                let method = calls[at]
+                    .split_once('.')
+                    .map_or(&*calls[at], |(_, method)| method);
+                trace[at].push(Event::Local(
+                    name(*slot),
+                    method.trim_end_matches(';').to_owned(),
+                ));
             }
         }
     }
@@ -80,7 +89,9 @@ fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
 /// Returns whether `slot` is never changed or read, so that a copy in it is a message in flight.
 fn is_message(actions: &[Action], slot: Slot) -> bool {
     actions.iter().all(|action| match action {
-        Action::Merge { into: used, .. } | Action::Read(used, _) | Action::Write(used) => *used != slot,
+        Action::Merge { into: used, .. } | Action::Read(used, _) | Action::Write(used) => {
+            *used != slot
+        }
         Action::Copy { .. } => true,
     })
 }
@@ -92,7 +103,9 @@ fn origin(actions: &[Action], slot: Slot, at: usize) -> (Slot, usize) {
         .enumerate()
         .rev()
         .find_map(|(at, action)| match action {
-            Action::Copy { from, to } if *to == slot && is_message(actions, slot) => Some(origin(actions, *from, at)),
+            Action::Copy { from, to } if *to == slot && is_message(actions, slot) => {
+                Some(origin(actions, *from, at))
+            }
             _ => None,
         });
     copied.unwrap_or((slot, at))
@@ -110,9 +123,15 @@ mod tests {
     #[test]
     fn a_copy_that_is_only_merged_is_a_delayed_message() {
         let actions = [
-            Action::Copy { from: 0, to: COPIES },
+            Action::Copy {
+                from: 0,
+                to: COPIES,
+            },
             Action::Write(0),
-            Action::Merge { into: 1, from: COPIES },
+            Action::Merge {
+                into: 1,
+                from: COPIES,
+            },
         ];
         let Some(Diagram::SpaceTime(diagram)) = draw(&vec![String::new(); 3], &actions) else {
             panic!("two replicas are drawn")

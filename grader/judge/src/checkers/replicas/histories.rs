@@ -92,10 +92,17 @@ impl Histories {
         let predicate = illustrated(replicas, predicate);
         property
             .every(
-                fixed(self.similar.clone()).into_iter().map(script).collect(),
+                fixed(self.similar.clone())
+                    .into_iter()
+                    .map(script)
+                    .collect(),
                 &predicate,
             )
-            .and_then(|| property.cases(16).forall(random().prop_map(script), &predicate))
+            .and_then(|| {
+                property
+                    .cases(16)
+                    .forall(random().prop_map(script), &predicate)
+            })
     }
 }
 
@@ -113,7 +120,11 @@ fn fixed(similar: Range<Slot>) -> Vec<Vec<Op>> {
         let b = a + 1;
         let exchange = [Save(a, OLD), Merge(a, b), Merge(b, OLD)];
         // Repeated, because the wall clock may advance between the writes and avoid the tie.
-        histories.push([&[Write(a, 0), Write(b, 0)][..], &exchange].concat().repeat(4));
+        histories.push(
+            [&[Write(a, 0), Write(b, 0)][..], &exchange]
+                .concat()
+                .repeat(4),
+        );
         histories.push([&[Write(a, 0), Write(b, 1), Remove(a, 0)][..], &exchange].concat());
     }
     // Many replicas write concurrently. All but one then remove their own write.

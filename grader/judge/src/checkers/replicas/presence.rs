@@ -41,7 +41,9 @@ impl Presence {
         let heard = self.knowledge.heard_by(c);
         let is_removed = |insertion: usize, value: &str| {
             heard.iter().any(|removal| {
-                self.removals.get(removal).is_some_and(|removed| removed == value)
+                self.removals
+                    .get(removal)
+                    .is_some_and(|removed| removed == value)
                     && self.knowledge.precedes(insertion, *removal)
             })
         };
@@ -112,7 +114,10 @@ mod tests {
         sets.merge(1, 0);
         sets.merge(1, 50);
         assert!(sets.contains(3, 1, "x", true).is_err());
-        assert_eq!(sets.all(4, 1, ["y"], |values| values.iter().eq(&["y"])), Ok(()));
+        assert_eq!(
+            sets.all(4, 1, ["y"], |values| values.iter().eq(&["y"])),
+            Ok(())
+        );
         assert!(sets.all(4, 1, 2, |values| values.len() == 2).is_err());
     }
 }

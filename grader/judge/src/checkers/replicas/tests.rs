@@ -88,7 +88,10 @@ const REPLICAS: Replicas<Script> = Replicas {
 };
 
 fn writes(slots: u8) -> impl Strategy<Value = Vec<Step>> {
-    vec((0..slots, 0..5_u8).prop_map(|(c, number)| steps::put(c, number)), 0..8)
+    vec(
+        (0..slots, 0..5_u8).prop_map(|(c, number)| steps::put(c, number)),
+        0..8,
+    )
 }
 
 /// Returns the violations found by `laws` and `converges`.
@@ -138,7 +141,10 @@ fn every_state_reaches_every_replica_once() {
         let mut pairs = BTreeSet::new();
         for step in deliveries(count) {
             if let Merge(into, from) = step {
-                assert!(pairs.insert((into, from - COPIES)), "{into} hears twice of {from}");
+                assert!(
+                    pairs.insert((into, from - COPIES)),
+                    "{into} hears twice of {from}"
+                );
             }
         }
         assert_eq!(pairs.len(), usize::from(count) * usize::from(count - 1));
@@ -170,7 +176,8 @@ fn histories_find_a_merge_that_loses_concurrent_writes() {
         let mut runner = PropertyRunner::new(&mut subject, &mut reference, 7, "histories");
         let put: histories::Writer<Script> = |c, key, _| steps::put(c, 2 * c + key as u8);
         let histories = histories::Histories { similar: 30..32 };
-        histories.check(&mut runner, REPLICAS, [put, put], crate::matches_reference) == Verdict::Passed
+        histories.check(&mut runner, REPLICAS, [put, put], crate::matches_reference)
+            == Verdict::Passed
     };
     assert!(passes(|| driver(union)));
     assert!(!passes(|| driver(keep_the_larger)));

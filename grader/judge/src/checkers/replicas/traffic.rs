@@ -48,9 +48,15 @@ where
     }
 
     /// Generates a two-way merge followed by a read of both replicas.
-    pub fn meeting(self, replicas: Range<Slot>, look: impl Fn(Slot) -> L::Step) -> impl Strategy<Value = Vec<L::Step>> {
+    pub fn meeting(
+        self,
+        replicas: Range<Slot>,
+        look: impl Fn(Slot) -> L::Step,
+    ) -> impl Strategy<Value = Vec<L::Step>> {
         let merge = self.merge;
-        pairs(replicas).prop_map(move |(c, other)| vec![merge(c, other), merge(other, c), look(c), look(other)])
+        pairs(replicas).prop_map(move |(c, other)| {
+            vec![merge(c, other), merge(other, c), look(c), look(other)]
+        })
     }
 }
 
@@ -76,7 +82,11 @@ pub fn some_meetings<S: Strategy>(
 where
     S::Value: Clone,
 {
-    vec(prop_oneof![5 => step.prop_map(|step| vec![step]), 1 => meeting], 1..24).prop_map(|steps| steps.concat())
+    vec(
+        prop_oneof![5 => step.prop_map(|step| vec![step]), 1 => meeting],
+        1..24,
+    )
+    .prop_map(|steps| steps.concat())
 }
 
 /// Returns whether copies target only message slots and writes target only replicas, which

@@ -29,7 +29,10 @@ pub struct Writes {
 impl Writes {
     /// Records a write. Returns `false` if `value` was used before, which makes reads ambiguous.
     pub fn value(&mut self, at: usize, c: Slot, key: &str, value: u32) -> bool {
-        let is_new = self.writes.values().all(|(_, write)| *write != Write::Value(value));
+        let is_new = self
+            .writes
+            .values()
+            .all(|(_, write)| *write != Write::Value(value));
         self.write(at, c, key, Write::Value(value));
         is_new
     }
@@ -63,12 +66,20 @@ impl Writes {
     }
 
     /// Checks that a read returns a causally maximal write, consistent with earlier reads.
-    pub fn read(&mut self, at: usize, c: Slot, key: &str, shown: Option<u32>) -> Result<(), Violation> {
+    pub fn read(
+        &mut self,
+        at: usize,
+        c: Slot,
+        key: &str,
+        shown: Option<u32>,
+    ) -> Result<(), Violation> {
         let heard = self.heard(c, key);
         let latest = self.knowledge.latest(&heard);
         let winner = match shown {
             Some(value) => {
-                let writer = heard.iter().find(|write| self.writes[*write].1 == Write::Value(value));
+                let writer = heard
+                    .iter()
+                    .find(|write| self.writes[*write].1 == Write::Value(value));
                 let Some(&writer) = writer else {
                     return Err(Violation::new(
                         at,

@@ -4,7 +4,10 @@ use super::*;
 use crate::InProcess;
 use counter::{Response, Script, Step, steps::add};
 
-#[allow(dead_code, reason = "the macro also generates the entry point of a runner")]
+#[allow(
+    dead_code,
+    reason = "the macro also generates the entry point of a runner"
+)]
 mod counter {
     runner::protocol! {
         /// A counter.
@@ -33,7 +36,9 @@ mod counter {
 }
 
 fn sum(case: &Case<'_, Script>) -> u32 {
-    case.steps().next_back().map_or(0, |(_, _, Response::add(sum))| *sum)
+    case.steps()
+        .next_back()
+        .map_or(0, |(_, _, Response::add(sum))| *sum)
 }
 
 /// Searches for the sum `bad` by adding 1 or 2. Returns the verdict and the sum of each script run.
@@ -50,7 +55,11 @@ fn run(prefixes: Vec<Vec<Step>>, depth: u32, scripts: u32, bad: u32) -> (Verdict
         |case| {
             sums.borrow_mut().push(sum(case));
             if sum(case) == bad {
-                return Err(Violation::new(case.steps().count() - 1, "another sum", bad.to_string()));
+                return Err(Violation::new(
+                    case.steps().count() - 1,
+                    "another sum",
+                    bad.to_string(),
+                ));
             }
             Ok(())
         },
@@ -66,12 +75,23 @@ fn each_state_is_expanded_once_up_to_the_depth() {
 
 #[test]
 fn pruning_reaches_a_failure_twenty_moves_deep() {
-    assert!(matches!(run(vec![vec![add(0)]], 20, 80, 40).0, Verdict::Failed(_)));
+    assert!(matches!(
+        run(vec![vec![add(0)]], 20, 80, 40).0,
+        Verdict::Failed(_)
+    ));
 }
 
 #[test]
 fn the_last_level_is_sampled_deterministically_from_all_prefixes() {
-    let search = || run((0..40).map(|index| vec![add(index * 10)]).collect(), 9, 60, 999).1;
+    let search = || {
+        run(
+            (0..40).map(|index| vec![add(index * 10)]).collect(),
+            9,
+            60,
+            999,
+        )
+        .1
+    };
     let sums = search();
     assert_eq!(sums.len(), 60);
     assert!(sums[40..].iter().any(|sum| *sum > 300));
@@ -91,12 +111,13 @@ fn shrinking_keeps_to_scripts_that_the_reference_passes() {
     let mut subject = InProcess::<Script>::new(|| Box::new(counter::Saturating(0)));
     let mut reference = InProcess::<Script>::new(|| Box::new(0_u32));
     let scripts = Just(vec![add(5); 3]);
-    let verdict = PropertyRunner::new(&mut subject, &mut reference, 1, "check").forall(scripts, |case| {
-        if sum(case) < 10 {
-            return Err(Violation::new(0, "at least 10", sum(case)));
-        }
-        Ok(())
-    });
+    let verdict =
+        PropertyRunner::new(&mut subject, &mut reference, 1, "check").forall(scripts, |case| {
+            if sum(case) < 10 {
+                return Err(Violation::new(0, "at least 10", sum(case)));
+            }
+            Ok(())
+        });
     let Verdict::Failed(counterexample) = verdict else {
         panic!("{verdict:?}")
     };

@@ -83,7 +83,9 @@ impl<L: Protocol> Race<'_, L> {
             Oracle::Invariant(property) => property(case),
             Oracle::Atomic(view) if schedule.pauses == [None, None] => {
                 let results = view(case);
-                self.orders.borrow_mut().record(schedule.is_reversed, results);
+                self.orders
+                    .borrow_mut()
+                    .record(schedule.is_reversed, results);
                 Ok(())
             }
             Oracle::Atomic(view) => self.orders.borrow().compare(&view(case), self.script.len()),
@@ -109,13 +111,24 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Like [`Self::races`], and requires all responses to be those that the subject itself gives
     /// when one operation runs after the other. Responses that vary between such runs are ignored.
     pub fn atomic(&mut self, scripts: Vec<Vec<L::Step>>) -> Verdict {
-        let view = |case: &Case<'_, L>| case.steps().map(|(_, _, response)| L::show(response)).collect();
+        let view = |case: &Case<'_, L>| {
+            case.steps()
+                .map(|(_, _, response)| L::show(response))
+                .collect()
+        };
         self.check_races(scripts, &Oracle::Atomic(&view))
     }
 
     /// Like [`Self::atomic`], but compares only the `Debug` text of `view`.
-    pub fn atomic_by<V: Debug>(&mut self, scripts: Vec<Vec<L::Step>>, view: impl Fn(&Case<'_, L>) -> V) -> Verdict {
-        self.check_races(scripts, &Oracle::Atomic(&|case| vec![format!("{:?}", view(case))]))
+    pub fn atomic_by<V: Debug>(
+        &mut self,
+        scripts: Vec<Vec<L::Step>>,
+        view: impl Fn(&Case<'_, L>) -> V,
+    ) -> Verdict {
+        self.check_races(
+            scripts,
+            &Oracle::Atomic(&|case| vec![format!("{:?}", view(case))]),
+        )
     }
 
     fn check_races(&mut self, scripts: Vec<Vec<L::Step>>, oracle: &Oracle<'_, L>) -> Verdict {
@@ -131,14 +144,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // After an edit, the same race may need another schedule, so all are tried.
         let verdict = self.search_races(vec![script.clone()], Some(stored), oracle);
         let shown = match &verdict {
-            Verdict::Failed(found) | Verdict::Crashed(found) | Verdict::TimedOut(found) => found.script.as_ref(),
+            Verdict::Failed(found) | Verdict::Crashed(found) | Verdict::TimedOut(found) => {
+                found.script.as_ref()
+            }
             _ => None,
         };
         if self.is_detailed() {
             let shown = shown.and_then(|script| script.decode::<L>());
             self.record_run(shown.as_ref().unwrap_or(&script));
         }
-        if matches!(verdict, Verdict::Failed(_) | Verdict::Error(_)) && self.fails_on_reference(script, stored, oracle)
+        if matches!(verdict, Verdict::Failed(_) | Verdict::Error(_))
+            && self.fails_on_reference(script, stored, oracle)
         {
             return stale;
         }
@@ -146,10 +162,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     /// Returns whether the reference fails a stored script too.
-    fn fails_on_reference(&mut self, script: Vec<L::Step>, stored: Schedule, oracle: &Oracle<'_, L>) -> bool {
+    fn fails_on_reference(
+        &mut self,
+        script: Vec<L::Step>,
+        stored: Schedule,
+        oracle: &Oracle<'_, L>,
+    ) -> bool {
         let runs = self.runs;
         std::mem::swap(&mut self.subject, &mut self.reference);
-        let fails = self.try_schedules(vec![script], Some(stored), oracle).is_err();
+        let fails = self
+            .try_schedules(vec![script], Some(stored), oracle)
+            .is_err();
         std::mem::swap(&mut self.subject, &mut self.reference);
         self.runs = runs;
         fails
@@ -182,12 +205,15 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let mut doubles = Vec::new();
         for race in &races {
             if schedule_of::<L>(&race.script).is_none() {
-                return Err(Verdict::Error("a script must have exactly one race step".to_owned()).into());
+                return Err(
+                    Verdict::Error("a script must have exactly one race step".to_owned()).into(),
+                );
             }
             self.subject.begin();
             let orders = self.run_schedules(race, &[sequential(0), sequential(1)])?;
             if orders.iter().any(|log| !log.is_controlled) {
-                self.undecided.get_or_insert_with(|| UNCONTROLLED.to_owned());
+                self.undecided
+                    .get_or_insert_with(|| UNCONTROLLED.to_owned());
                 continue;
             }
             self.run_schedules(race, preferred.as_slice())?;
@@ -195,10 +221,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 // The point after the last one lets the threads switch only where they block. Late
                 // points come first, so that a report names the line that uses a stale value.
                 let points = choose_points(order.points[first] as usize + 1).rev();
-                let singles: Vec<_> = points.map(|point| preempt(sequential(first), first, point)).collect();
+                let singles: Vec<_> = points
+                    .map(|point| preempt(sequential(first), first, point))
+                    .collect();
                 for (single, log) in singles.iter().zip(self.run_schedules(race, &singles)?) {
                     let points = choose_points(log.points[1 - first] as usize).skip(1);
-                    doubles.extend(points.map(|point| (race.number, preempt(*single, 1 - first, point))));
+                    doubles.extend(
+                        points.map(|point| (race.number, preempt(*single, 1 - first, point))),
+                    );
                 }
             }
         }
@@ -208,7 +238,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         for race in &races {
             self.subject.begin();
             let own = chosen.iter().filter(|(number, _)| *number == race.number);
-            self.run_schedules(race, &own.map(|(_, schedule)| *schedule).collect::<Vec<_>>())?;
+            self.run_schedules(
+                race,
+                &own.map(|(_, schedule)| *schedule).collect::<Vec<_>>(),
+            )?;
         }
         Ok(())
     }
@@ -227,12 +260,15 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             self.runs += transcripts.len() as u32;
             for (script, transcript) in scripts.into_iter().zip(transcripts) {
                 let (schedule, log) = (schedules[logs.len()], log_of::<L>(&transcript));
-                if let Some(found) = self.find_failure(script, transcript, &|case| race.check(schedule, case))
+                if let Some(found) =
+                    self.find_failure(script, transcript, &|case| race.check(schedule, case))
                     && self.confirm(race, schedule, &found)?
                 {
                     return Err(self.report(race, schedule, found).into());
                 }
-                let log = log.ok_or_else(|| Verdict::Error("the race step does not return `Raced`".to_owned()))?;
+                let log = log.ok_or_else(|| {
+                    Verdict::Error("the race step does not return `Raced`".to_owned())
+                })?;
                 stalls = if log.stalled { stalls + 1 } else { 0 };
                 match stalls {
                     0 => logs.push(log),
@@ -245,8 +281,16 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     /// Returns whether a failure is real. A difference from the sequential orders may be chance.
-    fn confirm(&mut self, race: &Race<'_, L>, schedule: Schedule, found: &Failure<L>) -> Searched<bool> {
-        let is_difference = matches!((race.oracle, &found.fault), (Oracle::Atomic(_), Fault::Violation(_)));
+    fn confirm(
+        &mut self,
+        race: &Race<'_, L>,
+        schedule: Schedule,
+        found: &Failure<L>,
+    ) -> Searched<bool> {
+        let is_difference = matches!(
+            (race.oracle, &found.fault),
+            (Oracle::Atomic(_), Fault::Violation(_))
+        );
         if !is_difference || schedule.pauses == [None, None] {
             return Ok(true);
         }
@@ -256,7 +300,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let property: Property<'_, L> = &|case| race.check(schedule, case);
         let differs = self.find_failure(found.script.clone(), found.transcript.clone(), property);
         let recurs = |_: &usize| self.attempt(&found.script, property).is_some();
-        Ok(differs.is_some() && (0..CONFIRMATION_RUNS).filter(recurs).count() >= CONFIRMATION_RUNS / 2)
+        Ok(differs.is_some()
+            && (0..CONFIRMATION_RUNS).filter(recurs).count() >= CONFIRMATION_RUNS / 2)
     }
 
     /// Returns the verdict for a failure, with the interleaving in its message.
@@ -280,7 +325,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let shrinks = std::mem::replace(&mut self.shrinks, false);
         let mut verdict = self.conclude(found, &[], property, race.number, 1, &Vec::new);
         self.shrinks = shrinks;
-        if let Verdict::Failed(example) | Verdict::Crashed(example) | Verdict::TimedOut(example) = &mut verdict
+        if let Verdict::Failed(example) | Verdict::Crashed(example) | Verdict::TimedOut(example) =
+            &mut verdict
             && !example.lines.is_empty()
         {
             for turn in log.iter().flat_map(|log| &log.turns).take(MAX_TURNS) {
@@ -293,7 +339,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
 /// Returns the schedule of a script that has exactly one race step.
 pub(super) fn schedule_of<L: Protocol>(script: &[L::Step]) -> Option<Schedule> {
-    let mut schedules = script.iter().filter_map(|step| L::schedule(&mut step.clone()).copied());
+    let mut schedules = script
+        .iter()
+        .filter_map(|step| L::schedule(&mut step.clone()).copied());
     schedules.next().filter(|_| schedules.next().is_none())
 }
 
@@ -329,7 +377,10 @@ fn spread(count: usize, most: usize) -> impl DoubleEndedIterator<Item = usize> {
 }
 
 fn describe(turn: &Turn) -> String {
-    let place = turn.place.as_deref().map(|place| format!(" at {}", sanitize(place)));
+    let place = turn
+        .place
+        .as_deref()
+        .map(|place| format!(" at {}", sanitize(place)));
     let (thread, place) = (u32::from(turn.thread) + 1, place.unwrap_or_default());
     match turn.end {
         End::Preempted => format!("thread {thread}: runs until it is preempted{place}"),

@@ -24,7 +24,8 @@ const CONFIRMATIONS: usize = 3;
 const MAX_CONFIRMATIONS: usize = 100;
 const CONFIRMATION_TIME: Duration = Duration::from_millis(30);
 
-pub(super) const STALE: &str = "the stored counterexample does not apply to this check any more; grade again";
+pub(super) const STALE: &str =
+    "the stored counterexample does not apply to this check any more; grade again";
 
 /// The state of a runner that replays a script instead of generating any.
 pub(super) struct Replaying {
@@ -48,7 +49,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns the final verdict of the check and, after a detailed replay, the calls.
     pub(crate) fn finish_replay(&mut self, verdict: Verdict) -> (Verdict, Vec<ReplayedCall>) {
         match self.replaying.take() {
-            Some(replaying) if replaying.script.part >= self.parts && !matches!(verdict, Verdict::Error(_)) => {
+            Some(replaying)
+                if replaying.script.part >= self.parts && !matches!(verdict, Verdict::Error(_)) =>
+            {
                 (Verdict::Inconclusive(STALE.to_owned()), Vec::new())
             }
             Some(replaying) => (verdict, replaying.calls),
@@ -81,7 +84,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     pub(super) fn record_run(&mut self, script: &[L::Step]) -> Transcript<L::Response> {
         self.subject.begin();
         let transcript = self.subject.run(script);
-        if let Some(replaying) = self.replaying.as_mut().filter(|replaying| replaying.detailed) {
+        if let Some(replaying) = self
+            .replaying
+            .as_mut()
+            .filter(|replaying| replaying.detailed)
+        {
             replaying.calls = calls::<L>(script, &transcript);
             attach_output(&mut replaying.calls, &self.subject.take_output());
         }
@@ -89,12 +96,18 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     pub(super) fn is_detailed(&self) -> bool {
-        self.replaying.as_ref().is_some_and(|replaying| replaying.detailed)
+        self.replaying
+            .as_ref()
+            .is_some_and(|replaying| replaying.detailed)
     }
 
     /// Returns `None` if the reference violates the property on this script too.
     fn replay(&mut self, script: &[L::Step], property: Property<'_, L>) -> Option<Verdict> {
-        let rounds = if self.is_detailed() { DETAILED_ROUNDS } else { 1 };
+        let rounds = if self.is_detailed() {
+            DETAILED_ROUNDS
+        } else {
+            1
+        };
         for _ in 0..rounds * self.tries {
             self.runs += 1;
             self.reference.begin();
@@ -104,7 +117,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             };
             if matches!(found.fault, Fault::Violation(_) | Fault::Internal(_)) {
                 let reference = self.reference.run(script);
-                if self.find_failure(script.to_vec(), reference, property).is_some() {
+                if self
+                    .find_failure(script.to_vec(), reference, property)
+                    .is_some()
+                {
                     return None;
                 }
             }
@@ -129,25 +145,38 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     /// Returns a test that fails reliably on the subject and passes on the reference.
-    fn derive_test(&mut self, found: &Failure<L>, property: Property<'_, L>, message: &str) -> Option<String> {
+    fn derive_test(
+        &mut self,
+        found: &Failure<L>,
+        property: Property<'_, L>,
+        message: &str,
+    ) -> Option<String> {
         let script = &found.script;
         let violation = match &found.fault {
             Fault::Violation(violation) => violation,
             Fault::Panicked { step, .. }
             | Fault::Ended {
                 step,
-                termination: Termination::Hung(_) | Termination::StackOverflow | Termination::Killed(SIGABRT),
+                termination:
+                    Termination::Hung(_) | Termination::StackOverflow | Termination::Killed(SIGABRT),
             } => {
-                let test = test_case::write::<L>(script.get(..=*step)?, &Assertion::Returns, message)?;
+                let test =
+                    test_case::write::<L>(script.get(..=*step)?, &Assertion::Returns, message)?;
                 // Repeating a crash or a hang would cost a process or a timeout.
-                let panics = |again: &Transcript<_>| matches!(again.answers.get(*step), Some(Answer::Panicked(_)));
-                return (found.transcript.termination.is_some() || self.recurs(found, &panics)).then_some(test);
+                let panics = |again: &Transcript<_>| {
+                    matches!(again.answers.get(*step), Some(Answer::Panicked(_)))
+                };
+                return (found.transcript.termination.is_some() || self.recurs(found, &panics))
+                    .then_some(test);
             }
             // `cargo test` has no sandbox and no memory limit, and may take an exit for a pass.
             _ => return None,
         };
         let reference = self.reference.run(script);
-        if self.find_failure(script.clone(), reference.clone(), property).is_some() {
+        if self
+            .find_failure(script.clone(), reference.clone(), property)
+            .is_some()
+        {
             return None;
         }
         let (step, failing) = (violation.step, results::<L>(&found.transcript));
@@ -163,13 +192,22 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 .then_some(test);
         }
         let test = test_case::write::<L>(script, &Assertion::Differs(&failing), message)?;
-        (results::<L>(&reference) != failing && self.recurs(found, &|again| results::<L>(again) == failing))
-            .then_some(test)
+        (results::<L>(&reference) != failing
+            && self.recurs(found, &|again| results::<L>(again) == failing))
+        .then_some(test)
     }
 
     /// Returns whether `fails` holds for further runs of the failing script.
-    fn recurs(&mut self, found: &Failure<L>, fails: &dyn Fn(&Transcript<L::Response>) -> bool) -> bool {
-        let runs = if found.transcript.gave_up { 1 } else { CONFIRMATIONS };
+    fn recurs(
+        &mut self,
+        found: &Failure<L>,
+        fails: &dyn Fn(&Transcript<L::Response>) -> bool,
+    ) -> bool {
+        let runs = if found.transcript.gave_up {
+            1
+        } else {
+            CONFIRMATIONS
+        };
         self.subject.begin();
         // Results that contain a time in milliseconds must not look repeatable.
         thread::sleep(Duration::from_millis(2));
@@ -187,11 +225,18 @@ fn results<L: Protocol>(transcript: &Transcript<L::Response>) -> Vec<String> {
     results
 }
 
-fn calls<L: Protocol>(script: &[L::Step], transcript: &Transcript<L::Response>) -> Vec<ReplayedCall> {
+fn calls<L: Protocol>(
+    script: &[L::Step],
+    transcript: &Transcript<L::Response>,
+) -> Vec<ReplayedCall> {
     let call = |(step, result): (&L::Step, String)| ReplayedCall {
         call: sanitize(&step.to_string()),
         result: sanitize(&result),
         output: String::new(),
     };
-    script.iter().zip(results::<L>(transcript)).map(call).collect()
+    script
+        .iter()
+        .zip(results::<L>(transcript))
+        .map(call)
+        .collect()
 }

@@ -48,7 +48,9 @@ pub(super) fn close_from(first: RawFd) -> io::Result<()> {
 fn close_listed(first: libc::c_uint) -> io::Result<()> {
     let numbers: Vec<RawFd> = std::fs::read_dir("/proc/self/fd")?
         .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
-        .filter(|number: &RawFd| libc::c_uint::try_from(*number).is_ok_and(|number| number >= first))
+        .filter(|number: &RawFd| {
+            libc::c_uint::try_from(*number).is_ok_and(|number| number >= first)
+        })
         .collect();
     for number in numbers {
         // The directory's own descriptor is in the list and already closed.

@@ -15,7 +15,9 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
 use nix::sys::stat::{Mode, umask};
-use nix::unistd::{Gid, Uid, dup2_stdin, dup2_stdout, getpgrp, getpid, setgroups, setresgid, setresuid, setsid};
+use nix::unistd::{
+    Gid, Uid, dup2_stdin, dup2_stdout, getpgrp, getpid, setgroups, setresgid, setresuid, setsid,
+};
 
 use super::namespaces::Namespaces;
 use super::rlimits::Rlimit;
@@ -63,8 +65,14 @@ fn exec_program(
     new_session()?;
     umask(Mode::from_bits_truncate(0o022));
     // An earlier job may have locked itself out. If this fails, entering the directory will too.
-    if let Some(metadata) = fs::metadata(&policy.dir).ok().filter(|it| it.mode() & 0o700 != 0o700) {
-        let _ = fs::set_permissions(&policy.dir, fs::Permissions::from_mode(metadata.mode() | 0o700));
+    if let Some(metadata) = fs::metadata(&policy.dir)
+        .ok()
+        .filter(|it| it.mode() & 0o700 != 0o700)
+    {
+        let _ = fs::set_permissions(
+            &policy.dir,
+            fs::Permissions::from_mode(metadata.mode() | 0o700),
+        );
     }
     let (program, args) = command
         .split_first()
@@ -81,14 +89,17 @@ fn exec_program(
     if policy.confined {
         prefer_for_oom_killer();
     }
-    let (task_limit, other_limits): (Vec<_>, Vec<_>) = rlimits::of(policy).into_iter().partition(Rlimit::is_on_tasks);
+    let (task_limit, other_limits): (Vec<_>, Vec<_>) = rlimits::of(policy)
+        .into_iter()
+        .partition(Rlimit::is_on_tasks);
     rlimits::apply(&other_limits).map_err(step("limit resources"))?;
     let mut config = Namespaces::of(policy, &allowed_paths);
     if policy.uid.is_some() && policy.isolation.namespaces == Some(Owner::User) {
         // The job's user makes the mounts, and may be unable to reach the tree of the program.
         let mut trees = allowed_paths.iter().map(|allowed| allowed.path.as_path());
-        config.entered =
-            trees.find(|tree| Path::new(&program).starts_with(tree) && !tree.is_symlink() && tree.is_dir());
+        config.entered = trees.find(|tree| {
+            Path::new(&program).starts_with(tree) && !tree.is_symlink() && tree.is_dir()
+        });
         config.entered.map_or(Ok(()), env::set_current_dir)?;
     }
     let enter_namespaces = |owner| {
@@ -104,13 +115,16 @@ fn exec_program(
     }
     enter_namespaces(Owner::User)?;
     rlimits::apply(&task_limit).map_err(step("limit resources"))?;
-    env::set_current_dir(&policy.dir).map_err(step(&format!("enter `{}`", policy.dir.display())))?;
+    env::set_current_dir(&policy.dir)
+        .map_err(step(&format!("enter `{}`", policy.dir.display())))?;
     if policy.confined {
         prctl::set_no_new_privs().map_err(step("set no-new-privs"))?;
     }
     prctl::set_pdeathsig(Signal::SIGKILL).map_err(step("set the parent-death signal"))?;
     check_parent(policy, parent, error_pipe.as_ref())?;
-    SigSet::empty().thread_set_mask().map_err(step("unblock signals"))?;
+    SigSet::empty()
+        .thread_set_mask()
+        .map_err(step("unblock signals"))?;
     let mut command = program_command(policy, &program, args);
     if policy.isolation.landlock {
         landlock::restrict(&allowed_paths, policy.network).map_err(step("apply Landlock rules"))?;

@@ -17,7 +17,8 @@ use crate::linux::users;
 /// the job's user as its effective ID, which selects the targets. Its real ID is an unused one, so
 /// that the job cannot signal it back. Its saved ID stays root, to switch back.
 pub(super) fn kill_by_uid(uid: u32) -> io::Result<()> {
-    let guard = users::guard(uid).ok_or_else(|| io::Error::other(format!("{uid} is not a sandbox user ID")))?;
+    let guard = users::guard(uid)
+        .ok_or_else(|| io::Error::other(format!("{uid} is not a sandbox user ID")))?;
     setresuid(Uid::from_raw(guard), Uid::from_raw(uid), Uid::from_raw(0))?;
     let killed = kill(Pid::from_raw(-1), Signal::SIGKILL);
     setresuid(Uid::from_raw(0), Uid::from_raw(0), Uid::from_raw(0))?;
@@ -44,7 +45,10 @@ pub(super) fn kill_by_uid_and_wait(uid: u32, timeout: Duration) -> io::Result<()
 fn has_processes(uid: u32) -> bool {
     let is_one = |entry: fs::DirEntry| {
         let name = entry.file_name();
-        let numbered = name.as_encoded_bytes().first().is_some_and(u8::is_ascii_digit);
+        let numbered = name
+            .as_encoded_bytes()
+            .first()
+            .is_some_and(u8::is_ascii_digit);
         numbered && entry.metadata().is_ok_and(|metadata| metadata.uid() == uid)
     };
     fs::read_dir("/proc").is_ok_and(|entries| entries.flatten().any(is_one))

@@ -4,8 +4,9 @@ use std::io;
 use std::os::fd::AsFd;
 
 use ::landlock::{
-    ABI, Access as _, AccessFs, AccessNet, BitFlags, CompatLevel, Compatible, LandlockStatus, PathBeneath, PathFd,
-    RestrictionStatus, Ruleset, RulesetAttr, RulesetCreatedAttr, RulesetError, RulesetStatus, Scope,
+    ABI, Access as _, AccessFs, AccessNet, BitFlags, CompatLevel, Compatible, LandlockStatus,
+    PathBeneath, PathFd, RestrictionStatus, Ruleset, RulesetAttr, RulesetCreatedAttr, RulesetError,
+    RulesetStatus, Scope,
 };
 
 use super::view::{Access, AllowedPath};
@@ -21,15 +22,18 @@ pub(super) fn restrict(allowed_paths: &[AllowedPath], network: Network) -> io::R
         (RulesetStatus::NotEnforced, LandlockStatus::NotEnabled) => {
             Err(io::Error::other("landlock is not enabled at boot"))
         }
-        (RulesetStatus::NotEnforced, _) => {
-            Err(io::Error::other("the kernel has no landlock (it came with Linux 5.13)"))
-        }
+        (RulesetStatus::NotEnforced, _) => Err(io::Error::other(
+            "the kernel has no landlock (it came with Linux 5.13)",
+        )),
         (_, LandlockStatus::Available { effective_abi, .. }) => Ok(effective_abi as i32),
         _ => Ok(1),
     }
 }
 
-fn ruleset(allowed_paths: &[AllowedPath], network: Network) -> Result<RestrictionStatus, RulesetError> {
+fn ruleset(
+    allowed_paths: &[AllowedPath],
+    network: Network,
+) -> Result<RestrictionStatus, RulesetError> {
     let mut rules = Ruleset::default()
         .set_compatibility(CompatLevel::BestEffort)
         .handle_access(AccessFs::from_all(NEWEST))?
@@ -41,7 +45,9 @@ fn ruleset(allowed_paths: &[AllowedPath], network: Network) -> Result<Restrictio
     let mut created = rules.create()?;
     for allowed in allowed_paths {
         // A path that no longer exists needs no rule.
-        let Ok(fd) = PathFd::new(&allowed.path) else { continue };
+        let Ok(fd) = PathFd::new(&allowed.path) else {
+            continue;
+        };
         let is_directory = std::fs::metadata(&allowed.path).is_ok_and(|metadata| metadata.is_dir());
         let mut rights = rights(allowed.access);
         if !is_directory {

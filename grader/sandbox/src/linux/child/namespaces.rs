@@ -11,7 +11,8 @@ use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::sched::{CloneFlags, unshare};
 use nix::sys::prctl;
 use nix::sys::socket::{
-    AddressFamily, MsgFlags, NetlinkAddr, SockFlag, SockProtocol, SockType, recvmsg, sendmsg, socket,
+    AddressFamily, MsgFlags, NetlinkAddr, SockFlag, SockProtocol, SockType, recvmsg, sendmsg,
+    socket,
 };
 use nix::sys::statvfs::{FsFlags, statvfs};
 use nix::unistd::{getegid, geteuid, pivot_root};
@@ -58,7 +59,8 @@ impl<'a> Namespaces<'a> {
         Self {
             allowed_paths,
             entered: None,
-            network: (policy.network == Network::Loopback || !isolation.seccomp).then_some(policy.network),
+            network: (policy.network == Network::Loopback || !isolation.seccomp)
+                .then_some(policy.network),
             processes: isolation.processes,
             proc: if isolation.processes && !isolation.shared_proc {
                 Some(Proc::Private)
@@ -101,7 +103,11 @@ pub(super) fn separate_processes(owner: Owner) -> io::Result<()> {
 /// Enters a user namespace as a non-root user, so that `execve` drops all capabilities.
 fn become_user_of_namespace(namespaces: CloneFlags) -> io::Result<()> {
     let inside = |id: u32| if id == 0 { users::SMALL.first } else { id };
-    enter_user_namespace(namespaces, inside(geteuid().as_raw()), inside(getegid().as_raw()))
+    enter_user_namespace(
+        namespaces,
+        inside(geteuid().as_raw()),
+        inside(getegid().as_raw()),
+    )
 }
 
 /// Enters a user namespace that maps only this process's user and group, to `user` and `group`.
@@ -110,7 +116,8 @@ fn enter_user_namespace(namespaces: CloneFlags, user: u32, group: u32) -> io::Re
     // Only a dumpable process owns its files in `/proc`.
     prctl::set_dumpable(true)?;
     unshare(CloneFlags::CLONE_NEWUSER | namespaces).map_err(step("unshare"))?;
-    let own = |file: &str, text: &str| fs::write(format!("/proc/self/{file}"), text).map_err(step(file));
+    let own =
+        |file: &str, text: &str| fs::write(format!("/proc/self/{file}"), text).map_err(step(file));
     own("setgroups", "deny")?;
     own("uid_map", &format!("{user} {outer_user} 1"))?;
     own("gid_map", &format!("{group} {outer_group} 1"))
@@ -119,27 +126,55 @@ fn enter_user_namespace(namespaces: CloneFlags, user: u32, group: u32) -> io::Re
 fn change_root(config: &Namespaces<'_>) -> io::Result<()> {
     let none: Option<&str> = None;
     // Keep the following mounts from propagating to the host.
-    mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none).map_err(step("make mounts private"))?;
+    mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none)
+        .map_err(step("make mounts private"))?;
     let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
-    mount(Some("none"), STAGING_ROOT, Some("tmpfs"), flags, Some(ROOT_SIZE)).map_err(step("mount a root"))?;
+    mount(
+        Some("none"),
+        STAGING_ROOT,
+        Some("tmpfs"),
+        flags,
+        Some(ROOT_SIZE),
+    )
+    .map_err(step("mount a root"))?;
     let mut made: Vec<&AllowedPath> = Vec::new();
     if let Some(proc) = &config.proc {
         let target = Path::new(STAGING_ROOT).join("proc");
         fs::create_dir(&target)?;
         let mounted = match proc {
-            Proc::Private => mount(Some("none"), &target, Some("proc"), flags | MsFlags::MS_NOEXEC, none),
-            Proc::Shared => mount(Some("/proc"), &target, none, MsFlags::MS_BIND | MsFlags::MS_REC, none),
+            Proc::Private => mount(
+                Some("none"),
+                &target,
+                Some("proc"),
+                flags | MsFlags::MS_NOEXEC,
+                none,
+            ),
+            Proc::Shared => mount(
+                Some("/proc"),
+                &target,
+                none,
+                MsFlags::MS_BIND | MsFlags::MS_REC,
+                none,
+            ),
         };
         mounted.map_err(step("mount /proc"))?;
     }
     for allowed in config.allowed_paths {
-        let is_there = |other: &&&AllowedPath| other.access == allowed.access && allowed.path.starts_with(&other.path);
+        let is_there = |other: &&&AllowedPath| {
+            other.access == allowed.access && allowed.path.starts_with(&other.path)
+        };
         if made.iter().any(|other| is_there(&other)) {
             continue;
         }
         let is_entered = config.entered == Some(&allowed.path);
-        let source = if is_entered { Path::new(".") } else { &allowed.path };
-        if bind_mount(source, allowed).map_err(step(&format!("mount `{}`", allowed.path.display())))? {
+        let source = if is_entered {
+            Path::new(".")
+        } else {
+            &allowed.path
+        };
+        if bind_mount(source, allowed)
+            .map_err(step(&format!("mount `{}`", allowed.path.display())))?
+        {
             made.push(allowed);
         }
     }
@@ -154,7 +189,8 @@ fn change_root(config: &Namespaces<'_>) -> io::Result<()> {
 /// Mounts `source` at an allowed path of the new root. A symlink to a directory is copied instead,
 /// and returns false.
 fn bind_mount(source: &Path, allowed: &AllowedPath) -> io::Result<bool> {
-    let target = Path::new(STAGING_ROOT).join(allowed.path.strip_prefix("/").map_err(io::Error::other)?);
+    let target =
+        Path::new(STAGING_ROOT).join(allowed.path.strip_prefix("/").map_err(io::Error::other)?);
     if let Some(parent) = target.parent() {
         fs::create_dir_all(parent)?;
     }
@@ -170,7 +206,13 @@ fn bind_mount(source: &Path, allowed: &AllowedPath) -> io::Result<bool> {
         fs::write(&target, "")?;
     }
     let none: Option<&str> = None;
-    mount(Some(source), &target, none, MsFlags::MS_BIND | MsFlags::MS_REC, none)?;
+    mount(
+        Some(source),
+        &target,
+        none,
+        MsFlags::MS_BIND | MsFlags::MS_REC,
+        none,
+    )?;
     let mut flags = MsFlags::MS_REMOUNT | MsFlags::MS_BIND | MsFlags::MS_NOSUID;
     match allowed.access {
         Access::Read => flags |= MsFlags::MS_RDONLY | MsFlags::MS_NODEV,
@@ -219,7 +261,13 @@ fn raise_loopback() -> io::Result<()> {
     )?;
     let fd = std::os::fd::AsRawFd::as_raw_fd(&kernel);
     let address = NetlinkAddr::new(0, 0);
-    sendmsg(fd, &[IoSlice::new(&message)], &[], MsgFlags::empty(), Some(&address))?;
+    sendmsg(
+        fd,
+        &[IoSlice::new(&message)],
+        &[],
+        MsgFlags::empty(),
+        Some(&address),
+    )?;
     let mut answer = [0_u8; 256];
     let mut buffers = [IoSliceMut::new(&mut answer)];
     let length = recvmsg::<NetlinkAddr>(fd, &mut buffers, None, MsgFlags::empty())?.bytes;

@@ -40,7 +40,9 @@ pub(super) fn main(policy: &Policy) -> u8 {
         let child = sys::fork(&[], || inside(&policy))?;
         match waitpid(child, None)? {
             WaitStatus::Exited(_, 0) => Ok(()),
-            other => Err(io::Error::other(format!("its first process ended with {other:?}"))),
+            other => Err(io::Error::other(format!(
+                "its first process ended with {other:?}"
+            ))),
         }
     });
     match probed {
@@ -80,26 +82,42 @@ fn print(support: &Support) -> u8 {
 }
 
 /// Tries the layers that drop privileges permanently.
-fn find(policy: &Policy, limits: Vec<rlimits::Rlimit>, namespaces: Result<Owner, String>) -> Support {
+fn find(
+    policy: &Policy,
+    limits: Vec<rlimits::Rlimit>,
+    namespaces: Result<Owner, String>,
+) -> Support {
     let allowed_paths = view::allowed_paths(policy, "/dev/null".as_ref());
     let refusal = |limit: rlimits::Rlimit| {
         let error = limit.set().err()?;
-        Some((limit.layer.to_owned(), format!("it cannot be lowered: {error}")))
+        Some((
+            limit.layer.to_owned(),
+            format!("it cannot be lowered: {error}"),
+        ))
     };
     let refused_limits: Vec<_> = limits.into_iter().filter_map(refusal).collect();
     let mut defects = Vec::new();
     if refused_limits.iter().all(|(layer, _)| layer != DATA) && !rlimits::is_data_limit_enforced() {
-        defects.push((DATA.to_owned(), "it does not cover mapped memory".to_owned()));
+        defects.push((
+            DATA.to_owned(),
+            "it does not cover mapped memory".to_owned(),
+        ));
     }
     if let Some(step) = cpu_clock_step().filter(|step| *step > MAX_CLOCK_STEP) {
         let reason = format!("it ticks only every {} ms", step.as_millis());
         defects.push((CPU_CLOCK.to_owned(), reason));
     }
     if let Err(error) = prctl::set_child_subreaper(true) {
-        defects.push(("subreaper".to_owned(), format!("orphans cannot be adopted: {error}")));
+        defects.push((
+            "subreaper".to_owned(),
+            format!("orphans cannot be adopted: {error}"),
+        ));
     }
     let is_root = nix::unistd::geteuid().is_root();
-    let user = policy.uid.filter(|_| is_root).map_or(Ok(()), enter::change_user);
+    let user = policy
+        .uid
+        .filter(|_| is_root)
+        .map_or(Ok(()), enter::change_user);
     let ready = user.and_then(|()| Ok(prctl::set_no_new_privs()?));
     let text = |error: io::Error| error.to_string();
     Support {
@@ -108,7 +126,9 @@ fn find(policy: &Policy, limits: Vec<rlimits::Rlimit>, namespaces: Result<Owner,
             Ok(()) => landlock::restrict(&allowed_paths, Network::None).map_err(text),
             Err(error) => Err(error.to_string()),
         },
-        seccomp: ready.map_err(text).and_then(|()| try_seccomp().map_err(text)),
+        seccomp: ready
+            .map_err(text)
+            .and_then(|()| try_seccomp().map_err(text)),
         group: match &policy.group {
             Some(_) => Ok(()),
             None => Err("the group cannot be joined".to_owned()),
@@ -121,7 +141,12 @@ fn find(policy: &Policy, limits: Vec<rlimits::Rlimit>, namespaces: Result<Owner,
 /// Returns the shortest of a few steps of this thread's CPU clock. The declared resolution is no
 /// guide: gVisor declares a nanosecond.
 fn cpu_clock_step() -> Option<Duration> {
-    let read = || ClockId::CLOCK_THREAD_CPUTIME_ID.now().ok().map(Duration::from);
+    let read = || {
+        ClockId::CLOCK_THREAD_CPUTIME_ID
+            .now()
+            .ok()
+            .map(Duration::from)
+    };
     let (mut last, mut steps) = (read()?, Vec::new());
     let started = Instant::now();
     while steps.len() < 3 && started.elapsed() < Duration::from_secs(5) {
@@ -136,7 +161,12 @@ fn cpu_clock_step() -> Option<Duration> {
 
 fn try_seccomp() -> io::Result<()> {
     seccomp::restrict(seccomp::Rights::default())?;
-    match socket(AddressFamily::Inet, SockType::Stream, SockFlag::empty(), None) {
+    match socket(
+        AddressFamily::Inet,
+        SockType::Stream,
+        SockFlag::empty(),
+        None,
+    ) {
         Err(Errno::EPERM) => Ok(()),
         _ => Err(io::Error::other("the installed filter has no effect")),
     }

@@ -31,7 +31,11 @@ impl Rlimit {
         // SIGXCPU comes one second before SIGKILL.
         let hard = self.value + u64::from(self.resource == Resource::RLIMIT_CPU);
         let (_, ceiling) = getrlimit(self.resource)?;
-        Ok(setrlimit(self.resource, self.value.min(ceiling), hard.min(ceiling))?)
+        Ok(setrlimit(
+            self.resource,
+            self.value.min(ceiling),
+            hard.min(ceiling),
+        )?)
     }
 
     /// Returns whether this is the limit on tasks. A new user namespace applies its creator's limit
@@ -73,12 +77,20 @@ pub(super) fn of(policy: &Policy) -> Vec<Rlimit> {
             ("rlimit-stack", Resource::RLIMIT_STACK, STACK),
             ("rlimit-memlock", Resource::RLIMIT_MEMLOCK, 64 << 10),
             ("rlimit-msgqueue", Resource::RLIMIT_MSGQUEUE, 0),
-            ("rlimit-nproc", Resource::RLIMIT_NPROC, limits.tasks + others),
+            (
+                "rlimit-nproc",
+                Resource::RLIMIT_NPROC,
+                limits.tasks + others,
+            ),
         ]);
     }
     all.into_iter()
         .filter(|(layer, ..)| !policy.refused_limits.iter().any(|refused| refused == layer))
-        .map(|(layer, resource, value)| Rlimit { layer, resource, value })
+        .map(|(layer, resource, value)| Rlimit {
+            layer,
+            resource,
+            value,
+        })
         .collect()
 }
 
@@ -99,13 +111,17 @@ pub(super) fn is_data_limit_enforced() -> bool {
     let mut memory = Vec::<u8>::new();
     let refused = memory.try_reserve_exact(2 * LIMIT).is_err();
     std::hint::black_box(&memory);
-    lowered.and(setrlimit(Resource::RLIMIT_DATA, soft, hard)).is_ok() && refused
+    lowered
+        .and(setrlimit(Resource::RLIMIT_DATA, soft, hard))
+        .is_ok()
+        && refused
 }
 
 /// Returns whether only the job's tasks count towards `RLIMIT_NPROC`. The kernel counts by user,
 /// and since Linux 5.14 also by user namespace.
 fn counts_only_own_tasks(policy: &Policy) -> bool {
-    let counts_by_namespace = || KernelVersion::current().is_ok_and(|kernel| kernel >= KernelVersion::new(5, 14, 0));
+    let counts_by_namespace =
+        || KernelVersion::current().is_ok_and(|kernel| kernel >= KernelVersion::new(5, 14, 0));
     policy.uid.is_some_and(|uid| users::LARGE.contains(uid))
         || (policy.isolation.namespaces == Some(Owner::User) && counts_by_namespace())
 }

@@ -13,8 +13,8 @@ use std::io;
 use nix::libc;
 use nix::unistd::getpid;
 use seccompiler::{
-    SeccompAction, SeccompCmpArgLen as Width, SeccompCmpOp as Is, SeccompCondition, SeccompFilter, SeccompRule,
-    TargetArch,
+    SeccompAction, SeccompCmpArgLen as Width, SeccompCmpOp as Is, SeccompCondition, SeccompFilter,
+    SeccompRule, TargetArch,
 };
 
 use crate::linux::protocol::Policy;
@@ -136,7 +136,10 @@ fn checked(rights: Rights) -> Vec<(i64, Vec<Argument>)> {
     // A process id is 32 bits wide, whatever is in the other half of the register.
     let is = |index, value| (index, Width::Dword, Is::Eq, value);
     let one_of = |call, index, values: &[u64]| -> Vec<(i64, Vec<Argument>)> {
-        values.iter().map(|value| (call, vec![is(index, *value)])).collect()
+        values
+            .iter()
+            .map(|value| (call, vec![is(index, *value)]))
+            .collect()
     };
     let own = u64::from(getpid().as_raw().unsigned_abs());
     // A job cannot stop itself, so a stop always comes from the host.
@@ -155,12 +158,19 @@ fn checked(rights: Rights) -> Vec<(i64, Vec<Argument>)> {
     // Only connected pairs are allowed: a datagram socket could send to other addresses.
     for kind in [libc::SOCK_STREAM, libc::SOCK_SEQPACKET] {
         let kind = (1, Width::Dword, Is::MaskedEq(SOCKET_TYPE), kind as u64);
-        rules.push((libc::SYS_socketpair, vec![is(0, libc::AF_UNIX as u64), kind]));
+        rules.push((
+            libc::SYS_socketpair,
+            vec![is(0, libc::AF_UNIX as u64), kind],
+        ));
     }
     // Any process may target itself and its own process group.
     rules.extend([own, 0].map(|target| (libc::SYS_kill, vec![is(0, target), no_stop(1)])));
     rules.extend(one_of(libc::SYS_prlimit64, 0, &[own, 0]));
-    let prctl = [libc::PR_SET_NAME as u64, libc::PR_GET_NAME as u64, PR_SET_VMA];
+    let prctl = [
+        libc::PR_SET_NAME as u64,
+        libc::PR_GET_NAME as u64,
+        PR_SET_VMA,
+    ];
     rules.extend(one_of(libc::SYS_prctl, 0, &prctl));
     let ioctl = [
         libc::TCGETS,
@@ -185,11 +195,20 @@ fn checked(rights: Rights) -> Vec<(i64, Vec<Argument>)> {
         libc::F_OFD_SETLK,
         libc::F_OFD_SETLKW,
     ];
-    rules.extend(one_of(libc::SYS_fcntl, 1, &fcntl.map(|command| command as u64)));
+    rules.extend(one_of(
+        libc::SYS_fcntl,
+        1,
+        &fcntl.map(|command| command as u64),
+    ));
     let required = if rights.fork { 0 } else { THREAD };
     rules.push((
         libc::SYS_clone,
-        vec![(0, Width::Qword, Is::MaskedEq(NAMESPACES | required), required)],
+        vec![(
+            0,
+            Width::Qword,
+            Is::MaskedEq(NAMESPACES | required),
+            required,
+        )],
     ));
     match rights.network {
         Network::None => rules.push((libc::SYS_sendto, vec![(4, Width::Qword, Is::Eq, 0)])),
@@ -225,10 +244,18 @@ mod tests {
     #[test]
     fn rights_add_their_calls_and_never_allow_leaving_the_job() {
         let (least, most) = (allowed(Rights::default()).unwrap(), allowed(ALL).unwrap());
-        for call in calls::FORK.iter().chain(&[libc::SYS_socket, libc::SYS_fchmodat]) {
+        for call in calls::FORK
+            .iter()
+            .chain(&[libc::SYS_socket, libc::SYS_fchmodat])
+        {
             assert!(!least.contains_key(call) && most.contains_key(call));
         }
-        for call in [libc::SYS_setsid, libc::SYS_setpgid, libc::SYS_ptrace, libc::SYS_mount] {
+        for call in [
+            libc::SYS_setsid,
+            libc::SYS_setpgid,
+            libc::SYS_ptrace,
+            libc::SYS_mount,
+        ] {
             assert!(!most.contains_key(&call));
         }
     }

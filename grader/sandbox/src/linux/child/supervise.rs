@@ -51,7 +51,9 @@ pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
     };
     let supervisor = Supervisor::start(policy, command, &control, channel);
     // The process ID precedes the report. Zero means that the program did not start.
-    let pid = supervisor.as_ref().map_or(0, |supervisor| supervisor.program.as_raw());
+    let pid = supervisor
+        .as_ref()
+        .map_or(0, |supervisor| supervisor.program.as_raw());
     let _ = control.write_all(&pid.to_be_bytes());
     let report = supervisor.and_then(|supervisor| supervisor.watch(&control));
     let report = report.unwrap_or_else(|error| Report::unmeasured(End::Failed(error.to_string())));
@@ -79,7 +81,10 @@ fn inherited(policy: &Policy) -> io::Result<Inherited> {
     };
     Ok(Inherited {
         control: UnixStream::from(descriptors::take(CONTROL)?),
-        lock: policy.has_slot().then(|| descriptors::take(LOCK)).transpose()?,
+        lock: policy
+            .has_slot()
+            .then(|| descriptors::take(LOCK))
+            .transpose()?,
         channel: channel
             .iter()
             .map(|number| Ok((descriptors::take(*number)?, *number)))
@@ -126,7 +131,8 @@ impl Supervisor {
         let ended = SignalFd::with_flags(&child, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)?;
         if let Some(uid) = policy.uid {
             // A killed supervisor may have left processes of this user.
-            kill::kill_by_uid_and_wait(uid, KILL_TIMEOUT).map_err(step("kill leftover processes"))?;
+            kill::kill_by_uid_and_wait(uid, KILL_TIMEOUT)
+                .map_err(step("kill leftover processes"))?;
         }
         if let Some(group) = &policy.group {
             group.kill();
@@ -135,7 +141,8 @@ impl Supervisor {
         let init = Init::start(&policy).map_err(step("create a PID namespace"))?;
         policy.isolation.processes = init.is_some();
         control.set_nonblocking(true)?;
-        let (error_pipe, writer) = pipe2(OFlag::O_CLOEXEC).map(|(reader, writer)| (File::from(reader), writer))?;
+        let (error_pipe, writer) =
+            pipe2(OFlag::O_CLOEXEC).map(|(reader, writer)| (File::from(reader), writer))?;
         policy.stage = Stage::Supervised(getpid().as_raw());
         let started = Instant::now();
         let mut given = channel;
@@ -173,11 +180,16 @@ impl Supervisor {
                 Err(error) => return Err(error.into()),
             }
             if self.exceeded_limit()? == Some(End::Suspended) {
-                return Err(io::Error::other("it was suspended by a signal and not continued"));
+                return Err(io::Error::other(
+                    "it was suspended by a signal and not continued",
+                ));
             }
         }
         let mut message = String::new();
-        match error_pipe.take(MAX_ERROR_BYTES).read_to_string(&mut message)? {
+        match error_pipe
+            .take(MAX_ERROR_BYTES)
+            .read_to_string(&mut message)?
+        {
             0 => Ok(()),
             _ => Err(io::Error::other(message)),
         }
@@ -209,7 +221,11 @@ impl Supervisor {
         let wall = self.started.elapsed();
         let all_killed = self.kill_all();
         let used = reaped()?;
-        let killed = self.policy.group.as_ref().map_or(0, Group::killed_for_memory);
+        let killed = self
+            .policy
+            .group
+            .as_ref()
+            .map_or(0, Group::killed_for_memory);
         Ok(Report {
             end: match end {
                 _ if !all_killed => End::Processes,
@@ -231,7 +247,9 @@ impl Supervisor {
                 Id::All,
                 WaitPidFlag::WEXITED | WaitPidFlag::WNOHANG | WaitPidFlag::WNOWAIT,
             ) {
-                Ok(WaitStatus::Exited(pid, status)) if pid == self.program => return Ok(Some(End::Exited(status))),
+                Ok(WaitStatus::Exited(pid, status)) if pid == self.program => {
+                    return Ok(Some(End::Exited(status)));
+                }
                 Ok(WaitStatus::Signaled(pid, signal, _)) if pid == self.program => {
                     return Ok(Some(End::Signalled(signal as i32)));
                 }
@@ -257,7 +275,11 @@ impl Supervisor {
         self.clock.sample(&processes, used);
         self.schedule_poll(used);
         self.used = used;
-        processes.retain(|process| self.init.as_ref().is_none_or(|init| init.pid().as_raw() != process.pid));
+        processes.retain(|process| {
+            self.init
+                .as_ref()
+                .is_none_or(|init| init.pid().as_raw() != process.pid)
+        });
         let Policy {
             limits,
             profile,
@@ -266,8 +288,11 @@ impl Supervisor {
             ..
         } = self.policy;
         // Without a control group, only these samples limit what rlimits cannot.
-        let samples_memory = confined && self.policy.group.is_none() && (children || limits.stacks > 0);
-        let memory = processes.iter().filter_map(|process| tree::private_memory(process.pid));
+        let samples_memory =
+            confined && self.policy.group.is_none() && (children || limits.stacks > 0);
+        let memory = processes
+            .iter()
+            .filter_map(|process| tree::private_memory(process.pid));
         let tasks: u64 = processes.iter().map(|process| process.threads).sum();
         Ok(if used >= limits.cpu {
             Some(End::Cpu)
@@ -284,14 +309,17 @@ impl Supervisor {
 
     /// Schedules the next check for the earliest time at which a time limit could be reached.
     fn schedule_poll(&mut self, used: Duration) {
-        let processors = thread::available_parallelism().map_or(1, |count| u32::try_from(count.get()).unwrap_or(1));
+        let processors = thread::available_parallelism()
+            .map_or(1, |count| u32::try_from(count.get()).unwrap_or(1));
         let limits = &self.policy.limits;
-        let left = (limits.cpu.saturating_sub(used) / processors).min(limits.wall.saturating_sub(self.clock.counted()));
+        let left = (limits.cpu.saturating_sub(used) / processors)
+            .min(limits.wall.saturating_sub(self.clock.counted()));
         self.next_poll = Instant::now() + left.clamp(MIN_POLL_INTERVAL, MAX_INTERVAL);
     }
 
     fn until_next_poll(&self) -> PollTimeout {
-        let wait = self.next_poll.saturating_duration_since(Instant::now()) + Duration::from_millis(1);
+        let wait =
+            self.next_poll.saturating_duration_since(Instant::now()) + Duration::from_millis(1);
         PollTimeout::try_from(wait).unwrap_or(PollTimeout::MAX)
     }
 
@@ -346,7 +374,9 @@ fn reaped() -> io::Result<Used> {
     };
     Ok(Used {
         cpu: time(usage.user_time()) + time(usage.system_time()),
-        max_rss: u64::try_from(usage.max_rss()).unwrap_or(0).saturating_mul(1024),
+        max_rss: u64::try_from(usage.max_rss())
+            .unwrap_or(0)
+            .saturating_mul(1024),
     })
 }
 

@@ -29,9 +29,20 @@ const PROGRAMS: &[&str] = &[
     "/etc/alternatives",
 ];
 /// Files needed to resolve `localhost`.
-const RESOLVER_FILES: &[&str] = &["/etc/hosts", "/etc/host.conf", "/etc/nsswitch.conf", "/etc/gai.conf"];
+const RESOLVER_FILES: &[&str] = &[
+    "/etc/hosts",
+    "/etc/host.conf",
+    "/etc/nsswitch.conf",
+    "/etc/gai.conf",
+];
 /// Devices without state.
-const DEVICES: &[&str] = &["/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"];
+const DEVICES: &[&str] = &[
+    "/dev/null",
+    "/dev/zero",
+    "/dev/full",
+    "/dev/random",
+    "/dev/urandom",
+];
 /// The Rust runtime reads this file to locate its stack and report a stack overflow.
 const MAPS: &str = "/proc/self/maps";
 
@@ -73,7 +84,11 @@ pub(super) fn allowed_paths(policy: &Policy, program: &OsStr) -> Vec<AllowedPath
     if policy.network == Network::Loopback {
         add(Access::Read, RESOLVER_FILES);
     }
-    let read = policy.reads.iter().map(PathBuf::from).chain([PathBuf::from(program)]);
+    let read = policy
+        .reads
+        .iter()
+        .map(PathBuf::from)
+        .chain([PathBuf::from(program)]);
     allowed_paths.extend(read.map(|path| AllowedPath {
         path: resolved(&path),
         access: Access::Read,

@@ -23,8 +23,15 @@ fn totals(classes: &[Fixture]) -> Vec<String> {
 }
 
 fn files(fixture: &Fixture) -> BTreeMap<PathBuf, Vec<u8>> {
-    let entries = walkdir::WalkDir::new(fixture.path("class")).into_iter().flatten();
-    let read = |entry: walkdir::DirEntry| (entry.path().to_owned(), std::fs::read(entry.path()).unwrap_or_default());
+    let entries = walkdir::WalkDir::new(fixture.path("class"))
+        .into_iter()
+        .flatten();
+    let read = |entry: walkdir::DirEntry| {
+        (
+            entry.path().to_owned(),
+            std::fs::read(entry.path()).unwrap_or_default(),
+        )
+    };
     entries.map(read).collect()
 }
 
@@ -32,22 +39,44 @@ fn files(fixture: &Fixture) -> BTreeMap<PathBuf, Vec<u8>> {
 fn provisional_marks_and_doubtful_uploads_give_no_total() {
     let roster = "id\nada\nbob\ncy\ndi\n";
     let first = [("ada", 15), ("bob", 16), ("hw-cy", 15)];
-    let term = combine(&classes([roster; 2], [&first, &[("ada", 15), ("bob", 15), ("di", 15)]])).unwrap();
+    let term = combine(&classes(
+        [roster; 2],
+        [&first, &[("ada", 15), ("bob", 15), ("di", 15)]],
+    ))
+    .unwrap();
     assert_eq!(
         term.columns(&["id", "status", "mark"]),
-        ["ada graded 100.00", "bob pending ", "cy pending ", "di graded 50.00"]
+        [
+            "ada graded 100.00",
+            "bob pending ",
+            "cy pending ",
+            "di graded 50.00"
+        ]
     );
-    assert!(term.read("class/statements/bob.html").contains("No total yet"));
-    assert!(term.read("class/index.html").contains("<code>hw-cy</code> is left out"));
+    assert!(
+        term.read("class/statements/bob.html")
+            .contains("No total yet")
+    );
+    assert!(
+        term.read("class/index.html")
+            .contains("<code>hw-cy</code> is left out")
+    );
 }
 
 #[test]
 fn edits_that_are_not_applied_are_pending() {
-    for file in ["adjustments.toml", "applied-rubrics/ex.toml", "hand-marks.csv"] {
+    for file in [
+        "adjustments.toml",
+        "applied-rubrics/ex.toml",
+        "hand-marks.csv",
+    ] {
         let classes = classes([""; 2], [&[("ada", 15)]; 2]);
         classes[0].write(&format!("class/{file}"), "# Edited");
         let page = combine(&classes).unwrap().read("class/index.html");
-        assert!(page.contains(&format!("your edits of <code>{file}")), "{file}");
+        assert!(
+            page.contains(&format!("your edits of <code>{file}")),
+            "{file}"
+        );
     }
 }
 
@@ -59,7 +88,9 @@ fn a_later_best_attempt_takes_only_the_free_days_that_it_needs() {
         (12, &[("ada", 15), ("bob", 15)]),
         (13, &[("ada", 15)]),
     ] {
-        let lines = uploads.iter().map(|(id, _)| format!("{id},2027-01-{day} 11:00\n"));
+        let lines = uploads
+            .iter()
+            .map(|(id, _)| format!("{id},2027-01-{day} 11:00\n"));
         add(
             &fixture,
             &rules,
@@ -90,7 +121,9 @@ fn adjustments_apply_after_free_days_and_no_class_changes() {
         &[("ada", 15)],
     );
     let before = files(&fixture);
-    let statement = combine([&fixture]).unwrap().read("class/statements/ada.html");
+    let statement = combine([&fixture])
+        .unwrap()
+        .read("class/statements/ada.html");
     for text in [
         "(1 × 85.00) ÷ (1) = 85.00",
         "55.00 without free days",
@@ -119,7 +152,10 @@ fn students_are_followed_across_participant_numbers() {
              Participant {ada},Ada Example,ada@example.org,,20,-\nParticipant {bob},Bob Example,,,20,-\n"
         )
     };
-    let classes = classes([&sheet([1, 2]), &sheet([2, 1])], [&[("1", 15), ("2", 3)], &[("2", 12)]]);
+    let classes = classes(
+        [&sheet([1, 2]), &sheet([2, 1])],
+        [&[("1", 15), ("2", 3)], &[("2", 12)]],
+    );
     assert_eq!(
         totals(&classes),
         ["Bob_Example graded 16.50", "ada@example.org graded 83.50"]
@@ -133,8 +169,14 @@ fn students_are_followed_across_participant_numbers() {
 #[test]
 fn uncertain_identities_give_no_total() {
     let folders = classes([""; 2], [&[("ada", 15), ("bob", 15)], &[("Ada", 15)]]);
-    assert_eq!(totals(&folders), ["Ada pending ", "ada-2 pending ", "bob graded 50.00"]);
-    let reused = classes(["id,name\n1,Ada Example", "id,name\n1,Bob Example"], [&[("1", 15)]; 2]);
+    assert_eq!(
+        totals(&folders),
+        ["Ada pending ", "ada-2 pending ", "bob graded 50.00"]
+    );
+    let reused = classes(
+        ["id,name\n1,Ada Example", "id,name\n1,Bob Example"],
+        [&[("1", 15)]; 2],
+    );
     assert_eq!(totals(&reused), ["1 pending ", "1-2 pending "]);
 }
 
@@ -143,8 +185,16 @@ fn classes_must_differ_in_assignment_and_agree_on_the_term() {
     let first = grade(RULES, "a", "", &[("ada", 15)]);
     for (rules, name, expected) in [
         (RULES.to_owned(), "a", "both hold `a`"),
-        (RULES.replace("days = 3", "days = 2"), "b", "different `[term]` tables"),
-        (RULES.replace("'a',", "'a', weight = 2,"), "b", "different weights"),
+        (
+            RULES.replace("days = 3", "days = 2"),
+            "b",
+            "different `[term]` tables",
+        ),
+        (
+            RULES.replace("'a',", "'a', weight = 2,"),
+            "b",
+            "different weights",
+        ),
         (format!("scale = 20\n{RULES}"), "b", "different scales"),
     ] {
         let error = combine([&first, &grade(&rules, name, "", &[("ada", 15)])])
@@ -157,10 +207,18 @@ fn classes_must_differ_in_assignment_and_agree_on_the_term() {
 #[test]
 fn a_section_without_a_due_date_needs_attention() {
     let rules = RULES.replace("'a',", "'a', sections.Tuesday = 2027-01-08T12:00:00Z,");
-    let roster = "id,section,submitted_at\nada,tuesday,2027-01-09 11:00\nbob,Tusday,2027-01-09 11:00\n";
+    let roster =
+        "id,section,submitted_at\nada,tuesday,2027-01-09 11:00\nbob,Tusday,2027-01-09 11:00\n";
     let fixture = grade(&rules, "a", roster, &[("ada", 15), ("bob", 15)]);
-    assert_eq!(fixture.columns(&["mark", "attention"]), ["90.00 ", "100.00 roster"]);
-    assert!(fixture.read("class/index.html").contains("<h1>Class results: a</h1>"));
+    assert_eq!(
+        fixture.columns(&["mark", "attention"]),
+        ["90.00 ", "100.00 roster"]
+    );
+    assert!(
+        fixture
+            .read("class/index.html")
+            .contains("<h1>Class results: a</h1>")
+    );
 }
 
 #[test]
@@ -177,11 +235,21 @@ fn replaced_mark_takes_no_free_days() {
         "id,submitted_at\nada,2027-01-14 11:00",
         &[("ada", 15)],
     );
-    let later = grade(RULES, "b", "id,submitted_at\nada,2027-01-22 11:00", &[("ada", 15)]);
+    let later = grade(
+        RULES,
+        "b",
+        "id,submitted_at\nada,2027-01-22 11:00",
+        &[("ada", 15)],
+    );
     let term = combine([&fixture, &later]).unwrap();
-    assert_eq!(term.columns(&["a", "b", "free_late_days_used"]), ["75.00 100.00 2"]);
+    assert_eq!(
+        term.columns(&["a", "b", "free_late_days_used"]),
+        ["75.00 100.00 2"]
+    );
     let statement = term.read("class/statements/ada.html");
-    assert!(statement.contains("mark set by the instructor: Oral exam") && !statement.contains("keeps"));
+    assert!(
+        statement.contains("mark set by the instructor: Oral exam") && !statement.contains("keeps")
+    );
 }
 
 #[test]
@@ -200,7 +268,9 @@ fn due_date_that_is_not_applied_is_pending() {
         let term = term.unwrap();
         let attention = term.totals().unwrap().attention;
         assert_eq!(
-            attention.keys().any(|item| item.concern == Concern::Pending),
+            attention
+                .keys()
+                .any(|item| item.concern == Concern::Pending),
             expected,
             "{new}"
         );
@@ -210,7 +280,11 @@ fn due_date_that_is_not_applied_is_pending() {
 #[test]
 fn new_scale_needs_converted_adjustments_or_confirmation() {
     for (marks, confirm, expected) in [
-        ([15, 10], false, Err("ada adjustment: mark 15, out of 20 -> out of 100")),
+        (
+            [15, 10],
+            false,
+            Err("ada adjustment: mark 15, out of 20 -> out of 100"),
+        ),
         ([75, 10], false, Err("bob adjustment: mark 10")),
         ([75, 50], false, Ok(["ada 75.00", "bob 50.00"])),
         ([15, 10], true, Ok(["ada 15.00", "bob 10.00"])),

@@ -11,7 +11,8 @@ use super::{delimit, one_line};
 use crate::compile::partial::names::words;
 
 /// The operators that are one token for a macro, and several for `proc_macro2`.
-const OPERATORS: &str = ":: -> => == != <= >= && || << >> += -= *= /= %= ^= &= |= <<= >>= .. ... ..= <-";
+const OPERATORS: &str =
+    ":: -> => == != <= >= && || << >> += -= *= /= %= ^= &= |= <<= >>= .. ... ..= <-";
 
 /// The fragments that a rule matched, by variable.
 pub(super) type Captures = BTreeMap<String, Capture>;
@@ -35,7 +36,10 @@ enum Piece {
 }
 
 /// Returns the transcriber of the first rule that matches `arguments`, and its captures.
-pub(super) fn select(rules: TokenStream, arguments: &TokenStream) -> Option<(TokenStream, Captures)> {
+pub(super) fn select(
+    rules: TokenStream,
+    arguments: &TokenStream,
+) -> Option<(TokenStream, Captures)> {
     let sides = Vec::from_iter(rules.into_iter().filter_map(|token| match token {
         TokenTree::Group(group) => Some(group.stream()),
         _ => None,
@@ -49,7 +53,11 @@ pub(super) fn select(rules: TokenStream, arguments: &TokenStream) -> Option<(Tok
 }
 
 /// Fills in `template`, and appends a suffix to its own variables that are in `renamed`.
-pub(super) fn transcribe(template: &TokenStream, captures: &Captures, renamed: &BTreeSet<String>) -> Option<String> {
+pub(super) fn transcribe(
+    template: &TokenStream,
+    captures: &Captures,
+    renamed: &BTreeSet<String>,
+) -> Option<String> {
     let mut printer = Printer {
         captures,
         renamed,
@@ -65,20 +73,39 @@ fn parse(tokens: TokenStream, is_matcher: bool) -> Vec<Piece> {
         let is_operator = |end: &usize| ["*", "+", "?"].contains(&words[*end].as_str());
         let (piece, length) = match (&tokens[at], tokens.get(at + 1).filter(|_| words[at] == "$")) {
             (_, Some(TokenTree::Ident(name))) => {
-                let specifier = words.get(at + 3).filter(|_| is_matcher).cloned().unwrap_or_default();
+                let specifier = words
+                    .get(at + 3)
+                    .filter(|_| is_matcher)
+                    .cloned()
+                    .unwrap_or_default();
                 (
                     Piece::Variable(name.to_string(), specifier),
                     if is_matcher { 4 } else { 2 },
                 )
             }
-            (_, Some(TokenTree::Group(group))) if let Some(end) = (at + 2..tokens.len()).find(is_operator) => {
+            (_, Some(TokenTree::Group(group)))
+                if let Some(end) = (at + 2..tokens.len()).find(is_operator) =>
+            {
                 // In `$(..)+*`, the first operator is the separator.
-                let end = end + usize::from(end == at + 2 && words.get(end + 1).is_some_and(|next| next == "*"));
-                let separator = tokens[at + 2..end].iter().cloned().map(Piece::Token).collect();
+                let end = end
+                    + usize::from(
+                        end == at + 2 && words.get(end + 1).is_some_and(|next| next == "*"),
+                    );
+                let separator = tokens[at + 2..end]
+                    .iter()
+                    .cloned()
+                    .map(Piece::Token)
+                    .collect();
                 let body = parse(group.stream(), is_matcher);
-                (Piece::Repeat(body, separator, words[end].clone()), end + 1 - at)
+                (
+                    Piece::Repeat(body, separator, words[end].clone()),
+                    end + 1 - at,
+                )
             }
-            (TokenTree::Group(group), _) => (Piece::Group(group.delimiter(), parse(group.stream(), is_matcher)), 1),
+            (TokenTree::Group(group), _) => (
+                Piece::Group(group.delimiter(), parse(group.stream(), is_matcher)),
+                1,
+            ),
             (token, _) => (Piece::Token(token.clone()), 1),
         };
         pieces.push(piece);
@@ -101,13 +128,16 @@ fn variables<'p>(pieces: &'p [Piece]) -> Vec<&'p String> {
 fn take(matcher: &[Piece], input: ParseStream<'_>, captures: &mut Captures) -> syn::Result<()> {
     for piece in matcher {
         match piece {
-            Piece::Variable(name, specifier) => drop(captures.insert(name.clone(), fragment(specifier, input)?)),
+            Piece::Variable(name, specifier) => {
+                drop(captures.insert(name.clone(), fragment(specifier, input)?))
+            }
             Piece::Repeat(body, separator, operator) => {
                 let mut rows = Vec::new();
                 while !input.is_empty() && (rows.is_empty() || operator != "?") {
                     let (ahead, mut row) = (input.fork(), Captures::new());
                     let separator = if rows.is_empty() { &[] } else { &separator[..] };
-                    let taken = take(separator, &ahead, &mut row).and_then(|()| take(body, &ahead, &mut row));
+                    let taken = take(separator, &ahead, &mut row)
+                        .and_then(|()| take(body, &ahead, &mut row));
                     if taken.is_err() || ahead.cursor() == input.cursor() {
                         break;
                     }
@@ -123,8 +153,11 @@ fn take(matcher: &[Piece], input: ParseStream<'_>, captures: &mut Captures) -> s
                 }
             }
             _ => match (piece, input.parse()?) {
-                (Piece::Group(delimiter, body), TokenTree::Group(group)) if group.delimiter() == *delimiter => {
-                    (|input: ParseStream<'_>| take(body, input, captures)).parse2(group.stream())?;
+                (Piece::Group(delimiter, body), TokenTree::Group(group))
+                    if group.delimiter() == *delimiter =>
+                {
+                    (|input: ParseStream<'_>| take(body, input, captures))
+                        .parse2(group.stream())?;
                 }
                 (Piece::Token(token), found) if token.to_string() == found.to_string() => {}
                 _ => return Err(input.error("another token")),
@@ -158,8 +191,12 @@ fn fragment(specifier: &str, input: ParseStream<'_>) -> syn::Result<Capture> {
             let mut text = String::new();
             while let TokenTree::Punct(punct) = input.parse()? {
                 text.push(punct.as_char());
-                let longer = input.cursor().punct().map(|(next, _)| format!("{text}{next}"));
-                let is_operator = longer.is_some_and(|longer| OPERATORS.split(' ').any(|known| known == longer));
+                let longer = input
+                    .cursor()
+                    .punct()
+                    .map(|(next, _)| format!("{text}{next}"));
+                let is_operator =
+                    longer.is_some_and(|longer| OPERATORS.split(' ').any(|known| known == longer));
                 if text != "'" && !(punct.spacing() == Spacing::Joint && is_operator) {
                     break;
                 }
@@ -176,7 +213,10 @@ fn fragment(specifier: &str, input: ParseStream<'_>) -> syn::Result<Capture> {
         cursor = rest;
     }
     let is_compound = tokens.len() > 1 && ["expr", "expr_2021", "literal"].contains(&specifier);
-    Ok(Capture::One(one_line(tokens.into_iter().collect()), is_compound))
+    Ok(Capture::One(
+        one_line(tokens.into_iter().collect()),
+        is_compound,
+    ))
 }
 
 struct Printer<'a> {
@@ -201,14 +241,18 @@ impl Printer<'_> {
         for piece in pieces {
             let before = text.trim_end();
             let next = match piece {
-                Piece::Token(TokenTree::Ident(name)) if self.renamed.contains(&name.to_string()) => {
-                    let is_member = before.ends_with("::") || (before.ends_with('.') && !before.ends_with(".."));
+                Piece::Token(TokenTree::Ident(name))
+                    if self.renamed.contains(&name.to_string()) =>
+                {
+                    let is_member = before.ends_with("::")
+                        || (before.ends_with('.') && !before.ends_with(".."));
                     format!("{name}{} ", if is_member { "" } else { "_of_macro" })
                 }
                 Piece::Token(token) => one_line(token.clone().into()),
-                Piece::Group(delimiter, body) => {
-                    delimit(*delimiter, &self.print(body, in_attribute || before.ends_with('#'))?)
-                }
+                Piece::Group(delimiter, body) => delimit(
+                    *delimiter,
+                    &self.print(body, in_attribute || before.ends_with('#'))?,
+                ),
                 Piece::Variable(name, _) => match self.value(name) {
                     Some(Capture::One(value, true)) if !in_attribute => format!(" ({value}) "),
                     Some(Capture::One(value, _)) => format!(" {value} "),
@@ -218,17 +262,23 @@ impl Printer<'_> {
                     None => format!(" ${name} "),
                 },
                 Piece::Repeat(body, separator, _) => {
-                    let count = variables(body).into_iter().find_map(|name| match self.value(name)? {
-                        Capture::Many(values) => Some(values.len()),
-                        Capture::One(..) => None,
-                    })?;
+                    let count =
+                        variables(body)
+                            .into_iter()
+                            .find_map(|name| match self.value(name)? {
+                                Capture::Many(values) => Some(values.len()),
+                                Capture::One(..) => None,
+                            })?;
                     let mut rows = Vec::new();
                     for index in 0..count {
                         self.indices.push(index);
                         rows.push(self.print(body, in_attribute)?);
                         self.indices.pop();
                     }
-                    format!(" {} ", rows.join(&format!(" {} ", self.print(separator, false)?)))
+                    format!(
+                        " {} ",
+                        rows.join(&format!(" {} ", self.print(separator, false)?))
+                    )
                 }
             };
             text += &next;

@@ -71,7 +71,8 @@ pub(super) fn attribute_name(attribute: &Attribute) -> String {
 
 /// Returns the cases of `function` with their byte ranges.
 pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> {
-    let is_rstest = |attribute| ["rstest", "template"].contains(&attribute_name(attribute).as_str());
+    let is_rstest =
+        |attribute| ["rstest", "template"].contains(&attribute_name(attribute).as_str());
     let is_rstest = function.attrs.iter().any(is_rstest);
     let parameters = function.sig.inputs.iter().flat_map(|input| match input {
         FnArg::Typed(parameter) => &parameter.attrs[..],
@@ -82,7 +83,11 @@ pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> 
         let Ok(meta) = attribute.meta.require_list() else {
             continue;
         };
-        let is_case = meta.path.segments.first().is_some_and(|first| first.ident == "case");
+        let is_case = meta
+            .path
+            .segments
+            .first()
+            .is_some_and(|first| first.ident == "case");
         let values = |values: &mut dyn Iterator<Item = &Expr>| -> Vec<_> {
             let tokens = |value| text[bytes(value)].parse().unwrap_or_default();
             values
@@ -90,18 +95,26 @@ pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> 
                 .collect()
         };
         match attribute_name(attribute).as_str() {
-            _ if is_case && is_rstest => lists[0].push((bytes(meta), Syntax::Rstest, meta.tokens.clone())),
+            _ if is_case && is_rstest => {
+                lists[0].push((bytes(meta), Syntax::Rstest, meta.tokens.clone()))
+            }
             "test_case" | "case" => {
                 let is_argument = |token: &TokenTree| !matches!(token, TokenTree::Punct(it) if it.as_char() == ';');
                 let arguments = meta.tokens.clone().into_iter().take_while(is_argument);
                 lists[0].push((bytes(meta), Syntax::TestCase, arguments.collect()));
             }
             "values" => lists.push(values(&mut expressions(&meta.tokens).iter())),
-            "test_matrix" => lists.extend(expressions(&meta.tokens).iter().filter_map(|list| match list {
-                Expr::Array(list) => Some(values(&mut list.elems.iter())),
-                Expr::Tuple(list) => Some(values(&mut list.elems.iter())),
-                _ => None,
-            })),
+            "test_matrix" => {
+                lists.extend(
+                    expressions(&meta.tokens)
+                        .iter()
+                        .filter_map(|list| match list {
+                            Expr::Array(list) => Some(values(&mut list.elems.iter())),
+                            Expr::Tuple(list) => Some(values(&mut list.elems.iter())),
+                            _ => None,
+                        }),
+                )
+            }
             _ => {}
         }
     }
@@ -186,13 +199,19 @@ impl Block {
                 && has("mod")
             {
                 self.add_items(&Vec::from_iter(body.stream()), are_tests, text);
-            } else if words[end] == ";" || end + 1 == tokens.len() || (words[end] == "{" && !has("=")) {
+            } else if words[end] == ";"
+                || end + 1 == tokens.len()
+                || (words[end] == "{" && !has("="))
+            {
                 let is_keyword = |word: &&String| ["fn", "static", "ref"].contains(&word.as_str());
                 let name = item
                     .iter()
                     .skip_while(|word| !is_keyword(word))
                     .find(|word| !is_keyword(word));
-                let name = name.filter(|word| *word != "[").cloned().unwrap_or_default();
+                let name = name
+                    .filter(|word| *word != "[")
+                    .cloned()
+                    .unwrap_or_default();
                 let whole = tokens[start].span().byte_range().start..last.span().byte_range().end;
                 let is_test = are_tests || text[whole.clone()].replace(' ', "").contains("test]");
                 self.items.push((name, whole, is_test));

@@ -6,8 +6,8 @@ use std::ops::Range;
 use proc_macro2::TokenTree;
 use syn::visit::Visit;
 use syn::{
-    ExprStruct, Fields, ImplItem, Item, ItemExternCrate, ItemImpl, ItemMacro, ItemMod, Member, ReturnType, Signature,
-    TraitItem, Type, TypeImplTrait, TypeParamBound, Visibility,
+    ExprStruct, Fields, ImplItem, Item, ItemExternCrate, ItemImpl, ItemMacro, ItemMod, Member,
+    ReturnType, Signature, TraitItem, Type, TypeImplTrait, TypeParamBound, Visibility,
 };
 
 use super::generated::{Block, attribute_name, cases};
@@ -45,7 +45,10 @@ impl<'t> Reader<'t> {
         };
         reader.items(items);
         // Nothing refers to the items of a test by name.
-        reader.parts.iter_mut().for_each(|part| part.keep &= reader.is_driver);
+        reader
+            .parts
+            .iter_mut()
+            .for_each(|part| part.keep &= reader.is_driver);
         reader
     }
 
@@ -74,23 +77,43 @@ impl<'t> Reader<'t> {
                 let function = self.parts.len();
                 self.function(&item.sig, Some(&item.block), bytes(item), None, keep);
                 let mut attributes = item.attrs.iter().map(attribute_name);
-                self.parts[function].is_test = attributes.any(|name| name.contains("test") || name == "quickcheck");
+                self.parts[function].is_test =
+                    attributes.any(|name| name.contains("test") || name == "quickcheck");
                 for (whole, case) in cases(item, self.text) {
-                    self.add_child(Kind::Case(case), "", whole, function).is_test = true;
+                    self.add_child(Kind::Case(case), "", whole, function)
+                        .is_test = true;
                 }
             }
             Item::Struct(item) => {
-                let data = self.add(Kind::Data, &item.ident, bytes(item), is_driver(&item.ident, &item.vis));
+                let data = self.add(
+                    Kind::Data,
+                    &item.ident,
+                    bytes(item),
+                    is_driver(&item.ident, &item.vis),
+                );
                 self.fields(&item.fields, data, &item.ident.to_string());
             }
             Item::Union(item) => {
                 let data = self.add(Kind::Data, &item.ident, bytes(item), false);
-                self.fields(&Fields::Named(item.fields.clone()), data, &item.ident.to_string());
+                self.fields(
+                    &Fields::Named(item.fields.clone()),
+                    data,
+                    &item.ident.to_string(),
+                );
             }
             Item::Enum(item) => {
-                let data = self.add(Kind::Data, &item.ident, bytes(item), is_driver(&item.ident, &item.vis));
+                let data = self.add(
+                    Kind::Data,
+                    &item.ident,
+                    bytes(item),
+                    is_driver(&item.ident, &item.vis),
+                );
                 for variant in &item.variants {
-                    self.fields(&variant.fields, data, &format!("{}::{}", item.ident, variant.ident));
+                    self.fields(
+                        &variant.fields,
+                        data,
+                        &format!("{}::{}", item.ident, variant.ident),
+                    );
                 }
             }
             Item::Impl(item) => self.implementation(item),
@@ -144,12 +167,16 @@ impl<'t> Reader<'t> {
         if let Some((_, items)) = &item.content {
             self.items(items);
         } else {
-            let path = item.attrs.iter().find(|attribute| attribute.path().is_ident("path"));
+            let path = item
+                .attrs
+                .iter()
+                .find(|attribute| attribute.path().is_ident("path"));
             let path = path.and_then(|path| {
                 let value = bytes(&path.meta.require_name_value().ok()?.value);
                 syn::parse_str::<syn::LitStr>(&self.text[value]).ok()
             });
-            self.files.push((self.module.clone(), path.map(|path| path.value())));
+            self.files
+                .push((self.module.clone(), path.map(|path| path.value())));
         }
         self.module.pop();
     }
@@ -190,7 +217,12 @@ impl<'t> Reader<'t> {
                 }
                 // No script can run without the driver's protocol implementation and constructor.
                 let keep = own == "Driver" && (root.ends_with("_protocol") || name == "Default");
-                (Kind::TraitImpl, format!("impl {name} for {own}"), keep, name)
+                (
+                    Kind::TraitImpl,
+                    format!("impl {name} for {own}"),
+                    keep,
+                    name,
+                )
             }
         };
         let parent = self.add(kind, &"", bytes(item), keep);
@@ -245,7 +277,13 @@ impl<'t> Reader<'t> {
     }
 
     /// Adds a part of `parent`. Without a name, it is reported under the parent's.
-    fn add_child(&mut self, kind: Kind, name: &str, whole: Range<usize>, parent: usize) -> &mut Part {
+    fn add_child(
+        &mut self,
+        kind: Kind,
+        name: &str,
+        whole: Range<usize>,
+        parent: usize,
+    ) -> &mut Part {
         let index = self.add(kind, &name, whole, false);
         if name.is_empty() {
             self.parts[index].key = self.parts[parent].key.clone();
@@ -296,14 +334,18 @@ struct Initializers<'a>(&'a mut Vec<Initializer>);
 impl Visit<'_> for Initializers<'_> {
     fn visit_expr_struct(&mut self, literal: &ExprStruct) {
         if literal.path.is_ident("Self") || literal.path.is_ident("Driver") {
-            self.0
-                .extend(literal.fields.iter().filter_map(|field| match &field.member {
-                    Member::Named(name) => Some(Initializer {
-                        field: name.to_string(),
-                        whole: bytes(field),
+            self.0.extend(
+                literal
+                    .fields
+                    .iter()
+                    .filter_map(|field| match &field.member {
+                        Member::Named(name) => Some(Initializer {
+                            field: name.to_string(),
+                            whole: bytes(field),
+                        }),
+                        Member::Unnamed(_) => None,
                     }),
-                    Member::Unnamed(_) => None,
-                }));
+            );
         }
     }
 }

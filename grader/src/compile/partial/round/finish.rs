@@ -32,12 +32,17 @@ impl Round<'_> {
                 .iter()
                 .map(|value| (value.clone(), blank(&self.text[value.clone()]))),
         );
-        for (index, expansion) in self.calls.iter().filter(|(index, _)| !self.is_gone(**index)) {
+        for (index, expansion) in self
+            .calls
+            .iter()
+            .filter(|(index, _)| !self.is_gone(**index))
+        {
             let call = &self.outline.parts[*index];
             match (expansion, &call.kind) {
-                (Some(text), _) => {
-                    patches.push((call.whole.clone(), instead(&self.text[call.whole.clone()], text, "")))
-                }
+                (Some(text), _) => patches.push((
+                    call.whole.clone(),
+                    instead(&self.text[call.whole.clone()], text, ""),
+                )),
                 (None, Kind::Call(divider)) => {
                     let ends = self
                         .outline
@@ -67,10 +72,19 @@ impl Round<'_> {
                     },
                 ) => (
                     body.clone(),
-                    stub(&self.text[body.clone()], *stub_kind, &self.editor.stub, loss),
+                    stub(
+                        &self.text[body.clone()],
+                        *stub_kind,
+                        &self.editor.stub,
+                        loss,
+                    ),
                 ),
-                (Action::Replace, Kind::Field(bytes)) => (bytes.clone(), instead(&self.text[bytes.clone()], "(", ")")),
-                (Action::Replace, Kind::Case(case)) if let Some(other) = self.intact_case(*index) => {
+                (Action::Replace, Kind::Field(bytes)) => {
+                    (bytes.clone(), instead(&self.text[bytes.clone()], "(", ")"))
+                }
+                (Action::Replace, Kind::Case(case))
+                    if let Some(other) = self.intact_case(*index) =>
+                {
                     let text = &self.text[part.whole.clone()];
                     (
                         part.whole.clone(),
@@ -90,7 +104,11 @@ impl Round<'_> {
                 let unit = |start: &Initializer| {
                     (
                         start.whole.clone(),
-                        instead(&self.text[start.whole.clone()], &format!("{}: ()", start.field), ""),
+                        instead(
+                            &self.text[start.whole.clone()],
+                            &format!("{}: ()", start.field),
+                            "",
+                        ),
                     )
                 };
                 patches.extend(initializers.map(unit));
@@ -114,7 +132,9 @@ impl Round<'_> {
                 let is_explained = self
                     .other_cases(index)
                     .any(|(other, _)| self.actions.contains_key(&other));
-                if self.intact_case(index).is_none() || (self.is_replacement(index) && !is_explained) {
+                if self.intact_case(index).is_none()
+                    || (self.is_replacement(index) && !is_explained)
+                {
                     self.act(test, Action::Remove, &loss);
                 }
             }
@@ -128,13 +148,20 @@ impl Round<'_> {
     /// Returns the original cases in the same list as the case `index`.
     fn other_cases(&self, index: usize) -> impl Iterator<Item = (usize, &Case)> {
         let part = &self.outline.parts[index];
-        let siblings = part.parent.into_iter().flat_map(|test| self.outline.children(test));
-        siblings.filter_map(move |other| match (&part.kind, &self.outline.parts[other].kind) {
-            (Kind::Case(own), Kind::Case(case)) if own.list == case.list && !self.is_replacement(other) => {
-                Some((other, case))
-            }
-            _ => None,
-        })
+        let siblings = part
+            .parent
+            .into_iter()
+            .flat_map(|test| self.outline.children(test));
+        siblings.filter_map(
+            move |other| match (&part.kind, &self.outline.parts[other].kind) {
+                (Kind::Case(own), Kind::Case(case))
+                    if own.list == case.list && !self.is_replacement(other) =>
+                {
+                    Some((other, case))
+                }
+                _ => None,
+            },
+        )
     }
 
     fn intact_case(&self, index: usize) -> Option<&Case> {

@@ -20,7 +20,8 @@ impl Round<'_> {
         let parts = &self.outline.parts;
         let is_item = |at: &usize| {
             let is_call = |parent: usize| matches!(parts[parent].kind, Kind::Call(_));
-            !parts[*at].is_test && (parts[*at].kind == Kind::Macro || parts[*at].parent.is_none_or(is_call))
+            !parts[*at].is_test
+                && (parts[*at].kind == Kind::Macro || parts[*at].parent.is_none_or(is_call))
         };
         let items = self.outline.children(index).chain([index]).filter(is_item);
         let scope = |at: usize| (parts[at].kind != Kind::Macro).then(|| parts[at].module.clone());
@@ -34,7 +35,10 @@ impl Round<'_> {
     pub fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
         let (names, mut found) = (&self.outline.names, Vec::new());
         for name in names.all().filter(|name| name.starts_path) {
-            for removed in removed.iter().filter(|it| it.name == name.text || it.name == "*") {
+            for removed in removed
+                .iter()
+                .filter(|it| it.name == name.text || it.name == "*")
+            {
                 let Some(index) = self.outline.part_at(&name.bytes) else {
                     continue;
                 };
@@ -52,7 +56,9 @@ impl Round<'_> {
             let part = &self.outline.parts[index];
             match &part.kind {
                 Kind::Macro => self.remove_name(&part.name.clone(), None, loss),
-                Kind::Function { body: Some(body), .. } if body.contains(&at) => {
+                Kind::Function {
+                    body: Some(body), ..
+                } if body.contains(&at) => {
                     self.disable(index, Section::Body, loss, "");
                 }
                 _ => drop(self.disable(index, Section::Head, loss, "")),

@@ -98,7 +98,10 @@ fn build(dir: &Path, submission: &str) -> Built {
         if messages.is_empty() {
             return built;
         }
-        let seen: Vec<_> = messages.iter().map(|message| message.rendered.as_str()).collect();
+        let seen: Vec<_> = messages
+            .iter()
+            .map(|message| message.rendered.as_str())
+            .collect();
         built.rounds += 1;
         assert!(
             built.rounds < ROUNDS,
@@ -196,7 +199,11 @@ fn a_mistyped_item_costs_only_what_uses_it() {
             "{to}: {:?}",
             names(&built.driver)
         );
-        assert!(built.driver.lost().len() <= 2, "{to}: {:?}", names(&built.driver));
+        assert!(
+            built.driver.lost().len() <= 2,
+            "{to}: {:?}",
+            names(&built.driver)
+        );
     }
 }
 
@@ -206,7 +213,11 @@ fn every_removed_item_has_its_first_diagnostic() {
     prepare(dir.path());
     let built = build(dir.path(), &without(&["Counter", "kind", "export"]));
     for (name, loss) in built.driver.lost().into_iter().chain(built.spec.lost()) {
-        assert_eq!(loss.to_string(), "unresolved import `demo::Counter` [E0432]", "{name}");
+        assert_eq!(
+            loss.to_string(),
+            "unresolved import `demo::Counter` [E0432]",
+            "{name}"
+        );
     }
     let built = build(dir.path(), &without(&["LIMIT"]));
     for (name, loss) in built.driver.lost().into_iter().chain(built.spec.lost()) {

@@ -271,19 +271,31 @@ fn test_twice() {
 /// Each deleted piece, with the driver parts and public checks that it must disable.
 pub const DELETIONS: &[(&str, &[&str], &[&str])] = &[
     ("Sink::close", &["Sink::close"], &[]),
-    ("Sink,export", &["impl Sink for Recorder", "Steps::export"], &[]),
+    (
+        "Sink,export",
+        &["impl Sink for Recorder", "Steps::export"],
+        &[],
+    ),
     ("export", &["Steps::export"], &[]),
     ("Kind::Large", &["number"], &[]),
     ("Kind,kind", &["number", "Steps::kind"], &["test_kind"]),
     ("kind", &["Steps::kind"], &["test_kind"]),
     ("Default", &["Steps::default_to"], &["test_traits"]),
-    ("new", &["Driver::counter", "Steps::start"], &["filled", "test_kind"]),
+    (
+        "new",
+        &["Driver::counter", "Steps::start"],
+        &["filled", "test_kind"],
+    ),
     ("add", &["Steps::add"], &["filled"]),
     ("total", &["Steps::total"], &["test_add", "test_amounts"]),
     ("later", &["Steps::later"], &[]),
     ("Label", &["Driver::label", "Steps::label"], &["test_label"]),
     ("Label::text", &["Steps::label"], &["test_label"]),
-    ("LIMIT", &["TWICE", "Steps::limit"], &["amounts", "test_amounts"]),
+    (
+        "LIMIT",
+        &["TWICE", "Steps::limit"],
+        &["amounts", "test_amounts"],
+    ),
     ("hash", &["Steps::hash"], &[]),
     ("extra", &["Driver::spare", "Steps::depth"], &[]),
     ("twice", &["Steps::twice"], &["test_twice"]),
@@ -301,6 +313,12 @@ pub const DELETIONS: &[(&str, &[&str], &[&str])] = &[
             "Steps::equals",
             "Steps::export",
         ],
-        &["filled", "test_add", "test_amounts", "test_traits", "test_kind"],
+        &[
+            "filled",
+            "test_add",
+            "test_amounts",
+            "test_traits",
+            "test_kind",
+        ],
     ),
 ];

@@ -31,7 +31,11 @@ fn rustc(folder: &Path, arguments: &str) -> Output {
         "-Cprefer-dynamic",
         "-Crpath",
     ]);
-    command.args(arguments.split(' ')).current_dir(folder).output().unwrap()
+    command
+        .args(arguments.split(' '))
+        .current_dir(folder)
+        .output()
+        .unwrap()
 }
 
 /// Edits `files` until they compile, and checks the verdict of each of the `tests`. The name of a
@@ -51,7 +55,11 @@ fn check(edition: &str, files: &[(&str, &str)], tests: &str) -> Losses {
             .success()
     );
     files.iter().for_each(|(name, text)| write(name, text));
-    let files = Vec::from_iter(files.iter().map(|(name, text)| (name.to_string(), text.to_string())));
+    let files = Vec::from_iter(
+        files
+            .iter()
+            .map(|(name, text)| (name.to_string(), text.to_string())),
+    );
     let mut editors = Editors::new(Editable {
         root: folder,
         folder: "tests",
@@ -69,7 +77,9 @@ fn check(edition: &str, files: &[(&str, &str)], tests: &str) -> Losses {
         let messages = diagnostics::read(&output.stderr);
         let changed = editors.apply(&messages, false);
         assert!(round < 6 && !changed.is_empty(), "{messages:#?}");
-        changed.into_iter().for_each(|(name, text)| write(name, text));
+        changed
+            .into_iter()
+            .for_each(|(name, text)| write(name, text));
     }
     let losses = editors.finish();
     let text = fs::read_to_string(folder.join("tests/it.rs")).unwrap();
@@ -86,8 +96,15 @@ fn check(edition: &str, files: &[(&str, &str)], tests: &str) -> Losses {
             Some(7) => Some(String::from_utf8_lossy(&output.stderr).into_owned()),
             _ => panic!("{test}: {output:?}\n{text}"),
         };
-        assert_eq!(reason.is_some(), test.contains("lost"), "{test}: {reason:?}\n{text}");
-        assert!(reason.iter().all(|reason| reason.contains(word)), "{test}: {reason:?}");
+        assert_eq!(
+            reason.is_some(),
+            test.contains("lost"),
+            "{test}: {reason:?}\n{text}"
+        );
+        assert!(
+            reason.iter().all(|reason| reason.contains(word)),
+            "{test}: {reason:?}"
+        );
     }
     losses
 }
@@ -138,7 +155,10 @@ fn modules_lose_only_the_tests_that_use_a_missing_item() {
         lost_in_macro=private lost_macro=two present_macro a::lost_constant=LIMIT a::inner::lost_make=Heap \
         b::same_names more::lost=sort more::deep::lost=Tree more::deep::kept";
     let losses = check("2021", &files, tests);
-    assert!(losses.parts.iter().all(|part| !part.is_assertion), "{losses:?}");
+    assert!(
+        losses.parts.iter().all(|part| !part.is_assertion),
+        "{losses:?}"
+    );
 }
 
 #[test]
@@ -210,12 +230,15 @@ b".len() => 3,
 
 #[test]
 fn macro_calls_lose_only_the_tests_that_use_a_missing_item() {
-    let common =
-        "macro_rules! row { ($name:ident, $a:expr, $b:expr) => { #[test] fn $name() { assert_eq!($a, $b); } } }";
+    let common = "macro_rules! row { ($name:ident, $a:expr, $b:expr) => { #[test] fn $name() { assert_eq!($a, $b); } } }";
     let tests = "kept_row lost_row=triple rows::first rows::lost_call=halve rows::lost_trait=Queue rows::hygiene \
         rows::lost_panic=negate rows::lines lost_as_a_whole=square stack::len stack::lost_peek=peek queue::len \
         queue::peek abc lost=cube abcde kept_arm lost_arm=thrice lost_conditional=quarter kept_static lost_static=Heap";
-    check("2024", &[("it.rs", MACROS), ("common/mod.rs", common)], tests);
+    check(
+        "2024",
+        &[("it.rs", MACROS), ("common/mod.rs", common)],
+        tests,
+    );
 }
 
 #[test]
@@ -252,7 +275,10 @@ fn edits_never_change_the_meaning_of_a_test() {
         child::lost_inherited=drop unrelated::prelude variants::lost_binding=Color variants::option";
     check(
         "2021",
-        &[("it.rs", root), ("common.rs", "pub const LIMIT: i32 = demo::LIMIT;")],
+        &[
+            ("it.rs", root),
+            ("common.rs", "pub const LIMIT: i32 = demo::LIMIT;"),
+        ],
         tests,
     );
 }

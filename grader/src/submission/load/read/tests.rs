@@ -35,13 +35,19 @@ fn unreached_files_change_nothing() {
         ("scorecard.json", b""),
     ]);
     symlink("nowhere", littered.path().join("src/.#lib.rs")).expect("linked");
-    assert_eq!(load(littered.path()), load(tree(&[("src/lib.rs", b"")]).path()));
+    assert_eq!(
+        load(littered.path()),
+        load(tree(&[("src/lib.rs", b"")]).path())
+    );
 }
 
 #[test]
 fn named_files_are_loaded_or_skipped_with_a_reason() {
     let root = tree(&[
-        ("ex/src/lib.rs", b"\xef\xbb\xbfdeclare!(a, latin, inside, outside);\r\n"),
+        (
+            "ex/src/lib.rs",
+            b"\xef\xbb\xbfdeclare!(a, latin, inside, outside);\r\n",
+        ),
         ("ex/src/a/mod.rs", b"include_bytes!(\"../../data/x-1.bin\")"),
         ("ex/src/latin.rs", b"\n// \xe9"),
         ("ex/data/x-1.bin", b"\xff\r\n"),
@@ -55,14 +61,21 @@ fn named_files_are_loaded_or_skipped_with_a_reason() {
         Vec::from_iter(sources.files.keys()),
         ["src/a/mod.rs", "src/inside.rs", "src/lib.rs"]
     );
-    assert_eq!(sources.files["src/lib.rs"], "declare!(a, latin, inside, outside);\n");
+    assert_eq!(
+        sources.files["src/lib.rs"],
+        "declare!(a, latin, inside, outside);\n"
+    );
     assert_eq!(sources.assets["data/x-1.bin"], b"\xff\r\n");
     assert!(
         sources.skipped["src/latin.rs"]
             .text
             .starts_with("line 2 is not valid UTF-8")
     );
-    assert!(sources.skipped["src/outside.rs"].text.contains("outside the exercise"));
+    assert!(
+        sources.skipped["src/outside.rs"]
+            .text
+            .contains("outside the exercise")
+    );
     assert_eq!(sources.findings, []);
     fs::write(folder.join("data/x-1.bin"), "new").expect("written");
     assert_ne!(load(&folder).expect("loaded").digest(), sources.digest());
@@ -77,8 +90,15 @@ fn a_module_file_in_the_wrong_case_is_explained() {
         ("src/Draft.rs", b""),
     ]);
     let skipped = load(root.path()).expect("loaded").skipped;
-    assert_eq!(Vec::from_iter(skipped.keys()), ["src/clock.rs", "src/error.rs"]);
-    assert!(skipped["src/clock.rs"].text.contains("rename `src/Clock.rs`"));
+    assert_eq!(
+        Vec::from_iter(skipped.keys()),
+        ["src/clock.rs", "src/error.rs"]
+    );
+    assert!(
+        skipped["src/clock.rs"]
+            .text
+            .contains("rename `src/Clock.rs`")
+    );
 }
 
 #[test]

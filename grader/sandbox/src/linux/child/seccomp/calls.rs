@@ -13,7 +13,10 @@ use libc::{SYS_renameat, SYS_sync_file_range};
 
 /// Calls that the kernel has and the `libc` crate omits. From `asm-generic/unistd.h`.
 #[cfg(target_arch = "aarch64")]
-#[allow(non_upper_case_globals, reason = "these are the names that `libc` uses elsewhere")]
+#[allow(
+    non_upper_case_globals,
+    reason = "these are the names that `libc` uses elsewhere"
+)]
 mod aarch64 {
     /// glibc's `rename` uses this call.
     pub const SYS_renameat: i64 = 38;
