@@ -1,104 +1,193 @@
-//! Packs the runtimes and the course into the blobs that `course::embedded` reads, and hashes the
-//! grader's sources so that results cached by another build are not reused.
+//! Packs the files that the program embeds, and computes the digest of the engine.
 //!
-//! `cargo package` takes no file from outside this folder, and no folder that has a `Cargo.toml`. So
-//! `embedded/` has symbolic links to those files, with `.in` added to the names that cargo reserves.
-//! Packaging replaces each link by a copy.
+//! In a checkout, the files are read from their places in the repository. A package holds only this
+//! folder, so it has copies of them in `embedded/`, where `.in` is added to the names that cargo
+//! reserves. `cargo package` makes those copies from symbolic links. A checkout needs no links.
 
+use std::error::Error;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-#[path = "src/course/parts.rs"]
-mod parts;
+/// The files that every course needs: the judge, the runner and the versions of their crates.
+const RUNTIMES: [&str; 4] = ["Cargo.toml", "Cargo.lock", "grader/judge", "grader/runner"];
 
-fn main() -> io::Result<()> {
-    let manifest = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
-    let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
-    println!(
-        "cargo:rustc-env=MOULINETTE_SOURCES={:016x}",
-        own_sources(&manifest)?
-    );
-    let runtimes = pack(
-        &manifest.join("embedded/runtimes"),
-        &["Cargo.toml.in", "Cargo.lock.in", "grader"],
-        true,
-    )?;
-    fs::write(out.join("runtimes.bin"), runtimes)?;
+/// The folders of the built-in course.
+const COURSE: [&str; 4] = ["exercises", "reference", "rubrics", "templates"];
 
-    // A package has no nested crates, and the folder above it is not ours.
-    let is_checkout = manifest.join("runner/Cargo.toml").is_file();
-    let has_course = is_checkout && env::var_os("CARGO_FEATURE_COURSE").is_some();
-    let mut course = parts::PARTS.to_vec();
-    course.retain(|part| has_course && !part.starts_with("grader/") && !part.starts_with("Cargo."));
-    let root = manifest.parent().unwrap_or(&manifest);
-    fs::write(out.join("course.bin"), pack(root, &course, false)?)
+/// The policy in each language.
+const POLICIES: [&str; 2] = ["POLICY.md", "docs/policy.fr.md"];
+
+/// The crates whose code can change a result: `engine` and those that it depends on. The key of
+/// the kit covers the runtimes.
+const ENGINE_CRATES: [&str; 7] = [
+    "compile",
+    "course",
+    "engine",
+    "host",
+    "model",
+    "sandbox",
+    "submission",
+];
+
+/// The start of a test module inside a source file. Clippy lets nothing follow that module.
+const TEST_MODULE: &str = "\n#[cfg(test)]\nmod tests {";
+
+type Result<T> = std::result::Result<T, Box<dyn Error>>;
+
+fn main() {
+    if let Err(error) = run() {
+        println!("cargo::error={error}");
+    }
 }
 
-/// Returns the blob of the files at or below `parts`. If they are `linked`, as in `embedded/`, cargo's
-/// files get their real names back.
-fn pack(root: &Path, parts: &[&str], linked: bool) -> io::Result<Vec<u8>> {
+fn run() -> Result<()> {
+    let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
+    let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
+
+    // A package has no nested crates, and the folder above it is not ours.
+    let is_checkout = package.join("runner/Cargo.toml").is_file();
+    let root = match package.parent() {
+        Some(repository) if is_checkout => repository.to_owned(),
+        _ => packaged_files(&package)?,
+    };
+
+    fs::write(out.join("runtimes.bin"), pack(&root, &RUNTIMES)?)?;
+
+    let has_course = is_checkout && env::var_os("CARGO_FEATURE_COURSE").is_some();
+    let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
+    fs::write(out.join("course.bin"), pack(&root, course_folders)?)?;
+
+    for policy in POLICIES {
+        let source = root.join(policy);
+        let name = source.file_name().expect("a policy is a file");
+        watch(&source);
+        fs::write(out.join(name), read(&source)?)?;
+    }
+
+    let mut hasher = DefaultHasher::new();
+    // Published crates never change, so for them the version is enough.
+    env::var_os("CARGO_PKG_VERSION").hash(&mut hasher);
+    if is_checkout {
+        hash_engine(&package, &mut hasher)?;
+    }
+    let digest = hasher.finish();
+    println!("cargo::rustc-env=MOULINETTE_ENGINE_DIGEST={digest:016x}");
+
+    Ok(())
+}
+
+/// Returns the folder in which a package has its copies of the repository's files.
+fn packaged_files(package: &Path) -> Result<PathBuf> {
+    let root = package.join("embedded");
+
+    // Where a checkout lacks symbolic links, git writes a text file in place of each.
+    if !root.join("grader/runner/src").is_dir() {
+        let message = "this package was made from a checkout without symbolic links, so \
+            `embedded/` lacks the runtimes; run `cargo package` in a clone that was made with \
+            `git clone -c core.symlinks=true`";
+        return Err(message.into());
+    }
+    Ok(root)
+}
+
+/// Returns a blob of the files at or below `parts`, in the format of `moulinette_course::embedded`.
+fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
     let mut files = Vec::new();
     for part in parts {
-        println!("cargo:rerun-if-changed={}", root.join(part).display());
-        collect(&root.join(part), &mut files)?;
+        let mut path = root.join(part);
+        if !path.exists() {
+            path.add_extension("in");
+        }
+        watch(&path);
+        collect_files(&path, &mut files)?;
     }
     files.sort();
+
     let mut blob = Vec::new();
     for file in &files {
-        let name = file
-            .strip_prefix(root)
-            .expect("below the root")
-            .to_string_lossy();
-        let is_renamed =
-            |name: &&str| linked && (name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock"));
-        let name = name.strip_suffix(".in").filter(is_renamed).unwrap_or(&name);
-        for field in [name.as_bytes(), &fs::read(file)?] {
-            blob.extend(
-                u32::try_from(field.len())
-                    .map_err(io::Error::other)?
-                    .to_le_bytes(),
-            );
-            blob.extend_from_slice(field);
-        }
+        let path = file.strip_prefix(root)?.to_string_lossy();
+        push_field(&mut blob, real_name(&path).as_bytes())?;
+        push_field(&mut blob, &read(file)?)?;
     }
     Ok(blob)
 }
 
-/// Hashes the grader's sources. The hash only tells builds apart, so it need not be cryptographic.
-fn own_sources(manifest: &Path) -> io::Result<u64> {
-    let mut files = Vec::new();
-    for part in ["src", "sandbox/src", "Cargo.toml", "build.rs"] {
-        println!("cargo:rerun-if-changed={}", manifest.join(part).display());
-        collect(&manifest.join(part), &mut files)?;
+/// Removes the `.in` that cargo's own files have in a package.
+fn real_name(path: &str) -> &str {
+    match path.strip_suffix(".in") {
+        Some(name) if name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock") => name,
+        _ => path,
     }
-    files.sort();
-    let mut hasher = DefaultHasher::new();
-    for file in files {
-        file.strip_prefix(manifest)
-            .expect("below the manifest")
-            .hash(&mut hasher);
-        fs::read(&file)?.hash(&mut hasher);
-    }
-    Ok(hasher.finish())
 }
 
-fn collect(path: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
-    if path.is_file() {
+fn push_field(blob: &mut Vec<u8>, field: &[u8]) -> Result<()> {
+    let length = u32::try_from(field.len())?;
+    blob.extend(length.to_le_bytes());
+    blob.extend(field);
+    Ok(())
+}
+
+/// Hashes the engine's sources without their tests. The digest only tells builds apart, so it need
+/// not be cryptographic.
+fn hash_engine(grader: &Path, hasher: &mut DefaultHasher) -> Result<()> {
+    let mut files = Vec::new();
+    for name in ENGINE_CRATES {
+        for part in ["Cargo.toml", "src"] {
+            let path = grader.join(name).join(part);
+            watch(&path);
+            collect_files(&path, &mut files)?;
+        }
+    }
+    files.sort();
+
+    for file in &files {
+        let path = file.strip_prefix(grader)?;
+        if is_test_file(path) {
+            continue;
+        }
+
+        let text = String::from_utf8(read(file)?)?;
+        let code = text.split(TEST_MODULE).next().unwrap_or_default();
+        path.hash(hasher);
+        code.trim_end().hash(hasher);
+    }
+    Ok(())
+}
+
+fn is_test_file(path: &Path) -> bool {
+    let is_in_tests_folder = path.iter().any(|name| name == "tests");
+    is_in_tests_folder || path.ends_with("tests.rs") || path.ends_with("testing.rs")
+}
+
+/// Adds the files at or below `path`, except hidden ones and cargo's output.
+fn collect_files(path: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
+    if !path.is_dir() {
         files.push(path.to_owned());
         return Ok(());
     }
-    if !path.is_dir() {
-        return Ok(());
-    }
-    println!("cargo:rerun-if-changed={}", path.display());
-    for entry in fs::read_dir(path)? {
+
+    for entry in fs::read_dir(path).map_err(|error| cannot_read(path, &error))? {
         let entry = entry?;
         let name = entry.file_name();
-        if parts::is_ignored(&name.to_string_lossy()) {
-            continue;
+        let is_ignored = name == "target" || name.as_encoded_bytes().starts_with(b".");
+        // Editors leave links that point nowhere.
+        if !is_ignored && entry.path().exists() {
+            collect_files(&entry.path(), files)?;
         }
-        collect(&entry.path(), files)?;
     }
     Ok(())
+}
+
+fn read(path: &Path) -> Result<Vec<u8>> {
+    fs::read(path).map_err(|error| cannot_read(path, &error))
+}
+
+fn cannot_read(path: &Path, error: &io::Error) -> Box<dyn Error> {
+    format!("cannot read `{}`: {error}", path.display()).into()
+}
+
+/// Makes cargo run this script again when anything at or below `path` changes.
+fn watch(path: &Path) {
+    println!("cargo::rerun-if-changed={}", path.display());
 }

@@ -1,27 +1,43 @@
-//! moulinette grades Rust submissions.
+//! The `moulinette` program: the command line, joined with the files that are built into it.
 //!
-//! A submission passes through five stages: load and policy ([`submission`]), build
-//! ([`compile`]), [`run`] and [`score`]. [`grade::Grader::grade`] calls them in order, and
-//! [`report`] renders the result. See `docs/architecture.md` for the map.
+//! This is the only crate that embeds the course, the runtimes and the policy. It has almost no
+//! code, so that editing a rubric or a statement costs little more than linking. The grader itself
+//! is in the crates below [`moulinette_cli`]; `docs/architecture.md` has the map.
 
-mod adopt;
-pub mod cli;
-pub mod cohort;
-pub mod compile;
-pub mod course;
-pub mod grade;
-mod handout;
-pub mod host;
-mod locale;
-pub mod model;
-pub mod progress;
-mod replay;
-mod report;
-mod repository;
-pub mod run;
-mod schema;
-mod score;
-mod similarity;
-pub mod submission;
-pub mod verify;
-mod watch;
+use std::hint::black_box;
+use std::process::ExitCode;
+
+use moulinette_cli::Program;
+use moulinette_course::embedded::{Blob, Embedded};
+
+static RUNTIMES: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/runtimes.bin"));
+static COURSE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/course.bin"));
+
+/// A digest of the grader's code that can change a result. Cached results are valid only for it.
+pub const ENGINE_DIGEST: &str = env!("MOULINETTE_ENGINE_DIGEST");
+
+/// Returns the runtimes and the course that this program was built with.
+// Inlining could leave a second copy of the course in the program, which a handout would not erase.
+#[inline(never)]
+pub fn embedded() -> Embedded {
+    Embedded {
+        runtimes: Blob::new(RUNTIMES),
+        // The optimizer must not rely on the content, since a handout erases it after compilation.
+        course: Blob::new(black_box(COURSE)),
+    }
+}
+
+/// Runs the command that the process's arguments name, and returns its exit status.
+pub fn main() -> ExitCode {
+    // The sandbox starts its helper processes from this same executable.
+    if let Some(status) = sandbox::run_if_child() {
+        return status;
+    }
+
+    moulinette_cli::main(Program {
+        embedded: embedded(),
+        engine_digest: ENGINE_DIGEST,
+        english_policy: include_str!(concat!(env!("OUT_DIR"), "/POLICY.md")),
+        french_policy: include_str!(concat!(env!("OUT_DIR"), "/policy.fr.md")),
+    })
+}

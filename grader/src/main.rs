@@ -1,9 +1,7 @@
-//! The `moulinette` program: parse, run, exit.
+//! The entry point of the `moulinette` program.
 
 use std::process::ExitCode;
 
-use moulinette::cli;
-
 fn main() -> ExitCode {
-    sandbox::run_if_child().unwrap_or_else(cli::main)
+    moulinette::main()
 }

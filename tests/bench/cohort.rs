@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use clap::Args;
-use moulinette::cohort::random_seed;
-use moulinette::host::scheduler::available_cpus;
+use moulinette_cohort::random_seed;
+use moulinette_host::scheduler::available_cpus;
 
 use crate::baseline::reset_cargo_settings;
 use crate::clock::{self, Usage};

@@ -9,20 +9,20 @@ use std::time::Instant;
 
 use clap::Args;
 use futures_util::future::try_join_all;
-use moulinette::compile::context::Environment;
-use moulinette::compile::kit::Kit;
-use moulinette::course::Course;
-use moulinette::course::catalog::{Catalog, Package};
-use moulinette::grade::Grader;
-use moulinette::host::scheduler::{HostSlots, ScheduledSandbox, Scheduler, block_on};
-use moulinette::host::toolchain::Toolchain;
-use moulinette::model::ids::{CheckKind, ExerciseId};
-use moulinette::model::run_results::RunResults;
-use moulinette::model::scope::Scope;
-use moulinette::model::verdict::Verdict;
-use moulinette::progress::Silent;
-use moulinette::run::RunOptions;
-use moulinette::submission::load::{self, LoadLimits, LoadOutcome, Submission};
+use moulinette_compile::context::Environment;
+use moulinette_compile::kit::Kit;
+use moulinette_course::Course;
+use moulinette_course::catalog::{Catalog, Package};
+use moulinette_engine::grade::Grader;
+use moulinette_engine::run::RunOptions;
+use moulinette_host::scheduler::{HostSlots, ScheduledSandbox, Scheduler, block_on};
+use moulinette_host::toolchain::Toolchain;
+use moulinette_model::ids::{CheckKind, ExerciseId};
+use moulinette_model::progress::Silent;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 use sandbox::{ProcessSandbox, SandboxMode};
 
 use crate::Result;
@@ -149,7 +149,7 @@ impl RunChecks {
     /// Runs the checks and prints the time breakdown as JSON.
     pub fn run(&self) -> Result<()> {
         let started = Instant::now();
-        let course = Course::embedded();
+        let course = Course::embedded(moulinette::embedded());
         let catalog = Catalog::read(&course, &self.exercises)?;
         let submission = load::read(
             &self.submission,
@@ -165,6 +165,7 @@ impl RunChecks {
             SandboxMode::Auto,
         )?));
         let env = Environment {
+            engine_digest: moulinette::ENGINE_DIGEST,
             course,
             kit,
             toolchain: toolchain.for_jobs(&*sandbox, &self.cache)?,

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use clap::Args;
-use moulinette::cohort::{Author, Download, Update, Upload};
+use moulinette_cohort::{Author, Download, Update, Upload};
 
 use crate::ours::Ours;
 use crate::program::Measured;

@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use clap::Args;
-use moulinette::host::toolchain::{PATH, Toolchain};
-use moulinette::host::workdir::Workdir;
-use moulinette::model::limits::Limits;
+use moulinette_host::toolchain::{PATH, Toolchain};
+use moulinette_host::workdir::Workdir;
+use moulinette_model::limits::Limits;
 use sandbox::{Job, LayerName, ProcessSandbox, Profile, Sandbox, SandboxMode};
 
 use crate::{Result, busy, print_table};

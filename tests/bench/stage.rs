@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use moulinette::course::Course;
+use moulinette_course::Course;
 use toml::{Table, Value};
 
 use crate::Result;
@@ -21,7 +21,7 @@ pub struct Stage {
 impl Stage {
     /// Writes out the embedded course, so that edits to the checkout cannot affect a run.
     pub fn write(work: &Path, wanted: &[String]) -> Result<Self> {
-        let course = Course::embedded()
+        let course = Course::embedded(moulinette::embedded())
             .with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let perfect = |id: &str| {
             course

@@ -262,7 +262,7 @@ fn another_compiler_is_refused_with_install_instructions() {
         "#!/bin/sh\n[ $1 = -vV ] && printf 'rustc 1.0.0\\nhost: other\\n' || echo '{}'\n",
         student.home.path().display()
     );
-    moulinette::host::permissions::write(&rustc, script).expect("it can be written");
+    moulinette_host::permissions::write(&rustc, script).expect("it can be written");
     set_mode(&rustc, 0o755);
     let mut grade = student.grade("perfect");
     grade.env("RUSTC", rustc);

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use moulinette::host::cache::{read_checked, write_checked};
+use moulinette_host::cache::{read_checked, write_checked};
 use sandbox::testing::lacks;
 use tempfile::TempDir;
 

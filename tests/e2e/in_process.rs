@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use moulinette::compile::context::Environment;
-use moulinette::compile::kit::Kit;
-use moulinette::course::Course;
-use moulinette::grade::Grader;
-use moulinette::host::cache;
-use moulinette::host::scheduler::{HostSlots, ScheduledSandbox, Scheduler};
-use moulinette::host::toolchain::Toolchain;
-use moulinette::progress::Silent;
-use moulinette::run::RunOptions;
+use moulinette_compile::context::Environment;
+use moulinette_compile::kit::Kit;
+use moulinette_course::Course;
+use moulinette_engine::grade::Grader;
+use moulinette_engine::run::RunOptions;
+use moulinette_host::cache;
+use moulinette_host::scheduler::{HostSlots, ScheduledSandbox, Scheduler};
+use moulinette_host::toolchain::Toolchain;
+use moulinette_model::progress::Silent;
 use sandbox::{ProcessSandbox, Sandbox, SandboxMode};
 
 use crate::support;
@@ -23,13 +23,14 @@ pub fn sandbox() -> ProcessSandbox {
 
 /// Returns a grader for the built-in course that uses the shared kit and caches no results.
 pub fn grader(sandbox: Arc<dyn Sandbox>) -> Grader {
-    let course = Course::embedded();
+    let course = Course::embedded(moulinette::embedded());
     let cache = cache::root(Some(support::cache())).expect("the cache is usable");
     let toolchain = Toolchain::locate("rustc".as_ref(), &cache).expect("rustc is installed");
     let toolchain = toolchain
         .for_jobs(&*sandbox, &cache)
         .expect("the cache is writable");
     let env = Environment {
+        engine_digest: moulinette::ENGINE_DIGEST,
         kit: Kit::locate(&cache, &course, &toolchain),
         course,
         toolchain,

@@ -7,14 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::sync::Arc;
 
-use moulinette::course::catalog::{Catalog, Package};
-use moulinette::grade::Grader;
-use moulinette::host::scheduler::block_on;
-use moulinette::model::ids::CheckKind;
-use moulinette::model::run_results::{CheckRecord, RunResults};
-use moulinette::model::scope::Scope;
-use moulinette::model::verdict::Verdict;
-use moulinette::submission::load::Sources;
+use moulinette_course::catalog::{Catalog, Package};
+use moulinette_engine::grade::Grader;
+use moulinette_host::scheduler::block_on;
+use moulinette_model::ids::CheckKind;
+use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::load::Sources;
 
 use self::items::{Files, Lack, Way};
 use self::mentions::Mentions;
@@ -118,7 +118,7 @@ impl Bench {
         let work = package.workload.iter().map(String::as_str);
         let (public, work) = (Mentions::of([public.as_str()]), Mentions::of(work));
         let hidden = Mentions::of(hidden.iter().map(String::as_str));
-        let reach = |check: &moulinette::model::check::CheckInfo| match check.id.kind() {
+        let reach = |check: &moulinette_model::check::CheckInfo| match check.id.kind() {
             CheckKind::Spec => public.reach([check.id.name()]),
             // Every script starts with `Driver::default`.
             CheckKind::Hidden => hidden.reach([check.id.name(), "default"]),

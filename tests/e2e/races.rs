@@ -3,12 +3,12 @@
 use std::fs;
 use std::process::Command;
 
-use moulinette::compile::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
-use moulinette::compile::kit::Kit;
-use moulinette::course::catalog::Catalog;
-use moulinette::host::toolchain::Toolchain;
-use moulinette::model::ids::ExerciseId;
-use moulinette::progress::Silent;
+use moulinette_compile::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
+use moulinette_compile::kit::Kit;
+use moulinette_course::catalog::Catalog;
+use moulinette_host::toolchain::Toolchain;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::progress::Silent;
 
 use crate::support::{Outcome, cache, checkout, command, copy, finish, repository, scratch};
 

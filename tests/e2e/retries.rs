@@ -5,11 +5,11 @@ use std::fs;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use moulinette::course::catalog::Catalog;
-use moulinette::grade::Request;
-use moulinette::host::scheduler::block_on;
-use moulinette::model::points::Points;
-use moulinette::run::result_cache::ResultCache;
+use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::Request;
+use moulinette_engine::run::result_cache::ResultCache;
+use moulinette_host::scheduler::block_on;
+use moulinette_model::points::Points;
 use sandbox::{
     Job, Launcher, Layer, Outcome, ProcessSandbox, Profile, Sandbox, SandboxError, Termination,
 };

@@ -4,9 +4,9 @@ use std::fs::File;
 use std::sync::Arc;
 
 use futures_util::future::join_all;
-use moulinette::course::catalog::Catalog;
-use moulinette::grade::Request;
-use moulinette::host::scheduler::block_on;
+use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::Request;
+use moulinette_host::scheduler::block_on;
 
 use crate::host_faults::{fresh_submission, grade};
 use crate::in_process;

@@ -9,8 +9,8 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 use std::time::Duration;
 use std::{env, fs};
 
-use moulinette::course::{Course, samples};
-use moulinette::host::cache::closed_to_others;
+use moulinette_course::{Course, samples};
+use moulinette_host::cache::closed_to_others;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -104,7 +104,7 @@ pub fn repository() -> &'static Path {
 /// Returns the repository's course with its samples.
 pub fn checkout() -> &'static Course {
     static COURSE: LazyLock<Course> = LazyLock::new(|| {
-        Course::embedded()
+        Course::embedded(moulinette::embedded())
             .with_samples(repository())
             .expect("the samples are readable")
     });
@@ -225,7 +225,7 @@ impl Sample {
 pub fn exercises_below(folder: &str) -> Vec<String> {
     names(&repository().join(folder))
         .into_iter()
-        .filter(|name| moulinette::model::ids::ExerciseId::from_folder(name).is_some())
+        .filter(|name| moulinette_model::ids::ExerciseId::from_folder(name).is_some())
         .collect()
 }
 

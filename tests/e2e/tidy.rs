@@ -5,9 +5,9 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use moulinette::course::catalog::Catalog;
-use moulinette::course::samples;
-use moulinette::verify::files::check_layout;
+use moulinette_authoring::verify::files::check_layout;
+use moulinette_course::catalog::Catalog;
+use moulinette_course::samples;
 use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 
@@ -22,10 +22,6 @@ const DATA: [&str; 2] = ["templates/", "tests/submissions/"];
 /// The entries allowed at the top level, besides hidden ones.
 const TOP_LEVEL: &str = "CHANGELOG.md CONTRIBUTING.md Cargo.lock Cargo.toml LICENSE POLICY.md README.md \
     SECURITY.md clippy.toml docs exercises findings grader reference rubrics rustfmt.toml templates tests";
-
-/// The modules of the grader. Each may import only those after it.
-const LAYERS: &str = "cli watch similarity \
-    handout repository adopt verify cohort replay grade schema report score run compile submission course progress host locale model";
 
 /// Returns the files that git tracks, or all files outside a git checkout.
 fn files() -> Vec<String> {
@@ -239,56 +235,6 @@ fn the_top_level_has_no_stray_entries() {
                 .any(|name| Path::new(file).starts_with(name))
     });
     assert_none(&stray, "move these into an existing top-level folder");
-}
-
-#[test]
-fn modules_import_only_lower_layers() {
-    let layer = |module: &str| LAYERS.split(' ').position(|name| name == module);
-    let mut found = Vec::new();
-    for (file, text) in sources() {
-        let module = file
-            .strip_prefix("grader/src/")
-            .and_then(|path| path.split(['/', '.']).next());
-        let Some(module) = module.filter(|module| !["lib", "main"].contains(module)) else {
-            continue;
-        };
-        let own = layer(module).unwrap_or_else(|| panic!("add `{module}` to LAYERS"));
-        for import in imports(text.parse().expect("the grader parses"), false) {
-            if layer(&import).is_some_and(|other| other < own) {
-                found.push(format!("{file} imports `{import}`"));
-            }
-        }
-    }
-    assert_none(&found, "move the shared code to a lower layer");
-}
-
-#[test]
-fn imports_are_found_in_paths_and_lists() {
-    let code = r#"use crate::{a::{x, y}, b}; pub(crate) fn f() { crate::c::g("crate::d"); }"#;
-    assert_eq!(
-        imports(code.parse().expect("it is Rust"), false),
-        ["a", "b", "c"]
-    );
-}
-
-/// Returns the names that follow `crate::`. `in_list` is set inside `crate::{...}`.
-fn imports(tokens: TokenStream, in_list: bool) -> Vec<String> {
-    let (mut found, mut at_root) = (Vec::new(), in_list);
-    for token in tokens {
-        match &token {
-            TokenTree::Group(group) => found.extend(imports(group.stream(), at_root)),
-            TokenTree::Ident(name) if at_root => found.push(name.to_string()),
-            _ => {}
-        }
-        at_root = match token {
-            TokenTree::Ident(name) => name == "crate",
-            TokenTree::Punct(mark) => {
-                (at_root && mark.as_char() == ':') || (in_list && mark.as_char() == ',')
-            }
-            _ => false,
-        };
-    }
-    found
 }
 
 #[test]

@@ -3,17 +3,17 @@
 use std::path::{Path, PathBuf};
 
 use judge::Hangs;
-use moulinette::compile::harness;
-use moulinette::compile::kit::ExerciseKit;
-use moulinette::compile::partial::Losses;
-use moulinette::compile::rustc::Program;
-use moulinette::model::exercise::Network;
-use moulinette::model::limits::Limits;
-use moulinette::model::run_results::CheckRecord;
-use moulinette::model::verdict::Verdict;
-use moulinette::run::JudgeError;
-use moulinette::run::checks::Checking;
-use moulinette::run::public::Execution;
+use moulinette_compile::harness;
+use moulinette_compile::kit::ExerciseKit;
+use moulinette_compile::partial::Losses;
+use moulinette_compile::rustc::Program;
+use moulinette_engine::run::JudgeError;
+use moulinette_engine::run::checks::Checking;
+use moulinette_engine::run::public::Execution;
+use moulinette_model::exercise::Network;
+use moulinette_model::limits::Limits;
+use moulinette_model::run_results::CheckRecord;
+use moulinette_model::verdict::Verdict;
 use proptest::prelude::*;
 use runner::wire::{self, Answer, Hello, Reply, WorkReply};
 use sandbox::{Outcome, ScriptedSandbox, Termination};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use moulinette::compile::diagnostics::{errors, findings, read};
+use moulinette_compile::diagnostics::{errors, findings, read};
 use proptest::prelude::*;
 
 use super::{cases, damaged};

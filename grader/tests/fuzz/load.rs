@@ -7,9 +7,9 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::symlink;
 use std::path::{Component, Path};
 
-use moulinette::model::exercise::Exercise;
-use moulinette::model::ids::ExerciseId;
-use moulinette::submission::load::{LoadLimits, LoadOutcome, Submission, read};
+use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::ExerciseId;
+use moulinette_submission::load::{LoadLimits, LoadOutcome, Submission, read};
 use proptest::prelude::*;
 use tempfile::TempDir;
 

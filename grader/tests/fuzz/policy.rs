@@ -1,10 +1,10 @@
 //! Runs the policy scan, the source rewriter and the manifest reader on damaged input.
 
-use moulinette::model::verdict::Finding;
-use moulinette::submission::cfg::Cfg;
-use moulinette::submission::policy::{Admission, scan};
-use moulinette::submission::rewrite::neutralize_attributes;
-use moulinette::submission::sources::Sources;
+use moulinette_model::verdict::Finding;
+use moulinette_submission::cfg::Cfg;
+use moulinette_submission::policy::{Admission, scan};
+use moulinette_submission::rewrite::neutralize_attributes;
+use moulinette_submission::sources::Sources;
 use proptest::prelude::*;
 
 use super::{cases, damaged};

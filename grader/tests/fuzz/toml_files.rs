@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use moulinette::course::config::{exercise, rubric};
-use moulinette::course::diagnostic::Diagnostic;
-use moulinette::model::check::CheckInfo;
-use moulinette::model::exercise::{Exercise, Module};
-use moulinette::model::ids::ExerciseId;
-use moulinette::model::points::Points;
-use moulinette::model::rules::CourseRules;
+use moulinette_course::config::{exercise, rubric};
+use moulinette_course::diagnostic::Diagnostic;
+use moulinette_model::check::CheckInfo;
+use moulinette_model::exercise::{Exercise, Module};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
+use moulinette_model::rules::CourseRules;
 use proptest::prelude::*;
 
 use super::{cases, damaged};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use moulinette::compile::rustc::{BuildError, Compiled};
+use moulinette_compile::rustc::{BuildError, Compiled};
 use sandbox::{Clock, Sandbox, ScriptedSandbox, Termination};
 
 use crate::{Fixture, real_sandbox};

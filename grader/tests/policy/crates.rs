@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use moulinette::compile::rustc::Compiled;
-use moulinette::model::verdict::Finding;
+use moulinette_compile::rustc::Compiled;
+use moulinette_model::verdict::Finding;
 use serde::Deserialize;
 
 use crate::{Fixture, real_sandbox};

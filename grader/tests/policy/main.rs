@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use moulinette::compile::kit::ExerciseKit;
-use moulinette::compile::rustc::{BuildError, Builder, Compiled, Emit, OUT};
-use moulinette::course::suite::Suite;
-use moulinette::host::toolchain::Toolchain;
-use moulinette::host::workdir::Workdir;
-use moulinette::model::exercise::Exercise;
-use moulinette::submission::load::{self, LoadLimits, LoadOutcome};
-use moulinette::submission::policy::{Admission, scan};
+use moulinette_compile::kit::ExerciseKit;
+use moulinette_compile::rustc::{BuildError, Builder, Compiled, Emit, OUT};
+use moulinette_course::suite::Suite;
+use moulinette_host::toolchain::Toolchain;
+use moulinette_host::workdir::Workdir;
+use moulinette_model::exercise::Exercise;
+use moulinette_submission::load::{self, LoadLimits, LoadOutcome};
+use moulinette_submission::policy::{Admission, scan};
 use sandbox::{ProcessSandbox, Sandbox, SandboxMode};
 use tempfile::TempDir;
 

@@ -71,11 +71,11 @@ impl fmt::Display for Ending {
 impl Subject {
     /// Exports `sample`, inserts `edit.1` into the function `edit.0`, and grades the result.
     pub fn prepare(program: &Path, sample: &str, edit: Option<(&str, &str)>) -> Result<Self> {
-        let course = moulinette::course::Course::embedded()
+        let course = moulinette_course::Course::embedded(moulinette::embedded())
             .with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let exported = TempDir::new()?;
         let root = exported.path().join("sample");
-        moulinette::course::samples::export(&course, sample, &root)?;
+        moulinette_course::samples::export(&course, sample, &root)?;
         let mut files = BTreeMap::new();
         for entry in walkdir::WalkDir::new(&root)
             .into_iter()

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use moulinette::course::samples;
+use moulinette_course::samples;
 
 use crate::support::{checkout, command, finish, scratch};
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 use std::sync::atomic::Ordering::SeqCst;
 
-use moulinette::course::catalog::Catalog;
-use moulinette::host::scheduler::block_on;
+use moulinette_course::catalog::Catalog;
+use moulinette_host::scheduler::block_on;
 use sandbox::{Job, Launcher, Layer, ProcessSandbox, Profile, Sandbox, SandboxError};
 use tempfile::TempDir;
 

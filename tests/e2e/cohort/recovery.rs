@@ -6,7 +6,7 @@ use std::process::Stdio;
 use std::time::Instant;
 use std::{fs, thread};
 
-use moulinette::cohort::random_seed;
+use moulinette_cohort::random_seed;
 
 use super::{Site, broken, source};
 use crate::support::{self, finish, names};

@@ -30,7 +30,7 @@ fn killed() {
 const WITH_PROGRAM: &[(&str, &str)] = &[("src/main.rs", PROGRAM), ("tests/cli.rs", PROGRAM_TESTS)];
 
 fn has(layer: &str) -> bool {
-    moulinette::host::isolation::has(&in_process::sandbox(), layer)
+    moulinette_host::isolation::has(&in_process::sandbox(), layer)
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use moulinette::course::samples;
+use moulinette_course::samples;
 use walkdir::WalkDir;
 
 use crate::support::{checkout, scratch};

@@ -3,8 +3,8 @@
 use std::fs;
 use std::process::Command;
 
-use moulinette::host::glibc::{self, Version};
-use moulinette::host::permissions;
+use moulinette_host::glibc::{self, Version};
+use moulinette_host::permissions;
 
 use super::{Student, set_mode};
 use crate::support::finish;

@@ -86,10 +86,10 @@ fn exported(root: &syn::File) -> BTreeSet<String> {
                 names.insert(ident.to_string());
             }),
             Item::Fn(item) if is_public(&item.vis) => {
-                drop(names.insert(item.sig.ident.to_string()))
+                names.insert(item.sig.ident.to_string());
             }
             Item::Struct(item) if is_public(&item.vis) => {
-                drop(names.insert(item.ident.to_string()))
+                names.insert(item.ident.to_string());
             }
             Item::Enum(item) if is_public(&item.vis) => drop(names.insert(item.ident.to_string())),
             _ => {}

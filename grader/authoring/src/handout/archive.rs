@@ -1,0 +1,59 @@
+//! Packs a handout into a `.tar.gz` file with a SHA-256 checksum.
+
+use std::fs::Permissions;
+use std::io::{self, Read};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use fs_err as fs;
+use sha2::{Digest, Sha256};
+
+use super::writer::check_interrupt;
+use moulinette_course::handout::Handout;
+
+/// The only top-level folder of an archive.
+pub const FOLDER: &str = "moulinette-handout";
+
+/// Writes the archive to `path`, and its checksum beside it in the format of `sha256sum`.
+/// Returns the checksum's path. The same handout always gives the same archive.
+pub fn write(handout: &Handout, path: &Path) -> io::Result<PathBuf> {
+    let parent = path.parent().unwrap_or(Path::new("."));
+    fs::create_dir_all(parent)?;
+    let staged = tempfile::Builder::new()
+        .permissions(Permissions::from_mode(0o644))
+        .tempfile_in(parent)?;
+    let mut tar = tar::Builder::new(GzEncoder::new(staged, Compression::default()));
+    tar.mode(tar::HeaderMode::Deterministic);
+    tar.sparse(false);
+    for file in handout.paths() {
+        check_interrupt()?;
+        tar.append_path_with_name(handout.root.join(file), Path::new(FOLDER).join(file))?;
+    }
+    tar.into_inner()?.finish()?.persist(path)?;
+
+    let checksum = path.with_added_extension("sha256");
+    fs::write(
+        &checksum,
+        format!(
+            "{}  {}\n",
+            sha256(path)?,
+            path.file_name().unwrap_or_default().display()
+        ),
+    )?;
+    Ok(checksum)
+}
+
+pub(super) fn sha256(path: &Path) -> io::Result<String> {
+    let (mut file, mut hasher, mut buffer) =
+        (fs::File::open(path)?, Sha256::new(), vec![0; 1 << 16]);
+    while let length @ 1.. = file.read(&mut buffer)? {
+        hasher.update(&buffer[..length]);
+    }
+    Ok(hasher
+        .finalize()
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect())
+}

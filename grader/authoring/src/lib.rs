@@ -1,0 +1,10 @@
+//! The tools of a course's author.
+//!
+//! In the order in which an instructor meets them: [`adopt`] makes a course from existing crates,
+//! [`verify`] tests it, [`handout`] packs its public part for students, and [`repository`] writes
+//! the folder in which a student works.
+
+pub mod adopt;
+pub mod handout;
+pub mod repository;
+pub mod verify;

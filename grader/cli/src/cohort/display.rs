@@ -1,0 +1,65 @@
+//! The progress bar of a class.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressFinish, ProgressStyle};
+
+use crate::Common;
+
+/// A bar on a terminal, a line per update elsewhere, nothing with `--quiet`.
+pub(super) struct Progress {
+    bar: ProgressBar,
+    total: usize,
+    quiet: bool,
+}
+
+impl Progress {
+    pub fn start(total: usize, common: &Common) -> Self {
+        let style =
+            ProgressStyle::with_template("{elapsed_precise} {wide_bar} {pos}/{len} uploads{msg}");
+        let bar = ProgressBar::new(total as u64)
+            .with_style(style.expect("the template is valid"))
+            .with_finish(ProgressFinish::AndClear);
+        if common.quiet || common.verbose {
+            bar.set_draw_target(ProgressDrawTarget::hidden());
+        }
+        bar.enable_steady_tick(Duration::from_secs(1));
+        let progress = Self {
+            bar,
+            total,
+            quiet: common.quiet,
+        };
+        progress.print(&format!("distinct uploads to grade: {total}"));
+        progress
+    }
+
+    pub fn set(&self, done: usize) {
+        if done as u64 <= self.bar.position() {
+            return;
+        }
+        // Uploads finish in bursts, so the mean over the whole run predicts better than a recent
+        // rate.
+        let left = self
+            .bar
+            .elapsed()
+            .mul_f64((self.total - done) as f64 / done as f64);
+        let left = if left.is_zero() {
+            String::new()
+        } else {
+            format!(", about {} left", HumanDuration(left))
+        };
+        if self.bar.is_hidden() {
+            self.print(&format!("{done}/{} uploads{left}", self.total));
+        }
+        self.bar.set_position(done as u64);
+        self.bar.set_message(left);
+    }
+
+    pub fn print(&self, line: &str) {
+        if !self.quiet {
+            // A closed standard error must not stop grading.
+            let _ = self.bar.suspend(|| writeln!(io::stderr(), "{line}"));
+        }
+    }
+}

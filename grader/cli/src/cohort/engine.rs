@@ -1,0 +1,234 @@
+//! Selects where a class is graded, and implements the command that Slurm tasks run.
+
+use std::collections::BTreeSet;
+use std::ffi::OsString;
+use std::path::{self, PathBuf};
+use std::sync::Arc;
+use std::{env, io};
+
+use clap::{Args, ValueEnum, value_parser};
+
+use super::display::Progress;
+use crate::{CliError, Common, Exit, SandboxArg, kit, output, selection, session};
+use moulinette_cohort::{Class, CohortError, Completion, Settings, Slurm, Upload};
+use moulinette_course::Course;
+use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::Grader;
+use moulinette_engine::run::RunOptions;
+use moulinette_engine::run::result_cache::ResultCache;
+use moulinette_host::{cache, isolation};
+
+#[derive(Debug, Args)]
+pub(super) struct EngineArgs {
+    #[command(flatten)]
+    host: HostArgs,
+    /// Where to grade
+    #[arg(long, default_value = "local")]
+    engine: Engine,
+    /// Maximum number of tasks in the Slurm job array [default: 32]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u16).range(1..=1000))]
+    tasks: Option<u16>,
+    /// Pass an option to sbatch, as in `--sbatch=--time=30`; can be repeated
+    #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
+    sbatch: Vec<String>,
+}
+
+#[derive(Debug, Args)]
+struct HostArgs {
+    /// Number of parallel jobs [default: the number of CPUs, or 2 per Slurm task]
+    #[arg(long, short, value_name = "N", value_parser = value_parser!(u16).range(1..))]
+    jobs: Option<u16>,
+    /// How to isolate submissions
+    #[arg(long, value_name = "MODE", default_value = "auto")]
+    sandbox: SandboxArg,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Engine {
+    /// On this machine.
+    Local,
+    /// As a job array. Nodes must share this program, the toolchain, the cache and DIR.
+    Slurm,
+}
+
+/// The arguments of the hidden `moulinette cohort-task`.
+#[derive(Debug, Args)]
+pub struct TaskArgs {
+    /// The class directory
+    dir: PathBuf,
+    /// The index in the job array
+    #[arg(long)]
+    task: usize,
+    #[command(flatten)]
+    host: HostArgs,
+}
+
+impl EngineArgs {
+    pub fn validate(&self) -> Result<(), CliError> {
+        if self.engine == Engine::Local && (self.tasks.is_some() || !self.sbatch.is_empty()) {
+            return Err(CliError::Usage(
+                "`--tasks` and `--sbatch` need `--engine slurm`".to_owned(),
+            ));
+        }
+        Ok(())
+    }
+
+    pub fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
+        // A login node runs no submissions, so it need not meet `strict`.
+        let sandbox = match (self.engine, self.host.sandbox) {
+            (Engine::Slurm, SandboxArg::Strict) => SandboxArg::Auto,
+            (_, requested) => requested,
+        };
+        HostArgs {
+            sandbox,
+            ..self.host
+        }
+        .grader(course, seed, common)
+    }
+
+    /// Builds the kits that `uploads` need, then grades them.
+    pub fn grade(
+        &self,
+        class: &Class,
+        uploads: &[&Upload],
+        grader: &mut Grader,
+        catalog: &Arc<Catalog>,
+        common: &Common,
+    ) -> Result<(), CliError> {
+        if uploads.is_empty() {
+            return Ok(());
+        }
+        // Compute nodes may have no network, and a failed build should not be repeated per student.
+        let submissions = uploads
+            .iter()
+            .filter_map(|upload| class.submission(&upload.key).ok());
+        let submitted: BTreeSet<_> = submissions
+            .flat_map(|submission| submission.exercises.into_keys())
+            .collect();
+        let mut needed = Catalog::clone(catalog);
+        needed.packages.retain(|id, _| submitted.contains(id));
+        kit::build(grader.env.course.clone(), &needed, common)?;
+
+        if self.engine == Engine::Local {
+            return grade_here(class, uploads, grader, catalog, common);
+        }
+        let progress = Progress::start(uploads.len(), common);
+        let slurm = Slurm {
+            command: self
+                .task_command(class, common)
+                .map_err(CohortError::Host)?,
+            tasks: self.tasks.unwrap_or(32).into(),
+            cpus: self.host.jobs.unwrap_or(2),
+            options: &self.sbatch,
+            progress: &|done| progress.set(done),
+            notify: &|message| progress.print(message),
+        };
+        Ok(slurm.grade(class, uploads).map_err(CohortError::Host)?)
+    }
+
+    fn task_command(&self, class: &Class, common: &Common) -> io::Result<Vec<OsString>> {
+        let mut command = vec![
+            env::current_exe()?.into(),
+            "cohort-task".into(),
+            path::absolute(&class.dir)?.into(),
+        ];
+        let cache = Some(cache::root(common.cache_dir.as_deref()).map_err(io::Error::other)?);
+        for (option, path) in [("--course", &common.course), ("--cache-dir", &cache)] {
+            if let Some(path) = path {
+                command.extend([option.into(), path::absolute(path)?.into()]);
+            }
+        }
+        let sandbox = self.host.sandbox.to_possible_value();
+        command.extend(sandbox.map(|mode| format!("--sandbox={}", mode.get_name()).into()));
+        command.extend(
+            common
+                .allow_host_loopback
+                .then(|| "--allow-host-loopback".into()),
+        );
+        command.extend(common.verbose.then(|| "--verbose".into()));
+        Ok(command)
+    }
+}
+
+impl HostArgs {
+    fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
+        let machine = session::Machine::new(common, self.sandbox.into())?;
+        let options = RunOptions {
+            seed,
+            shrink: true,
+            ..RunOptions::default()
+        };
+        // Progress is shown per upload, not per exercise.
+        let quiet = Common {
+            quiet: true,
+            ..common.clone()
+        };
+        let grader = machine.into_grader(course, &quiet, self.jobs, options, false);
+        if let Some(warning) =
+            isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning
+        {
+            output::warn(&warning.text, common);
+        }
+        Ok(grader)
+    }
+}
+
+/// Grades the uploads of one Slurm task.
+pub fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
+    let class = Class::open(&args.dir)?;
+    let mut course = session::course(common)?;
+    class.manifest.rubrics.apply_own(&mut course, &class.dir);
+    let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
+    let mut grader = args
+        .host
+        .grader(course, class.manifest.settings.seed, common)?;
+    if let Some(difference) = class
+        .manifest
+        .settings
+        .difference(&Settings::of(&grader, &catalog))
+    {
+        return Err(CliError::Failed(format!(
+            "this node and the submitting one differ in {difference}; use one shared installation"
+        )));
+    }
+    let mut uploads = class.task_uploads(args.task).map_err(CohortError::Host)?;
+    uploads.retain(|upload| class.completion(upload) < Completion::Final);
+    grade_here(&class, &uploads, &mut grader, &catalog, common)?;
+    require_marks(&class, &uploads).map(|()| Exit::Done)
+}
+
+fn grade_here(
+    class: &Class,
+    uploads: &[&Upload],
+    grader: &mut Grader,
+    catalog: &Arc<Catalog>,
+    common: &Common,
+) -> Result<(), CliError> {
+    let progress = Progress::start(uploads.len(), common);
+    let (again, new): (Vec<_>, Vec<_>) =
+        uploads.iter().partition(|upload| class.is_regraded(upload));
+    for (uploads, before) in [(&new, 0), (&again, new.len())] {
+        let work = class.grade(uploads, grader, catalog, |done| progress.set(before + done));
+        session::run_interruptible(grader, work)?.map_err(CohortError::Host)?;
+        // Uploads that are graded again must not get their earlier results back.
+        grader.cache.iter_mut().for_each(ResultCache::refresh);
+    }
+    Ok(())
+}
+
+/// Fails with the reasons if some of `uploads` could not be graded.
+pub(super) fn require_marks(class: &Class, uploads: &[&Upload]) -> Result<(), CliError> {
+    let describe = |upload: &&Upload| {
+        Some(format!(
+            "cannot grade `{}`: {}",
+            upload.name,
+            class.record(upload).ok()??.failure()?
+        ))
+    };
+    let failures: Vec<_> = uploads.iter().filter_map(describe).collect();
+    if failures.is_empty() {
+        Ok(())
+    } else {
+        Err(CliError::Failed(failures.join("\n")))
+    }
+}

@@ -1,0 +1,118 @@
+//! The top-level help, which groups the commands by role. clap can only print a single list.
+
+use std::fmt::Write as _;
+
+use clap::Command;
+
+/// The commands of each role, in order of first use. A handout lists only those of the first role.
+pub const ROLES: [(&str, &[&str]); 3] = [
+    (
+        "students",
+        &[
+            "init",
+            "list",
+            "show",
+            "policy",
+            "grade",
+            "watch",
+            "explain",
+            "replay",
+            "report",
+            "doctor",
+            "completions",
+        ],
+    ),
+    (
+        "instructors",
+        &[
+            "handout",
+            "cohort",
+            "merge",
+            "rescore",
+            "history",
+            "term",
+            "diff",
+            "similarity",
+            "rubric",
+            "kit",
+        ],
+    ),
+    ("course authors", &["new", "verify", "sample", "schema"]),
+];
+
+/// The columns before the description of a command.
+const INDENT: usize = 15;
+
+/// Makes `program` list its commands by role, in lines of `width` columns. In a handout, the
+/// commands of other roles are hidden, but can still be run.
+pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usize) -> Command {
+    let (shown, hidden) = ROLES.split_at(if is_handout { 1 } else { ROLES.len() });
+    let styles = program.get_styles();
+    let (header, literal) = (*styles.get_header(), *styles.get_literal());
+    let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    for (role, names) in shown {
+        let role = if is_handout {
+            String::new()
+        } else {
+            format!(" for {role}")
+        };
+        let _ = writeln!(template, "\n{header}Commands{role}:{header:#}");
+        for name in *names {
+            let about = program.find_subcommand(name).and_then(Command::get_about);
+            let about = about.map(ToString::to_string).unwrap_or_default();
+            let lines = textwrap::wrap(&about, width.saturating_sub(INDENT).max(20));
+            let about = lines.join(&format!("\n{:INDENT$}", ""));
+            let _ = writeln!(
+                template,
+                "  {literal}{name:0$}{literal:#}{about}",
+                INDENT - 2
+            );
+        }
+    }
+    let _ = write!(template, "\n{header}Options:{header:#}\n{{options}}");
+    for name in hidden.iter().flat_map(|(_, names)| *names) {
+        program = program.mut_subcommand(name, |command| command.hide(true));
+    }
+    program.help_template(template)
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    use super::*;
+    use crate::Cli;
+
+    #[test]
+    fn every_visible_command_has_one_role() {
+        let program = Cli::command();
+        let visible = program
+            .get_subcommands()
+            .filter(|command| !command.is_hide_set());
+        let mut visible: Vec<&str> = visible.map(Command::get_name).collect();
+        let mut grouped = ROLES.map(|(_, names)| names).concat();
+        visible.sort_unstable();
+        grouped.sort_unstable();
+        assert_eq!(grouped, visible);
+    }
+
+    #[test]
+    fn a_handout_lists_only_the_commands_of_students() {
+        let mut program = group_commands(Cli::command(), true, 100);
+        let help = program.render_help().to_string();
+        for (role, names) in ROLES {
+            for name in names {
+                assert_eq!(
+                    help.contains(&format!("\n  {name} ")),
+                    role == "students",
+                    "{name}: {help}"
+                );
+            }
+        }
+        assert!(
+            program
+                .try_get_matches_from(["moulinette", "kit", "status"])
+                .is_ok()
+        );
+    }
+}

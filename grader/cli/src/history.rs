@@ -1,0 +1,95 @@
+//! `moulinette history`: lists the changes to a class, and returns to an earlier state.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use jiff::tz::TimeZone;
+
+use super::export::ExportArgs;
+use super::{CliError, Common, Exit, output, update};
+use moulinette_cohort::{Class, Revision, Update, history, state_numbers};
+use moulinette_report::sanitize;
+
+/// The arguments of `moulinette history`.
+#[derive(Debug, Args)]
+pub(super) struct HistoryArgs {
+    /// The class directory that `cohort` wrote
+    dir: PathBuf,
+    /// Show the settings and marks that changed in this state
+    #[arg(conflicts_with = "restore")]
+    state: Option<u32>,
+    /// Return to this state; the current one stays in the history
+    #[arg(long, value_name = "STATE")]
+    restore: Option<u32>,
+    /// Restore even if students lose their marks for lack of results
+    #[arg(long, requires = "restore")]
+    confirm: bool,
+}
+
+pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError> {
+    if let Some(number) = args.restore {
+        return restore(args, number, common);
+    }
+    let text = match args.state {
+        Some(number) => {
+            let revision = history::read(&args.dir, number)?.revision;
+            format!("{}\n{}", heading(&revision), revision.details)
+        }
+        None => list(args)?,
+    };
+    output::print(&sanitize(&text)).map(|()| Exit::Done)
+}
+
+fn list(args: &HistoryArgs) -> Result<String, CliError> {
+    let numbers = state_numbers(&args.dir).map_err(|error| CliError::Failed(error.to_string()))?;
+    let current = Class::open(&args.dir).map(|class| class.manifest.revision.number);
+    if numbers.is_empty() {
+        return Ok(current.map(|_| "No marks have been recorded yet.".to_owned())?);
+    }
+    let mut text = String::new();
+    for number in numbers {
+        text += &match history::read(&args.dir, number) {
+            Ok(state) => heading(&state.revision),
+            Err(error) => format!("{number:>3}  {error}"),
+        };
+        text += if current.as_ref().ok() == Some(&number) {
+            "  (current)\n"
+        } else {
+            "\n"
+        };
+    }
+    let dir = args.dir.display();
+    Ok(text
+        + &format!(
+            "`moulinette history {dir} N` shows a state's changes, and `--restore N` returns to it."
+        ))
+}
+
+fn heading(revision: &Revision) -> String {
+    let time = revision
+        .time
+        .to_zoned(TimeZone::system())
+        .strftime("%Y-%m-%d %H:%M %Z");
+    format!(
+        "{:>3}  {time}  {}: {}",
+        revision.number, revision.command, revision.summary
+    )
+}
+
+fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, CliError> {
+    if common.rubrics.is_some() {
+        return Err(CliError::Usage(
+            "a state has its own rubrics; leave out `--rubrics`, and rescore afterwards".to_owned(),
+        ));
+    }
+    let mut update = Update::restore(&args.dir, number, || {
+        update::warn_of_wait(&args.dir, common)
+    })?;
+    update.confirmed = args.confirm;
+    let assignment = update.class.manifest.assignment.clone();
+    let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
+    update.prepare(&course, &catalog)?;
+    let (exports, command) = (ExportArgs::default().open()?, format!("restore {number}"));
+    let gaps = update::finish(&mut update, &catalog, &command, &exports, common)?;
+    update::require_graded(gaps, &update.class)
+}

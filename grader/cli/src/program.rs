@@ -1,0 +1,42 @@
+//! The parts of the program that its build script supplies.
+
+use std::sync::OnceLock;
+
+use moulinette_course::embedded::Embedded;
+use moulinette_model::locale::{self, Language};
+
+/// Everything that the command line needs from outside its own code.
+#[derive(Debug)]
+pub struct Program {
+    /// The runtimes and the built-in course.
+    pub embedded: Embedded,
+    /// A digest of the grader's code that can change a result.
+    pub engine_digest: &'static str,
+    /// The source policy for students, as a Markdown page.
+    pub english_policy: &'static str,
+    /// The same page in French.
+    pub french_policy: &'static str,
+}
+
+/// A static, because clap asks for the version and the help before any command runs.
+static CURRENT: OnceLock<Program> = OnceLock::new();
+
+impl Program {
+    /// Makes this the program of the process. Only the first call has an effect.
+    pub(crate) fn install(self) {
+        CURRENT.get_or_init(|| self);
+    }
+
+    /// Returns the program that [`crate::main`] was given.
+    pub(crate) fn current() -> &'static Self {
+        CURRENT.get().expect("`main` installs the program first")
+    }
+
+    /// Returns the source policy in the current language.
+    pub(crate) fn policy(&self) -> &'static str {
+        match locale::current() {
+            Language::English => self.english_policy,
+            Language::French => self.french_policy,
+        }
+    }
+}

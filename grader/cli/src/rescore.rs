@@ -1,0 +1,78 @@
+//! `moulinette rescore` and `moulinette diff`: recompute and compare marks without grading.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use super::export::ExportArgs;
+use super::report::read_scorecard;
+use super::update::{self, UpdateArgs};
+use super::{CliError, Common, Exit, output};
+use moulinette_cohort::Class;
+use moulinette_report::diff::{self, Marks};
+use moulinette_report::sanitize;
+
+#[derive(Debug, Args)]
+pub(super) struct RescoreArgs {
+    /// The class directory that `cohort` wrote
+    dir: PathBuf,
+    /// Replace the scorecards, reports and grades [default: only preview the changes]
+    #[arg(long)]
+    apply: bool,
+    #[command(flatten)]
+    update: UpdateArgs,
+    #[command(flatten)]
+    exports: ExportArgs,
+}
+
+pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
+    // Locking creates the directory, so a mistyped path is refused first.
+    let class = Class::open(&args.dir)?;
+    let exports = args.exports.open()?;
+    let mut update = match args.apply {
+        true => args.update.begin(&args.dir, common)?,
+        false => args.update.begin_preview(class),
+    };
+    let assignment = update.class.manifest.assignment.clone();
+    let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
+    args.update
+        .prepare(&mut update, &course, &catalog, common)?;
+    let gaps = if args.apply {
+        update::finish(&mut update, &catalog, "rescore", &exports, common)?
+    } else {
+        let (text, gaps) = update.preview(&catalog)?;
+        output::print(&sanitize(&text))?;
+        output::print("Nothing was written. Add `--apply` to use these marks.")?;
+        gaps
+    };
+    update::require_graded(gaps, &update.class)
+}
+
+fn recorded_marks(dir: &Path) -> Result<BTreeMap<String, Marks>, CliError> {
+    let marks = Class::open(dir)?.manifest.marks.into_iter();
+    Ok(marks
+        .map(|(id, outcome)| (id.to_string(), outcome.marks))
+        .collect())
+}
+
+/// Prints the differences between two scorecards or two classes.
+pub(super) fn compare(old: &Path, new: &Path, common: &Common) -> Result<Exit, CliError> {
+    let text = if old.is_dir() && new.is_dir() {
+        diff::classes(&recorded_marks(old)?, &recorded_marks(new)?)
+    } else if old.is_dir() || new.is_dir() {
+        let other = if old.is_dir() { new } else { old }.display();
+        return Err(CliError::Usage(format!(
+            "`{other}` is not a directory; give two scorecards or two class directories"
+        )));
+    } else {
+        let (old, new) = (
+            read_scorecard(Some(old), common)?,
+            read_scorecard(Some(new), common)?,
+        );
+        // If only one is redacted, its hidden criteria must not show up as differences.
+        let old = old.for_audience(new.audience);
+        diff::scorecards(&old, &new.for_audience(old.audience))
+    };
+    output::print(&text).map(|()| Exit::Done)
+}

@@ -1,0 +1,204 @@
+//! Set-up shared by the commands: the course, its catalog, the host and the grader.
+
+use std::env;
+use std::path::PathBuf;
+use std::sync::{Arc, LazyLock};
+
+use super::{CliError, Common, Program, progress};
+use moulinette_compile::context::Environment;
+use moulinette_compile::harness;
+use moulinette_compile::kit::Kit;
+use moulinette_course::Course;
+use moulinette_course::handout::{Damaged, Handout, MANIFEST, MANIFEST_DIGEST};
+use moulinette_engine::grade::Grader;
+use moulinette_engine::run::RunOptions;
+use moulinette_engine::run::result_cache::ResultCache;
+use moulinette_host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
+use moulinette_host::signals;
+use moulinette_host::toolchain::{Toolchain, pinned};
+use moulinette_host::{advice, cache};
+use sandbox::{ProcessSandbox, SandboxMode};
+
+impl From<Damaged> for CliError {
+    fn from(error: Damaged) -> Self {
+        Self::Failed(error.to_string())
+    }
+}
+
+/// Returns the root of the handout that this program is part of. The handout may be damaged.
+pub(super) fn handout_root() -> Option<PathBuf> {
+    let program = env::current_exe().unwrap_or_default();
+    let root = program.ancestors().nth(2).unwrap_or(&program);
+    let has_manifest = || {
+        [MANIFEST, MANIFEST_DIGEST]
+            .iter()
+            .any(|name| root.join(name).exists())
+    };
+    let embedded = Program::current().embedded;
+    (embedded.is_erased() || (!embedded.has_course() && has_manifest())).then(|| root.to_owned())
+}
+
+/// Returns the handout that this program is part of, unless `--course` overrides it.
+fn handout(common: &Common) -> Result<Option<Arc<Handout>>, Damaged> {
+    static HANDOUT: LazyLock<Option<Result<Arc<Handout>, Damaged>>> =
+        LazyLock::new(|| handout_root().map(|root| Handout::open(&root).map(Arc::new)));
+    common
+        .course
+        .is_none()
+        .then(|| HANDOUT.clone())
+        .flatten()
+        .transpose()
+}
+
+/// Returns whether there is a course: `--course`, the built-in one or that of a handout.
+pub(super) fn has_course(common: &Common) -> bool {
+    common.course.is_some() || Program::current().embedded.has_course() || handout_root().is_some()
+}
+
+/// Loads the course that the options select.
+pub(super) fn course(common: &Common) -> Result<Course, CliError> {
+    if !has_course(common) {
+        return Err(CliError::Usage(
+            "this program has no built-in course; pass `--course DIR`, or start one with `moulinette new course DIR`. \
+             If it came with a handout, keep it in that handout's `bin/` (a symbolic link to it works)"
+                .to_owned(),
+        ));
+    }
+    let embedded = Program::current().embedded;
+    let course = match &common.course {
+        Some(directory) => Course::read(directory, embedded.runtimes)
+            .map_err(|error| CliError::Usage(error.to_string()))?,
+        None => {
+            handout(common)?.map_or_else(|| Ok(Course::embedded(embedded)), Course::from_handout)?
+        }
+    };
+    match &common.rubrics {
+        Some(directory) if !directory.is_dir() => Err(CliError::Usage(format!(
+            "`{}` is not a directory; --rubrics needs a directory with ex00.toml, ...",
+            directory.display()
+        ))),
+        Some(directory) => course
+            .with_rubrics(directory)
+            .map_err(|error| CliError::Usage(error.to_string())),
+        None => Ok(course),
+    }
+}
+
+/// Locates the cache, and the toolchain as it is installed.
+pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain), CliError> {
+    let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
+    let cache = cache::root(common.cache_dir.as_deref()).map_err(|error| failed(&error))?;
+    let rustc = env::var_os("RUSTC");
+    let toolchain = match handout(common)? {
+        Some(handout) => {
+            handout.verify(&cache)?;
+            let library = handout.root.join("kit/lib").join(harness::LIBRARY);
+            pinned::locate(
+                &handout.manifest.toolchain,
+                &library,
+                rustc.as_deref(),
+                &cache,
+            )
+        }
+        None => Toolchain::locate(rustc.as_deref().unwrap_or("rustc".as_ref()), &cache),
+    };
+    Ok((cache, toolchain.map_err(|error| failed(&error))?))
+}
+
+/// The host's resources for compiling and running.
+pub(super) struct Machine {
+    pub cache: PathBuf,
+    pub toolchain: Toolchain,
+    pub sandbox: ProcessSandbox,
+    pub scratch: PathBuf,
+    mode: SandboxMode,
+}
+
+impl Machine {
+    /// Locates the cache and the toolchain, and probes the sandbox.
+    pub fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
+        let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
+        let scratch = env::temp_dir();
+        if advice::is_noexec(&scratch) {
+            return Err(CliError::Failed(format!(
+                "the temporary directory `{}` is mounted `noexec`, so compiled programs cannot run there; \
+             set TMPDIR to another directory",
+                scratch.display()
+            )));
+        }
+        let (cache, toolchain) = cache_and_toolchain(common)?;
+        let executable = env::current_exe().map_err(|error| {
+            CliError::Failed(format!("cannot find this program's own file: {error}"))
+        })?;
+        let without = common.sandbox_without.iter().copied().collect();
+        let mut sandbox =
+            ProcessSandbox::without(executable, mode, &without).map_err(|error| failed(&error))?;
+        if common.allow_host_loopback {
+            sandbox
+                .allow_host_loopback()
+                .map_err(|error| failed(&error))?;
+        }
+        let toolchain = toolchain
+            .for_jobs(&sandbox, &cache)
+            .map_err(|error| failed(&error))?;
+        Ok(Self {
+            mode,
+            cache,
+            toolchain,
+            sandbox,
+            scratch,
+        })
+    }
+
+    /// Returns the course's kit in the cache.
+    pub fn kit(&self, course: &Course) -> Kit {
+        Kit::locate(&self.cache, course, &self.toolchain)
+    }
+
+    /// Creates the grader. With `no_cache`, stored results are replaced instead of reused.
+    pub fn into_grader(
+        self,
+        course: Course,
+        common: &Common,
+        jobs: Option<u16>,
+        options: RunOptions,
+        no_cache: bool,
+    ) -> Grader {
+        let env = Environment {
+            kit: self.kit(&course),
+            course,
+            engine_digest: Program::current().engine_digest,
+            toolchain: self.toolchain,
+            sandbox: ScheduledSandbox(Arc::new(self.sandbox)),
+            sandbox_mode: match self.mode {
+                SandboxMode::Auto => "auto",
+                SandboxMode::Strict => "strict",
+                SandboxMode::Off => "off",
+            },
+            scratch: self.scratch,
+            scheduler: Scheduler::new(jobs.map(usize::from), HostSlots::from_env()),
+            observer: progress::observer(common),
+        };
+        Grader {
+            env: Arc::new(env),
+            options,
+            cache: Some(ResultCache::new(&self.cache, no_cache)),
+        }
+    }
+}
+
+/// Runs `work` to completion, then waits for cancelled jobs to clean up.
+pub(super) fn run<T>(grader: &Grader, work: impl Future<Output = T>) -> T {
+    let result = scheduler::block_on(work);
+    scheduler::block_on(grader.env.scheduler.drain());
+    result
+}
+
+/// Like [`run`], but abandons `work` on SIGINT or SIGTERM.
+pub(super) fn run_interruptible<T>(
+    grader: &Grader,
+    work: impl Future<Output = T>,
+) -> Result<T, CliError> {
+    run(grader, signals::token().run_until_cancelled(work))
+        .ok_or_else(|| CliError::Failed("interrupted".to_owned()))
+}

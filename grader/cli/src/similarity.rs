@@ -1,0 +1,59 @@
+//! `moulinette similarity`: ranks the similar submissions of a graded class.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::{CliError, Common, Exit, handout, output, selection, session};
+use moulinette_cohort::similarity::{self, Options};
+use moulinette_cohort::{Class, SIMILARITY_FOLDER};
+use moulinette_model::ids::ExerciseId;
+
+/// The arguments of `moulinette similarity`.
+#[derive(Debug, Args)]
+pub struct SimilarityArgs {
+    /// The class directory that `moulinette cohort` wrote
+    dir: PathBuf,
+    /// Compare only these exercises [default: all graded ones]
+    #[arg(long = "exercise", short, value_name = "ID")]
+    exercises: Vec<ExerciseId>,
+    /// The number of pairs to show per exercise
+    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..))]
+    pairs: u16,
+    /// A Python that has copydetect [default: that of the `copydetect` on PATH, or python3]
+    #[arg(long, value_name = "PROGRAM")]
+    python: Option<PathBuf>,
+}
+
+/// Compares the stored sources and writes the report.
+pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliError> {
+    let class = Class::open(&args.dir).map_err(|error| CliError::Usage(error.to_string()))?;
+    let course = session::course(common)?;
+    if course.handout().is_some() {
+        return Err(handout::needs_solutions("similarity"));
+    }
+    let mut exercises = class.exercises();
+    let wanted = selection::exercises(&course, &args.exercises, common)?;
+    if let Some(id) = wanted.iter().find(|id| !exercises.contains(id)) {
+        let dir = args.dir.display();
+        return Err(CliError::Usage(format!(
+            "{id} was not graded in `{dir}`; leave it out"
+        )));
+    }
+    exercises.retain(|id| wanted.is_empty() || wanted.contains(id));
+    let options = Options {
+        // Fails if the class was graded with a course that has other exercises.
+        exercises: &selection::exercises(&course, &exercises, common)?,
+        pairs: args.pairs,
+        python: args.python.as_deref(),
+    };
+    let progress = |line: &str| {
+        if !common.quiet {
+            let _ = output::print(line);
+        }
+    };
+    similarity::write_report(&class, &course, &options, progress)
+        .map_err(|error| CliError::Failed(error.to_string()))?;
+    let index = args.dir.join(SIMILARITY_FOLDER).join("index.html");
+    output::print(&format!("wrote `{}`", index.display())).map(|()| Exit::Done)
+}

@@ -1,0 +1,76 @@
+//! `moulinette term`: combines graded classes into the marks of a term.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::export::ExportArgs;
+use super::{CliError, Common, Exit, output, selection, session, update};
+use moulinette_cohort::{Concern, Student, Term};
+use moulinette_course::Course;
+use moulinette_course::catalog::read_rules;
+use moulinette_model::ids::ExerciseId;
+use moulinette_report::sanitize;
+
+#[derive(Debug, Args)]
+pub(super) struct TermArgs {
+    /// The class directories that `cohort` wrote, one per assignment
+    #[arg(required = true, value_name = "CLASS")]
+    classes: Vec<PathBuf>,
+    /// The directory for the grades, the page and the statements
+    #[arg(long, short, value_name = "DIR")]
+    output: PathBuf,
+    /// Go on although marks are pending; the students concerned get no total
+    #[arg(long)]
+    allow_pending: bool,
+    #[command(flatten)]
+    exports: ExportArgs,
+}
+
+pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
+    if common.assignment.is_some() {
+        let message = "each class names its own assignment; leave out `--assignment`";
+        return Err(CliError::Usage(message.to_owned()));
+    }
+    let exports = args.exports.open()?;
+    let without_rubrics = Common {
+        rubrics: None,
+        ..common.clone()
+    };
+    let (course, edited) = (session::course(&without_rubrics)?, session::course(common)?);
+    read_rules(&edited)?;
+    let read = |course: &Course, exercises: &[ExerciseId]| {
+        selection::catalog(course, exercises, common).map_err(|error| error.message().to_owned())
+    };
+    let mut term = Term::open(&args.classes, &course, &edited, &read)?;
+    term.language = common.lang.unwrap_or(term.language);
+    let mut totals = term.totals()?;
+    let mut pending = totals.attention.clone();
+    pending.retain(|item, _| item.concern == Concern::Pending);
+    if !pending.is_empty() && !args.allow_pending {
+        return Err(CliError::Usage(format!(
+            "some marks are not final:{}\nNothing was written. Settle them, or add `--allow-pending`: students \
+             with a pending mark then get no total.",
+            update::list(&pending)
+        )));
+    }
+    term.publish(&mut totals, &args.output)?;
+    output::print(&sanitize(&format!(
+        "{}\n{}\nWrote grades.csv, index.html and statements/ in `{}`.",
+        term.describe(),
+        update::count_grades(&totals.rows),
+        args.output.display()
+    )))?;
+    let statement = |student: &Student, _: &[&Student]| {
+        fs_err::read_to_string(args.output.join(student.statement_path()))
+    };
+    let exported = exports.write(
+        &args.output,
+        &totals.rows,
+        &term.rules.time_zone,
+        &statement,
+        common,
+    );
+    output::print(&update::attention(&totals.attention))?;
+    exported.map(|()| Exit::Done)
+}

@@ -1,0 +1,180 @@
+//! The options and the output that the commands which change a class have in common.
+
+use std::io;
+use std::path::Path;
+
+use clap::Args;
+
+use super::export::Exports;
+use super::{CliError, Common, Exit, output, selection, session};
+use moulinette_cohort::{AttentionList, Class, Roster, Row, Student, Update};
+use moulinette_course::Course;
+use moulinette_course::catalog::Catalog;
+use moulinette_report::{escape, sanitize};
+
+#[derive(Debug, Args)]
+pub(super) struct UpdateArgs {
+    /// Take this student out of the grades; can be repeated
+    #[arg(long, value_name = "ID")]
+    remove: Vec<String>,
+    /// Put a removed student back; can be repeated
+    #[arg(long, value_name = "ID")]
+    reinstate: Vec<String>,
+    /// Go ahead even if that undoes an applied change, withdraws marks, or reads adjustments on a new scale
+    #[arg(long)]
+    confirm: bool,
+}
+
+impl UpdateArgs {
+    /// Locks the class in `dir`, and begins to change it.
+    pub fn begin(&self, dir: &Path, common: &Common) -> Result<Update, CliError> {
+        let mut update = Update::begin(dir, || warn_of_wait(dir, common))?;
+        update.confirmed = self.confirm;
+        Ok(update)
+    }
+
+    /// Begins a preview of changes to `class`.
+    pub fn begin_preview(&self, class: Class) -> Update {
+        let mut update = Update::begin_preview(class);
+        update.confirmed = self.confirm;
+        update
+    }
+
+    /// Applies these options and `--lang`, then calls [`Update::prepare`].
+    pub fn prepare(
+        &self,
+        update: &mut Update,
+        course: &Course,
+        catalog: &Catalog,
+        common: &Common,
+    ) -> Result<(), CliError> {
+        let manifest = &mut update.class.manifest;
+        manifest.language = common.lang.unwrap_or(manifest.language);
+        manifest.enrol(&self.remove, &self.reinstate)?;
+        Ok(update.prepare(course, catalog)?)
+    }
+}
+
+pub(super) fn warn_of_wait(dir: &Path, common: &Common) {
+    let message = format!("waiting for another run that uses `{}`", dir.display());
+    output::warn(&message, common);
+}
+
+/// Reads the course with the rubrics that apply, and the exercises of the class.
+pub(super) fn catalog(
+    update: &Update,
+    parts: &[Class],
+    assignment: Option<String>,
+    common: &Common,
+) -> Result<(Course, Catalog), CliError> {
+    if common.assignment.is_some() && common.assignment != assignment {
+        return Err(CliError::Usage(
+            "the class was not graded for this assignment; leave out `--assignment`".to_owned(),
+        ));
+    }
+    let course = update.apply_rubrics(session::course(common)?, parts)?;
+    let exercises = parts.first().unwrap_or(&update.class).exercises();
+    let common = Common {
+        assignment,
+        ..common.clone()
+    };
+    let catalog = selection::catalog(&course, &exercises, &common)?;
+    Ok((course, catalog))
+}
+
+/// Announces and records the changes, writes the outputs and exports, and prints what needs
+/// attention. Returns the number of students whose work could not be given a mark.
+pub(super) fn finish(
+    update: &mut Update,
+    catalog: &Catalog,
+    command: &str,
+    exports: &Exports,
+    common: &Common,
+) -> Result<usize, CliError> {
+    let announce = |text: &str| {
+        output::print(text).map_err(|error| io::Error::other(error.message().to_owned()))
+    };
+    let published = update.finish(catalog, command, announce)?;
+    output::print(&sanitize(&summary(published.class, &published.rows)))?;
+    let (class, rules) = (published.class, &catalog.rules);
+    let zone = class.manifest.roster.as_ref().and_then(Roster::time_zone);
+    let zone = zone.as_ref().unwrap_or(&rules.time_zone);
+    let report = |student: &Student, readers: &[&Student]| {
+        class.render_stored_report(student, readers, rules)
+    };
+    let exported = exports.write(&class.dir, &published.rows, zone, &report, common);
+    output::print(&attention(&published.attention))?;
+    exported.map(|()| published.rows.iter().filter(|row| row.has_gap()).count())
+}
+
+/// Fails if the work of `gaps` students has no mark, through no fault of theirs.
+pub(super) fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Result<Exit, CliError> {
+    if gaps == 0 {
+        return Ok(Exit::Done);
+    }
+    Err(CliError::Failed(format!(
+        "the work of {gaps} of {} students has no grade yet, as listed under \"Needs attention\"; {remedy}",
+        class.manifest.students.len()
+    )))
+}
+
+/// Like [`require_no_gaps`], after a command that grades nothing.
+pub(super) fn require_graded(gaps: usize, class: &Class) -> Result<Exit, CliError> {
+    let dir = class.dir.display();
+    let remedy = format!("fix the cause and run `moulinette cohort --output {dir}`");
+    require_no_gaps(gaps, class, &remedy)
+}
+
+fn summary(class: &Class, rows: &[Row<'_>]) -> String {
+    format!(
+        "{}\nWrote grades.csv, index.html, reports/ and scorecards/ in `{}` (state {}).",
+        count_grades(rows),
+        class.dir.display(),
+        class.manifest.revision.number
+    )
+}
+
+/// Says how many students have a grade and how many passed.
+pub(super) fn count_grades(rows: &[Row<'_>]) -> String {
+    // An upload that is nobody's has a line, but is not a student.
+    let rows: Vec<_> = rows.iter().filter(|row| !row.student.unmatched).collect();
+    let marks: Vec<f64> = rows
+        .iter()
+        .filter_map(|row| Some(row.mark?.number()))
+        .collect();
+    let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());
+    if !marks.is_empty() {
+        let passed = rows.iter().filter(|row| row.passed == Some(true)).count();
+        let mean = marks.iter().sum::<f64>() / marks.len() as f64;
+        text += &format!(": mean {mean:.1}, {passed} passed");
+    }
+    text
+}
+
+/// Describes what needs attention, after an empty line.
+pub(super) fn attention(attention: &AttentionList<'_>) -> String {
+    match attention.is_empty() {
+        true => "\nNothing needs attention.".to_owned(),
+        false => format!("\nNeeds attention:{}", list(attention)),
+    }
+}
+
+/// Lists the entries, each after a line break.
+pub(super) fn list(attention: &AttentionList<'_>) -> String {
+    let label =
+        |student: &&Student| match student.name.is_empty() || student.name == student.id.as_str() {
+            true => student.id.to_string(),
+            false => format!("{} ({})", student.id, student.name),
+        };
+    let mut text = String::new();
+    for (item, students) in attention {
+        let names = escape::line(&Vec::from_iter(students.iter().map(label)).join(", "));
+        let separator = if students.is_empty() { "" } else { "\n    " };
+        text += &format!(
+            "\n  {}: {names}{separator}{}",
+            item.concern,
+            escape::line(&item.text)
+        );
+    }
+    text
+}

@@ -1,0 +1,180 @@
+//! `moulinette watch`: grades an exercise again whenever it is saved.
+
+use std::cell::{OnceCell, RefCell};
+use std::io::{self, IsTerminal, Write};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use clap::Args;
+use indicatif::{ProgressBar, ProgressDrawTarget};
+
+use super::{CliError, Common, Exit, SandboxArg, output, progress, report, selection, session};
+use moulinette_course::catalog::Catalog;
+use moulinette_engine::run::RunOptions;
+use moulinette_engine::watch::{Watch, WatchError};
+use moulinette_host::{isolation, signals};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
+use moulinette_model::progress::{Event, Observer};
+use moulinette_model::scorecard::Audience;
+use moulinette_model::watch::Update;
+use moulinette_report::Options;
+use moulinette_report::watch::Log;
+use moulinette_score as score;
+
+/// The arguments of `moulinette watch`.
+#[derive(Debug, Args)]
+pub struct WatchArgs {
+    /// A folder with a folder for each exercise, or with one exercise
+    #[arg(default_value = ".")]
+    dir: PathBuf,
+    /// Watch these exercises only [default: all of the course]
+    #[arg(long = "exercise", short, value_name = "ID")]
+    exercises: Vec<ExerciseId>,
+    /// Seed for generated test cases
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    seed: u64,
+    /// Number of parallel jobs [default: the number of CPUs]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    jobs: Option<u16>,
+    /// How to isolate the submission
+    #[arg(long, value_name = "MODE", default_value = "auto")]
+    sandbox: SandboxArg,
+    /// Look for changes periodically, on file systems that do not report them
+    #[arg(long)]
+    poll: bool,
+}
+
+/// Watches until a signal arrives or standard output is closed.
+pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
+    let path = args
+        .dir
+        .canonicalize()
+        .ok()
+        .filter(|path| path.is_dir())
+        .ok_or_else(|| {
+            CliError::Usage(format!(
+                "`{}` is not a folder; give the folder in which you edit the exercises",
+                args.dir.display()
+            ))
+        })?;
+    let course = session::course(common)?;
+    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
+    drop_withheld_checks(&mut catalog, common);
+    let options = RunOptions {
+        seed: args.seed,
+        shrink: true,
+        ..RunOptions::default()
+    };
+    let machine = session::Machine::new(common, args.sandbox.into())?;
+    let mut grader = machine.into_grader(course, common, args.jobs, options, false);
+    if let Some(warning) = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning {
+        output::warn(&warning.text, common);
+    }
+    let status = Status::new(common);
+    if !common.quiet {
+        Arc::get_mut(&mut grader.env)
+            .expect("no job has started")
+            .observer = Box::new(status.clone());
+    }
+
+    let (log, stop, write_error) = (
+        RefCell::new(Log::default()),
+        signals::token(),
+        OnceCell::new(),
+    );
+    let show = |update: Update<'_>| {
+        match update {
+            Update::Finished(_, card) => {
+                super::last_card::save(&card.clone().for_audience(Audience::Student), common)
+            }
+            Update::Failed(error) => status.0.suspend(|| output::complain(error)),
+            _ => {}
+        }
+        let mut log = log.borrow_mut();
+        let text = log.render(update, &report::for_stdout(Options::default(), common));
+        status.set(log.status());
+        if !text.is_empty()
+            && let Err(error) = status.0.suspend(|| io::stdout().write_all(text.as_bytes()))
+        {
+            write_error.get_or_init(|| error);
+            stop.cancel();
+        }
+    };
+    let watch = Watch {
+        grader: &grader,
+        catalog: &catalog,
+        path: &path,
+        named: &args.exercises,
+        poll: args.poll,
+        show: &show,
+    };
+    let ended = session::run(&grader, stop.run_until_cancelled(watch.run()));
+    status.set(None);
+    if signals::received().is_some() && io::stdout().is_terminal() {
+        // Keeps the prompt off the line with the echoed `^C`.
+        output::print("")?;
+    }
+    match (ended, write_error.get()) {
+        (Some(Err(WatchError::Grade(error))), _) => Err(error.into()),
+        (Some(Err(error)), _) => Err(CliError::Failed(error.to_string())),
+        (_, Some(error)) if error.kind() != io::ErrorKind::BrokenPipe => Err(CliError::Failed(
+            format!("cannot write to standard output: {error}"),
+        )),
+        _ => Ok(Exit::Done),
+    }
+}
+
+/// Removes the hidden checks whose results are withheld, and exercises that have no other points.
+fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Common) {
+    let now = jiff::Timestamp::now();
+    if packages
+        .keys()
+        .any(|id| rules.withheld_until(id, now).is_some())
+    {
+        output::warn(&tr!("withheld-watch"), common);
+    }
+    packages.retain(|id, package| {
+        if rules.withheld_until(id, now).is_none() {
+            return true;
+        }
+        let (Some(rubric), checks) = score::without_hidden(&package.rubric, &package.checks) else {
+            return false;
+        };
+        (package.rubric, package.checks) = (rubric, checks);
+        true
+    });
+}
+
+/// A spinner below the results, on terminals only.
+#[derive(Clone)]
+struct Status(ProgressBar);
+
+impl Status {
+    fn new(common: &Common) -> Self {
+        let spinner = ProgressBar::new_spinner();
+        if common.quiet || common.verbose || !io::stdout().is_terminal() {
+            spinner.set_draw_target(ProgressDrawTarget::hidden());
+        }
+        Self(spinner)
+    }
+
+    fn set(&self, message: Option<String>) {
+        let Some(message) = message else {
+            return self.0.finish_and_clear();
+        };
+        let is_new = self.0.is_finished() || self.0.message().is_empty();
+        self.0.set_message(message);
+        if is_new {
+            self.0.reset();
+            self.0.enable_steady_tick(Duration::from_millis(120));
+        }
+    }
+}
+
+impl Observer for Status {
+    fn on(&self, event: Event) {
+        self.0.suspend(|| progress::Lines.on(event));
+    }
+}

@@ -1,0 +1,168 @@
+//! Reads and extends the sheets of example students.
+
+use super::*;
+use crate::{Attempt, StudentId};
+
+const HEADER: &str = "id,team,attempt,ex00/design (max 20),ex00/design comment\n";
+
+fn students() -> Vec<Student> {
+    let student = |(id, team): (&str, &str)| Student {
+        id: StudentId::new(id),
+        team: team.to_owned(),
+        attempts: vec![Attempt::of(0)],
+        ..Student::default()
+    };
+    [
+        ("007", ""),
+        ("ada", "none"),
+        ("bob", "=red"),
+        ("cy", "=red"),
+    ]
+    .map(student)
+    .into()
+}
+
+fn parse(text: &str, criteria: &[&str]) -> Result<HandSheet, Vec<String>> {
+    let manual = |id: &&str| Manual {
+        exercise: "ex00".parse().unwrap(),
+        id: (*id).to_owned().try_into().unwrap(),
+        maximum: Points::from_hundredths(2000),
+    };
+    sheet::parse(
+        text,
+        criteria.iter().map(manual).collect(),
+        &Vec::from_iter(&students()),
+    )
+}
+
+fn extend(text: &str, criteria: &[&str]) -> String {
+    sheet::extend(text, &parse(text, criteria).unwrap(), &students()).unwrap()
+}
+
+#[test]
+fn new_sheet_has_a_row_per_student_or_team() {
+    let text = extend("", &["design"]);
+    assert_eq!(
+        text,
+        "\u{feff}id,team,name,attempt,ex00/design (max 20),ex00/design comment\n007,,007,,,\nada,,ada,,,\n\
+         ,'=red,\"bob, cy\",,,\n"
+    );
+    assert_eq!(extend(&text, &["design"]), text);
+}
+
+#[test]
+fn extending_keeps_every_cell_and_the_dialect() {
+    let text = "\"marker\";\"ex00/design comment\";\"ID\";\"team\";\"ex00/design (max 20)\"\r\n\
+        me;\"Clear;\r\n\"\"short\"\"\";7;;12,5\r\n;;;;\r\n;;gone;;";
+    let longer = extend(text, &["design"]);
+    assert_eq!(
+        longer.strip_prefix(text),
+        Some("\r\n;;ada;;\r\n;;;'=red;\r\n")
+    );
+    let wider = extend(&longer, &["design", "essay"]);
+    assert!(
+        wider.contains("(max 20);ex00/essay (max 20);ex00/essay comment\r\nme;"),
+        "{wider}"
+    );
+    let cell = (
+        Some(Points::from_hundredths(1250)),
+        "Clear;\n\"short\"".to_owned(),
+    );
+    assert_eq!(
+        parse(&wider, &["design"]).unwrap().lines["007"].cells,
+        [cell]
+    );
+}
+
+#[test]
+fn bad_cells_are_reported_with_row_and_column() {
+    let problem = |rows: &str| {
+        parse(&format!("{HEADER}007,,,0,\"a\nb\"\n{rows}"), &["design"])
+            .unwrap_err()
+            .join("\n")
+    };
+    for points in [
+        "20.01",
+        "-1",
+        "1e1",
+        "NaN",
+        "15/20",
+        "=5",
+        "1.234",
+        "\"1,000\"",
+        ".",
+        "1 0",
+        "-",
+    ] {
+        let text = problem(&format!("ada,,,{points},"));
+        assert!(
+            text.starts_with("row 3, column D (`ex00/design (max 20)`): invalid points"),
+            "{text}"
+        );
+    }
+    for (rows, start) in [
+        (
+            "adam,,,1,",
+            "row 3, column A (`id`): the class has no `adam`",
+        ),
+        (
+            ",blue,,,Good",
+            "row 3, column B (`team`): the class has no `team blue`",
+        ),
+        (",,,1,", "row 3, column B"),
+        ("ada,,2,1,", "row 3, column C (`attempt`)"),
+        ("ada,,0,1,", "row 3, column C"),
+        ("7,,,,", "row 3, column A (`id`): `007` is in row 2 too"),
+        ("ada,,,12,5,", "line 4: more cells"),
+        ("ada,,,1,\"Open\nbob,,,2,", "row 3: a quote"),
+    ] {
+        assert!(problem(rows).starts_with(start), "{}", problem(rows));
+    }
+    assert_eq!(problem("ada,,,x,\nbob,,,y,").lines().count(), 2);
+}
+
+#[test]
+fn points_for_another_maximum_are_rejected() {
+    let problems = parse("id,ex00/design (max 10)\nada,8", &["design"]).unwrap_err();
+    assert!(problems[0].starts_with("row 1, column B") && problems[0].contains("now gives 20"));
+    assert!(extend("id,ex00/design (max 10)\nada,", &["design"]).contains("(max 20)"));
+    assert!(parse("id,ex00/design,ex00/design\nada,1,2", &["design"]).is_err());
+    assert_eq!(
+        parse("id,ex00/desing\nada,8", &["design"]).unwrap().unused,
+        ["ex00/desing"]
+    );
+}
+
+#[test]
+fn name_of_another_student_is_rejected() {
+    let check = |row: &str| parse(&format!("id,team,name,ex00/design\n{row},5"), &["design"]);
+    for row in ["ada,,Bob", "bob,,cy", ",=red,ada", "ada,,\"bob, cy\""] {
+        let problems = check(row).unwrap_err();
+        assert!(
+            problems[0].starts_with("row 2, column C (`name`)"),
+            "{problems:?}"
+        );
+    }
+    for row in [
+        "ada,,",
+        "ada,,Ada Edited",
+        "7,,7",
+        ",=red,cy",
+        "bob,=red,\"bob, cy\"",
+    ] {
+        assert!(check(row).is_ok(), "{row}");
+    }
+}
+
+#[test]
+fn unquoted_decimal_comma_is_rejected() {
+    let check = |cells: &str| parse(&format!("{HEADER}ada,,,{cells}"), &["design"]);
+    for cells in ["17,5", "0,25"] {
+        let problems = check(cells).unwrap_err();
+        assert!(problems[0].starts_with("row 2, column D"), "{problems:?}");
+    }
+    for cells in ["\"17,5\",", "17.0,5", "17,5 tests", "17,404", ",5"] {
+        assert!(check(cells).is_ok(), "{cells}");
+    }
+    assert!(parse("id;ex00/design;ex00/design comment\nada;17;5", &["design"]).is_ok());
+}

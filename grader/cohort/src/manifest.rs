@@ -1,0 +1,169 @@
+//! The contents of `class.json`: everything that a class remembers, apart from sources and verdicts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::changes::Change;
+use super::rubrics::Rubrics;
+use super::storage::Format;
+use super::{Platform, Roster, Status, Student, StudentId, Upload};
+use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::Grader;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::language::Language;
+use moulinette_report::diff::Marks;
+
+/// One state of a class. With the stored results, it determines every mark.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Manifest {
+    /// The format version.
+    pub format: Format,
+    /// The last change that was recorded in the history.
+    pub revision: Revision,
+    /// If a run saved this state without recording marks for it, the settings that it changed.
+    pub(super) unannounced: Option<Vec<Change>>,
+    /// The settings that verdicts depend on.
+    pub settings: Settings,
+    /// The selected assignment, if any.
+    pub assignment: Option<String>,
+    /// The language of the students' reports.
+    pub language: Language,
+    /// The LMS that uploads came from, if any.
+    pub platform: Platform,
+    /// The marks of [`Self::revision`].
+    pub marks: BTreeMap<StudentId, Outcome>,
+    /// The students, sorted by ID. They follow from the uploads and the roster.
+    pub students: Vec<Student>,
+    /// The students whom the instructor removed. Their uploads are kept.
+    pub removed: Vec<Student>,
+    /// Every upload, in order of arrival.
+    pub uploads: Vec<Upload>,
+    /// Entries of the latest download that are not uploads.
+    pub ignored: Vec<String>,
+    /// The latest roster, and the lines of earlier ones that it lacks.
+    pub roster: Option<Roster>,
+    /// The students whom only an earlier roster lists.
+    pub(super) unlisted: BTreeSet<StudentId>,
+    /// The number of the grading that counts, by key of the uploads that were graded again.
+    pub(super) regrades: BTreeMap<String, u32>,
+    /// The text of `adjustments.toml`.
+    pub(super) adjustments: String,
+    /// For each adjustment that names no attempt, the key of the upload that it was made for.
+    pub(super) adjusted_uploads: BTreeMap<String, String>,
+    /// The text of `hand-marks.csv`.
+    #[serde(default)]
+    pub(super) hand_marks: String,
+    /// For the points of each row that names no attempt, the key of the upload that they were given for.
+    #[serde(default)]
+    pub(super) hand_marked_uploads: BTreeMap<String, String>,
+    /// Values that settings no longer have. Returning to one needs confirmation.
+    pub(super) superseded: BTreeSet<(String, Option<String>)>,
+    /// The rubrics.
+    pub rubrics: Rubrics,
+}
+
+/// An entry of the history.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Revision {
+    /// Counts from 1. It is 0 in a class that has no marks yet.
+    pub number: u32,
+    /// When it was recorded.
+    pub time: Timestamp,
+    /// The command that made it, such as `rescore`.
+    pub command: String,
+    /// One line that counts the changes.
+    pub summary: String,
+    /// The changes as they were announced.
+    pub details: String,
+}
+
+/// The recorded mark of a student, and what it came from.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outcome {
+    /// The stage that grading reached.
+    pub status: Status,
+    /// The marks; empty if there are none.
+    pub marks: Marks,
+    /// The number of the attempt that counts, from 1.
+    pub attempt: Option<usize>,
+    /// The number of attempts that the student had.
+    pub attempts: usize,
+    /// The key of its upload, or empty.
+    pub upload: String,
+    /// The key of its results, or empty.
+    pub results: String,
+    /// The days by which the latest exercise was late.
+    pub days_late: u32,
+    /// The number of manual adjustments that apply.
+    pub adjustments: usize,
+}
+
+/// Everything besides the upload that verdicts depend on. Points are not part of it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Settings {
+    /// The seed of generated scripts.
+    pub seed: u64,
+    /// The graded exercises, each with the digest of its checks and reference.
+    pub exercises: BTreeMap<ExerciseId, String>,
+    /// A digest of the grader and the runtimes.
+    pub grader: String,
+    /// The version of the compiler.
+    pub toolchain: String,
+}
+
+impl Manifest {
+    /// Sets each student's `upload` and `submitted_at` to those of the attempt that counts.
+    pub(super) fn select_attempts(&mut self) {
+        for student in self.students.iter_mut().chain(&mut self.removed) {
+            let recorded = self
+                .marks
+                .get(&student.id)
+                .and_then(|outcome| outcome.attempt);
+            let counted = recorded.and_then(|number| student.attempts.get(number.checked_sub(1)?));
+            if let Some(attempt) = counted.or(student.attempts.last()) {
+                student.upload = Some(self.uploads[attempt.upload].clone());
+                student.submitted_at = attempt.submitted_at;
+            }
+        }
+    }
+}
+
+impl Settings {
+    /// Returns the settings with which `grader` grades the exercises of `catalog`.
+    pub fn of(grader: &Grader, catalog: &Catalog) -> Self {
+        let packages = catalog.packages.iter();
+        let toolchain = grader.env.toolchain.version().lines().next();
+        Self {
+            seed: grader.options.seed,
+            exercises: packages
+                .map(|(id, package)| (id.clone(), package.key.clone()))
+                .collect(),
+            grader: format!("{:.16}-{}", grader.env.engine_digest, grader.env.kit.key()),
+            toolchain: toolchain.unwrap_or_default().to_owned(),
+        }
+    }
+
+    /// Names the first setting that differs from `other`, without revealing a seed.
+    pub fn difference(&self, other: &Self) -> Option<String> {
+        let changed = self
+            .exercises
+            .keys()
+            .find(|id| self.exercises.get(*id) != other.exercises.get(*id));
+        if self.seed != other.seed {
+            Some("the seed".to_owned())
+        } else if !self.exercises.keys().eq(other.exercises.keys()) {
+            Some("the selection of exercises".to_owned())
+        } else if let Some(id) = changed {
+            Some(format!("the course version (the checks of {id})"))
+        } else if self.toolchain != other.toolchain {
+            Some(format!(
+                "the compiler ({} and {})",
+                self.toolchain, other.toolchain
+            ))
+        } else {
+            (self.grader != other.grader).then(|| "the version of moulinette".to_owned())
+        }
+    }
+}

@@ -1,0 +1,469 @@
+//! Runs commands on a real class directory, in the order that `cli` does, with grading stubbed out.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, LazyLock, Mutex};
+
+use jiff::tz::TimeZone;
+use tempfile::TempDir;
+
+use super::model::{Marks, Policy, STUDENTS, Work};
+use super::{OPERATIONS_LEFT, OWN_FILE};
+use crate::{Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster};
+use crate::{Settings, Update, Upload, history};
+use moulinette_course::Course;
+use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::listing::{Listed, Listing, TargetKind};
+use moulinette_engine::grade::{ExerciseRun, Grading};
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scorecard::ExerciseDigests;
+use moulinette_model::verdict::Verdict;
+use moulinette_score::testing::{check_id, exercise_id, record, session};
+use moulinette_submission::load::{LoadOutcome, Sources, Submission};
+
+const CHECKS: [&str; 4] = ["a", "b", "c", "d"];
+
+/// A course of one exercise with four public checks.
+pub static COURSE: LazyLock<Course> = LazyLock::new(|| {
+    let fixture = Fixture::new();
+    let exercise = "id = 'ex'\ntitle = 'Example'\nsummary = 'Example'\nentry = 'src/lib.rs'\ncrates = []\n\
+        network = 'none'\n[[requirement]]\nid = 'R1'\ntitle = 'Example'\ntext = 'It works.'\n";
+    let specs = CHECKS.map(|name| format!("/// R1: it works.\n#[test]\nfn {name}() {{}}\n"));
+    fixture.write("exercises/ex/exercise.toml", exercise);
+    fixture.write("exercises/ex/spec.rs", &specs.concat());
+    for file in [
+        "Cargo.toml",
+        "reference/ex/src/lib.rs",
+        "grader/runner/Cargo.toml",
+    ] {
+        fixture.write(file, "");
+    }
+    for (name, text) in rubric_files(Policy::COURSE) {
+        fixture.write(&format!("rubrics/{name}"), &text);
+    }
+    let (mut course, id) = (
+        Course::read(
+            fixture.0.path(),
+            moulinette_course::embedded::Blob::default(),
+        )
+        .unwrap(),
+        exercise_id("ex"),
+    );
+    let mut listing = Package::unlisted(&course, &id).unwrap().suite.listing;
+    listing.programs.push(Listed {
+        kind: TargetKind::Test,
+        target: "spec".to_owned(),
+        tests: CHECKS.map(str::to_owned).into(),
+        ..Listed::default()
+    });
+    course.insert(Listing::path(&id), listing.to_toml());
+    course
+});
+
+/// The part that a student or team has in a download and its roster.
+#[derive(Debug, Clone, Copy)]
+pub enum Handed {
+    Upload(&'static str, Work),
+    /// The roster has the time of this work, but the download lacks it.
+    Listed(&'static str, Work),
+}
+
+/// A command line.
+#[derive(Debug, Clone, Default)]
+pub struct Command {
+    pub name: &'static str,
+    pub handed: Vec<Handed>,
+    pub has_roster: bool,
+    /// The text of a roster, in place of the one that `handed` implies.
+    pub roster: Option<String>,
+    /// The rubrics of `--rubrics`, or those of the parts of a merge.
+    pub policy: Option<Policy>,
+    /// The text of `course.toml`, in place of the one that `policy` implies.
+    pub course: Option<String>,
+    pub assignment: Option<&'static str>,
+    /// Other rubrics for the second part.
+    pub second_policy: Option<Policy>,
+    /// A student, and the verdicts that come out differently this time.
+    pub regrade: Option<(&'static str, u8)>,
+    pub remove: Option<&'static str>,
+    pub reinstate: Option<&'static str>,
+    pub restore: Option<u32>,
+    pub confirm: bool,
+}
+
+impl Command {
+    pub fn named(name: &'static str) -> Self {
+        Self {
+            name,
+            ..Self::default()
+        }
+    }
+}
+
+/// A working directory, whose class is in `class`.
+pub struct Fixture(TempDir);
+
+impl Fixture {
+    pub fn new() -> Self {
+        // Syncing costs nothing in memory.
+        Self(
+            tempfile::tempdir_in("/dev/shm")
+                .or_else(|_| tempfile::tempdir())
+                .unwrap(),
+        )
+    }
+
+    pub fn path(&self, relative: &str) -> PathBuf {
+        self.0.path().join(relative)
+    }
+
+    pub fn write(&self, relative: &str, text: &str) {
+        fs::create_dir_all(self.path(relative).parent().unwrap()).unwrap();
+        fs::write(self.path(relative), text).unwrap();
+    }
+
+    /// Returns the text of a file, which is empty if it does not exist.
+    pub fn read(&self, relative: &str) -> String {
+        fs::read_to_string(self.path(relative)).unwrap_or_default()
+    }
+
+    /// Returns the number of the current state, which comes first in `class.json`.
+    pub fn revision(&self) -> u32 {
+        let text = self.read("class/class.json");
+        let number = text
+            .split_once("\"number\": ")
+            .and_then(|(_, rest)| rest.split(',').next());
+        number.map_or(0, |number| number.parse().unwrap())
+    }
+
+    /// Returns the named columns of each line of `grades.csv`, joined by spaces.
+    pub fn columns(&self, names: &[&str]) -> Vec<String> {
+        let text = self.read("class/grades.csv");
+        let mut reader = csv::Reader::from_reader(text.as_bytes());
+        let headings = reader.headers().unwrap().clone();
+        let line = |line: csv::Result<csv::StringRecord>| {
+            let line = line.unwrap();
+            let cell = |name: &&str| {
+                &line[headings
+                    .iter()
+                    .position(|heading| heading == *name)
+                    .unwrap()]
+            };
+            Vec::from_iter(names.iter().map(cell)).join(" ")
+        };
+        reader.records().map(line).collect()
+    }
+
+    pub fn grades(&self) -> Vec<String> {
+        self.columns(&["id", "mark"])
+    }
+
+    /// Returns the marks of a state of the history, like [`Self::grades`].
+    pub fn recorded(&self, number: u32) -> Vec<String> {
+        let marks = history::read(&self.path("class"), number)
+            .unwrap()
+            .marks
+            .into_iter();
+        let line = |(id, outcome): (_, crate::Outcome)| {
+            let mark = serde_json::to_value(outcome.marks).unwrap()["overall"].as_f64();
+            format!(
+                "{id} {}",
+                mark.map(|mark| format!("{mark:.2}")).unwrap_or_default()
+            )
+        };
+        marks.map(line).collect()
+    }
+
+    /// Asserts that exactly the students with a mark have a report, and a scorecard of their work.
+    pub fn check_reports(&self, marks: &Marks) {
+        for id in STUDENTS {
+            let card = self.read(&format!("class/scorecards/{id}.json"));
+            let work = marks
+                .get(id)
+                .copied()
+                .flatten()
+                .map(|(_, work)| format!("\"work {work}\""));
+            assert_eq!(
+                self.path(&format!("class/reports/{id}.html")).exists(),
+                work.is_some(),
+                "{id}"
+            );
+            assert!(
+                work.as_ref()
+                    .map_or(card.is_empty(), |work| card.contains(work)),
+                "{id} should have {work:?}"
+            );
+        }
+    }
+
+    pub fn damage(&self, student: &str, deletes: bool) {
+        let class = Class::open(&self.path("class")).unwrap();
+        let student = &class.manifest.students[class.manifest.position(student, "").unwrap()];
+        let path = class
+            .dir
+            .join(class.results_path(student.upload.as_ref().unwrap()));
+        if deletes {
+            fs::remove_file(path)
+        } else {
+            fs::write(path, "")
+        }
+        .unwrap();
+    }
+
+    /// Runs `command`, and kills it after `fuse` file operations. Also returns what it announced.
+    ///
+    /// The work that `verdicts` names passes these checks instead of its own.
+    pub fn run(
+        &self,
+        command: &Command,
+        verdicts: &BTreeMap<u32, u8>,
+        fuse: Option<usize>,
+    ) -> (Result<(), CohortError>, String) {
+        let parts = (1..=2).filter(|_| command.name == "merge");
+        let parts = Vec::from_iter(parts.map(|index| self.grade_part(command, index)));
+        let mut announced = String::new();
+        OPERATIONS_LEFT.set(fuse);
+        let result = self.update(command, &parts, verdicts, &mut announced);
+        OPERATIONS_LEFT.set(None);
+        if self.revision() > 0 && self.read("own file was written").is_empty() {
+            self.write(OWN_FILE, "Example");
+            self.write("own file was written", "yes");
+        }
+        (result, announced)
+    }
+
+    fn update(
+        &self,
+        command: &Command,
+        parts: &[Class],
+        verdicts: &BTreeMap<u32, u8>,
+        announced: &mut String,
+    ) -> Result<(), CohortError> {
+        let mut update = match command.restore {
+            Some(number) => Update::restore(&self.path("class"), number, || {})?,
+            None => Update::begin(&self.path("class"), || {})?,
+        };
+        update.confirmed = command.confirm;
+        update.merge(parts)?;
+        let catalog = prepare(
+            &mut update,
+            command,
+            command.policy.filter(|_| parts.is_empty()),
+            parts,
+        )?;
+        if command.name == "cohort" {
+            update.save()?;
+            grade(&update.class, None, verdicts)?;
+        }
+        let announce = |text: &str| {
+            announced.push_str(text);
+            Ok(())
+        };
+        update.finish(&catalog, command.name, announce).map(drop)
+    }
+
+    fn grade_part(&self, command: &Command, index: u32) -> Class {
+        let dir = self.path(&format!("part-{index}"));
+        let _ = fs::remove_dir_all(&dir);
+        let mut update = Update::begin(&dir, || {}).unwrap();
+        let policy = command
+            .second_policy
+            .filter(|_| index == 2)
+            .or(command.policy);
+        let command = Command {
+            name: "cohort",
+            ..command.clone()
+        };
+        prepare(&mut update, &command, policy, &[]).unwrap();
+        update.save().unwrap();
+        grade(
+            &update.class,
+            format!("{index}/2").parse().ok(),
+            &BTreeMap::new(),
+        )
+        .unwrap();
+        update.into_class()
+    }
+}
+
+fn prepare(
+    update: &mut Update,
+    command: &Command,
+    policy: Option<Policy>,
+    parts: &[Class],
+) -> Result<Arc<Catalog>, CohortError> {
+    let mut course = COURSE.clone();
+    let own = command.course.clone().map(|text| ("course.toml", text));
+    for (name, text) in own
+        .into_iter()
+        .chain(policy.into_iter().flat_map(rubric_files))
+    {
+        course.offer_rubric(name, &text, Path::new("edited").join(name));
+    }
+    let course = update.apply_rubrics(course, parts)?;
+    let mut catalog = read_catalog(&course);
+    if let Some(name) = command.assignment {
+        Arc::make_mut(&mut catalog).rules.selected_assignment = Some(name.to_owned());
+    }
+    if command.name == "cohort" {
+        let packages = catalog.packages.iter();
+        update.set_settings(Settings {
+            exercises: packages
+                .map(|(id, package)| (id.clone(), package.key.clone()))
+                .collect(),
+            ..Settings::default()
+        })?;
+        let download =
+            (!command.handed.is_empty()).then(|| copy_in(&update.class, &command.handed));
+        let roster = command
+            .roster
+            .clone()
+            .or_else(|| command.has_roster.then(|| roster(&command.handed)));
+        let roster = roster.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
+        update.class.manifest.take_in(download.transpose()?, roster);
+        let regrade = command.regrade.map(|(student, _)| student.to_owned());
+        update.class.discard_results(regrade.as_slice())?;
+    }
+    let [remove, reinstate] = [command.remove, command.reinstate].map(|id| id.map(str::to_owned));
+    update
+        .class
+        .manifest
+        .enrol(remove.as_slice(), reinstate.as_slice())?;
+    update.prepare(&course, &catalog).map(|()| catalog)
+}
+
+pub fn read_catalog(course: &Course) -> Arc<Catalog> {
+    static READ: Mutex<BTreeMap<[u8; 32], Arc<Catalog>>> = Mutex::new(BTreeMap::new());
+    let mut read = READ.lock().unwrap();
+    let catalog = read.entry(course.digest(&["rubrics"]).into());
+    Arc::clone(catalog.or_insert_with(|| Arc::new(Catalog::read(course, &[]).unwrap())))
+}
+
+pub fn rubric_files(policy: Policy) -> [(&'static str, String); 2] {
+    let rule = if policy.best { "best" } else { "latest" };
+    let due = policy
+        .due
+        .map(|day| format!("due = 2027-01-{day:02}T23:00:00Z\n"));
+    let course = format!(
+        "pass_mark = 50\nattempts = '{rule}'\nletter = [{{ letter = 'A', from = 0 }}]\n\
+         [late]\ngrace_minutes = 0\npercent_per_day = 10\nmax_days = 99\nfloor = 50\n{}",
+        due.unwrap_or_default()
+    );
+    let mut exercise = "exercise = 'ex'\n".to_owned();
+    for (points, [first, second]) in [
+        (policy.points, ["a", "b"]),
+        (100 - policy.points, ["c", "d"]),
+    ] {
+        exercise += &format!(
+            "[[criterion]]\nid = '{first}'\ntitle = 'Example'\npoints = {points}\nchecks = ['spec/{first}', 'spec/{second}']\n"
+        );
+    }
+    exercise += "[void]\n";
+    for (check, _) in ["a", "c"]
+        .iter()
+        .zip(policy.voids)
+        .filter(|(_, is_void)| *is_void)
+    {
+        exercise += &format!("'spec/{check}' = 'Unclear'\n");
+    }
+    [("course.toml", course), ("ex.toml", exercise)]
+}
+
+fn roster(handed: &[Handed]) -> String {
+    let mut text = "id,team,submitted_at\n".to_owned();
+    for Handed::Upload(owner, work) | Handed::Listed(owner, work) in handed {
+        let time = format!("2027-01-{:02} 1{}:00", work.day(), work.id % 3);
+        text += &match *owner {
+            "red" => format!("cy,red,{time}\ndi,red,{time}\n"),
+            _ => format!("{owner},,{time}\n"),
+        };
+    }
+    text
+}
+
+fn copy_in(class: &Class, handed: &[Handed]) -> Result<Download, CohortError> {
+    let mut download = Download::default();
+    for handed in handed {
+        let Handed::Upload(owner, work) = *handed else {
+            continue;
+        };
+        let sources = Sources {
+            manifest: Some(format!("{} {}", work.id, work.passes)),
+            ..Sources::default()
+        };
+        let submission = Submission {
+            exercises: [(exercise_id("ex"), LoadOutcome::Received(sources))].into(),
+            ..Submission::default()
+        };
+        let author = Author {
+            name: owner.to_owned(),
+            ..Author::default()
+        };
+        download.uploads.push(Upload {
+            name: owner.to_owned(),
+            key: class.store_submission(&submission)?,
+            found: Found {
+                name: owner.to_owned(),
+                authors: vec![author],
+                ..Found::default()
+            },
+            ..Upload::default()
+        });
+    }
+    Ok(download)
+}
+
+/// Reads each verdict from the stored copy of the upload.
+fn grade(
+    class: &Class,
+    part: Option<Partition>,
+    verdicts: &BTreeMap<u32, u8>,
+) -> Result<(), CohortError> {
+    for upload in class.uploads() {
+        if part.is_some_and(|part| !part.contains(upload))
+            || class.completion(upload) == Completion::Final
+        {
+            continue;
+        }
+        let Some((id, LoadOutcome::Received(sources))) =
+            class.submission(&upload.key)?.exercises.pop_first()
+        else {
+            unreachable!("each upload has the exercise");
+        };
+        let (work, passes) = sources.manifest.as_ref().unwrap().split_once(' ').unwrap();
+        let passes = verdicts
+            .get(&work.parse().unwrap())
+            .copied()
+            .unwrap_or_else(|| passes.parse().unwrap());
+        let checks = CHECKS.iter().enumerate().map(|(bit, name)| {
+            let verdict = if passes >> bit & 1 == 1 {
+                Verdict::Passed
+            } else if passes >> CHECKS.len() == 1 {
+                Verdict::Inconclusive
+            } else {
+                Verdict::Failed
+            };
+            record(&check_id(&format!("spec/{name}")), verdict)
+        });
+        let run = ExerciseRun {
+            folder: String::new(),
+            results: RunResults::Graded {
+                checks: checks.collect(),
+                findings: Vec::new(),
+            },
+            digests: ExerciseDigests {
+                submission: format!("work {work}"),
+                ..ExerciseDigests::default()
+            },
+            wall_ms: 0.0,
+            cached: false,
+        };
+        let grading = Grading {
+            exercises: [(id, run)].into(),
+            session: session(),
+        };
+        class.improve(upload, &Record::Graded(Box::new(grading)))?;
+    }
+    Ok(())
+}

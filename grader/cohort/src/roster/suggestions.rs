@@ -1,0 +1,67 @@
+//! Writes a copy of the roster in which the suggested uploads are filled in.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::PathBuf;
+
+use fs_err as fs;
+use jiff::tz::TimeZone;
+
+use super::columns::{Column, Columns};
+use super::{RosterFiles, parse_lines};
+use crate::ledger::write_export;
+use crate::sheet::Sheet;
+use crate::{Concern, Student, StudentId, Update, safe_cell};
+
+const FILE: &str = "suggested-roster.csv";
+
+/// Copies the roster's file into the class directory, with the `upload` cells that would confirm
+/// the suggestions. Returns the copy's path, or `None` if there is nothing to suggest.
+pub fn write_suggestions(
+    update: &mut Update,
+    files: RosterFiles<'_>,
+) -> io::Result<Option<PathBuf>> {
+    let class = &update.class;
+    let Some(roster) = files.roster.or(files.worksheet) else {
+        return Ok(None);
+    };
+    let (path, students) = (class.dir.join(FILE), &class.manifest.students);
+    // Writing into the roster in use would confirm suggestions that the instructor has removed.
+    let is_in_use = path.canonicalize().ok() == roster.canonicalize().ok();
+    if is_in_use || students.iter().all(|student| student.suggestion.is_empty()) {
+        return Ok(None);
+    }
+    let sheet = fill(&fs::read(roster)?, students).map_err(io::Error::other)?;
+    let Some(sheet) = sheet else { return Ok(None) };
+    if let Some(note) = write_export(&class.dir, FILE, &sheet.render()?)? {
+        update.note(Concern::Kept, note);
+    }
+    Ok(Some(path))
+}
+
+/// Returns `None` if no line of `roster` has a suggestion.
+pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, String> {
+    let mut sheet = Sheet::parse(roster)?;
+    let lines = parse_lines(&sheet, &TimeZone::UTC)?;
+    let column = Columns::of(&sheet)?.position(Column::Upload);
+    let column = column.unwrap_or_else(|| sheet.add_column("upload"));
+    let students: BTreeMap<&StudentId, &Student> = students
+        .iter()
+        .map(|student| (&student.id, student))
+        .collect();
+    let mut is_changed = false;
+    for (index, line) in lines {
+        if let Some(student) = students.get(&line.student.id)
+            && !student.suggestion.is_empty()
+        {
+            let names: Vec<String> = student
+                .suggestion
+                .iter()
+                .map(|name| safe_cell(name))
+                .collect();
+            sheet.lines[index][column] = names.join(" | ");
+            is_changed = true;
+        }
+    }
+    Ok(is_changed.then_some(sheet))
+}

@@ -1,0 +1,178 @@
+//! Students and their uploads.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::{Span, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::{Attention, Found};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::rules::CourseRules;
+
+/// The maximum length of a [`StudentId`] in bytes.
+const MAX_ID_BYTES: usize = 120;
+
+/// A student's key in a class. It is safe as a file name and as part of a URL.
+#[derive(
+    Debug,
+    Clone,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    derive_more::Display,
+)]
+#[serde(from = "String")]
+pub struct StudentId(String);
+
+impl StudentId {
+    /// Converts any text, replacing all but letters, digits and inner `.-_@+` with `_`.
+    pub fn new(text: &str) -> Self {
+        let mut id = String::new();
+        for c in text[..text.floor_char_boundary(MAX_ID_BYTES)].chars() {
+            let is_safe = c.is_alphanumeric() || (!id.is_empty() && ".-@+".contains(c));
+            id.push(if is_safe { c } else { '_' });
+        }
+        Self(id)
+    }
+
+    /// Returns the ID as text.
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl From<String> for StudentId {
+    fn from(text: String) -> Self {
+        Self::new(&text)
+    }
+}
+
+/// One person, or the unknown author of an upload. Unknown text fields are empty.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Student {
+    /// The roster's ID, or else the LMS ID, or else the name of the upload.
+    pub id: StudentId,
+    /// The full name.
+    pub name: String,
+    /// The email address.
+    pub email: String,
+    /// Moodle's participant number, Canvas's user ID, Gradescope's SID or the GitHub username.
+    pub lms_id: String,
+    /// The platform that `lms_id` is from, or [`Platform::Folders`] if that is not known.
+    pub lms_platform: Platform,
+    /// The roster's `id` as it was written, logins and student numbers.
+    pub identifiers: Vec<String>,
+    /// Whether the identity comes from a roster, and not from an upload.
+    pub on_roster: bool,
+    /// The name of the team. Its members have the same upload.
+    pub team: String,
+    /// The section, which may have due dates of its own.
+    pub section: String,
+    /// The submission time of [`Self::upload`]. In a roster's line, the time that the roster gives.
+    pub submitted_at: Option<Timestamp>,
+    /// Calendar days added to every due date.
+    pub extension_days: u16,
+    /// A personal due date, which replaces earlier ones.
+    pub due: Option<Timestamp>,
+    /// The uploads of the student and the team, in order of arrival.
+    pub attempts: Vec<Attempt>,
+    /// The upload that counts; `None` for an absentee.
+    pub upload: Option<Upload>,
+    /// Whether there is a roster and this upload belongs to nobody on it.
+    pub unmatched: bool,
+    /// The names to put in the roster's `upload` column, if an upload is probably the student's.
+    pub suggestion: BTreeSet<String>,
+    /// Problems that matching found.
+    pub attention: Vec<Attention>,
+}
+
+impl Student {
+    /// Returns the due date of `exercise` in the student's section, with any extension.
+    pub(super) fn due_date(&self, rules: &CourseRules, exercise: &ExerciseId) -> Option<Timestamp> {
+        let due = rules
+            .section_due(&self.section, exercise)?
+            .to_zoned(rules.time_zone.clone());
+        let extended = due.saturating_add(Span::new().days(i64::from(self.extension_days)));
+        Some(extended.timestamp()).max(self.due)
+    }
+}
+
+/// An upload as the work of one student.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attempt {
+    /// The index of the upload among those of the class.
+    pub upload: usize,
+    /// The submission time, if known.
+    pub submitted_at: Option<Timestamp>,
+}
+
+impl Attempt {
+    /// Returns an attempt whose time is not known yet.
+    pub fn of(upload: usize) -> Self {
+        Self {
+            upload,
+            submitted_at: None,
+        }
+    }
+}
+
+/// The work of one student or team.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Upload {
+    /// Its name in the input. For Moodle, `Full Name_123_assignsubmission_file`.
+    pub name: String,
+    /// Its authors and its time, as the download gives them.
+    pub found: Found,
+    /// A digest of its contents, which names the stored copy. Empty if there is an `error`.
+    pub key: String,
+    /// The reason why it cannot be graded, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+    /// Counts the downloads that brought something new, up to the one that brought this upload.
+    pub download: u32,
+    /// Whether the latest download has it.
+    pub is_current: bool,
+    /// The submission times that rosters gave it, by student.
+    pub roster_times: BTreeMap<StudentId, Timestamp>,
+}
+
+impl Upload {
+    /// Returns its name, with the file that tells it from other attempts in the same upload.
+    pub fn label(&self) -> String {
+        match self.found.version.as_str() {
+            "" => self.name.clone(),
+            version => format!("{} ({version})", self.name),
+        }
+    }
+
+    /// Returns whether `other` is the same upload, seen in another download.
+    pub(super) fn is_same(&self, other: &Self) -> bool {
+        let (ours, theirs) = (&self.found, &other.found);
+        (&self.name, &self.key, &ours.authors, ours.submitted_at)
+            == (&other.name, &other.key, &theirs.authors, theirs.submitted_at)
+            // Only Canvas's numbers are the same in every download.
+            && (ours.platform != Platform::Canvas || ours.sequence == theirs.sequence)
+    }
+}
+
+/// The origin of the uploads.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "lowercase")]
+pub enum Platform {
+    /// One folder, git clone or archive per student.
+    #[default]
+    Folders,
+    /// Moodle's "Download all submissions".
+    Moodle,
+    /// Canvas's "Download Submissions".
+    Canvas,
+    /// Gradescope's "Export Submissions".
+    Gradescope,
+    /// Classroom 50's `gh teacher download`.
+    Classroom50,
+}

@@ -1,0 +1,175 @@
+//! The shared state that build and run jobs work with.
+
+use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
+
+use tokio::sync::Mutex;
+
+use super::kit::{ExerciseKit, Kit, KitError};
+use super::rustc::{BuildError, Builder, Executable, OUT};
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
+use moulinette_host::permissions;
+use moulinette_host::scheduler::{Queue, ScheduledSandbox, Scheduler, Stage};
+use moulinette_host::toolchain::Toolchain;
+use moulinette_host::workdir::{Workdir, WorkdirError};
+use moulinette_model::progress::{Event, Observer};
+use sandbox::Sandbox;
+
+/// A course and the host that it is graded on. Shared by all submissions.
+pub struct Environment {
+    /// The course's files.
+    pub course: Course,
+    /// The prebuilt crates and judges.
+    pub kit: Kit,
+    /// A digest of the grader's code that can change a result. Stored results depend on it.
+    pub engine_digest: &'static str,
+    /// The compiler.
+    pub toolchain: Toolchain,
+    /// Runs untrusted processes.
+    pub sandbox: ScheduledSandbox,
+    /// The requested sandbox mode, as scorecards name it.
+    pub sandbox_mode: &'static str,
+    /// The parent of all working directories.
+    pub scratch: PathBuf,
+    /// Runs the jobs.
+    pub scheduler: Scheduler,
+    /// Receives progress events.
+    pub observer: Box<dyn Observer>,
+}
+
+/// A failure of the host or the course while preparing or compiling an exercise.
+#[derive(Debug, thiserror::Error)]
+pub enum PrepareError {
+    /// The kit could not be built or read.
+    #[error(transparent)]
+    Kit(#[from] KitError),
+    /// The compiler could not be run, or the course's own code does not compile.
+    #[error(transparent)]
+    Build(#[from] BuildError),
+    /// A working directory could not be created.
+    #[error(transparent)]
+    Workdir(#[from] WorkdirError),
+}
+
+/// An exercise whose kit is ready, and the queue for its jobs. Cheap to clone.
+#[derive(Clone)]
+pub struct Context {
+    /// The course and the host.
+    pub env: Arc<Environment>,
+    /// The exercise.
+    pub package: Arc<Package>,
+    /// The exercise's part of the kit.
+    pub kit: Arc<ExerciseKit>,
+    /// The queue that jobs are submitted to.
+    pub queue: Queue,
+    /// The control program for checks, once one was needed.
+    pub control: Arc<OnceLock<Executable>>,
+}
+
+impl Context {
+    /// Validates the exercise's kit, and builds it if it is missing or damaged.
+    pub async fn prepare(
+        env: &Arc<Environment>,
+        package: &Package,
+        queue: &Queue,
+    ) -> Result<Self, KitError> {
+        // Kits share one target directory. Waiting here keeps them in order and blocks no thread.
+        static BUILDING: Mutex<()> = Mutex::const_new(());
+        let package = Arc::new(package.clone());
+        let prepare = {
+            let (env, package) = (Arc::clone(env), Arc::clone(&package));
+            move || env.prepare_kit(&package)
+        };
+        let kit = if env.kit.find(&env.course, &package.exercise.id).is_some() {
+            queue.run(Stage::Kit, prepare).await?
+        } else {
+            let _building = BUILDING.lock().await;
+            queue.run_now(Stage::Kit, prepare).await?
+        };
+        Ok(Self {
+            env: Arc::clone(env),
+            package,
+            kit: Arc::new(kit),
+            queue: queue.clone(),
+            control: Arc::default(),
+        })
+    }
+
+    /// Runs blocking `work` as a job of this exercise.
+    pub async fn job<T: Send + 'static>(
+        &self,
+        stage: Stage,
+        work: impl FnOnce(&Self) -> T + Send + 'static,
+    ) -> T {
+        let context = self.clone();
+        let job = move || {
+            let exercise = context.package.exercise.id.clone();
+            let _span = tracing::debug_span!("job", %exercise, stage = %stage.name()).entered();
+            context.env.observer.on(Event::Entered {
+                exercise,
+                stage: stage.name(),
+            });
+            work(&context)
+        };
+        self.queue.run(stage, job).await
+    }
+
+    /// Returns the sandbox for the current job's processes.
+    pub fn sandbox(&self) -> &dyn Sandbox {
+        &self.env.sandbox
+    }
+
+    /// Creates an empty working directory.
+    pub fn workdir(&self) -> Result<Workdir, WorkdirError> {
+        Workdir::create(&self.env.scratch)
+    }
+
+    /// Creates a working directory with the compiler's output folder.
+    pub fn build_dir(&self) -> Result<Workdir, WorkdirError> {
+        let workdir = self.workdir()?;
+        workdir.scratch(OUT)?;
+        Ok(workdir)
+    }
+
+    /// Returns a compiler driver that works in `workdir`.
+    pub fn builder<'a>(&'a self, workdir: &'a Workdir) -> Builder<'a> {
+        Builder {
+            exercise: &self.package.exercise.id,
+            suite: &self.package.suite,
+            toolchain: &self.env.toolchain,
+            kit: &self.kit,
+            sandbox: self.sandbox(),
+            directory: workdir.path(),
+            limits: self.package.exercise.limits.compiling(),
+            incremental: None,
+            is_measured: false,
+            has_debug_info: false,
+            control: Some(self),
+        }
+    }
+}
+
+impl Environment {
+    fn prepare_kit(&self, package: &Package) -> Result<ExerciseKit, KitError> {
+        let kit = self.kit.prepare(
+            &self.course,
+            &package.exercise,
+            &self.toolchain,
+            &*self.observer,
+        )?;
+        // The modes of cargo's output follow the umask of whoever built the kit.
+        let top = self
+            .kit
+            .directory()
+            .parent()
+            .unwrap_or(self.kit.directory());
+        for tree in kit.generated.iter().chain([&kit.dependencies]) {
+            // The kit may be read-only. If jobs really cannot read it, the control program fails.
+            if let Err(error) = permissions::share(tree, top) {
+                tracing::debug!("cannot make the kit readable for jobs: {error}");
+            }
+        }
+        Ok(kit)
+    }
+}

@@ -1,0 +1,84 @@
+//! The control for a compiler call that fails without evidence. See [`moulinette_host::retry`].
+//!
+//! The control is a whole build of the reference solution, which needs about as much memory and
+//! disk as a submission. A handout has no reference, so it builds the starter.
+
+use std::sync::Arc;
+
+use super::context::Context;
+use super::programs::build_checks;
+use super::rustc::{BuildError, Builder, Control, Crates};
+use super::{reference, scaffold};
+use moulinette_host::advice;
+use moulinette_host::workdir::Workdir;
+use moulinette_model::scope::Scope;
+
+impl Control for Context {
+    fn compile(&self) -> Result<(), BuildError> {
+        let workdir = Arc::new(self.build_dir()?);
+        let builder = Builder {
+            control: None,
+            ..self.builder(&workdir)
+        };
+        match build_known_code(self, &builder, &workdir) {
+            Err(BuildError::Checks { text, .. }) => {
+                Err(failure(self, &format!("does not compile: {text}")))
+            }
+            built => built,
+        }
+    }
+}
+
+fn build_known_code(
+    context: &Context,
+    builder: &Builder<'_>,
+    workdir: &Arc<Workdir>,
+) -> Result<(), BuildError> {
+    let (course, package) = (&context.env.course, &context.package);
+    let (exercise, mut sources) = (&package.exercise, reference::sources(course, package));
+    let is_starter = sources.files.is_empty();
+    if is_starter {
+        sources = reference::starter(course, package);
+    }
+    let admitted = reference::admit(exercise, sources)?;
+    let built = build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)?;
+    let tests = built.iter().flat_map(|programs| &programs.tests);
+    let mut failures =
+        tests.flat_map(|tests| tests.programs.values().filter_map(|it| it.as_ref().err()));
+    let error = match (&built, failures.next()) {
+        (Err(rejected), _) => reference::rejection(exercise, rejected),
+        (_, Some(message)) => reference::invalid(exercise, message.clone()),
+        _ => return Ok(()),
+    };
+    if !is_starter {
+        return Err(error);
+    }
+    // Some starters are meant not to compile.
+    builder
+        .program(&scaffold::control(&[], "fn main() {}"), &Crates::default())
+        .map(drop)
+}
+
+/// Returns the error for a control that failed in the way described by `how`.
+pub fn failure(context: &Context, how: &str) -> BuildError {
+    // The linker's command line is longer than a screen, and hides its error.
+    let is_command =
+        |line: &&str| line.contains("\"cc\" \"") || line.contains("some arguments are omitted");
+    let lines: Vec<_> = how
+        .trim_end()
+        .lines()
+        .filter(|line| !is_command(line))
+        .collect();
+    let mut reason = format!("the control program {}", lines.join("\n"));
+    let scratch = &context.env.scratch;
+    if advice::is_full(scratch) {
+        reason += &format!(
+            "\n`{}` is on a full disk; free some space or set TMPDIR",
+            scratch.display()
+        );
+    }
+    BuildError::Control {
+        exercise: context.package.exercise.id.clone(),
+        reason,
+    }
+}

@@ -1,0 +1,131 @@
+//! Parses the output of `rustc --error-format=json`.
+//!
+//! The output is untrusted, because a submission controls much of it. All sizes are bounded,
+//! invalid lines are skipped, and control characters are escaped before anything is shown.
+
+use std::ops::Range;
+
+pub(crate) use moulinette_model::text::plain;
+
+mod excerpt;
+mod present;
+mod wire;
+
+pub use present::{errors, findings, own_location};
+pub use wire::MAX_LINE_BYTES;
+
+/// Maximum number of messages.
+const MAX_MESSAGES: usize = 2000;
+
+/// Maximum number of spans per message, and of macro expansions per span.
+const MAX_SPANS: usize = 64;
+
+/// Maximum length of a message or label, in characters.
+const MAX_TEXT: usize = 1000;
+
+/// One message of the compiler.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Message {
+    /// The severity.
+    pub level: Level,
+    /// `E0599` for an error, the name of the lint for a warning, or empty.
+    pub code: String,
+    /// The first line, free of control characters.
+    pub text: String,
+    /// The whole message with its excerpts, as the compiler prints it on a terminal without
+    /// colours. Not escaped.
+    pub rendered: String,
+    /// Primary and labelled spans, in the compiler's order.
+    pub spans: Vec<Span>,
+    /// Spans of the notes below the message.
+    pub related: Vec<Span>,
+    /// The texts of its `help:` lines.
+    pub help: Vec<String>,
+}
+
+/// The severity of a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Level {
+    /// An error; also a crash of the compiler.
+    Error,
+    /// A warning.
+    Warning,
+    /// Anything else.
+    Note,
+}
+
+/// A range of source code.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Span {
+    /// The file, as the compiler names it.
+    pub file: String,
+    /// The byte range in the file.
+    pub bytes: Range<usize>,
+    /// The first line, from 1.
+    pub line: u32,
+    /// The first column, in characters, from 1.
+    pub column: u32,
+    /// Whether this is the main location of the message.
+    pub primary: bool,
+    /// The label shown beside the span, or an empty string.
+    pub label: String,
+    /// The macro calls that produced this code, innermost first.
+    pub expanded_at: Vec<CallSite>,
+}
+
+/// The location of a macro call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CallSite {
+    /// The file, as the compiler names it.
+    pub file: String,
+    /// The byte range in the file.
+    pub bytes: Range<usize>,
+    /// The first line, from 1.
+    pub line: u32,
+}
+
+impl Message {
+    /// Whether this stops the build.
+    pub fn is_error(&self) -> bool {
+        self.level == Level::Error
+    }
+
+    /// Returns the spans by relevance: primary spans, secondary spans, then the spans of notes.
+    pub fn spans_by_weight(&self) -> [Vec<&Span>; 3] {
+        let (primary, mentioned) = self.spans.iter().partition(|span| span.primary);
+        [primary, mentioned, self.related.iter().collect()]
+    }
+}
+
+impl Span {
+    /// Returns the file, byte range and line of this span, then those of each enclosing macro call.
+    pub fn places(&self) -> impl Iterator<Item = (&str, Range<usize>, u32)> {
+        let own = std::iter::once((self.file.as_str(), self.bytes.clone(), self.line));
+        own.chain(
+            self.expanded_at
+                .iter()
+                .map(|place| (place.file.as_str(), place.bytes.clone(), place.line)),
+        )
+    }
+}
+
+/// Parses the compiler's standard error, skipping invalid lines and the final summary.
+pub fn read(printed: &[u8]) -> Vec<Message> {
+    printed
+        .split(|byte| *byte == b'\n')
+        .filter(|line| line.first() == Some(&b'{'))
+        .filter_map(wire::message)
+        .filter(|message| !(message.spans.is_empty() && is_summary(&message.text)))
+        .take(MAX_MESSAGES)
+        .collect()
+}
+
+/// Returns whether a message is the final count of errors or warnings.
+fn is_summary(text: &str) -> bool {
+    text.starts_with("aborting due to")
+        || text.ends_with("warning emitted")
+        || text.ends_with("warnings emitted")
+}
+
+#[cfg(test)]
+mod tests;

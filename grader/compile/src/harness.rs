@@ -1,0 +1,167 @@
+//! The harness: a small crate in every test program, which proves that libtest finished a test.
+//!
+//! `harness/lib.rs.in` explains how, and describes the messages.
+
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use fs_err as fs;
+use runner::wire;
+
+use moulinette_host::toolchain::Toolchain;
+use moulinette_submission::sources::Sources;
+
+/// The source of the crate.
+pub const SOURCE: &str = concat!(
+    include_str!("harness/lib.rs.in"),
+    include_str!("hash_keys.rs.in")
+);
+
+/// The file name of the compiled crate, which every kit has.
+pub const LIBRARY: &str = "libmoulinette_harness.rlib";
+
+/// Redirects the start and the end of a test program to the harness.
+pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit";
+
+/// The environment variable with the name of the test to report on.
+pub const TEST_VARIABLE: &str = "MOULINETTE_TEST";
+
+/// Compiles the harness into `directory`, and returns the path of the library.
+pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> io::Result<PathBuf> {
+    let scratch = tempfile::tempdir_in(directory)?;
+    fs::write(scratch.path().join("lib.rs"), SOURCE)?;
+    let output = Command::new(toolchain.trusted_rustc())
+        .args([
+            "lib.rs",
+            "--crate-name=moulinette_harness",
+            "--crate-type=rlib",
+        ])
+        .args([
+            "--edition=2024",
+            "--cap-lints=allow",
+            "-Cembed-bitcode=no",
+            "-Ccodegen-units=1",
+        ])
+        // A handout stores one copy for all exercises, so the output must not depend on the folder.
+        .arg(format!(
+            "--remap-path-prefix={}=.",
+            scratch.path().canonicalize()?.display()
+        ))
+        .env("DEBUG_VARIABLE", wire::DEBUG_VARIABLE)
+        .env("OS_ERROR_MARKER", runner::os_error::MARKER)
+        .current_dir(scratch.path())
+        .stdin(Stdio::null())
+        .output()?;
+    if !output.status.success() {
+        let (status, log) = (output.status, String::from_utf8_lossy(&output.stderr));
+        return Err(io::Error::other(format!(
+            "cannot compile the test harness: {status}\n{log}"
+        )));
+    }
+    fs::rename(scratch.path().join(LIBRARY), directory.join(LIBRARY))?;
+    Ok(directory.join(LIBRARY))
+}
+
+/// Returns the name under which tests import the harness. It is a digest of the submission, so no
+/// submission can define or shadow it.
+pub fn alias(sources: &Sources) -> String {
+    format!("harness_{:.16}", sources.digest().to_hex())
+}
+
+/// How a test ended, according to the harness.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TestResult {
+    /// libtest counted it as passed.
+    Passed,
+    /// libtest counted it as failed.
+    Failed,
+    /// It reached code that does not compile with the submission.
+    Unavailable,
+}
+
+/// The harness's report on one test.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Reply {
+    /// The result.
+    pub result: TestResult,
+    /// The CPU time of the test in microseconds. Trusted only from the reference.
+    pub cpu_us: u64,
+    /// The place of the most relevant panic, such as `src/lib.rs:12`. May be empty.
+    pub place: String,
+    /// The message of that panic, or the compiler's for [`TestResult::Unavailable`]. May be empty.
+    pub message: String,
+}
+
+/// Returns the input for the harness of one process.
+pub fn request(token: u64) -> Vec<u8> {
+    format!(
+        "{token:016x} {} {}",
+        status(token, true),
+        status(token, false)
+    )
+    .into_bytes()
+}
+
+/// Returns the exit status that must accompany a reply. It depends on the token, so a fixed status
+/// cannot confirm a result.
+pub fn status(token: u64, passed: bool) -> i32 {
+    // Statuses 10 to 99 avoid those of the Rust runtime, shells and the launcher.
+    10 + 2 * (wire::fold(token, 0) % 45) as i32 + i32::from(passed)
+}
+
+impl Reply {
+    /// Parses what a process sent before it exited with `exit_status`. Returns `None` unless the
+    /// reply has the `token` and the status agrees with it.
+    pub fn authenticate(sent: &[u8], exit_status: i32, token: u64) -> Option<Self> {
+        let text = str::from_utf8(sent)
+            .ok()?
+            .strip_prefix(&format!("{token:016x} "))?;
+        let (head, rest) = text.split_once('\n')?;
+        let ((result, cpu_us), (place, message)) = (head.split_once(' ')?, rest.split_once('\n')?);
+        let result = match result {
+            "passed" => TestResult::Passed,
+            "failed" => TestResult::Failed,
+            "unavailable" => TestResult::Unavailable,
+            _ => return None,
+        };
+        (exit_status == status(token, result == TestResult::Passed)).then_some(Self {
+            result,
+            cpu_us: cpu_us.parse().ok()?,
+            place: place.to_owned(),
+            message: message.to_owned(),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reply_needs_the_token_and_a_matching_status() {
+        for token in (0..1000_u64).map(|n| n.wrapping_mul(0x9e37_79b9_7f4a_7c15)) {
+            let (passed, failed) = (status(token, true), status(token, false));
+            assert!((10..100).contains(&passed) && (10..100).contains(&failed));
+            let result = |sent: &str, status| {
+                Some(Reply::authenticate(sent.as_bytes(), status, token)?.result)
+            };
+            let [pass, failure] =
+                ["passed", "failed"].map(|word| format!("{token:016x} {word} 7\n\n"));
+            assert_eq!(result(&pass, passed), Some(TestResult::Passed));
+            assert_eq!(result(&failure, failed), Some(TestResult::Failed));
+            for (sent, status) in [
+                (pass.as_str(), 0),
+                (&pass, failed),
+                (&failure, passed),
+                (&format!("{failure}{pass}"), passed),
+                (&format!("x{pass}"), passed),
+                (&format!("{:016x} passed 7\n\n", token ^ 1), passed),
+                (&pass[..20], passed),
+                ("", passed),
+            ] {
+                assert_eq!(result(sent, status), None, "{sent:?} {status}");
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! Incremental builds of the checks, for watch mode.
+//!
+//! The compiler's state is in a working directory that serves one exercise of one submission, and
+//! is deleted with it. [`compile`](super::programs::compile), which produces marks, has no state.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::{fs, io};
+
+use super::context::{Context, PrepareError};
+use super::programs::{Built, Programs, build_checks, build_in_new_dir};
+use super::rustc::{BuildError, Builder, OUT};
+use moulinette_host::scheduler::{self, Stage};
+use moulinette_host::workdir::{Workdir, remove_tree};
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scope::Scope;
+use moulinette_submission::policy::Admitted;
+
+/// The name of the folder with the compiler's state.
+const STATE: &str = "incremental";
+
+/// Builds successive versions of one exercise.
+#[derive(Debug, Default)]
+pub struct Incremental {
+    /// Locked during a build, because a cancelled compiler takes a moment to stop.
+    workdir: Arc<Mutex<Option<Arc<Workdir>>>>,
+}
+
+impl Incremental {
+    /// Returns the programs for the public and hidden checks, with the findings about the sources.
+    ///
+    /// The next call removes them, so the jobs that use them must have been cancelled by then.
+    pub async fn checks(
+        &self,
+        context: &Context,
+        admitted: Admitted,
+    ) -> Result<Built<Programs>, PrepareError> {
+        let shared = Arc::clone(&self.workdir);
+        let job = move |context: &Context| {
+            let mut kept = shared.lock().unwrap_or_else(PoisonError::into_inner);
+            let workdir = match kept.take() {
+                Some(workdir) => workdir,
+                None => Arc::new(context.build_dir()?),
+            };
+            let built = build(context, &workdir, &admitted);
+            let is_explained = match &built {
+                Ok(Err(RunResults::BuildFailed { errors, .. })) => {
+                    errors.iter().any(|error| error.line > 0)
+                }
+                other => other.is_ok(),
+            };
+            if is_explained || scheduler::is_cancelled() {
+                *kept = Some(workdir);
+                return Ok(built?);
+            }
+            // The state may be damaged, so discard it and let a clean build decide.
+            drop(workdir);
+            build_in_new_dir(context, &admitted, &Scope::Unmeasured, false)
+        };
+        context.job(Stage::Build, job).await
+    }
+}
+
+fn build(
+    context: &Context,
+    workdir: &Arc<Workdir>,
+    admitted: &Admitted,
+) -> Result<Built<Programs>, BuildError> {
+    clean(workdir).map_err(|source| BuildError::Write {
+        path: workdir.path().to_owned(),
+        source,
+    })?;
+    let state = workdir.path().join(OUT).join(STATE);
+    let builder = Builder {
+        incremental: Some(&state),
+        ..context.builder(workdir)
+    };
+    build_checks(context, &builder, workdir, admitted, &Scope::Unmeasured)
+}
+
+/// Removes the previous sources, some of which the student may have deleted, and their output.
+fn clean(workdir: &Workdir) -> io::Result<()> {
+    for (parent, kept) in [
+        (workdir.path().to_owned(), OUT),
+        (workdir.path().join(OUT), STATE),
+    ] {
+        for entry in fs::read_dir(parent)? {
+            let entry = entry?;
+            if entry.file_type()?.is_dir() {
+                if entry.file_name() != kept {
+                    remove_tree(&entry.path())?;
+                }
+            } else if kept == STATE {
+                // The only file outside the output directory is the working directory's lock.
+                fs::remove_file(entry.path())?;
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,70 @@
+//! The kit of a handout, which is used in place and never built or repaired.
+
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+
+use fs_err as fs;
+use nix::unistd::{AccessFlags, access};
+
+use super::{ExerciseKit, KitError, file_error};
+use moulinette_course::handout::{Damaged, Handout};
+use moulinette_host::{cache, permissions};
+use moulinette_model::ids::ExerciseId;
+
+/// Returns the path in a handout of an exercise's [`ExerciseKit`], which has relative paths.
+pub fn index(exercise: &ExerciseId) -> String {
+    format!("kit/{exercise}/index.json")
+}
+
+/// Returns the exercise's files, with their paths resolved against `root`.
+pub(super) fn read(
+    handout: &Handout,
+    exercise: &ExerciseId,
+    root: &Path,
+) -> Result<ExerciseKit, Damaged> {
+    let index = index(exercise);
+    let kit = serde_json::from_slice::<ExerciseKit>(&handout.read(&index)?);
+    Ok(kit
+        .map_err(|_| Damaged(handout.root.join(index)))?
+        .map_paths(|path| root.join(path)))
+}
+
+/// Checks the exercise's files, and copies them to `mirror` if jobs cannot use them in place.
+pub(super) fn prepare(
+    handout: &Handout,
+    exercise: &ExerciseId,
+    mirror: &Path,
+) -> Result<ExerciseKit, KitError> {
+    let kit = read(handout, exercise, &handout.root)?;
+    if let Some(file) = kit.damaged().pop() {
+        return Err(Damaged(file).into());
+    }
+    // Under root, jobs run as other users, who cannot enter root's home directory.
+    let is_unreachable = sandbox::is_root() && cache::closed_to_others(&kit.dependencies).is_some();
+    // Zip files and CI artifacts often drop file modes.
+    let lost_modes = kit.judge().exists() && access(kit.judge(), AccessFlags::X_OK).is_err();
+    if !is_unreachable && !lost_modes {
+        return Ok(kit);
+    }
+    let kit = read(handout, exercise, mirror)?;
+    if kit.damaged().is_empty() {
+        return Ok(kit);
+    }
+    permissions::create_dir_all(mirror)?;
+    let _lock = cache::lock(&mirror.join("lock")).map_err(file_error("lock", mirror))?;
+    for copy in kit.damaged() {
+        permissions::create_dir_all(copy.parent().unwrap_or(mirror))?;
+        // Another exercise's compiler may be scanning the shared library directory.
+        let staged = mirror.join("staged");
+        fs::copy(
+            handout
+                .root
+                .join(copy.strip_prefix(mirror).unwrap_or(&copy)),
+            &staged,
+        )?;
+        fs::set_permissions(&staged, Permissions::from_mode(0o755))?;
+        fs::rename(&staged, &copy)?;
+    }
+    Ok(kit)
+}

@@ -1,0 +1,71 @@
+//! Build failures that are not the submission's fault.
+
+use std::io;
+use std::path::PathBuf;
+
+use sandbox::SandboxError;
+
+use moulinette_host::workdir::WorkdirError;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::run_results::CompileError;
+use moulinette_model::verdict::Finding;
+
+/// A fault of the grader, the course or the host during a build.
+#[derive(Debug, thiserror::Error)]
+pub enum BuildError {
+    /// A source file could not be written.
+    #[error("cannot write `{path}`: {source}")]
+    Write {
+        /// The file.
+        path: PathBuf,
+        /// The cause.
+        source: io::Error,
+    },
+    /// The sandbox failed.
+    #[error(transparent)]
+    Sandbox(#[from] SandboxError),
+    /// A working directory could not be created.
+    #[error(transparent)]
+    Workdir(#[from] WorkdirError),
+    /// This file of the kit changed after the kit was validated.
+    #[error("`{0}` of the kit is damaged, so no mark is given; try again, it will be rebuilt")]
+    DamagedKit(PathBuf),
+    /// The compiler succeeded, but this output is shorter than its headers say.
+    #[error(
+        "the compiler's output `{0}` is incomplete, so no mark is given; check that disk, or set TMPDIR"
+    )]
+    Truncated(PathBuf),
+    /// The control program failed.
+    #[error(
+        "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `moulinette doctor`, or repeat the command with `-v`"
+    )]
+    Control {
+        /// The exercise whose kit and limits were used.
+        exercise: ExerciseId,
+        /// How the control program failed.
+        reason: String,
+    },
+    /// The checks do not compile, even in part. This is the submission's fault only if they compile
+    /// with the reference.
+    #[error("the checks of {exercise} do not compile:\n{text}\nrun `moulinette verify {exercise}`")]
+    Checks {
+        /// The exercise.
+        exercise: ExerciseId,
+        /// The compiler's errors.
+        text: String,
+        /// The same errors, trimmed for the student.
+        errors: Vec<CompileError>,
+    },
+    /// Code that only unit tests compile is against the policy. The build stage turns this into a
+    /// result.
+    #[error("the policy refuses code under `cfg(test)`")]
+    Refused(Vec<Finding>),
+    /// The program could not be moved out of the writable output directory.
+    #[error("cannot keep the compiled program `{path}`: {source}")]
+    Keep {
+        /// The program.
+        path: PathBuf,
+        /// The cause.
+        source: io::Error,
+    },
+}

@@ -1,0 +1,229 @@
+//! Compiles one test target of the course with libtest, and asks the program for its tests.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+use sandbox::{Job, Outcome, Profile};
+
+use super::{BuildError, Builder, flag, write};
+use crate::partial::{Editable, Losses};
+use crate::{harness, macros};
+use moulinette_course::suite::Target;
+use moulinette_host::{permissions, retry};
+use moulinette_submission::policy::Admitted;
+
+/// A test program that was built with a submission.
+#[derive(Debug, Clone, Default)]
+pub struct TestProgram {
+    /// The executable.
+    pub path: PathBuf,
+    /// The folder that it was compiled in, which its tests may read.
+    pub root: PathBuf,
+    /// The tests that it has.
+    pub listed: BTreeSet<String>,
+    /// The reason why it lacks a unit test whose module is missing, by test.
+    pub absent: BTreeMap<String, String>,
+    /// The items that were disabled because they did not compile.
+    pub lost: Losses,
+}
+
+/// The compiled crates of a submission.
+#[derive(Debug, Clone, Default)]
+pub struct Crates {
+    /// The library, if the exercise has one.
+    pub library: Option<PathBuf>,
+    /// The executables of its programs, by name.
+    pub programs: BTreeMap<String, PathBuf>,
+}
+
+impl TestProgram {
+    /// Returns the reason why the program lacks the test `name`, if it does.
+    pub fn missing(&self, name: &str) -> Option<String> {
+        if let Some(reason) = self.absent.get(name) {
+            return Some(reason.clone());
+        }
+        (!self.listed.contains(name)).then(|| {
+            self.lost.reason(name).map_or_else(
+                || "the test is not part of the compiled crate".to_owned(),
+                ToString::to_string,
+            )
+        })
+    }
+}
+
+impl Builder<'_> {
+    /// Compiles the integration test `target`, and disables the tests that need missing items.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`BuildError::Checks`] if no part of it compiles.
+    pub fn test_program(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        target: &Target,
+    ) -> Result<TestProgram, BuildError> {
+        let (alias, is_secret) = (
+            harness::alias(admitted.sources()),
+            self.suite.secret.contains(&target.path),
+        );
+        let root = self.write_test_root(admitted, is_secret)?;
+        let folder = target.path.split('/').next().unwrap_or_default();
+        let sources = self.suite.files_for(is_secret).filter_map(|(path, bytes)| {
+            let name = path.strip_prefix(folder)?.strip_prefix('/')?;
+            let mut text = str::from_utf8(bytes)
+                .ok()
+                .filter(|_| name.ends_with(".rs"))?
+                .to_owned();
+            if path == target.path {
+                text += &format!("\nextern crate {alias};\n");
+                if text.contains("macro_use") {
+                    text += &macros::import_standard(&self.suite.listing.tested_macros, &alias);
+                }
+            }
+            Some((name.to_owned(), text))
+        });
+        let sources = Editable {
+            root: &root,
+            folder,
+            files: &sources.collect::<Vec<_>>(),
+            entry: target.path.split_once('/').map(|(_, entry)| entry),
+            stub: &format!("::{alias}::unavailable"),
+            role: self.test_role(),
+        };
+        let output = self.out().join(format!("test-{}", target.crate_name()));
+        let mut job = self.test_job(admitted, crates, &target.crate_name(), &root);
+        job.args.extend([
+            format!("--edition={}", target.edition).into(),
+            "--cap-lints=allow".into(),
+            flag("-o", &output),
+            root.join(&target.path).into(),
+        ]);
+        self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
+        let lost = self.compile_editing(&sources, || self.run(&job, &output));
+        let hidden = self.suite.files_for(is_secret).map(|(path, _)| path);
+        for path in hidden
+            .filter(|path| self.suite.is_secret_source(path))
+            .map(|path| root.join(path))
+        {
+            fs_err::remove_file(&path).map_err(|source| BuildError::Write { path, source })?;
+        }
+        let lost = lost?;
+        let path = self.keep(&output, "debug/deps")?;
+        Ok(TestProgram {
+            listed: self.list_tests(&path, &[])?.into_iter().collect(),
+            path,
+            root,
+            lost,
+            ..TestProgram::default()
+        })
+    }
+
+    /// Writes the submission with the course's tests and data, and returns the folder.
+    pub(super) fn write_test_root(
+        &self,
+        admitted: &Admitted,
+        is_secret: bool,
+    ) -> Result<PathBuf, BuildError> {
+        let root = self
+            .directory
+            .join(if is_secret { "secret" } else { "public" });
+        for (path, bytes) in test_files(admitted, self.suite.files_for(is_secret)) {
+            write(&root.join(path), bytes)?;
+        }
+        Ok(root)
+    }
+
+    /// Returns a compiler job for a test program below `root`, with the flags and variables that
+    /// cargo would give it. The caller adds the edition, the crates, the input and the output.
+    pub(super) fn test_job(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        name: &str,
+        root: &Path,
+    ) -> Job {
+        let mut job = self.job(name, root);
+        job.args
+            .extend(["--test", harness::LINKER_FLAG].map(OsString::from));
+        let alias = harness::alias(admitted.sources());
+        job.args
+            .push(flag(&format!("--extern={alias}="), &self.kit.harness));
+        let features = self.suite.features.iter();
+        job.args
+            .extend(features.map(|name| format!("--cfg=feature=\"{name}\"").into()));
+        self.add_cargo_variables(&mut job, admitted.manifest(), root);
+        job.env.extend(crates.variables());
+        // Tests run in a writable folder, whose path is not known yet.
+        job.env.push(("CARGO_TARGET_TMPDIR".into(), ".".into()));
+        job
+    }
+
+    /// Returns the tests that `program` lists with the further `arguments`. No test runs.
+    pub fn list_tests(
+        &self,
+        program: &Path,
+        arguments: &[&str],
+    ) -> Result<Vec<String>, BuildError> {
+        let scratch = self.directory.join("list");
+        permissions::create_dir_all(&scratch).map_err(|source| BuildError::Write {
+            path: scratch.clone(),
+            source,
+        })?;
+        let mut job = Job::new(program, scratch, self.limits, Profile::Run);
+        job.args = ["--list", "--format=terse"]
+            .iter()
+            .chain(arguments)
+            .map(Into::into)
+            .collect();
+        let attempt = || Ok(self.sandbox.run(&job)?);
+        let is_done = |outcome: &Outcome| outcome.termination.success();
+        let outcome = match self.control {
+            Some(control) => retry::with_control(attempt, is_done, || control.compile())?,
+            None => attempt()?,
+        };
+        if !is_done(&outcome) {
+            let text = format!(
+                "the test program cannot list its tests: it {}",
+                outcome.termination
+            );
+            return Err(self.checks_error(&text, Vec::new()));
+        }
+        let printed = String::from_utf8_lossy(&outcome.stdout);
+        let names = printed
+            .lines()
+            .filter_map(|line| line.strip_suffix(": test"));
+        Ok(names.map(str::to_owned).collect())
+    }
+}
+
+impl Crates {
+    /// Returns the `CARGO_BIN_EXE_*` variables.
+    pub fn variables(&self) -> impl Iterator<Item = (OsString, OsString)> {
+        let programs = self.programs.iter();
+        programs.map(|(name, path)| (format!("CARGO_BIN_EXE_{name}").into(), path.into()))
+    }
+}
+
+/// Returns the files that tests see: the submission's in `src/`, and otherwise those of the course.
+pub fn test_files<'a>(
+    admitted: &'a Admitted,
+    given: impl Iterator<Item = (&'a str, &'a [u8])>,
+) -> BTreeMap<&'a str, &'a [u8]> {
+    let sources = admitted.sources();
+    let code = sources
+        .files
+        .iter()
+        .map(|(path, text)| (path.as_str(), text.as_bytes()));
+    let assets = sources
+        .assets
+        .iter()
+        .map(|(path, bytes)| (path.as_str(), bytes.as_slice()));
+    let mut files: BTreeMap<_, _> = given.collect();
+    files.extend(
+        code.chain(assets)
+            .filter(|(path, _)| path.starts_with("src/")),
+    );
+    files
+}

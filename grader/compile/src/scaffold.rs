@@ -1,0 +1,82 @@
+//! Generates the crates that are compiled against a submission.
+//!
+//! The *runner* contains the driver of the hidden checks, the workloads of the budgets, or both.
+//! It is not optimised, because compiling takes longer than running it.
+
+use moulinette_course::catalog::Package;
+use moulinette_model::exercise::BudgetUnit;
+
+/// The contents of a runner.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Parts {
+    /// For hidden checks.
+    Driver,
+    /// For budgets.
+    Workloads,
+    /// For both.
+    Both,
+}
+
+/// The sources of a generated crate.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Scaffold {
+    /// The crate's name.
+    pub name: &'static str,
+    /// The text of `main.rs`.
+    pub main: String,
+    /// The check sources by file name. Partial compilation may edit these.
+    pub checks: Vec<(String, String)>,
+}
+
+/// Generates the program that executes scripts and workloads.
+pub fn runner(package: &Package, parts: Parts) -> Scaffold {
+    let protocol = format!("{}_protocol", package.exercise.id.crate_name());
+    // rustc reuses the generic instances of loaded crates, so the baseline must load the same ones.
+    let (mut main, mut checks) = (format!("use {protocol} as _;\n"), Vec::new());
+    let (mut scripts, mut works) = ("None".to_owned(), "&[]");
+    if parts != Parts::Workloads {
+        main += "mod driver;\n";
+        scripts = format!(
+            "Some(|| {protocol}::serve(|| Box::new(<driver::Driver as Default>::default())))"
+        );
+        checks.clone_from(&package.driver);
+    }
+    if let Some(workload) = package.workload.as_ref().filter(|_| parts != Parts::Driver) {
+        main += "mod workload;\n";
+        works = "workload::WORKLOADS";
+        checks.push(("workload.rs".to_owned(), workload.clone()));
+        if counts_allocations(package) {
+            main += "#[global_allocator]\nstatic ALLOCATOR: runner::Counting = runner::Counting;\n";
+        }
+    }
+    let run = format!("runner::run(&runner::Runner {{ scripts: {scripts}, works: {works} }})");
+    main +=
+        &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
+    main += include_str!("hash_keys.rs.in");
+    Scaffold {
+        name: "runner",
+        main,
+        checks,
+    }
+}
+
+/// Returns whether the workloads need an allocator that counts.
+pub fn counts_allocations(package: &Package) -> bool {
+    let mut budgets = package.exercise.budgets.iter();
+    budgets.any(|budget| budget.kind == BudgetUnit::Allocations)
+}
+
+/// Generates a program from `main` that links the `crates`, to show that the host can build and run
+/// programs.
+pub fn control(crates: &[&str], main: &str) -> Scaffold {
+    // rustc only loads the crates that are named.
+    let imports: Vec<_> = crates
+        .iter()
+        .map(|name| format!("use {name} as _;\n"))
+        .collect();
+    Scaffold {
+        name: "control",
+        main: format!("{main}\n{}", imports.concat()),
+        checks: Vec::new(),
+    }
+}

@@ -1,0 +1,183 @@
+//! Tests of extraction and merging that need no compiler.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::*;
+use moulinette_course::extracted::UnitTests;
+use moulinette_submission::cfg::Cfg;
+use moulinette_submission::sources::Sources;
+
+fn files(files: &[(&str, &str)]) -> BTreeMap<String, String> {
+    files
+        .iter()
+        .map(|(path, text)| ((*path).to_owned(), (*text).to_owned()))
+        .collect()
+}
+
+fn cfg() -> Cfg {
+    Cfg::new("x86_64-unknown-linux-gnu", &[], true)
+}
+
+fn extracted(reference: &[(&str, &str)]) -> UnitTests {
+    let sources = Sources {
+        files: files(reference),
+        assets: BTreeMap::from(
+            ["src/cases.txt", "src/table.txt"].map(|path| (path.to_owned(), path.into())),
+        ),
+        ..Sources::default()
+    };
+    extract(&sources, "src/lib.rs", &cfg(), |_| false).expect("the files are text")
+}
+
+fn merged(reference: &str, submitted: &str, keep_helpers: bool) -> Merged {
+    let merge = Merge {
+        tests: &extracted(&[("src/lib.rs", reference)]),
+        files: &files(&[("src/lib.rs", submitted)]),
+        entry: "src/lib.rs",
+        cfg: &cfg(),
+        alias: "h",
+        root: Path::new("/r"),
+    };
+    merge.apply(keep_helpers)
+}
+
+#[test]
+fn extraction_takes_test_items_and_no_solution() {
+    let tests = extracted(&[
+        (
+            "src/lib.rs",
+            r#"//! Docs.
+            const SOLUTION: S = S { a: 1 };
+            #[cfg(test)] const C: S = S { a: 2 };
+            impl T<{ 1 }> for S { fn solution() { include_str!("table.txt"); } }
+            #[cfg(not(test))] fn solution() {}
+            #[cfg(any(test, unix))] fn solution() {}
+            #[cfg(all(test, windows))] mod other_host {}
+            pub mod test { fn solution() {} }
+            pub(crate) mod a;
+            #[tokio::test] async fn top() { (include_str!("cases.txt"), include_str!("table.txt"), include_str!("a.rs")); }
+            #[cfg(test)] cases! { x }"#,
+        ),
+        (
+            "src/a.rs",
+            "fn solution() {} mod b { #[path = \"x.rs\"] mod c; } mod tests;",
+        ),
+        ("src/a/b/x.rs", "#![cfg(test)] fn helper() {}"),
+        ("src/a/tests.rs", "mod more;"),
+        ("src/a/tests/more/mod.rs", "#[test] fn t() {}"),
+    ]);
+    let names: Vec<_> = tests
+        .items
+        .iter()
+        .map(|item| format!("{}/{}", item.module, item.name))
+        .collect();
+    assert_eq!(names, ["/C", "/top", "/*", "a/tests", "a::b/c"]);
+    assert_eq!(tests.items[0].text, "#[cfg(test)] const C: S = S { a: 2 };");
+    assert_eq!(
+        tests.modules["src/a/tests.rs"],
+        "#[path = \"$crate/src/a/tests/more/mod.rs\"] mod more;"
+    );
+    assert_eq!(tests.modules.len(), 3);
+    assert_eq!(Vec::from_iter(tests.included.keys()), ["src/cases.txt"]);
+    assert!(!format!("{tests:?}").to_lowercase().contains("solution"));
+}
+
+#[test]
+fn test_outside_extracted_code_is_an_error() {
+    let tests = extracted(&[("src/lib.rs", "mod r#type { mod tests {} } cases!(made);")]);
+    assert_eq!(
+        check_complete(&tests, [&"r#type::tests::a".to_owned()]),
+        Ok(())
+    );
+    assert!(
+        check_complete(&tests, [&"made".to_owned()]).is_err_and(|error| error.contains("`made`"))
+    );
+}
+
+#[test]
+fn module_named_like_tests_stays_if_the_library_uses_it() {
+    let is_kept = |user: &str| {
+        let submitted = format!("mod test {{ pub fn helper() {{}} #[test] fn own() {{}} }} {user}");
+        let text = &merged("#[cfg(test)] mod tests {}", &submitted, false).submitted["src/lib.rs"];
+        assert!(!text.contains("fn own"), "{text}");
+        text.contains("pub fn helper")
+    };
+    assert!(is_kept("fn f() { test::helper() }"));
+    assert!(is_kept("mod a { use crate::test::helper; }"));
+    assert!(!is_kept("fn f(test: u8) { \"test::helper\"; }"));
+    assert!(!is_kept(
+        "#[test] fn t() { test::helper() } mod tests { use crate::test::*; }"
+    ));
+}
+
+#[test]
+fn unchanged_tests_keep_the_lines_of_the_submission() {
+    let module = "#[cfg(test)]\nmod tests {}";
+    let same = merged(
+        module,
+        &format!("fn f() {{}}\n\n{module}\nfn g() {{}} // end"),
+        false,
+    );
+    assert_eq!(
+        same.course,
+        files(&[("src/lib.h_1.rs", &format!("\n\n{module}\n"))])
+    );
+    let lines: Vec<_> = same.submitted["src/lib.rs"]
+        .lines()
+        .map(str::trim)
+        .collect();
+    assert_eq!(lines[..5], ["fn f() {}", "", "", "", "fn g() {} // end"]);
+    assert!(
+        merged(module, "", false)
+            .course
+            .contains_key("src/lib.h_1.course.rs")
+    );
+    assert_eq!(
+        clean("::h::std::vec![] at src/lib.h_12.rs:3", "h"),
+        "vec![] at src/lib.rs:3"
+    );
+}
+
+#[test]
+fn helpers_are_kept_only_on_request() {
+    let submitted = "#[cfg(test)] struct Probe; #[cfg(test)] fn shared() {} #[test] fn own() {}";
+    for keep in [false, true] {
+        let text = &merged("#[cfg(test)] fn shared() {}", submitted, keep).submitted["src/lib.rs"];
+        assert_eq!(
+            ["Probe", "shared", "own"].map(|name| text.contains(name)),
+            [keep, false, false]
+        );
+    }
+}
+
+#[test]
+fn imports_that_the_submission_has_become_anonymous() {
+    let merged = merged(
+        "#[cfg(test)] use a::{B, C as D, E};",
+        "use a::{B}; struct D;",
+        false,
+    );
+    assert_eq!(
+        merged.course["src/lib.h_1.course.rs"],
+        "#[cfg(test)] use a::{B as _, C as _, E};\n"
+    );
+}
+
+#[test]
+fn malformed_and_deep_submissions_are_merged() {
+    let deep = format!("{}{}", "mod a {".repeat(2000), "}".repeat(2000));
+    for submitted in [
+        "#",
+        "#[a]",
+        "pub",
+        "mod",
+        "mod a",
+        "}",
+        "fn f() {} #![a]",
+        "#[path = \"lib.rs\"] mod a;",
+        &deep,
+    ] {
+        assert_eq!(merged("mod tests {}", submitted, false).course.len(), 1);
+    }
+}

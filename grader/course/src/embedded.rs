@@ -1,0 +1,91 @@
+//! The files that are built into a program.
+//!
+//! The runtimes and the versions of third-party crates are in every build. The built-in course is
+//! there only with the cargo feature `course`. It is a blob of its own, so that a handout can erase
+//! it from a copy of the program without compiling anything.
+
+use std::io;
+
+/// The two sets of files that a program is built with.
+#[derive(Debug, Clone, Copy)]
+pub struct Embedded {
+    /// The judge and the runner, with the workspace's manifest and lockfile.
+    pub runtimes: Blob,
+    /// The built-in course. Empty if the program was built without one.
+    pub course: Blob,
+}
+
+/// Files packed by the program's build script.
+///
+/// A blob is a sequence of fields, alternately a path and a file's content, each preceded by its
+/// length as a little-endian `u32`. An empty path ends it.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Blob(&'static [u8]);
+
+/// A failure to copy the program without its course.
+#[derive(Debug, thiserror::Error)]
+pub enum EraseError {
+    /// The program's own file could not be read.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// The file does not hold the course as it is in memory, as in a compressed executable.
+    #[error("cannot find the course in this program; use an unmodified build")]
+    NotFound,
+}
+
+impl Embedded {
+    /// Returns whether the program contains the built-in course, and therefore its solutions.
+    pub fn has_course(self) -> bool {
+        self.course.files().next().is_some()
+    }
+
+    /// Returns whether the program is a copy from which a handout erased the course.
+    pub fn is_erased(self) -> bool {
+        !self.course.0.is_empty() && !self.has_course()
+    }
+
+    /// Returns the executable of this process with the course, if any, overwritten by zeros.
+    pub fn erased_program(self) -> Result<Vec<u8>, EraseError> {
+        let mut program = fs_err::read("/proc/self/exe")?;
+        if !self.has_course() {
+            return Ok(program);
+        }
+
+        let course = self.course.0;
+        let start = program
+            .windows(course.len())
+            .position(|window| window == course)
+            .ok_or(EraseError::NotFound)?;
+        program[start..start + course.len()].fill(0);
+        Ok(program)
+    }
+}
+
+impl Blob {
+    /// Wraps the bytes that the build script wrote.
+    pub fn new(bytes: &'static [u8]) -> Self {
+        Self(bytes)
+    }
+
+    /// Returns the path and content of each file.
+    pub(crate) fn files(self) -> impl Iterator<Item = (&'static str, &'static [u8])> {
+        let mut rest = self.0;
+        std::iter::from_fn(move || {
+            let path = str::from_utf8(take_field(&mut rest)?).ok()?;
+            // An erased blob is all zeros, so its first path is empty.
+            if path.is_empty() {
+                return None;
+            }
+
+            let content = take_field(&mut rest)?;
+            Some((path, content))
+        })
+    }
+}
+
+/// Removes the first field from `rest`, and returns it without its length.
+fn take_field(rest: &mut &'static [u8]) -> Option<&'static [u8]> {
+    let prefix = rest.split_off(..size_of::<u32>())?;
+    let length = u32::from_le_bytes(prefix.try_into().ok()?);
+    rest.split_off(..length as usize)
+}

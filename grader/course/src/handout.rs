@@ -1,0 +1,184 @@
+//! Opens a handout and checks its integrity. The `handout` module writes one.
+
+use std::collections::BTreeMap;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use fs_err as fs;
+use serde::{Deserialize, Serialize};
+
+use moulinette_host::{cache, glibc};
+use moulinette_model::check::CheckInfo;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+
+/// The file that holds the [`Manifest`].
+pub const MANIFEST: &str = "handout.json";
+
+/// The file that holds the manifest's digest.
+pub const MANIFEST_DIGEST: &str = "handout.json.blake3";
+
+/// The description of a handout.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Manifest {
+    /// The output of `rustc -vV` for the compiler that built the libraries.
+    pub toolchain: String,
+    /// The oldest glibc that loads its programs and procedural macros.
+    pub glibc: glibc::Version,
+    /// The key of the instructor's kit.
+    pub kit_key: String,
+    /// The parts of the course that were published.
+    pub options: Options,
+    /// The exercises of the whole course, which `course.toml` may mention.
+    pub course_exercises: Vec<String>,
+    /// The exercises in the handout.
+    pub exercises: BTreeMap<ExerciseId, PublishedExercise>,
+    /// The BLAKE3 digest of every other file, by relative path.
+    pub files: BTreeMap<String, String>,
+}
+
+/// The choices that an instructor makes about a handout.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Options {
+    /// Leaves out hidden checks and budgets, and with them everything compiled from a reference.
+    pub public_only: bool,
+    /// Keeps hidden criteria and the weights of hidden checks.
+    pub full_rubrics: bool,
+    /// Keeps the secret tests. Such a handout is not for students.
+    pub secret_tests: bool,
+}
+
+/// The facts about an exercise that are otherwise derived from its private files.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PublishedExercise {
+    /// The digest of everything that its verdicts depend on.
+    pub key: String,
+    /// The checks that the handout runs.
+    pub checks: Vec<CheckInfo>,
+    /// The number of secret tests that were left out.
+    pub omitted_tests: usize,
+    /// Whether the official mark counts hidden checks or budgets.
+    pub is_judged: bool,
+}
+
+/// A handout on disk.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Handout {
+    /// The directory that holds the manifest.
+    pub root: PathBuf,
+    /// The parsed manifest.
+    pub manifest: Manifest,
+    /// The manifest's digest, which identifies the handout.
+    pub digest: String,
+}
+
+/// A file of a handout is missing, unreadable or changed.
+#[derive(Debug, Clone, thiserror::Error)]
+#[error(
+    "the handout is damaged or incomplete: `{0}` is missing, unreadable or changed; download and unpack it again, and keep `bin/moulinette` inside it (a symbolic link to it works)"
+)]
+pub struct Damaged(pub PathBuf);
+
+impl Handout {
+    /// Reads the manifest in `root`. The other files are not checked yet.
+    pub fn open(root: &Path) -> Result<Self, Damaged> {
+        let path = root.join(MANIFEST_DIGEST);
+        let digest = fs::read_to_string(&path)
+            .map_err(|_| Damaged(path))?
+            .trim()
+            .to_owned();
+        let path = root.join(MANIFEST);
+        let manifest =
+            serde_json::from_slice(&read_checked(&path, &digest)?).map_err(|_| Damaged(path))?;
+        Ok(Self {
+            root: root.to_owned(),
+            manifest,
+            digest,
+        })
+    }
+
+    /// Reads a file by relative path, and checks it against the manifest.
+    pub fn read(&self, path: &str) -> Result<Vec<u8>, Damaged> {
+        read_checked(
+            &self.root.join(path),
+            self.manifest.files.get(path).map_or("", String::as_str),
+        )
+    }
+
+    /// Returns the relative paths of all files, including the manifest.
+    pub fn paths(&self) -> impl Iterator<Item = &str> {
+        self.manifest
+            .files
+            .keys()
+            .map(String::as_str)
+            .chain([MANIFEST, MANIFEST_DIGEST])
+    }
+
+    /// Returns the notices for a report on `exercises`, if its marks can differ from the instructor's.
+    pub fn notices<'a>(&self, exercises: impl Iterator<Item = &'a ExerciseId>) -> Vec<Message> {
+        let exercises: Vec<_> = exercises
+            .filter_map(|id| self.manifest.exercises.get_key_value(id))
+            .collect();
+        let partial = exercises
+            .iter()
+            .filter(|(_, exercise)| exercise.omitted_tests > 0);
+        let ids: Vec<_> = partial.map(|(id, _)| id.as_str()).collect();
+        let is_judged = exercises.iter().any(|(_, exercise)| exercise.is_judged);
+        let secret = msg!("note-secret-tests", exercises = ids.join(", "));
+        let general = self.manifest.options.notice(is_judged);
+        general
+            .into_iter()
+            .chain((!ids.is_empty()).then_some(secret))
+            .collect()
+    }
+
+    /// Checks every file against the manifest.
+    ///
+    /// A whole course has hundreds of megabytes, so a success is recorded in `cache_dir` and holds
+    /// until the metadata of a file changes.
+    pub fn verify(&self, cache_dir: &Path) -> Result<(), Damaged> {
+        let mut state = self.digest.clone();
+        for path in self.paths().map(|path| self.root.join(path)) {
+            let file = fs::metadata(&path).map_err(|_| Damaged(path))?;
+            state += &format!(
+                "{:?}",
+                (file.ino(), file.len(), file.ctime(), file.ctime_nsec())
+            );
+        }
+        let record = cache_dir.join("verified-handout");
+        if fs::read_to_string(&record).is_ok_and(|recorded| recorded == state) {
+            return Ok(());
+        }
+        for (path, expected) in &self.manifest.files {
+            let path = self.root.join(path);
+            if !cache::digest(&path).is_ok_and(|digest| digest == *expected) {
+                return Err(Damaged(path));
+            }
+        }
+        // With a read-only cache, the files are simply checked every time.
+        let _ = cache::write_atomically(&record, state.as_bytes());
+        Ok(())
+    }
+}
+
+impl Options {
+    fn notice(self, is_judged: bool) -> Option<Message> {
+        if self.public_only && is_judged {
+            Some(msg!("note-public-only"))
+        } else if self.full_rubrics {
+            None
+        } else if is_judged {
+            Some(msg!("note-advisory"))
+        } else {
+            Some(msg!("note-advisory-public"))
+        }
+    }
+}
+
+fn read_checked(path: &Path, digest: &str) -> Result<Vec<u8>, Damaged> {
+    let bytes = fs::read(path)
+        .ok()
+        .filter(|bytes| blake3::hash(bytes).to_hex().as_str() == digest);
+    bytes.ok_or_else(|| Damaged(path.to_owned()))
+}

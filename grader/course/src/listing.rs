@@ -1,0 +1,78 @@
+//! The tests that the compiler found in a reference solution: the contents of `tests.lock`.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::Course;
+use super::extracted::{Example, UnitTests};
+use moulinette_model::ids::ExerciseId;
+
+const HEADER: &str =
+    "# The tests that the compiler lists. `moulinette verify` updates this file.\n";
+
+/// The tests of one exercise.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listing {
+    /// The digest of the files that the tests were listed from.
+    pub digest: String,
+    /// The standard macros that the reference defines anew, so that tests must call the student's.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub tested_macros: BTreeSet<String>,
+    /// The test programs. One that has test code but no test still has to compile.
+    #[serde(default, rename = "program", skip_serializing_if = "Vec::is_empty")]
+    pub programs: Vec<Listed>,
+}
+
+/// The kinds of crates that `cargo test` builds.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum TargetKind {
+    /// The library, or its unit tests.
+    Lib,
+    /// A program, or its unit tests.
+    Bin,
+    /// An integration test.
+    #[default]
+    Test,
+    /// The doctests of the library.
+    Doc,
+}
+
+/// The tests of one test program.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listed {
+    /// The kind of the cargo target that it is built from.
+    pub kind: TargetKind,
+    /// The name of that target.
+    pub target: String,
+    /// The paths of all its tests, as `--list` prints them.
+    pub tests: Vec<String>,
+    /// Those that have `#[ignore]`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ignored: Vec<String>,
+    /// The code of the tests of a library or program.
+    #[serde(default, skip_serializing_if = "UnitTests::is_empty")]
+    pub unit_tests: UnitTests,
+    /// The code of doctests. An ignored example that does not compile is here, but not in `tests`.
+    #[serde(default, rename = "example", skip_serializing_if = "Vec::is_empty")]
+    pub examples: Vec<Example>,
+}
+
+impl Listing {
+    /// Returns the path of an exercise's listing in the course.
+    pub fn path(exercise: &ExerciseId) -> String {
+        format!("exercises/{exercise}/tests.lock")
+    }
+
+    /// Returns the exercise's listing, unless it is missing, invalid or not for this `digest`.
+    pub fn read(course: &Course, exercise: &ExerciseId, digest: &str) -> Option<Self> {
+        let listing: Self = toml::from_slice(course.bytes(&Self::path(exercise))?).ok()?;
+        (listing.digest == digest).then_some(listing)
+    }
+
+    /// Returns the text of the file.
+    pub fn to_toml(&self) -> String {
+        HEADER.to_owned() + &toml::to_string_pretty(self).expect("a listing is plain data")
+    }
+}

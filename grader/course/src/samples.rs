@@ -1,0 +1,235 @@
+//! Sample submissions, stored in `tests/submissions/exNN/NAME/` as a crate or as a [patch].
+//!
+//! The base of a patch is `starter`, a translated starter such as `starter.fr`, `reference`, or
+//! another sample of the exercise.
+
+use std::io;
+use std::path::Path;
+
+use super::files::{Course, CourseError, read_tree};
+use super::translation::{Translation, TranslationError};
+use moulinette_model::language::Language;
+
+mod diff;
+pub mod patch;
+
+pub use super::files::SAMPLES as FOLDER;
+pub use diff::diff;
+pub use patch::Files;
+
+/// The file that holds a sample's changes to its base.
+pub const PATCH: &str = "sample.patch";
+
+/// The file that holds a sample's expected verdicts. It is not inherited from the base.
+pub const EXPECTED: &str = "expected.toml";
+
+/// A failure to read a sample. A missing one is named as in `exNN/NAME`, and the others by their folder.
+#[derive(Debug, thiserror::Error)]
+pub enum SampleError {
+    /// There is no such sample or base.
+    #[error(
+        "there is no `{0}`; name a sample of `{FOLDER}`, or as a base `starter`, `starter.LANG` or `reference`"
+    )]
+    Missing(String),
+    /// A sample has a patch and another file.
+    #[error("`{0}` has both {PATCH} and `{1}`; remove one of them")]
+    Mixed(String, String),
+    /// A patch does not name its base.
+    #[error("`{0}/{PATCH}` must begin with `Base: NAME`")]
+    NoBase(String),
+    /// The bases of a sample lead back to it.
+    #[error("`{0}` is based on itself; give it or one of its bases another base")]
+    Cycle(String),
+    /// A patch is malformed, or its base has changed.
+    #[error("`{folder}/{PATCH}` does not apply to its base `{base}`: {error}")]
+    Patch {
+        /// The sample's folder.
+        folder: String,
+        /// The base, as the patch names it.
+        base: String,
+        /// The line at fault.
+        error: patch::PatchError,
+    },
+    /// A folder outside the course is unreadable.
+    #[error(transparent)]
+    Read(#[from] CourseError),
+    /// The base is a starter whose translation is invalid.
+    #[error(transparent)]
+    Translation(#[from] TranslationError),
+}
+
+/// Returns the files of the sample `exNN/NAME`, with its patch applied.
+pub fn files(course: &Course, sample: &str) -> Result<Files, SampleError> {
+    expand(course, sample, &[])
+}
+
+/// Like [`files`], for a solution of `exercise` that is stored in a `folder` outside the course.
+pub fn files_in(course: &Course, exercise: &str, folder: &Path) -> Result<Files, SampleError> {
+    apply_own_patch(
+        course,
+        exercise,
+        folder.display().to_string(),
+        read_crate(folder)?,
+        &[],
+    )
+}
+
+/// Returns the files that a patch with `Base: NAME` starts from, given `exNN/NAME`.
+pub fn base_files(course: &Course, base: &str) -> Result<Files, SampleError> {
+    expand_base(course, base, &[])
+}
+
+/// Writes the sample `exNN/NAME` as a crate into `directory`.
+pub fn export(course: &Course, sample: &str, directory: &Path) -> io::Result<()> {
+    for (path, text) in files(course, sample).map_err(io::Error::other)? {
+        let path = directory.join(path);
+        fs_err::create_dir_all(path.parent().unwrap_or(directory))?;
+        fs_err::write(path, text)?;
+    }
+    Ok(())
+}
+
+/// Reads a crate for [`diff()`], without its expected verdicts and cargo's output.
+pub fn read_crate(directory: &Path) -> Result<Files, CourseError> {
+    let files = read_tree(directory, directory)?.into_iter();
+    Ok(files
+        .filter(|(path, _)| is_patched(path))
+        .map(|(path, bytes)| (path, String::from_utf8_lossy(&bytes).into_owned()))
+        .collect())
+}
+
+fn is_patched(path: &str) -> bool {
+    path != EXPECTED && path != "Cargo.lock"
+}
+
+/// `dependents` are the samples that are being expanded and need this one.
+fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, SampleError> {
+    let folder = format!("{FOLDER}/{sample}");
+    if dependents.contains(&sample) {
+        return Err(SampleError::Cycle(folder));
+    }
+    let own = course.texts(&folder);
+    if own.is_empty() {
+        return Err(SampleError::Missing(sample.to_owned()));
+    }
+    let exercise = sample.split('/').next().unwrap_or_default();
+    apply_own_patch(
+        course,
+        exercise,
+        folder,
+        own,
+        &[dependents, &[sample]].concat(),
+    )
+}
+
+/// Returns the files `own` of `folder` unchanged, unless one of them is a patch.
+fn apply_own_patch(
+    course: &Course,
+    exercise: &str,
+    folder: String,
+    mut own: Files,
+    dependents: &[&str],
+) -> Result<Files, SampleError> {
+    let Some(text) = own.remove(PATCH) else {
+        return Ok(own);
+    };
+    if let Some(extra) = own.keys().find(|path| *path != EXPECTED) {
+        return Err(SampleError::Mixed(folder, extra.clone()));
+    }
+    let Some(base) = patch::base(&text) else {
+        return Err(SampleError::NoBase(folder));
+    };
+    let original = expand_base(course, &format!("{exercise}/{base}"), dependents)?;
+    let mut files = patch::apply(original, &text).map_err(|error| SampleError::Patch {
+        folder,
+        base: base.to_owned(),
+        error,
+    })?;
+    files.append(&mut own);
+    Ok(files)
+}
+
+fn expand_base(course: &Course, base: &str, dependents: &[&str]) -> Result<Files, SampleError> {
+    let missing = || SampleError::Missing(base.to_owned());
+    let (exercise, name) = base.split_once('/').ok_or_else(missing)?;
+    let starter = || course.texts(&format!("templates/{exercise}"));
+    let mut files = match (
+        name,
+        name.strip_prefix("starter.").and_then(Language::from_code),
+    ) {
+        ("reference", _) => course.texts(&format!("reference/{exercise}")),
+        ("starter", _) => starter(),
+        (_, Some(language)) => Translation::read(course, exercise, language)?.apply_all(starter()),
+        (_, None) => expand(course, base, dependents)?,
+    };
+    files.retain(|path, _| is_patched(path));
+    if files.is_empty() {
+        Err(missing())
+    } else {
+        Ok(files)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the course with samples of ex00, given by name and patch.
+    fn course_with(patches: &[(&str, &str)]) -> Course {
+        let mut course = crate::testing::built_in_course();
+        for (name, patch) in patches {
+            course.insert(format!("{FOLDER}/ex00/{name}/{PATCH}"), (*patch).to_owned());
+            course.insert(
+                format!("{FOLDER}/ex00/{name}/{EXPECTED}"),
+                (*name).to_owned(),
+            );
+        }
+        course
+    }
+
+    #[test]
+    fn the_base_is_a_starter_the_reference_or_a_sample() {
+        let course = course_with(&[
+            ("a", "Base: starter\n"),
+            ("b", "Base: starter.fr\n"),
+            ("c", "Base: reference\n"),
+            ("d", "Base: b\nDelete: Cargo.toml\n"),
+        ]);
+        let [a, b, c, d] =
+            ["ex00/a", "ex00/b", "ex00/c", "ex00/d"].map(|name| files(&course, name).unwrap());
+        assert_eq!(
+            a["src/lib.rs"],
+            course.text("templates/ex00/src/lib.rs").unwrap()
+        );
+        assert!(b["src/lib.rs"].contains("Remplacez chaque"));
+        assert_eq!(
+            c["src/lib.rs"],
+            course.text("reference/ex00/src/lib.rs").unwrap()
+        );
+        assert_eq!(Vec::from_iter(d.values()), ["d", b["src/lib.rs"].as_str()]);
+    }
+
+    #[test]
+    fn errors_name_the_patch_at_fault_and_its_base() {
+        let course = course_with(&[
+            (
+                "stale",
+                "Base: starter\n\n--- a/src/lib.rs\n+++ b/src/lib.rs\n\n-gone\n",
+            ),
+            ("dependent", "Base: stale\n"),
+            ("orphan", "Base: starter.xx\n"),
+            ("a", "Base: b\n"),
+            ("b", "Base: a\n"),
+        ]);
+        let stale = "ex00/stale/sample.patch` does not apply to its base `starter`: line 5: `src/lib.rs` lacks";
+        for (sample, expected) in [
+            ("ex00/stale", stale),
+            ("ex00/dependent", stale),
+            ("ex00/orphan", "there is no `ex00/starter.xx`"),
+            ("ex00/a", "ex00/a` is based on itself"),
+        ] {
+            let error = files(&course, sample).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Source edits that preserve line numbers.
+
+use std::ops::Range;
+
+use syn::spanned::Spanned;
+
+/// A byte range and its replacement.
+pub type Patch = (Range<usize>, String);
+
+/// Returns the byte range of a syntax node, including attributes and doc comments.
+pub fn bytes(piece: &impl Spanned) -> Range<usize> {
+    piece.span().byte_range()
+}
+
+/// Replaces every character except newlines with a space.
+pub fn blank(text: &str) -> String {
+    text.chars()
+        .map(|c| if c == '\n' { '\n' } else { ' ' })
+        .collect()
+}
+
+/// Returns `front` and `back`, separated by as many newlines as `text` contains.
+pub fn instead(text: &str, front: &str, back: &str) -> String {
+    let lines: String = text.chars().filter(|c| *c == '\n').collect();
+    format!("{front}{lines}{back}")
+}
+
+/// Applies `patches` to `text`. A patch that starts inside another is skipped.
+pub fn patch(text: &str, mut patches: Vec<Patch>) -> String {
+    patches.sort_by_key(|(range, _)| (range.start, std::cmp::Reverse(range.end)));
+    let mut out = String::with_capacity(text.len());
+    let mut done = 0;
+    for (range, replacement) in patches {
+        if range.start >= done && range.end >= range.start {
+            out.push_str(&text[done..range.start]);
+            out.push_str(&replacement);
+            done = range.end;
+        }
+    }
+    out.push_str(&text[done..]);
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn patches_apply_in_any_order_and_the_outer_one_wins() {
+        let patches = vec![
+            (8..9, "c".to_owned()),
+            (0..5, "a".to_owned()),
+            (2..3, "b".to_owned()),
+        ];
+        assert_eq!(patch("01234567_9", patches), "a567c9");
+        assert_eq!(patch("ab", vec![(1..1, "x".to_owned())]), "axb");
+    }
+
+    #[test]
+    fn blanking_keeps_lines() {
+        assert_eq!(blank("é{\n  a\r\n}"), "  \n    \n ");
+        assert_eq!(instead("a\nb\nc", "{ x ", "}"), "{ x \n\n}");
+    }
+}

@@ -1,0 +1,134 @@
+//! The translated comments of a starter, from `templates/LANG/exNN.toml`.
+//!
+//! The file has a table for each file of the starter, and a string for each comment:
+//!
+//! ```toml
+//! ["src/lib.rs"]
+//! tick-3fa2c1 = "Enregistre un événement local."
+//! ```
+//!
+//! A [key](comments::Comment::key) depends on the words of the original. So a comment that was
+//! edited appears in the original language, never in an outdated translation.
+
+use std::collections::BTreeMap;
+
+use toml::Spanned;
+
+use super::Course;
+use moulinette_model::language::Language;
+
+pub mod comments;
+
+/// The translated comments of one starter in one language.
+#[derive(Debug)]
+pub struct Translation {
+    source: String,
+    /// The texts by path in the starter, then by key.
+    files: BTreeMap<String, BTreeMap<String, Spanned<String>>>,
+}
+
+/// A translation that is not a TOML file with tables of strings.
+#[derive(Debug, thiserror::Error)]
+#[error("`{path}` is invalid: {error}")]
+pub struct TranslationError {
+    path: String,
+    error: Box<toml::de::Error>,
+}
+
+/// Returns the path in the course of the translation of an exercise's starter.
+pub fn path(exercise: &str, language: Language) -> String {
+    format!("templates/{language}/{exercise}.toml")
+}
+
+impl Translation {
+    /// Reads the translation of an exercise's starter. A missing one translates nothing.
+    pub fn read(
+        course: &Course,
+        exercise: &str,
+        language: Language,
+    ) -> Result<Self, TranslationError> {
+        let path = path(exercise, language);
+        let source = course.text(&path).unwrap_or_default().into_owned();
+        let files = toml::from_str(&source).map_err(|error| TranslationError {
+            path: course.label(&path),
+            error: Box::new(error),
+        })?;
+        Ok(Self { source, files })
+    }
+
+    /// Returns the translation of a comment in the starter's file `path`, unless it is missing or blank.
+    pub fn get(&self, path: &str, key: &str) -> Option<&str> {
+        let text = self.files.get(path)?.get(key)?.get_ref();
+        (!text.trim().is_empty()).then_some(text)
+    }
+
+    /// Returns the starter's file, the key and the line, from 1, of each entry.
+    pub fn entries(&self) -> impl Iterator<Item = (&str, &str, usize)> {
+        self.files.iter().flat_map(move |(path, entries)| {
+            entries.iter().map(move |(key, text)| {
+                let line = self.source[..text.span().start].matches('\n').count() + 1;
+                (path.as_str(), key.as_str(), line)
+            })
+        })
+    }
+
+    /// Returns the text of the starter's file `path`, with the comments that have a translation replaced.
+    pub fn apply(&self, path: &str, original: &str) -> String {
+        let lines: Vec<_> = original.split_inclusive('\n').collect();
+        let (mut translated, mut done) = (String::new(), 0);
+        for comment in comments::find(path, original) {
+            if let Some(text) = self.get(path, &comment.key) {
+                translated += &lines[done..comment.lines.start].concat();
+                translated += &comment.render(text);
+                done = comment.lines.end;
+            }
+        }
+        translated + &lines[done..].concat()
+    }
+
+    /// Translates a starter, given as texts by path.
+    pub fn apply_all(&self, mut starter: BTreeMap<String, String>) -> BTreeMap<String, String> {
+        for (path, text) in &mut starter {
+            *text = self.apply(path, text);
+        }
+        starter
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(source: &str) -> Result<Translation, TranslationError> {
+        let mut course = crate::testing::built_in_course();
+        course.insert(path("lists", Language::French), source.to_owned());
+        Translation::read(&course, "lists", Language::French)
+    }
+
+    #[test]
+    fn only_comments_with_a_current_translation_are_replaced() {
+        let original = "/// One\nfn f() {\n    // Two\n}";
+        let key = &comments::find("lib.rs", original)[1].key;
+        let translation = read(&format!("[\"lib.rs\"]\n{key} = '''\nDeux\nlignes'''")).unwrap();
+        assert_eq!(
+            translation.apply("lib.rs", original),
+            "/// One\nfn f() {\n    // Deux\n    // lignes\n}"
+        );
+        assert_eq!(
+            Vec::from_iter(translation.entries()),
+            [("lib.rs", key.as_str(), 2)]
+        );
+        assert_eq!(translation.apply("main.rs", original), original);
+        let edited = original.replace("Two", "Three");
+        assert_eq!(translation.apply("lib.rs", &edited), edited);
+    }
+
+    #[test]
+    fn an_invalid_translation_is_an_error() {
+        let error = read("[\"lib.rs\"]\nkey = 1").unwrap_err().to_string();
+        assert!(
+            error.contains("templates/fr/lists.toml") && error.contains("line 2"),
+            "{error}"
+        );
+    }
+}

@@ -1,0 +1,35 @@
+//! Failures that leave a submission without a scorecard.
+
+use std::path::PathBuf;
+
+use crate::run::RunError;
+use moulinette_course::catalog::NothingReleased;
+use moulinette_model::dates::AmbiguousDueDate;
+use moulinette_submission::load::LoadError;
+
+/// The reason why a submission has no scorecard.
+#[derive(Debug, thiserror::Error)]
+pub enum GradeError {
+    /// The submission cannot be read.
+    #[error(transparent)]
+    Load(#[from] LoadError),
+    /// The submission has no exercise, and the request rejects that.
+    #[error(
+        "cannot grade `{path}`: {reason}\nTo grade a single crate, name its exercise with `--exercise`."
+    )]
+    Empty {
+        /// The location of the submission.
+        path: PathBuf,
+        /// A description of what was expected and found.
+        reason: String,
+    },
+    /// There is nothing to grade yet.
+    #[error(transparent)]
+    NothingReleased(#[from] NothingReleased),
+    /// The late policy needs to know the assignment.
+    #[error(transparent)]
+    AmbiguousDueDate(#[from] AmbiguousDueDate),
+    /// The host, the course or the grader failed.
+    #[error(transparent)]
+    Run(#[from] RunError),
+}

@@ -1,0 +1,97 @@
+//! The raw results of a submission, which can be stored and scored later.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use moulinette_course::catalog::Catalog;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scorecard::{ExerciseDigests, Scorecard};
+use moulinette_score as score;
+
+/// Everything that scoring needs besides the rubrics.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Grading {
+    /// The exercises to list on the scorecard, submitted or not.
+    pub exercises: BTreeMap<ExerciseId, ExerciseRun>,
+    /// The circumstances of the run.
+    pub session: Session,
+}
+
+/// The raw results of one exercise.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ExerciseRun {
+    /// Its folder in the submission, if it has one of its own.
+    pub folder: String,
+    /// The verdicts.
+    pub results: RunResults,
+    /// Digests of the inputs at the time of the run.
+    pub digests: ExerciseDigests,
+    /// The grading time in milliseconds.
+    pub wall_ms: f64,
+    /// Whether the results came from the cache.
+    pub cached: bool,
+}
+
+impl Grading {
+    /// Returns the results of somebody who submitted none of the exercises of `catalog`.
+    pub fn of_nothing(catalog: &Catalog, seed: u64, toolchain: &str) -> Self {
+        let run = ExerciseRun {
+            folder: String::new(),
+            results: RunResults::Missing,
+            digests: ExerciseDigests::default(),
+            wall_ms: 0.0,
+            cached: false,
+        };
+        Self {
+            exercises: catalog
+                .packages
+                .keys()
+                .map(|id| (id.clone(), run.clone()))
+                .collect(),
+            session: Session {
+                seed,
+                toolchain: toolchain.to_owned(),
+                ..Session::default()
+            },
+        }
+    }
+
+    /// Applies `rules` and the rubrics of `catalog`. Exercises that it lacks are left out.
+    ///
+    /// The clock only decides whether hidden results are still withheld from students.
+    pub fn score(self, catalog: &Catalog, rules: &CourseRules) -> Scorecard {
+        let results = self.exercises.into_iter().filter_map(|(id, run)| {
+            let package = catalog.packages.get(&id)?;
+            Some(ExerciseResult {
+                exercise: &package.exercise,
+                rubric: &package.rubric,
+                checks: &package.checks,
+                folder: run.folder,
+                results: run.results,
+                digests: ExerciseDigests {
+                    rubric: package.rubric_digest.clone(),
+                    ..run.digests
+                },
+                wall_ms: run.wall_ms,
+                cached: run.cached,
+            })
+        });
+        let results: Vec<_> = results.collect();
+        let now = Timestamp::now().max(self.session.submitted_at.unwrap_or_default());
+        // `rules` may have one student's dates, which can be earlier or later than those of the others.
+        let until = |id: &ExerciseId| {
+            rules
+                .withheld_until(id, now)
+                .max(catalog.rules.withheld_until(id, now))
+        };
+        Scorecard {
+            before_due: score::before_due(&results, rules, &self.session, until).map(Box::new),
+            ..score::score(&results, rules, &self.session)
+        }
+    }
+}

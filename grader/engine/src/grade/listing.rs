@@ -1,0 +1,85 @@
+//! Brings a course's lists of tests up to date, in memory. Catalogs are read from these lists.
+
+use std::path::PathBuf;
+
+use futures_util::future::try_join_all;
+
+use super::Grader;
+use crate::run::RunError;
+use moulinette_compile::context::{Context, PrepareError};
+use moulinette_compile::kit::Kit;
+use moulinette_compile::rustc::BuildError;
+use moulinette_compile::suite;
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
+use moulinette_course::listing::Listing;
+use moulinette_host::cache;
+use moulinette_host::scheduler::Stage;
+use moulinette_model::ids::ExerciseId;
+
+/// Returns those of the `wanted` exercises (all, if empty) whose `tests.lock` is out of date, as
+/// packages without tests. Invalid exercises are left for the catalog to report.
+pub fn stale(course: &Course, wanted: &[ExerciseId]) -> Vec<Package> {
+    let ids = course
+        .entries("exercises")
+        .into_iter()
+        .filter_map(|name| name.parse().ok());
+    ids.filter(|id| course.handout().is_none() && (wanted.is_empty() || wanted.contains(id)))
+        .filter_map(|id| Package::unlisted(course, &id).ok())
+        .filter(|package| {
+            Listing::read(course, &package.exercise.id, &package.suite.listing.digest).is_none()
+        })
+        .collect()
+}
+
+/// Lists the tests of the `stale` packages, and puts the lists into `course`.
+pub async fn complete(
+    grader: &Grader,
+    course: &mut Course,
+    stale: &[Package],
+) -> Result<(), RunError> {
+    let texts = try_join_all(stale.iter().map(|package| list(grader, package))).await?;
+    for (package, text) in stale.iter().zip(texts) {
+        course.insert(Listing::path(&package.exercise.id), text);
+    }
+    Ok(())
+}
+
+/// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. It is kept in the kit.
+pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
+    let env = &grader.env;
+    if let Some(text) = read_kept(&env.kit, &env.course, package, env.engine_digest) {
+        return Ok(text);
+    }
+    let context = Context::prepare(env, package, &env.scheduler.queue()).await?;
+    let text = match context.job(Stage::Build, suite::list).await {
+        Err(PrepareError::Build(BuildError::Checks { exercise, text, .. })) => {
+            let problems = vec![text];
+            return Err(RunError::Reference { exercise, problems });
+        }
+        listing => listing?.to_toml(),
+    };
+    let path = kept_path(&env.kit, &env.course, package);
+    // Another build of the engine may find other tests, so the list starts with its digest.
+    let kept = format!("{}{text}", env.engine_digest);
+    if let Err(error) = cache::write_checked(&path, &kept) {
+        tracing::debug!("cannot keep the list of tests: {error}");
+    }
+    Ok(text)
+}
+
+/// Returns the text that [`list`] has kept in the kit, if any.
+pub fn read_kept(
+    kit: &Kit,
+    course: &Course,
+    package: &Package,
+    engine_digest: &str,
+) -> Option<String> {
+    let kept = cache::read_checked(&kept_path(kit, course, package))?;
+    kept.strip_prefix(engine_digest).map(str::to_owned)
+}
+
+fn kept_path(kit: &Kit, course: &Course, package: &Package) -> PathBuf {
+    kit.folder(course, &package.exercise.id)
+        .with_extension("tests")
+}

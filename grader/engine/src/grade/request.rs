@@ -1,0 +1,58 @@
+//! A request to grade one submission.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Instant;
+
+use jiff::Timestamp;
+use tokio_util::sync::CancellationToken;
+
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+use moulinette_model::run_results::RunResults;
+use moulinette_submission::load::Submission;
+
+const INTERRUPTED: &str =
+    "grading was interrupted before this exercise finished; run the command again";
+
+/// A submission to grade, and when to stop.
+#[derive(Debug, Clone, Default)]
+pub struct Request {
+    /// The location of the submission.
+    pub path: PathBuf,
+    /// The submission, if it is already in memory. `path` is then not read.
+    pub loaded: Option<Arc<Submission>>,
+    /// The exercises named by the user. A single one identifies a folder that has another name.
+    pub exercises: Vec<ExerciseId>,
+    /// The submission time, for the late policy.
+    pub submitted_at: Option<Timestamp>,
+    /// Whether a submission without any exercise is an error instead of a mark of 0.
+    pub reject_empty: bool,
+    /// Stops grading when cancelled.
+    pub cancel: CancellationToken,
+    /// Stops grading at this time.
+    pub deadline: Option<Instant>,
+}
+
+impl Request {
+    /// Awaits `work`, or drops it and returns [`RunResults::Unfinished`] if grading must stop.
+    pub(super) async fn until_stopped<E>(
+        &self,
+        work: impl Future<Output = Result<RunResults, E>>,
+    ) -> Result<RunResults, E> {
+        let deadline = async {
+            match self.deadline {
+                Some(deadline) => tokio::time::sleep_until(deadline.into()).await,
+                None => std::future::pending().await,
+            }
+        };
+        let reason = tokio::select! {
+            biased;
+            () = self.cancel.cancelled() => Message::from(INTERRUPTED),
+            () = deadline => msg!("reason-deadline"),
+            results = work => return results,
+        };
+        Ok(RunResults::Unfinished { reason })
+    }
+}

@@ -1,0 +1,160 @@
+//! Tells failed checks that show their cause from those that the host may have caused.
+//!
+//! Evidence is a failed assertion, a counterexample, a proven deadlock, or a limit that the job
+//! itself reached. Checks that fail without it are repeated; see [`moulinette_host::retry`].
+
+use std::collections::BTreeMap;
+
+use nix::sys::resource::{self, RLIM_INFINITY, getrlimit};
+use runner::os_error;
+use sandbox::{Clock, Limits, Outcome, Sandbox, Termination};
+
+use super::{RunError, control};
+use moulinette_compile::context::Context;
+use moulinette_host::{isolation, retry};
+use moulinette_model::ids::CheckId;
+use moulinette_model::run_results::CheckRecord;
+use moulinette_model::verdict::{Resource, Verdict};
+
+/// The result of running a check once.
+#[derive(Debug, Clone)]
+pub struct Attempt {
+    /// The verdict and its details.
+    pub record: CheckRecord,
+    /// False if the host may have caused the verdict.
+    pub is_final: bool,
+}
+
+impl Attempt {
+    /// Wraps a record that the host cannot have affected.
+    pub(super) fn settled(record: CheckRecord) -> Self {
+        Self {
+            record,
+            is_final: true,
+        }
+    }
+
+    /// Classifies the `record` that came from a job with this `outcome`. The job is the check's own
+    /// process or its judge, and `limits` are those of the submission.
+    pub(super) fn new(
+        record: CheckRecord,
+        outcome: &Outcome,
+        limits: &Limits,
+        sandbox: &dyn Sandbox,
+    ) -> Self {
+        // A program that reads the clock can change its answers after a pause. CPU time cannot.
+        let is_disturbed = outcome.paused && record.measurement.is_none();
+        let is_final = !is_disturbed && has_evidence(&record, outcome, limits, sandbox);
+        Self { record, is_final }
+    }
+}
+
+fn has_evidence(
+    record: &CheckRecord,
+    outcome: &Outcome,
+    limits: &Limits,
+    sandbox: &dyn Sandbox,
+) -> bool {
+    match (record.verdict, record.resource) {
+        (Verdict::Passed | Verdict::Inconclusive | Verdict::NotCompiled | Verdict::NotRun, _) => {
+            true
+        }
+        _ if os_error::is_reported(&outcome.stderr) => false,
+        // A refused thread or socket can also be returned as an ordinary `Err`.
+        (Verdict::Failed, _) => !os_error::is_mentioned(&format!("{record:?}")),
+        // The sandbox's wall clock only ends a check whose monitor was held up.
+        (Verdict::TimedOut, _) => {
+            outcome.termination != Termination::TimedOut(Clock::Wall)
+                && isolation::has_exact_cpu_clock(sandbox)
+        }
+        (Verdict::Crashed, _) => {
+            record
+                .detail
+                .contains(&judge::Termination::StackOverflow.to_string())
+                && has_room(limits)
+        }
+        (Verdict::Exhausted, Some(Resource::Output)) => true,
+        // A table that doubles its size needs three times its memory, so it fails at a third.
+        (Verdict::Exhausted, Some(Resource::Memory)) => {
+            outcome.max_rss >= limits.memory / 3 && has_room(limits)
+        }
+        (Verdict::Exhausted, _) => false,
+    }
+}
+
+/// Returns false if jobs inherit a memory or stack limit that may be lower than their own.
+fn has_room(limits: &Limits) -> bool {
+    use resource::Resource::{RLIMIT_AS, RLIMIT_DATA, RLIMIT_STACK};
+    [
+        (RLIMIT_AS, RLIM_INFINITY),
+        (RLIMIT_DATA, limits.memory),
+        (RLIMIT_STACK, 8 << 20),
+    ]
+    .into_iter()
+    .all(|(resource, needed)| getrlimit(resource).is_ok_and(|(_, hard)| hard >= needed))
+}
+
+/// Calls `run` for `ids`, and again for the checks whose attempt is not final. Returns the last
+/// record of each check, in order.
+///
+/// `run` must remove its scratch files before it returns, so that they cannot fail the control.
+///
+/// # Errors
+///
+/// Fails if the control does, or if `run` fails every time.
+pub(super) fn settle(
+    context: &Context,
+    ids: &[CheckId],
+    mut run: impl FnMut(&[CheckId]) -> Result<Vec<Attempt>, RunError>,
+) -> Result<Vec<CheckRecord>, RunError> {
+    let (mut pending, mut records) = (ids.to_vec(), BTreeMap::new());
+    let attempt = || {
+        for Attempt { record, is_final } in run(&pending)? {
+            pending.retain(|id| !is_final || *id != record.id);
+            records.insert(record.id.clone(), record);
+        }
+        Ok(pending.is_empty())
+    };
+    retry::with_control(attempt, |is_done| *is_done, || control::run(context))?;
+    Ok(ids.iter().filter_map(|id| records.remove(id)).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run::checks::record;
+    use moulinette_model::ids::CheckKind;
+
+    fn is_final(verdict: Verdict, detail: &str, edit: impl FnOnce(&mut Outcome)) -> bool {
+        let mut outcome = Outcome::silent(Termination::Exited(0));
+        edit(&mut outcome);
+        let record = CheckRecord {
+            resource: (verdict == Verdict::Exhausted).then_some(Resource::Memory),
+            ..record(CheckId::new(CheckKind::Spec, "example"), verdict, detail)
+        };
+        let sandbox = sandbox::ScriptedSandbox::new(|_| Err(sandbox::SandboxError::Interrupted));
+        Attempt::new(record, &outcome, &Limits::compile(), &sandbox).is_final
+    }
+
+    #[test]
+    fn assertions_and_deadlocks_are_final() {
+        assert!(is_final(Verdict::Failed, "assertion failed", |_| ()));
+        assert!(is_final(Verdict::TimedOut, "deadlock", |_| ()));
+    }
+
+    #[test]
+    fn kills_refusals_and_pauses_are_not_final() {
+        assert!(!is_final(Verdict::Crashed, "killed by signal 9", |_| ()));
+        assert!(!is_final(
+            Verdict::Failed,
+            "cannot spawn (os error 11)",
+            |_| ()
+        ));
+        assert!(!is_final(Verdict::Exhausted, "", |outcome| outcome
+            .max_rss =
+            1 << 20));
+        for verdict in [Verdict::Passed, Verdict::Failed, Verdict::TimedOut] {
+            assert!(!is_final(verdict, "", |outcome| outcome.paused = true));
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! Runs hidden checks through the exercise's judge.
+
+use judge::Hangs;
+use judge::wire::{Event, Request};
+use sandbox::{Launcher, SandboxError};
+
+use super::checks::{Checking, record, timeouts};
+use super::evidence::Attempt;
+use super::judging::{self, JudgeError, Judged};
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::run_results::CheckRecord;
+
+impl Checking<'_> {
+    /// Runs hidden checks in one judge process and returns their results in order. `hangs` comes
+    /// from the public checks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the judge cannot run or does not report every check.
+    pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
+        if names.is_empty() {
+            return Ok(Vec::new());
+        }
+        let launcher = self.script_launcher()?;
+        let request = Request::Check {
+            launcher: judging::argv(&launcher)?,
+            checks: names.iter().map(|name| (*name).to_owned()).collect(),
+            seed: self.seed,
+            shrinks: self.shrinks,
+            timeouts: timeouts(&self.limits),
+            hangs,
+        };
+        match judging::run(
+            self.sandbox,
+            self.kit.judge(),
+            self.judge_scratch,
+            &request,
+            &self.limits,
+        ) {
+            Ok(judged) => self.hidden_attempts(names, judged),
+            Err(error) => judging::blame_submission(error, self.sandbox, self.children, ids(names)),
+        }
+    }
+
+    /// Returns the command with which a judge starts the runner.
+    pub(super) fn script_launcher(&self) -> Result<Launcher, SandboxError> {
+        let mut limits = self.limits;
+        // The judge enforces the limits per script, and one runner executes thousands of scripts.
+        limits.cpu *= 60;
+        limits.wall = limits.cpu * 4;
+        let mut job = self.job(&[]);
+        job.limits = limits;
+        self.sandbox.launcher(&job)
+    }
+
+    /// Converts a judge's events to the results of the checks `names`.
+    pub(super) fn hidden_attempts(
+        &self,
+        names: &[&str],
+        judged: Judged,
+    ) -> Result<Vec<Attempt>, JudgeError> {
+        let mut records = Vec::new();
+        for event in judged.events {
+            if let Event::Check {
+                name,
+                verdict,
+                detail,
+                counterexample,
+                cpu_ms,
+                wall_ms,
+                ..
+            } = event
+            {
+                let (verdict, resource) = judging::verdict(verdict);
+                let record = record(CheckId::new(CheckKind::Hidden, name), verdict, &detail);
+                records.push(CheckRecord {
+                    resource,
+                    counterexample: counterexample.map(judging::counterexample),
+                    wall_ms,
+                    cpu_ms,
+                    ..record
+                });
+            }
+        }
+        if !records
+            .iter()
+            .map(|record| record.id.clone())
+            .eq(ids(names))
+        {
+            return Err(JudgeError::Incomplete(self.kit.judge().to_owned()));
+        }
+        let attempt = |record| Attempt::new(record, &judged.outcome, &self.limits, self.sandbox);
+        Ok(records.into_iter().map(attempt).collect())
+    }
+}
+
+fn ids(names: &[&str]) -> impl Iterator<Item = CheckId> {
+    names
+        .iter()
+        .map(|name| CheckId::new(CheckKind::Hidden, *name))
+}

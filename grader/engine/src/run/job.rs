@@ -1,0 +1,114 @@
+//! Runs public or hidden checks as one job of the scheduler, and repeats those that the host may
+//! have disturbed.
+
+use judge::Hangs;
+
+use super::checks::Checking;
+use super::evidence::{self, Attempt};
+use super::public::Testing;
+use super::{RunError, RunOptions};
+use moulinette_compile::context::Context;
+use moulinette_compile::programs::Programs;
+use moulinette_host::scheduler::Stage;
+use moulinette_model::ids::CheckId;
+use moulinette_model::run_results::CheckRecord;
+
+/// A running job and the submission that it checks.
+pub(super) struct CheckJob<'a> {
+    /// The exercise.
+    pub context: &'a Context,
+    programs: &'a Programs,
+    options: &'a RunOptions,
+}
+
+/// Waits for a slot and runs `work` in it.
+pub(super) async fn check_job<T: Send + 'static>(
+    context: &Context,
+    programs: &Programs,
+    options: &RunOptions,
+    work: impl FnOnce(&CheckJob<'_>) -> Result<T, RunError> + Send + 'static,
+) -> Result<T, RunError> {
+    let (programs, options) = (programs.clone(), options.clone());
+    let job = move |context: &Context| {
+        work(&CheckJob {
+            context,
+            programs: &programs,
+            options: &options,
+        })
+    };
+    context.job(Stage::Checks, job).await
+}
+
+impl CheckJob<'_> {
+    /// Runs public checks in order, so that the limits of each depend only on the checks before it.
+    pub fn public(
+        &self,
+        ids: &[CheckId],
+        mut hangs: Hangs,
+    ) -> Result<(Vec<CheckRecord>, Hangs), RunError> {
+        let records = self.settle_public(ids, |testing, id| testing.run(id, &mut hangs))?;
+        Ok((records, hangs))
+    }
+
+    /// Like [`evidence::settle`] for public checks, with new folders for each repetition.
+    pub fn settle_public(
+        &self,
+        ids: &[CheckId],
+        mut run: impl FnMut(&Testing<'_>, &CheckId) -> Result<Attempt, RunError>,
+    ) -> Result<Vec<CheckRecord>, RunError> {
+        let mut is_retry = false;
+        evidence::settle(self.context, ids, |ids| {
+            let testing = Testing {
+                context: self.context,
+                tests: self
+                    .programs
+                    .tests
+                    .as_ref()
+                    .expect("public checks were built"),
+                options: self.options,
+                workdir: &self.context.workdir()?,
+                // A retry must not wait for a job that is building the reference.
+                may_build: !std::mem::replace(&mut is_retry, true),
+            };
+            ids.iter().map(|id| run(&testing, id)).collect()
+        })
+    }
+
+    /// Runs hidden checks in one judge. `hangs` comes from the public checks.
+    pub fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<Vec<CheckRecord>, RunError> {
+        self.settle(ids, |checking, ids| {
+            Ok(checking.hidden(&ids.iter().map(CheckId::name).collect::<Vec<_>>(), hangs)?)
+        })
+    }
+
+    /// Like [`evidence::settle`] for hidden checks, with new scratch directories for each call of `run`.
+    pub fn settle(
+        &self,
+        ids: &[CheckId],
+        mut run: impl FnMut(&Checking<'_>, &[CheckId]) -> Result<Vec<Attempt>, RunError>,
+    ) -> Result<Vec<CheckRecord>, RunError> {
+        let Self {
+            context,
+            programs,
+            options,
+        } = self;
+        let runner = programs.runner.as_ref().expect("hidden checks were built");
+        evidence::settle(context, ids, |ids| {
+            let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
+            let checking = Checking {
+                program: &runner.program,
+                kit: &context.kit,
+                sandbox: context.sandbox(),
+                scratch: &workdir.scratch("run")?,
+                judge_scratch: &workdir.scratch("judge")?,
+                limits: exercise.limits.limits(),
+                network: exercise.network,
+                children: exercise.starts_programs(),
+                env: &options.env,
+                seed: options.seed,
+                shrinks: options.shrink,
+            };
+            run(&checking, ids)
+        })
+    }
+}

@@ -1,0 +1,120 @@
+//! Caches run results, so that an unchanged exercise is not compiled and run again.
+//!
+//! Marks are never cached: scoring is cheap, and an edited rubric must apply at once. Inconclusive
+//! results are not cached either, because the next run may decide them.
+
+use std::collections::HashMap;
+use std::fs::DirBuilder;
+use std::io;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
+
+use fs_err as fs;
+use tokio::sync::OnceCell;
+use walkdir::WalkDir;
+
+use moulinette_host::cache;
+use moulinette_model::run_results::RunResults;
+
+/// Run results stored in the cache directory, readable only by their owner.
+#[derive(Debug, Clone)]
+pub struct ResultCache {
+    directory: PathBuf,
+    refresh: bool,
+    in_flight: Arc<Mutex<HashMap<blake3::Hash, Weak<OnceCell<RunResults>>>>>,
+}
+
+/// A digest of everything that results depend on.
+#[derive(Debug, Clone, Copy, derive_more::Display)]
+pub struct Key(blake3::Hash);
+
+impl Key {
+    /// Combines the digest of a submission's sources with the settings.
+    pub fn new(sources: blake3::Hash, settings: &[&str]) -> Self {
+        let mut hasher = blake3::Hasher::new();
+        hasher.update(sources.as_bytes());
+        for part in settings {
+            hasher.update(blake3::hash(part.as_bytes()).as_bytes());
+        }
+        Self(hasher.finalize())
+    }
+}
+
+impl ResultCache {
+    /// Opens the results below `cache`. With `refresh`, entries are replaced but never read.
+    pub fn new(cache: &Path, refresh: bool) -> Self {
+        Self {
+            directory: cache.join("results"),
+            refresh,
+            in_flight: Arc::default(),
+        }
+    }
+
+    /// Makes this cache replace its entries from now on, without reading them.
+    pub fn refresh(&mut self) {
+        self.refresh = true;
+    }
+
+    /// Returns the results for `key`. A damaged entry counts as missing.
+    pub fn get(&self, key: Key) -> Option<RunResults> {
+        if self.refresh {
+            return None;
+        }
+        serde_json::from_str(&cache::read_checked(&self.path(key))?).ok()
+    }
+
+    /// Returns a cell shared by everyone in this process who is grading `key` right now.
+    pub fn in_flight(&self, key: Key) -> Arc<OnceCell<RunResults>> {
+        let mut cells = self
+            .in_flight
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        cells.retain(|_, cell| cell.strong_count() > 0);
+        let cell = cells
+            .get(&key.0)
+            .and_then(Weak::upgrade)
+            .unwrap_or_default();
+        cells.insert(key.0, Arc::downgrade(&cell));
+        cell
+    }
+
+    /// Replaces the entry for `key`, or removes it if `results` are inconclusive.
+    /// Errors are only logged, since the cache may be read-only.
+    pub fn insert(&self, key: Key, results: &RunResults) {
+        let path = self.path(key);
+        let write = || -> io::Result<()> {
+            DirBuilder::new()
+                .recursive(true)
+                .mode(0o700)
+                .create(path.parent().unwrap_or(&self.directory))?;
+            cache::write_checked(&path, &serde_json::to_string(results)?)
+        };
+        if !results.is_decided()
+            || write()
+                .inspect_err(|error| tracing::debug!("cannot cache results: {error}"))
+                .is_err()
+        {
+            let _ = fs::remove_file(&path);
+        }
+    }
+
+    /// Returns the files of the entries that were written at least `age` ago.
+    pub fn older_than(&self, age: Duration) -> Vec<PathBuf> {
+        let age_of = |path: &Path| fs::metadata(path).ok()?.modified().ok()?.elapsed().ok();
+        let entries = WalkDir::new(&self.directory)
+            .min_depth(2)
+            .into_iter()
+            .flatten();
+        entries
+            .map(walkdir::DirEntry::into_path)
+            .filter(|path| age_of(path) >= Some(age))
+            .collect()
+    }
+
+    fn path(&self, key: Key) -> PathBuf {
+        let name = key.0.to_hex();
+        self.directory.join(&name[..2]).join(name.as_str())
+    }
+}

@@ -1,0 +1,135 @@
+//! Describes the sandbox for scorecards, and decides which exercises it can run.
+
+use sandbox::{CPU_CLOCK, Layer, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
+
+use moulinette_model::exercise::Exercise;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+use moulinette_model::scorecard::{InactiveLayer, SandboxReport};
+
+/// Returns the reason and the remedy if `sandbox` cannot run `exercise`, or cannot confine it as
+/// `mode`, the value of `--sandbox`, demands.
+pub fn unsupported(sandbox: &dyn Sandbox, mode: &str, exercise: &Exercise) -> Option<Message> {
+    let (is_strict, children) = (mode == "strict", exercise.starts_programs());
+    if is_strict && (children || exercise.limits.has_many_threads()) && !has(sandbox, "cgroup") {
+        Some(msg!("reason-strict-memory"))
+    } else if is_strict && children && !confines_signals(sandbox, children) {
+        Some(msg!("reason-strict-signals"))
+    } else {
+        missing_network(sandbox, exercise.network)
+    }
+}
+
+/// Returns whether a runner cannot signal processes outside its job. `children` says whether it may
+/// start programs, and so may name other processes than itself.
+pub fn confines_signals(sandbox: &dyn Sandbox, children: bool) -> bool {
+    has(sandbox, "user") || has(sandbox, "landlock-scope") || !children && has(sandbox, "seccomp")
+}
+
+/// Returns the reason and the remedy if `sandbox` cannot provide `network`.
+pub fn missing_network(sandbox: &dyn Sandbox, network: Network) -> Option<Message> {
+    (network == Network::Loopback && !sandbox.has_loopback()).then(|| msg!("reason-no-loopback"))
+}
+
+/// Returns false if the host's CPU clocks also count time spent waiting, as under gVisor.
+pub fn has_exact_cpu_clock(sandbox: &dyn Sandbox) -> bool {
+    sandbox.layers().iter().all(|layer| layer.name != CPU_CLOCK)
+}
+
+/// Returns whether the layer `name` is active.
+pub fn has(sandbox: &dyn Sandbox, name: &str) -> bool {
+    let mut layers = sandbox.layers().iter();
+    layers.any(|layer| layer.name == name && layer.state == LayerState::Active)
+}
+
+/// Returns the names of the active layers.
+pub fn active_layers(sandbox: &dyn Sandbox) -> Vec<String> {
+    let active = sandbox
+        .layers()
+        .iter()
+        .filter(|layer| layer.state == LayerState::Active);
+    active.map(|layer| layer.name.clone()).collect()
+}
+
+/// Returns the scorecard's `sandbox` section. `mode` is the value of `--sandbox`.
+///
+/// Its warning leaves out the layers that an ordinary user cannot expect to have.
+pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
+    let described = inactive(sandbox.layers()).map(|layer| InactiveLayer {
+        name: layer.name.clone(),
+        reason: layer.state.to_string(),
+    });
+    SandboxReport {
+        mode: mode.to_owned(),
+        layers: active_layers(sandbox),
+        inactive: described.collect(),
+        host_loopback: has_host_loopback(sandbox.layers()),
+        warning: warning(sandbox.layers(), mode, sandbox::is_root()),
+    }
+}
+
+/// Describes how isolation is weakened, if it is. Unless `expects_all` is set, layers that usually
+/// need root are not mentioned when they are unavailable.
+fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
+    let needs_root = |layer: &Layer| {
+        layer.state != LayerState::Off && ["user", "cgroup"].contains(&layer.name.as_str())
+    };
+    let list: Vec<_> = inactive(layers)
+        .filter(|layer| expects_all || !needs_root(layer))
+        .map(|layer| format!("{} ({})", layer.name, layer.state))
+        .collect();
+    let incomplete = msg!("sandbox-incomplete", layers = list.join(", "));
+    if mode == "off" {
+        Some(msg!("sandbox-off"))
+    } else if has_host_loopback(layers) {
+        Some(msg!("sandbox-host-loopback", incomplete = incomplete))
+    } else {
+        (!list.is_empty()).then_some(incomplete)
+    }
+}
+
+fn inactive(layers: &[Layer]) -> impl Iterator<Item = &Layer> {
+    layers
+        .iter()
+        .filter(|layer| layer.state != LayerState::Active)
+}
+
+fn has_host_loopback(layers: &[Layer]) -> bool {
+    inactive(layers).any(|layer| layer.name == PRIVATE_LOOPBACK)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_ordinary_user_is_not_warned_of_layers_that_need_root() {
+        let warn = |names: &[&str], state: &LayerState, expects_all| {
+            let layer = |name: &&str| Layer {
+                name: (*name).to_owned(),
+                state: state.clone(),
+            };
+            warning(
+                &names.iter().map(layer).collect::<Vec<_>>(),
+                "auto",
+                expects_all,
+            )
+            .map(|message| message.text)
+        };
+        let incomplete = |list: &str| Some(format!("the sandbox was not complete: {list}"));
+        let unavailable = LayerState::Unavailable("no".to_owned());
+        assert_eq!(warn(&["user", "cgroup"], &unavailable, false), None);
+        assert_eq!(
+            warn(&["user", "seccomp"], &unavailable, false),
+            incomplete("seccomp (unavailable: no)")
+        );
+        assert_eq!(
+            warn(&["cgroup"], &unavailable, true),
+            incomplete("cgroup (unavailable: no)")
+        );
+        assert_eq!(
+            warn(&["cgroup"], &LayerState::Off, false),
+            incomplete("cgroup (off)")
+        );
+    }
+}

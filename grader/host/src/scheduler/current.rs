@@ -1,0 +1,89 @@
+//! Connects blocking code to the job that it runs in, for cancellation and activity monitoring.
+
+use std::sync::atomic::AtomicU32;
+use std::sync::{Arc, Mutex};
+
+use tokio_util::sync::CancellationToken;
+
+use sandbox::{Job, Launcher, Layer, Outcome, Sandbox, SandboxError};
+
+use crate::retry;
+
+tokio::task_local! {
+    static CURRENT: CurrentJob;
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct CurrentJob {
+    pub cancel: CancellationToken,
+    /// The root of the process tree that the job started last, or 0.
+    pub supervisor_pid: Arc<AtomicU32>,
+}
+
+impl CurrentJob {
+    pub fn get() -> Option<Self> {
+        CURRENT.try_with(Self::clone).ok()
+    }
+
+    pub fn enter<T>(self, work: impl FnOnce() -> T) -> T {
+        CURRENT.sync_scope(self, work)
+    }
+}
+
+/// Returns whether the job on this thread has been cancelled.
+pub fn is_cancelled() -> bool {
+    CurrentJob::get().is_some_and(|job| job.cancel.is_cancelled())
+}
+
+/// Calls `stop` if the job on this thread is cancelled before the returned guard is dropped.
+#[must_use = "dropping the guard unregisters the callback"]
+pub fn on_cancel(stop: impl FnOnce() + Send + 'static) -> impl Drop {
+    struct Guard<F>(Arc<Mutex<Option<F>>>);
+    impl<F> Drop for Guard<F> {
+        fn drop(&mut self) {
+            if let Ok(mut stop) = self.0.lock() {
+                *stop = None;
+            }
+        }
+    }
+    let stop = Arc::new(Mutex::new(Some(stop)));
+    let guard = Guard(Arc::clone(&stop));
+    if let Some(job) = CurrentJob::get() {
+        // The token is also cancelled when the job ends, so this task does not leak.
+        tokio::spawn(async move {
+            job.cancel.cancelled().await;
+            if let Ok(mut locked) = stop.lock()
+                && let Some(stop) = locked.take()
+            {
+                stop();
+            }
+        });
+    }
+    guard
+}
+
+/// Wraps a sandbox so that the scheduler can cancel and monitor its processes.
+pub struct ScheduledSandbox(pub Arc<dyn Sandbox>);
+
+impl Sandbox for ScheduledSandbox {
+    fn run(&self, job: &Job) -> Result<Outcome, SandboxError> {
+        let mut job = job.clone();
+        if let Some(current) = CurrentJob::get() {
+            job.cancel = current.cancel;
+            job.supervisor_pid = current.supervisor_pid;
+        }
+        retry::between_retries(|| self.0.run(&job))
+    }
+
+    fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {
+        self.0.launcher(job)
+    }
+
+    fn layers(&self) -> &[Layer] {
+        self.0.layers()
+    }
+
+    fn has_loopback(&self) -> bool {
+        self.0.has_loopback()
+    }
+}

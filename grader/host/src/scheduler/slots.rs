@@ -1,0 +1,82 @@
+//! Job slots shared by all graders on a host: one per CPU.
+//!
+//! A slot is an advisory lock on the CPU's directory in sysfs. Every user can open that directory,
+//! nobody has to create it, and it is never shared between hosts. Graders with disjoint CPU sets
+//! therefore never wait for each other. The kernel releases the lock when its holder exits.
+//!
+//! Slots affect only speed and memory use, so a slot that cannot be locked counts as free.
+
+use std::env;
+use std::fs::{File, TryLockError};
+use std::path::{Path, PathBuf};
+
+use nix::sched::{CpuSet, sched_getaffinity};
+use nix::unistd::Pid;
+
+use crate::{permissions, waiting};
+
+const SYSFS_CPUS: &str = "/sys/devices/system/cpu";
+
+/// The slots of the CPUs that this process may run on.
+#[derive(Debug, Clone)]
+pub struct HostSlots {
+    paths: Vec<PathBuf>,
+}
+
+/// A slot, held until dropped.
+#[derive(Debug)]
+pub(super) struct HostSlot(Option<File>);
+
+impl HostSlots {
+    /// Returns the host's slots, or those in the directory that `MOULINETTE_SLOTS` names.
+    pub fn from_env() -> Self {
+        let directory = env::var_os("MOULINETTE_SLOTS").filter(|directory| !directory.is_empty());
+        let allowed = sched_getaffinity(Pid::from_raw(0)).unwrap_or_default();
+        let cpus = (0..CpuSet::count()).filter(|cpu| allowed.is_set(*cpu) == Ok(true));
+        Self::new(
+            directory.as_ref().map_or(Path::new(SYSFS_CPUS), Path::new),
+            cpus,
+        )
+    }
+
+    pub(super) fn new(directory: &Path, cpus: impl IntoIterator<Item = usize>) -> Self {
+        let paths: Vec<_> = cpus
+            .into_iter()
+            .map(|cpu| directory.join(format!("cpu{cpu}")))
+            .collect();
+        for path in &paths {
+            if let Err(error) = permissions::create_dir_all(path) {
+                tracing::debug!("a job slot is not shared with other graders: {error}");
+            }
+        }
+        Self { paths }
+    }
+
+    /// Returns the number of slots whose holders are suspended, and so leave their CPUs unused.
+    pub(super) fn count_suspended(&self) -> usize {
+        let holders = self.paths.iter().filter_map(|path| waiting::holder(path));
+        holders.filter(|holder| holder.is_suspended).count()
+    }
+
+    /// Returns a slot if one is free.
+    pub(super) fn try_acquire(&self) -> Option<HostSlot> {
+        let mut contended = false;
+        for file in self.paths.iter().filter_map(|path| File::open(path).ok()) {
+            match file.try_lock() {
+                Ok(()) => return Some(HostSlot(Some(file))),
+                Err(TryLockError::WouldBlock) => contended = true,
+                Err(TryLockError::Error(_)) => {}
+            }
+        }
+        (!contended).then_some(HostSlot(None))
+    }
+}
+
+impl Drop for HostSlot {
+    fn drop(&mut self) {
+        // Closing is not enough while a child that has not yet called exec shares the descriptor.
+        if let Some(file) = &self.0 {
+            let _ = file.unlock();
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! Locates the Rust compiler and makes it accessible to sandboxed jobs.
+
+use std::ffi::OsStr;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use sandbox::Sandbox;
+
+use super::cache::closed_to_others;
+use super::isolation;
+
+mod mirror;
+pub mod pinned;
+mod probe_cache;
+
+use probe_cache::{Key, ProbeCache};
+
+/// The `PATH` of compile jobs, which is searched for the linker.
+pub const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
+
+/// A Rust toolchain.
+#[derive(Debug, Clone)]
+pub struct Toolchain {
+    trusted: PathBuf,
+    rustc: PathBuf,
+    version: String,
+    host: String,
+    linker: Option<PathBuf>,
+}
+
+/// The reason why there is no usable toolchain.
+#[derive(Debug, thiserror::Error)]
+pub enum ToolchainError {
+    /// The compiler that a handout requires is not available.
+    #[error(
+        "this handout needs {required}, but found {found}; run `rustup toolchain install {release}` and unset RUSTC, or set RUSTC to that compiler"
+    )]
+    Mismatch {
+        /// The required version and platform.
+        required: String,
+        /// The name of the required release in rustup.
+        release: String,
+        /// The version and platform that were found, and why they do not fit if that is not obvious.
+        found: String,
+    },
+    /// rustc cannot be started.
+    #[error(
+        "cannot run `{rustc}`: {source}; install Rust with rustup, or set RUSTC to the compiler to use"
+    )]
+    NoRustc {
+        /// The program name or path.
+        rustc: String,
+        /// The underlying error.
+        source: io::Error,
+    },
+    /// The program does not behave like rustc.
+    #[error("`{command}` did not behave like rustc: {answer}")]
+    NotRustc {
+        /// The command line.
+        command: String,
+        /// The command's output.
+        answer: String,
+    },
+    /// The toolchain cannot be made available to jobs.
+    #[error("cannot prepare the toolchain for jobs in `{}`: {source}", .path.display())]
+    Mirror {
+        /// The directory for toolchain mirrors.
+        path: PathBuf,
+        /// The underlying error.
+        source: io::Error,
+    },
+}
+
+impl Toolchain {
+    /// Finds the toolchain of `rustc`, which is a path or a name in `PATH`.
+    ///
+    /// Jobs call the real compiler, because rustup's proxy adds 8 ms per call and needs the user's
+    /// home. The probe runs in `/`, so that a submission's `rust-toolchain.toml` has no effect.
+    pub fn locate(rustc: &OsStr, cache: &Path) -> Result<Self, ToolchainError> {
+        let probes = ProbeCache::new(cache);
+        let sysroot = probes.get(Key::of_command("sysroot", rustc), || {
+            ask(rustc, &["--print", "sysroot"])
+        })?;
+        let sysroot = PathBuf::from(sysroot.trim_end());
+        let trusted = sysroot.join("bin/rustc");
+        let version = probes.get(Key::of_compiler("version", &trusted), || {
+            ask(trusted.as_os_str(), &["-vV"])
+        })?;
+        let Some(host) = version
+            .lines()
+            .find_map(|line| line.strip_prefix("host: "))
+            .map(str::to_owned)
+        else {
+            return Err(ToolchainError::NotRustc {
+                command: format!("{} -vV", trusted.display()),
+                answer: version,
+            });
+        };
+        Ok(Self {
+            rustc: trusted.clone(),
+            trusted,
+            version,
+            host,
+            linker: find("cc", PATH),
+        })
+    }
+
+    /// Makes the toolchain usable by the jobs of `sandbox`. It is mirrored in `cache` only if they
+    /// run as other users, who can neither reach it nor have it mounted.
+    pub fn for_jobs(mut self, sandbox: &dyn Sandbox, cache: &Path) -> Result<Self, ToolchainError> {
+        let has = |layer| isolation::has(sandbox, layer);
+        let Some(closed) = closed_to_others(&self.trusted).filter(|_| has("user")) else {
+            return Ok(self);
+        };
+        let sysroot = self.root();
+        if has("namespaces")
+            && !closed.starts_with(sysroot)
+            && mirror::is_self_contained(sysroot, &self.host)
+        {
+            return Ok(self);
+        }
+        let mirrors = cache.join("toolchain");
+        let mirror = mirror::prepare(sysroot, &self.host, &self.version, &mirrors);
+        self.rustc = mirror
+            .map_err(|source| ToolchainError::Mirror {
+                path: mirrors,
+                source,
+            })?
+            .join("bin/rustc");
+        Ok(self)
+    }
+
+    /// Returns the compiler for sandboxed jobs.
+    pub fn rustc(&self) -> &Path {
+        &self.rustc
+    }
+
+    /// Returns the folder that compile jobs need besides the system's programs and libraries.
+    ///
+    /// A distribution's compiler needs none. Its sysroot also contains folders such as `/usr/src`,
+    /// where a course may be installed.
+    pub fn readable(&self) -> Option<PathBuf> {
+        let is_system = ["/usr", "/usr/local"].map(Path::new).contains(&self.root());
+        (!is_system).then(|| self.root().to_owned())
+    }
+
+    /// Returns the sysroot.
+    pub fn root(&self) -> &Path {
+        self.rustc.ancestors().nth(2).unwrap_or(&self.rustc)
+    }
+
+    /// Returns the compiler at its installed location, for use outside the sandbox.
+    pub fn trusted_rustc(&self) -> &Path {
+        &self.trusted
+    }
+
+    /// Returns the output of `rustc -vV`.
+    pub fn version(&self) -> &str {
+        &self.version
+    }
+
+    /// Returns the host's target triple.
+    pub fn host(&self) -> &str {
+        &self.host
+    }
+
+    /// Returns the C compiler that rustc links with, if one is installed.
+    pub fn linker(&self) -> Option<&Path> {
+        self.linker.as_deref()
+    }
+}
+
+fn ask(rustc: &OsStr, arguments: &[&str]) -> Result<String, ToolchainError> {
+    tracing::debug!("running `{} {}`", rustc.display(), arguments.join(" "));
+    let output = Command::new(rustc)
+        .args(arguments)
+        .current_dir("/")
+        .stdin(Stdio::null())
+        .output();
+    let output = output.map_err(|source| ToolchainError::NoRustc {
+        rustc: rustc.to_string_lossy().into_owned(),
+        source,
+    })?;
+    match String::from_utf8(output.stdout) {
+        Ok(answer) if output.status.success() && !answer.is_empty() => Ok(answer),
+        _ => Err(ToolchainError::NotRustc {
+            command: format!("{} {}", rustc.to_string_lossy(), arguments.join(" ")),
+            answer: format!(
+                "{}, {}",
+                output.status,
+                String::from_utf8_lossy(&output.stderr).trim()
+            ),
+        }),
+    }
+}
+
+fn find(name: &str, path: &str) -> Option<PathBuf> {
+    path.split(':')
+        .map(|directory| Path::new(directory).join(name))
+        .find(|candidate| candidate.is_file())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_toolchain_of_this_machine_is_found_and_compiles_for_it() {
+        let cache = tempfile::tempdir_in("/tmp").unwrap();
+        let toolchain = Toolchain::locate(OsStr::new("rustc"), cache.path()).unwrap();
+        assert!(
+            toolchain.version().starts_with("rustc 1."),
+            "{}",
+            toolchain.version()
+        );
+        assert!(toolchain.host().contains('-'));
+        assert!(toolchain.trusted_rustc().is_file() && toolchain.rustc().is_file());
+    }
+
+    #[test]
+    fn jobs_do_not_read_the_whole_sysroot_of_a_system_compiler() {
+        let readable = |rustc: &str| {
+            let toolchain = Toolchain {
+                trusted: rustc.into(),
+                rustc: rustc.into(),
+                version: String::new(),
+                host: String::new(),
+                linker: None,
+            };
+            toolchain.readable()
+        };
+        assert_eq!(readable("/usr/bin/rustc"), None);
+        assert_eq!(readable("/usr/local/bin/rustc"), None);
+        assert_eq!(readable("/opt/rust/bin/rustc"), Some("/opt/rust".into()));
+    }
+
+    #[test]
+    fn a_missing_compiler_and_another_program_give_different_errors() {
+        let cache = tempfile::tempdir().unwrap();
+        let locate = |rustc: &str| Toolchain::locate(OsStr::new(rustc), cache.path()).unwrap_err();
+        assert!(matches!(
+            locate("/no/such/rustc"),
+            ToolchainError::NoRustc { .. }
+        ));
+        assert!(matches!(
+            locate("/bin/false"),
+            ToolchainError::NotRustc { .. }
+        ));
+        assert!(matches!(locate("true"), ToolchainError::NotRustc { .. }));
+    }
+}

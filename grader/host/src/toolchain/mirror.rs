@@ -1,0 +1,255 @@
+//! Mirrors a private toolchain with hard links, so that other users can run it.
+//!
+//! This is the fallback for hosts on which the sandbox cannot mount it into a job's view.
+
+use std::fs;
+use std::io;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
+
+use walkdir::WalkDir;
+
+use crate::{cache, permissions};
+
+/// The name prefix of mirrors under construction.
+const UNFINISHED: &str = "unfinished-";
+
+/// A file to mirror.
+struct Part {
+    /// The path relative to the sysroot.
+    name: PathBuf,
+    /// The path with symlinks resolved.
+    file: PathBuf,
+    length: u64,
+    /// The modification time in nanoseconds.
+    modified: u128,
+    executable: bool,
+    readable: bool,
+}
+
+/// Returns the mirror of a toolchain, creating it atomically if needed. An updated toolchain gets a
+/// new mirror.
+pub(super) fn prepare(
+    sysroot: &Path,
+    host: &str,
+    version: &str,
+    mirrors: &Path,
+) -> io::Result<PathBuf> {
+    let parts = parts(sysroot, host)?;
+    let mirror = mirrors.join(key(version, &parts));
+    if mirror.is_dir() {
+        return Ok(mirror);
+    }
+    permissions::create_dir_all(mirrors)?;
+    let _lock = cache::lock(&mirrors.join("lock"))?;
+    if mirror.is_dir() {
+        return Ok(mirror);
+    }
+    remove_unfinished(mirrors)?;
+    let building = tempfile::Builder::new()
+        .prefix(UNFINISHED)
+        .tempdir_in(mirrors)?;
+    for part in &parts {
+        let target = building.path().join(&part.name);
+        permissions::create_dir_all(target.parent().unwrap_or(building.path()))?;
+        link(part, &target)?;
+    }
+    open_to_others(building.path())?;
+    fs::rename(building.keep(), &mirror)?;
+    Ok(mirror)
+}
+
+/// Returns whether a mount of `sysroot` would give other users all that they need to compile.
+pub(super) fn is_self_contained(sysroot: &Path, host: &str) -> bool {
+    let is_usable = |part: &Part| part.readable && part.file.starts_with(sysroot);
+    parts(sysroot, host).is_ok_and(|parts| parts.iter().all(is_usable))
+}
+
+/// Lists the compiler, its libraries, and the host's standard library and linkers.
+fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
+    let target = sysroot.join("lib/rustlib").join(host);
+    let walks = [
+        WalkDir::new(sysroot.join("bin/rustc")),
+        WalkDir::new(sysroot.join("lib")).max_depth(1),
+        WalkDir::new(target.join("lib")),
+        WalkDir::new(target.join("bin")),
+    ];
+    // Resolving each file's whole path would take most of the time, so its folder's is reused.
+    let (mut parts, mut folder, mut resolved) = (Vec::new(), PathBuf::new(), PathBuf::new());
+    for entry in walks.into_iter().flat_map(|walk| walk.sort_by_file_name()) {
+        let entry = match entry {
+            Ok(entry) => entry,
+            // Not every toolchain brings linkers.
+            Err(error)
+                if error.depth() == 0 && error.path().is_some_and(|path| path.ends_with("bin")) =>
+            {
+                continue;
+            }
+            Err(error) => return Err(error.into()),
+        };
+        if let Some(parent) = entry.path().parent().filter(|parent| *parent != folder) {
+            (folder, resolved) = (parent.to_owned(), parent.canonicalize()?);
+        }
+        let file = if entry.path_is_symlink() {
+            entry.path().canonicalize()?
+        } else {
+            resolved.join(entry.file_name())
+        };
+        let metadata = fs::metadata(&file)?;
+        if !metadata.is_file() {
+            continue;
+        }
+        let mode = metadata.permissions().mode();
+        parts.push(Part {
+            name: entry
+                .path()
+                .strip_prefix(sysroot)
+                .map_err(io::Error::other)?
+                .to_owned(),
+            file,
+            length: metadata.len(),
+            modified: metadata
+                .modified()?
+                .duration_since(UNIX_EPOCH)
+                .map_or(0, |time| time.as_nanos()),
+            executable: mode & 0o100 != 0,
+            readable: mode & 0o004 != 0 && (mode & 0o100 == 0 || mode & 0o001 != 0),
+        });
+    }
+    Ok(parts)
+}
+
+fn key(version: &str, parts: &[Part]) -> String {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(version.as_bytes());
+    for part in parts {
+        hasher.update(part.name.as_os_str().as_encoded_bytes());
+        hasher.update(&[0]);
+        hasher.update(&part.length.to_le_bytes());
+        hasher.update(&part.modified.to_le_bytes());
+    }
+    hasher.finalize().to_hex()[..16].to_owned()
+}
+
+/// Hard-links a file, or copies it if it is on another file system or not world-readable.
+fn link(part: &Part, target: &Path) -> io::Result<()> {
+    if part.readable && fs::hard_link(&part.file, target).is_ok() {
+        return Ok(());
+    }
+    fs::copy(&part.file, target)?;
+    fs::set_permissions(
+        target,
+        fs::Permissions::from_mode(if part.executable { 0o755 } else { 0o644 }),
+    )
+}
+
+fn open_to_others(directory: &Path) -> io::Result<()> {
+    fs::set_permissions(directory, fs::Permissions::from_mode(0o755))
+}
+
+/// Removes mirrors left by a killed grader. The caller must hold the lock.
+fn remove_unfinished(mirrors: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(mirrors)? {
+        let entry = entry?;
+        if entry.file_name().to_string_lossy().starts_with(UNFINISHED) {
+            fs::remove_dir_all(entry.path())?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn toolchain(directory: &Path) -> PathBuf {
+        let sysroot = directory.join("sysroot");
+        let target = "lib/rustlib/host";
+        for folder in [
+            "bin",
+            "lib",
+            &format!("{target}/lib"),
+            &format!("{target}/bin/gcc-ld"),
+        ] {
+            fs::create_dir_all(sysroot.join(folder)).unwrap();
+        }
+        for file in [
+            "bin/rustc",
+            "bin/cargo",
+            "lib/libdriver.so",
+            "lib/rustlib/host/lib/libstd.rlib",
+            "lib/rustlib/host/bin/gcc-ld/ld",
+        ] {
+            fs::write(sysroot.join(file), file).unwrap();
+        }
+        fs::set_permissions(sysroot.join("bin/rustc"), fs::Permissions::from_mode(0o700)).unwrap();
+        std::os::unix::fs::symlink("libdriver.so", sysroot.join("lib/libalias.so")).unwrap();
+        sysroot
+    }
+
+    #[test]
+    fn a_mirror_is_complete_and_world_readable() {
+        let directory = tempfile::tempdir().unwrap();
+        let sysroot = toolchain(directory.path());
+        let mirror = prepare(&sysroot, "host", "1", &directory.path().join("mirrors")).unwrap();
+        assert_eq!(
+            fs::read_to_string(mirror.join("bin/rustc")).unwrap(),
+            "bin/rustc"
+        );
+        assert_eq!(
+            fs::read_to_string(mirror.join("lib/libalias.so")).unwrap(),
+            "lib/libdriver.so"
+        );
+        assert!(mirror.join("lib/rustlib/host/bin/gcc-ld/ld").is_file());
+        assert!(!mirror.join("bin/cargo").exists());
+        for entry in WalkDir::new(&mirror) {
+            let mode = entry.unwrap().metadata().unwrap().permissions().mode();
+            assert_ne!(mode & 0o004, 0);
+        }
+    }
+
+    #[test]
+    fn the_same_toolchain_gives_the_same_mirror_and_another_gives_another() {
+        let directory = tempfile::tempdir().unwrap();
+        let sysroot = toolchain(directory.path());
+        let mirrors = directory.path().join("mirrors");
+        let first = prepare(&sysroot, "host", "1", &mirrors).unwrap();
+        fs::create_dir(mirrors.join("unfinished-old")).unwrap();
+        assert_eq!(prepare(&sysroot, "host", "1", &mirrors).unwrap(), first);
+        fs::write(sysroot.join("bin/rustc"), "a newer compiler").unwrap();
+        assert_ne!(prepare(&sysroot, "host", "1", &mirrors).unwrap(), first);
+        assert!(!mirrors.join("unfinished-old").exists());
+        assert_ne!(prepare(&sysroot, "host", "2", &mirrors).unwrap(), first);
+    }
+
+    #[test]
+    fn private_files_and_links_to_other_folders_need_a_mirror() {
+        let directory = tempfile::tempdir().unwrap();
+        let sysroot = toolchain(&directory.path().canonicalize().unwrap());
+        assert!(!is_self_contained(&sysroot, "host"));
+        permissions::share(&sysroot, &sysroot).unwrap();
+        open_to_others(&sysroot.join("bin/rustc")).unwrap();
+        assert!(is_self_contained(&sysroot, "host"));
+        std::os::unix::fs::symlink("/bin/true", sysroot.join("lib/outside.so")).unwrap();
+        assert!(!is_self_contained(&sysroot, "host"));
+    }
+
+    #[test]
+    fn concurrent_callers_get_the_same_mirror() {
+        let directory = tempfile::tempdir().unwrap();
+        let sysroot = toolchain(directory.path());
+        let mirrors = directory.path().join("mirrors");
+        let made: Vec<PathBuf> = std::thread::scope(|scope| {
+            let builders: Vec<_> = (0..8)
+                .map(|_| scope.spawn(|| prepare(&sysroot, "host", "1", &mirrors).unwrap()))
+                .collect();
+            builders
+                .into_iter()
+                .map(|builder| builder.join().unwrap())
+                .collect()
+        });
+        assert!(made.iter().all(|mirror| *mirror == made[0]));
+        assert_eq!(fs::read_dir(&mirrors).unwrap().count(), 2);
+    }
+}

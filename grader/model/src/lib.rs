@@ -1,0 +1,30 @@
+//! Plain data types shared by the grading stages. This module does no I/O and reads no clock.
+
+pub mod adjustment;
+pub mod check;
+pub mod concepts;
+pub mod dates;
+pub mod exact;
+pub mod exercise;
+pub mod gate;
+pub mod ids;
+pub mod language;
+pub mod limits;
+pub mod locale;
+pub mod message;
+pub mod points;
+pub mod progress;
+pub mod result;
+pub mod rubric;
+pub mod rules;
+pub mod run_results;
+pub mod scale;
+pub mod scope;
+pub mod scorecard;
+pub mod shim;
+pub mod term;
+pub mod text;
+pub mod verdict;
+pub mod watch;
+
+pub use judge::diagram;

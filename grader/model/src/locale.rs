@@ -1,0 +1,150 @@
+//! The program's own wording in each language, from the Fluent files in `locale/`.
+//!
+//! Use `tr!` only when rendering. Scorecards and cached results must not depend on the current
+//! language, so they store the result of `msg!`.
+
+use std::cell::Cell;
+use std::sync::OnceLock;
+
+use fluent_bundle::concurrent::FluentBundle;
+use fluent_bundle::types::FluentNumber;
+use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
+
+pub use crate::language::Language;
+pub use stored::create_message;
+pub use stored::translate_stored;
+
+mod stored;
+#[cfg(test)]
+mod tests;
+
+/// Formats a message in the [`current`] language. Arguments are `name = value`, with any `Display`
+/// value. A value that displays as a number selects plurals and gets the language's decimal mark.
+#[macro_export]
+macro_rules! tr {
+    ($id:expr $(, $name:ident = $value:expr)* $(,)?) => {
+        $crate::locale::format($id, &[$((stringify!($name), ToString::to_string(&$value))),*])
+    };
+}
+pub use tr;
+
+/// Creates a `Message` to store, which [`translate_stored`] later shows in any language. Arguments
+/// are `name = value`, with a `String`, a `&str` or another `Message`.
+#[macro_export]
+macro_rules! msg {
+    ($id:expr $(, $name:ident = $value:expr)* $(,)?) => {
+        $crate::locale::create_message(
+            $id,
+            vec![$((stringify!($name), $crate::message::Message::from($value))),*],
+        )
+    };
+}
+pub use msg;
+
+static DEFAULT: OnceLock<Language> = OnceLock::new();
+
+thread_local! {
+    static SCOPED: Cell<Option<Language>> = const { Cell::new(None) };
+}
+
+/// Returns the language of the user's locale, or English if it is not supported.
+pub fn from_env() -> Language {
+    let mut values = ["LC_ALL", "LC_MESSAGES", "LANG"]
+        .into_iter()
+        .filter_map(|name| std::env::var(name).ok());
+    let locale = values
+        .find(|value| !value.is_empty())
+        .unwrap_or_default()
+        .to_lowercase();
+    locale
+        .split(['_', '-', '.', '@'])
+        .next()
+        .and_then(Language::from_code)
+        .unwrap_or_default()
+}
+
+/// Sets the language of the whole process. Only the first call has an effect.
+pub fn set_default(language: Language) {
+    DEFAULT.get_or_init(|| language);
+}
+
+/// Returns the language given to [`with`], else the one given to [`set_default`], else English.
+pub fn current() -> Language {
+    SCOPED.get().or(DEFAULT.get().copied()).unwrap_or_default()
+}
+
+/// Calls `render` with `language` as the current language of this thread.
+pub fn with<T>(language: Language, render: impl FnOnce() -> T) -> T {
+    let outer = SCOPED.replace(Some(language));
+    let result = render();
+    SCOPED.set(outer);
+    result
+}
+
+/// Formats a number with two decimals and the decimal mark of the current language.
+pub fn decimal(number: f64) -> String {
+    tr!("number", value = format!("{number:.2}"))
+}
+
+/// Implements `tr!`. An unknown ID, which the tests rule out, is returned as it is.
+pub fn format(id: &str, arguments: &[(&str, String)]) -> String {
+    let bundle = bundle(current());
+    let Some(pattern) = bundle.get_message(id).and_then(|message| message.value()) else {
+        return id.to_owned();
+    };
+    let mut values = FluentArgs::with_capacity(arguments.len());
+    for (name, text) in arguments {
+        match text.parse::<FluentNumber>() {
+            Ok(number) if number.as_string() == *text => values.set(*name, number),
+            _ => values.set(*name, text.as_str()),
+        }
+    }
+    let mut errors = Vec::new();
+    let text = bundle.format_pattern(pattern, Some(&values), &mut errors);
+    debug_assert!(errors.is_empty(), "{id}: {errors:?}");
+    text.into_owned()
+}
+
+/// Returns the attributes of the message `id` in `language`, in file order.
+pub fn attributes(id: &str, language: Language) -> Vec<String> {
+    let bundle = bundle(language);
+    let message = bundle.get_message(id);
+    let attributes = message.iter().flat_map(|message| message.attributes());
+    attributes
+        .map(|attribute| {
+            bundle
+                .format_pattern(attribute.value(), None, &mut Vec::new())
+                .into_owned()
+        })
+        .collect()
+}
+
+fn source(language: Language) -> &'static str {
+    match language {
+        Language::English => include_str!("locale/en.ftl"),
+        Language::French => include_str!("locale/fr.ftl"),
+    }
+}
+
+fn bundle(language: Language) -> &'static FluentBundle<FluentResource> {
+    static BUNDLES: [OnceLock<FluentBundle<FluentResource>>; Language::ALL.len()] =
+        [const { OnceLock::new() }; _];
+    BUNDLES[language as usize].get_or_init(|| {
+        let resource =
+            FluentResource::try_new(source(language).to_owned()).map_err(|(_, errors)| errors);
+        let mut bundle =
+            FluentBundle::new_concurrent(vec![language.code().parse().expect("the code is valid")]);
+        bundle
+            .add_resource(resource.expect("the messages parse"))
+            .expect("message IDs are unique");
+        // Reports would show Fluent's bidirectional isolation marks as escapes.
+        bundle.set_use_isolating(false);
+        if language == Language::French {
+            bundle.set_formatter(Some(|value, _| match value {
+                FluentValue::Number(number) => Some(number.as_string().replace('.', ",")),
+                _ => None,
+            }));
+        }
+        bundle
+    })
+}

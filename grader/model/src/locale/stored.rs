@@ -1,0 +1,62 @@
+//! Creates and translates the messages that scorecards and cached results store.
+
+use std::collections::BTreeMap;
+
+use fluent_bundle::FluentArgs;
+
+use super::{Language, bundle, current};
+use crate::message::Message;
+
+/// How deeply nested messages are translated. It limits the work on an edited scorecard.
+const MAX_DEPTH: usize = 3;
+
+/// Implements `msg!`. An unknown ID, which the tests rule out, becomes the text.
+pub fn create_message(id: &str, args: Vec<(&str, Message)>) -> Message {
+    let args: BTreeMap<String, Message> = args
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value))
+        .collect();
+    let text = render(id, &args, Language::English, 0);
+    debug_assert!(
+        text.is_some(),
+        "`{id}` is not defined, or has other variables"
+    );
+    Message {
+        text: text.unwrap_or_else(|| id.to_owned()),
+        id: Some(id.to_owned()),
+        args,
+    }
+}
+
+/// Returns `message` in the current language. Literal text stays as it is, and so does a message of
+/// another version whose ID or variables this one does not know.
+pub fn translate_stored(message: &Message) -> String {
+    translate(message, current(), MAX_DEPTH)
+}
+
+fn translate(message: &Message, language: Language, depth: usize) -> String {
+    let id = message
+        .id
+        .as_deref()
+        .filter(|_| language != Language::English && depth > 0);
+    id.and_then(|id| render(id, &message.args, language, depth - 1))
+        .unwrap_or_else(|| message.text.clone())
+}
+
+fn render(
+    id: &str,
+    args: &BTreeMap<String, Message>,
+    language: Language,
+    depth: usize,
+) -> Option<String> {
+    let bundle = bundle(language);
+    let pattern = bundle.get_message(id).and_then(|message| message.value())?;
+    let mut values = FluentArgs::with_capacity(args.len());
+    for (name, value) in args {
+        // Never a number: a folder named `1.5` keeps its name in French.
+        values.set(name.as_str(), translate(value, language, depth));
+    }
+    let mut errors = Vec::new();
+    let text = bundle.format_pattern(pattern, Some(&values), &mut errors);
+    errors.is_empty().then(|| text.into_owned())
+}

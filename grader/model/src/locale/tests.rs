@@ -1,0 +1,147 @@
+//! Checks that the message files agree with each other and with the code.
+
+use std::collections::BTreeSet;
+
+use super::*;
+use crate::message::Message;
+
+/// Returns the ID and the variables of each message and attribute, in file order.
+fn outline(language: Language) -> Vec<(&'static str, BTreeSet<&'static str>)> {
+    let mut messages = Vec::new();
+    for line in source(language)
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+    {
+        if let Some((id, _)) = line.split_once(" =") {
+            messages.push((id.trim(), BTreeSet::new()));
+        }
+        for rest in line.split("{ $").skip(1) {
+            messages
+                .last_mut()
+                .unwrap()
+                .1
+                .extend(rest.split(' ').next());
+        }
+    }
+    messages
+}
+
+#[test]
+fn all_languages_have_the_same_messages_and_variables() {
+    let english = outline(Language::English);
+    for language in Language::ALL {
+        let translated = outline(language);
+        for (expected, actual) in english.iter().zip(&translated) {
+            assert_eq!(actual, expected, "{language}");
+            assert!(actual.0.starts_with('.') || bundle(language).has_message(actual.0));
+        }
+        assert_eq!(translated.len(), english.len(), "{language}");
+    }
+}
+
+/// Returns all Rust sources of the grader.
+fn code() -> String {
+    let files = walkdir::WalkDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
+        .into_iter()
+        .flatten();
+    files
+        .filter(|file| {
+            file.path()
+                .extension()
+                .is_some_and(|extension| extension == "rs")
+        })
+        .map(|file| fs_err::read_to_string(file.path()).unwrap())
+        .collect()
+}
+
+#[test]
+fn every_message_is_defined_and_used() {
+    let code = code();
+    // The last letters of `include_str!` look like a call.
+    let calls = code.replace("_str!", "").replace("msg!", "tr!");
+    for call in calls.split(concat!("tr!", "(")).skip(1) {
+        if let Some((id, _)) = call
+            .trim_start()
+            .strip_prefix('"')
+            .and_then(|rest| rest.split_once('"'))
+        {
+            assert!(
+                bundle(Language::English).has_message(id),
+                "`{id}` is not defined"
+            );
+        }
+    }
+    for (id, _) in outline(Language::English) {
+        let is_computed = id.starts_with('.') || id.starts_with("stage-");
+        assert!(
+            is_computed || code.contains(&format!("\"{id}\"")),
+            "`{id}` is not used"
+        );
+    }
+}
+
+#[test]
+fn plurals_and_decimal_marks_follow_the_language() {
+    let points = |language| {
+        with(language, || {
+            [0.0, 1.0, 1.5, 2.0].map(|count| tr!("points", count = count))
+        })
+    };
+    assert_eq!(
+        points(Language::English),
+        ["0 points", "1 point", "1.5 points", "2 points"]
+    );
+    assert_eq!(
+        points(Language::French),
+        ["0 point", "1 point", "1,5 point", "2 points"]
+    );
+    assert_eq!(with(Language::French, || decimal(60.0)), "60,00");
+    assert_eq!(decimal(60.0), "60.00");
+    assert_eq!(tr!("note", text = "007"), "Note: 007");
+}
+
+fn in_french(message: &Message) -> String {
+    with(Language::French, || translate_stored(message))
+}
+
+#[test]
+fn a_stored_message_is_the_same_in_every_locale_and_translates_its_parts() {
+    let create = || {
+        msg!(
+            "files-unreadable-entry",
+            reason = msg!("files-large-file", kib = "512")
+        )
+    };
+    let json = serde_json::to_string(&with(Language::French, create)).unwrap();
+    let message: Message = serde_json::from_str(&json).unwrap();
+    assert_eq!(message, create());
+    assert_eq!(
+        message.text,
+        "cannot read the entry file: it is larger than 512 KiB"
+    );
+    assert_eq!(translate_stored(&message), message.text);
+    assert_eq!(
+        in_french(&message),
+        "impossible de lire le fichier d'entrée : il dépasse 512 Kio"
+    );
+}
+
+#[test]
+fn literal_text_is_never_translated() {
+    for folder in ["1.5", "it is not a regular file", "{ $exercise }"] {
+        let message = msg!("note-renamed-folder", exercise = "ex00", folder = folder);
+        assert_eq!(
+            in_french(&message),
+            format!("ex00 : dossier corrigé : `{folder}`")
+        );
+    }
+}
+
+#[test]
+fn a_message_of_another_version_is_shown_in_english() {
+    let [mut renamed, mut changed] = ["1", "2"].map(|kib| msg!("files-large-file", kib = kib));
+    renamed.id = Some("no-such-message".to_owned());
+    changed.args.clear();
+    assert_eq!(in_french(&renamed), "it is larger than 1 KiB");
+    assert_eq!(in_french(&changed), "it is larger than 2 KiB");
+}

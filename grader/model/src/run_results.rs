@@ -1,0 +1,175 @@
+//! The results of building and running one exercise, before scoring.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::diagram::Diagram;
+use super::ids::CheckId;
+use super::message::Message;
+use super::verdict::{Finding, Resource, Verdict};
+
+/// The results for one exercise, by the stage that grading reached.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case", tag = "state")]
+pub enum RunResults {
+    /// The submission has no such exercise.
+    Missing,
+    /// Not graded, because grading was stopped or the host cannot run the exercise.
+    Unfinished {
+        /// The cause and its remedy.
+        reason: Message,
+    },
+    /// Submitted but rejected, for example for its size or by the policy.
+    Refused {
+        /// The reasons for the rejection.
+        findings: Vec<Finding>,
+    },
+    /// The submission itself does not compile.
+    BuildFailed {
+        /// The compiler's errors in the student's own files, trimmed.
+        errors: Vec<CompileError>,
+        /// Non-fatal findings.
+        findings: Vec<Finding>,
+    },
+    /// Built, at least in part, and checked.
+    Graded {
+        /// One record per check of the exercise, in the exercise's order.
+        checks: Vec<CheckRecord>,
+        /// Non-fatal findings.
+        findings: Vec<Finding>,
+    },
+}
+
+impl RunResults {
+    /// Returns whether the results are complete, with no inconclusive check.
+    pub fn is_decided(&self) -> bool {
+        match self {
+            Self::Graded { checks, .. } => checks
+                .iter()
+                .all(|check| check.verdict != Verdict::Inconclusive),
+            Self::Unfinished { .. } => false,
+            Self::Missing | Self::Refused { .. } | Self::BuildFailed { .. } => true,
+        }
+    }
+}
+
+/// A compiler error, prepared for display.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CompileError {
+    /// The file, relative to the exercise's folder.
+    pub file: String,
+    /// The line, from 1.
+    pub line: u32,
+    /// `E0599`, or empty.
+    pub code: String,
+    /// The compiler's first line.
+    pub message: String,
+    /// The rendered excerpt, bounded and free of control characters.
+    pub rendered: String,
+}
+
+/// One check and its outcome.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct CheckRecord {
+    /// The check ID.
+    pub id: CheckId,
+    /// Its outcome.
+    pub verdict: Verdict,
+    /// One line for the student: the panic message, the violation, the compiler's message.
+    pub detail: String,
+    /// The counterexample of a failed hidden check.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub counterexample: Option<Counterexample>,
+    /// The exhausted resource, when the verdict is `exhausted`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resource: Option<Resource>,
+    /// The figures of a budget. They vary from run to run, so a scorecard keeps them in its timing
+    /// block.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measurement: Option<Measurement>,
+    /// Wall time spent, milliseconds; kept in the timing block.
+    pub wall_ms: f64,
+    /// Cpu time spent by the submission's process, milliseconds; kept in the timing block.
+    pub cpu_ms: f64,
+}
+
+/// The shortest failing script found.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Counterexample {
+    /// The steps in order. The last one exposes the failure.
+    pub steps: Vec<CounterexampleStep>,
+    /// A description of the violated property.
+    pub violation: String,
+    /// How many scripts the check had run when it found the first failing one.
+    pub found_after: u32,
+    /// The events to draw, if the failure involves several nodes or clients.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub diagram: Option<Diagram>,
+    /// The script for `moulinette replay`. Absent if it exceeds 64 KiB.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub script: Option<StoredScript>,
+    /// The body of the test that `replay --write-test` writes, if there is a reliable one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub test: Option<String>,
+}
+
+/// A failing script. It can be run again without the seed that generated it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct StoredScript {
+    /// The zero-based index of the violated property, since a check may have several.
+    pub property: u32,
+    /// The steps, as the text of a JSON array. Text keeps 64-bit numbers exact in every reader.
+    pub steps: String,
+}
+
+/// One step of a counterexample.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CounterexampleStep {
+    /// The step as a line of Rust.
+    pub call: String,
+    /// The submission's response; empty if the step returns nothing.
+    pub actual: String,
+    /// The reference's response, if it differs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected: Option<String>,
+}
+
+/// The figures behind the verdict of a budget.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Measurement {
+    /// The unit: `ratio`, `exponent`, `allocations`, or that of a count, such as `messages`.
+    pub unit: String,
+    /// The estimate.
+    pub value: f64,
+    /// The lower end of its confidence interval.
+    pub low: f64,
+    /// The upper end.
+    pub high: f64,
+    /// The limit.
+    pub limit: f64,
+    /// How many samples.
+    pub samples: u32,
+    /// The cost at each input size. Present only if the budget failed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub points: Vec<MeasuredPoint>,
+}
+
+/// The cost of one operation: CPU nanoseconds for the units `ratio` and `exponent`, else a count.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct MeasuredPoint {
+    /// The input size.
+    pub size: u64,
+    /// The submission's cost.
+    pub submission: f64,
+    /// The reference's cost.
+    pub reference: f64,
+}
+
+/// The result of running one check again, with the output of each step.
+#[derive(Debug, Clone)]
+pub struct Replayed {
+    /// The new result of the check.
+    pub record: CheckRecord,
+    /// Every step that was started. A public test counts as one call.
+    pub calls: Vec<judge::ReplayedCall>,
+}

@@ -1,0 +1,47 @@
+//! The part of a scorecard that varies between runs.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::ids::{CheckId, ExerciseId};
+use crate::run_results::Measurement;
+
+/// Durations and measurements, which vary between runs.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Timing {
+    /// When grading started, RFC 3339.
+    pub started_at: String,
+    /// How long it took, milliseconds.
+    pub wall_ms: f64,
+    /// The number of parallel jobs.
+    pub jobs: u32,
+    /// Durations of single stages, milliseconds.
+    pub stages_ms: BTreeMap<String, f64>,
+    /// The exercises.
+    pub exercises: BTreeMap<ExerciseId, ExerciseTiming>,
+}
+
+/// How long one exercise took.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct ExerciseTiming {
+    /// Milliseconds.
+    pub wall_ms: f64,
+    /// Whether the results were cached. Check timings are then those of the original run.
+    pub cached: bool,
+    /// Its checks.
+    pub checks: BTreeMap<CheckId, CheckTiming>,
+}
+
+/// How long one check took, and what was measured.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct CheckTiming {
+    /// Wall time, milliseconds.
+    pub wall_ms: f64,
+    /// Cpu time of the submission's processes, milliseconds.
+    pub cpu_ms: f64,
+    /// The figures of a budget.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measurement: Option<Measurement>,
+}

@@ -1,0 +1,97 @@
+//! The outcome of a check, and findings about a submission.
+
+use std::fmt;
+
+pub use sandbox::Resource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::message::Message;
+
+/// The rule of the finding about a file that was not graded, because another version of it was.
+pub const MISPLACED_ENTRY: &str = "entry-misplaced";
+
+/// The outcome of one check.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum Verdict {
+    /// The check passed.
+    Passed,
+    /// The check ran and failed.
+    Failed,
+    /// Used up its cpu or wall time.
+    TimedOut,
+    /// The runner was killed by a signal, exited early or broke the protocol.
+    Crashed,
+    /// Used up memory, output, processes or disk.
+    Exhausted,
+    /// The part of the submission that the check needs is missing or does not compile.
+    NotCompiled,
+    /// Not attempted; the detail says why.
+    NotRun,
+    /// The grader could not decide. The mark is provisional: a range from failing to passing.
+    Inconclusive,
+}
+
+impl Verdict {
+    /// Returns whether the check passed.
+    pub fn earns(self) -> bool {
+        self == Self::Passed
+    }
+
+    /// The name used in files.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Passed => "passed",
+            Self::Failed => "failed",
+            Self::TimedOut => "timed_out",
+            Self::Crashed => "crashed",
+            Self::Exhausted => "exhausted",
+            Self::NotCompiled => "not_compiled",
+            Self::NotRun => "not_run",
+            Self::Inconclusive => "inconclusive",
+        }
+    }
+}
+
+impl fmt::Display for Verdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+/// The category of a finding, which determines its penalty.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum FindingKind {
+    /// The layout or the files of the submission.
+    Files,
+    /// Something that a submission may not use.
+    Policy,
+    /// A warning of the compiler.
+    Warning,
+    /// A public item without documentation.
+    MissingDocs,
+}
+
+/// A warning or note about a submission, with its location.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+pub struct Finding {
+    /// The category.
+    pub kind: FindingKind,
+    /// A short stable name, `unsafe-code`.
+    pub rule: String,
+    /// The file, relative to the exercise's folder; empty if no single file is concerned.
+    pub file: String,
+    /// The line, from 1; 0 when it is about the whole file.
+    pub line: u32,
+    /// The column in characters, from 1; 0 when it is about the whole line.
+    #[serde(default)]
+    pub column: u32,
+    /// The problem and its remedy.
+    pub message: Message,
+}

@@ -1,0 +1,179 @@
+//! The class page: one static, self-contained HTML file for the course staff.
+//!
+//! Scorecards are added one at a time and reduced to counts, so a class is never held in memory.
+
+use std::collections::BTreeMap;
+
+use moulinette_model::adjustment::AppliedAdjustment;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
+use moulinette_model::scale::Scale;
+use moulinette_model::scorecard::{Scorecard, State};
+
+mod checks;
+mod distribution;
+mod heat_map;
+pub mod layout;
+mod sections;
+pub mod sources;
+pub mod term;
+mod uploads;
+
+use checks::ExerciseStats;
+
+/// A student or team, as listed on the page.
+#[derive(Debug, Clone, Default)]
+pub struct Student {
+    /// The identifier within the class.
+    pub id: String,
+    /// The display name.
+    pub name: String,
+    /// The URL of the student's report, relative to the page. Unused without a scorecard.
+    pub report: String,
+    /// A remark for the staff, such as the reason for a missing mark.
+    pub note: String,
+    /// The team's name, or empty.
+    pub team: String,
+    /// The days by which the work that counts was late.
+    pub days_late: u32,
+    /// The upper bound of a provisional mark.
+    pub mark_at_most: Option<Points>,
+    /// The attempts, in order of arrival.
+    pub attempts: Vec<Attempt>,
+    /// The number of the attempt that counts, from 1.
+    pub counted: Option<usize>,
+}
+
+/// One upload of a student.
+#[derive(Debug, Clone)]
+pub struct Attempt {
+    /// The upload's name.
+    pub upload: String,
+    /// The submission time as it is shown, or empty.
+    pub time: String,
+    /// The URL of its sources, relative to the page.
+    pub sources: String,
+}
+
+/// An entry of the list of what needs attention.
+#[derive(Debug, Clone)]
+pub struct Attention {
+    /// One word, such as `unmatched`.
+    pub kind: String,
+    /// The problem and its remedy.
+    pub text: String,
+    /// The IDs of the students that it concerns; none if it concerns the class.
+    pub students: Vec<String>,
+}
+
+/// The data of the class page.
+#[derive(Debug, Default)]
+pub struct ClassPage {
+    /// The things that need attention, most urgent first.
+    pub attention: Vec<Attention>,
+    /// The name of the assignment, or the IDs of its exercises.
+    pub assignment: String,
+    scale: Scale,
+    pass_mark: Points,
+    rows: Vec<Row>,
+    exercises: BTreeMap<ExerciseId, ExerciseStats>,
+    concepts: BTreeMap<String, Concept>,
+}
+
+/// The summary of one student's scorecard.
+#[derive(Debug, Default)]
+struct Row {
+    student: Student,
+    has_report: bool,
+    /// Whether the cells show only the automatic part.
+    is_awaiting: bool,
+    mark: Option<Points>,
+    passed: bool,
+    /// Whether the range of a provisional mark has both passing and failing marks.
+    is_undecided: bool,
+    adjustments: Vec<AppliedAdjustment>,
+    cells: BTreeMap<ExerciseId, Cell>,
+    /// Passed checks, out of the decided checks of all submitted exercises.
+    checks: Ratio,
+}
+
+#[derive(Debug)]
+struct Cell {
+    state: State,
+    mark: Points,
+}
+
+#[derive(Debug, Default)]
+struct Concept {
+    title: String,
+    /// Students who pass all of its checks, out of those who submitted an exercise that covers it.
+    students: Ratio,
+    checks: Ratio,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Ratio {
+    count: usize,
+    total: usize,
+}
+
+impl Ratio {
+    fn record(&mut self, counts: bool) {
+        self.count += usize::from(counts);
+        self.total += 1;
+    }
+
+    /// Returns the ratio from 0 to 1, or 0 if nothing was recorded.
+    fn value(self) -> f64 {
+        self.count as f64 / self.total.max(1) as f64
+    }
+}
+
+impl ClassPage {
+    /// Adds a student. `card` is `None` for absentees and for submissions that were not graded.
+    pub fn add(&mut self, student: Student, card: Option<&Scorecard>) {
+        let mut row = Row {
+            student,
+            ..Row::default()
+        };
+        if let Some(card) = card {
+            (self.scale, self.pass_mark) = (card.scale, card.pass_mark);
+            (row.has_report, row.is_awaiting) = (true, card.automatic_only);
+            row.adjustments.clone_from(&card.adjustments);
+            (row.mark, row.passed) = (card.mark.filter(|_| !card.automatic_only), card.passed);
+            row.is_undecided = !card.passed
+                && row
+                    .student
+                    .mark_at_most
+                    .is_some_and(|bound| bound >= card.pass_mark);
+            for exercise in &card.exercises {
+                let stats = self.exercises.entry(exercise.id.clone()).or_default();
+                stats.add(self.rows.len(), card, exercise);
+                checks::decided(exercise)
+                    .for_each(|check| row.checks.record(check.verdict.earns()));
+                let (state, mark) = (exercise.state, card.scale.mark(&exercise.exact));
+                row.cells.insert(exercise.id.clone(), Cell { state, mark });
+            }
+            if !card.incomplete {
+                self.add_concepts(card);
+            }
+        }
+        self.rows.push(row);
+    }
+
+    fn add_concepts(&mut self, card: &Scorecard) {
+        for (code, score) in card.concepts.iter().filter(|(_, score)| score.total > 0) {
+            let concept = self.concepts.entry(code.clone()).or_default();
+            concept.title.clone_from(&score.title);
+            concept.students.record(score.all_passed());
+            concept.checks.count += score.passed as usize;
+            concept.checks.total += score.total as usize;
+        }
+    }
+
+    /// Renders the page. `similarity` is the relative URL of the similarity report.
+    pub fn render(&self, similarity: &str) -> String {
+        let title = format!("Class results: {}", self.assignment);
+        layout::document(&title, &sections::body(self, similarity))
+    }
+}

@@ -1,0 +1,202 @@
+//! Statistics of one exercise: groups of students with the same failures, and suspect checks.
+
+use std::collections::{BTreeMap, HashMap};
+
+use super::{Ratio, Row};
+use crate::{escape, failures, view};
+use moulinette_model::ids::CheckId;
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
+use moulinette_model::verdict::Verdict;
+
+/// A student who passes this share of the other checks is strong, as is the top quarter.
+const STRONG_SHARE: f64 = 0.9;
+/// A suspect check is failed by at least this many strong students.
+const MIN_FAILURES: usize = 3;
+/// A suspect check is failed by at least this share of strong students.
+const MIN_FAILURE_RATE: f64 = 0.25;
+/// The size of a stored example. The student's report has the whole text.
+const EXAMPLE_LINES: usize = 40;
+const EXAMPLE_COLUMNS: usize = 240;
+
+#[derive(Debug, Default)]
+pub(super) struct ExerciseStats {
+    pub title: String,
+    pub checks: Vec<CheckStats>,
+    positions: HashMap<CheckId, usize>,
+    /// Keyed by the state and by the positions of the failed checks in `checks`.
+    pub groups: BTreeMap<(State, Vec<usize>), Group>,
+}
+
+#[derive(Debug)]
+pub(super) struct CheckStats {
+    pub id: CheckId,
+    pub summary: String,
+    /// The row of each student who attempted the check, and whether it passed.
+    attempts: Vec<(usize, bool)>,
+}
+
+/// Students who fail exactly the same checks.
+#[derive(Debug, Default)]
+pub(super) struct Group {
+    pub rows: Vec<usize>,
+    /// A member's row and one of their failures. Groups of one have none, which bounds the page.
+    pub example: Option<(usize, String)>,
+}
+
+/// A check with its failure rates among strong students and among the others.
+pub(super) struct Suspect<'a> {
+    pub check: &'a CheckStats,
+    pub strong: Ratio,
+    pub others: Ratio,
+    /// The strong students who fail it.
+    pub rows: Vec<usize>,
+}
+
+/// Returns the checks whose verdict is about the student's work, not about the grader.
+pub(super) fn decided(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckScore> {
+    let is_graded = !matches!(exercise.state, State::Missing | State::Unfinished);
+    let checks = exercise.checks.iter();
+    checks.filter(move |check| is_graded && check.verdict != Verdict::Inconclusive)
+}
+
+impl ExerciseStats {
+    pub fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
+        self.title.clone_from(&exercise.title);
+        let failed = match exercise.state {
+            State::Missing | State::Unfinished => return,
+            State::Refused | State::BuildFailed => Vec::new(),
+            State::Graded => self.record_checks(row, exercise),
+        };
+        if exercise.state != State::Graded || !failed.is_empty() {
+            let group = self.groups.entry((exercise.state, failed)).or_default();
+            group.rows.push(row);
+            if group.rows.len() == 2 {
+                group.example = example(card, exercise).map(|lines| (row, shorten(lines)));
+            }
+        }
+    }
+
+    /// Records the verdicts, and returns the sorted positions of the checks that did not pass.
+    fn record_checks(&mut self, row: usize, exercise: &ExerciseScore) -> Vec<usize> {
+        let mut failed = Vec::new();
+        // `verify` lets a starter pass up to a tenth of the checks.
+        let is_started = exercise.passed() * 10 > exercise.checks.len();
+        for check in decided(exercise) {
+            let position = *self
+                .positions
+                .entry(check.id.clone())
+                .or_insert(self.checks.len());
+            if position == self.checks.len() {
+                self.checks.push(CheckStats {
+                    id: check.id.clone(),
+                    summary: check.summary.clone(),
+                    attempts: Vec::new(),
+                });
+            }
+            let passed = check.verdict.earns();
+            // Unwritten code says nothing about the fairness of a check.
+            let is_todo = || {
+                failures::Failure {
+                    checks: vec![check],
+                }
+                .is_todo()
+            };
+            if passed || (is_started && check.verdict != Verdict::NotRun && !is_todo()) {
+                self.checks[position].attempts.push((row, passed));
+            }
+            failed.extend((!passed).then_some(position));
+        }
+        failed.sort_unstable();
+        failed
+    }
+
+    /// Returns the checks that strong students fail often, and at least twice as often as the
+    /// exercise's other checks.
+    pub fn suspects(&self, rows: &[Row]) -> Vec<Suspect<'_>> {
+        let mut all: Vec<_> = self
+            .checks
+            .iter()
+            .filter_map(|check| check.split(rows))
+            .collect();
+        let failures: usize = all.iter().map(|check| check.strong.count).sum();
+        let attempts: usize = all.iter().map(|check| check.strong.total).sum();
+        all.retain(|Suspect { strong, .. }| {
+            let usual = Ratio {
+                count: failures - strong.count,
+                total: attempts - strong.total,
+            };
+            strong.count >= MIN_FAILURES
+                && strong.value() >= MIN_FAILURE_RATE.max(2.0 * usual.value())
+        });
+        all
+    }
+}
+
+impl CheckStats {
+    /// Splits the attempts by strength. Returns `None` if there are none.
+    fn split(&self, rows: &[Row]) -> Option<Suspect<'_>> {
+        // Leave this check out, or the strong students would be those who pass it.
+        let strength = |&(row, passed): &(usize, bool)| {
+            let count = rows[row].checks.count - usize::from(passed);
+            let total = rows[row].checks.total - 1;
+            Ratio { count, total }.value()
+        };
+        let mut ranked: Vec<f64> = self.attempts.iter().map(strength).collect();
+        ranked.sort_by(f64::total_cmp);
+        let threshold = ranked.get(ranked.len() * 3 / 4)?.min(STRONG_SHARE);
+        let mut split = Suspect {
+            check: self,
+            strong: Ratio::default(),
+            others: Ratio::default(),
+            rows: Vec::new(),
+        };
+        for attempt @ &(row, passed) in &self.attempts {
+            if strength(attempt) >= threshold {
+                split.strong.record(!passed);
+                split.rows.extend((!passed).then_some(row));
+            } else {
+                split.others.record(!passed);
+            }
+        }
+        Some(split)
+    }
+}
+
+/// Describes one failure of an exercise, with a counterexample if there is any.
+fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
+    match exercise.state {
+        State::BuildFailed => exercise.errors.first().map(view::compile_error),
+        State::Refused => Some(vec![escape::line(&view::finding(
+            view::findings(exercise).first()?,
+        ))]),
+        _ => {
+            let failed = decided(exercise).filter(|check| !check.verdict.earns());
+            let check = failed.min_by_key(|check| {
+                let steps = check
+                    .counterexample
+                    .as_ref()
+                    .map_or(usize::MAX, |example| example.steps.len());
+                (steps, check.verdict == Verdict::NotRun)
+            })?;
+            Some(view::failure(
+                card,
+                exercise,
+                &failures::Failure {
+                    checks: vec![check],
+                },
+            ))
+        }
+    }
+}
+
+/// Cuts long examples in the middle: the first lines name the failure, and the last expose it.
+fn shorten(mut lines: Vec<String>) -> String {
+    if lines.len() > EXAMPLE_LINES {
+        let middle = EXAMPLE_LINES / 2..lines.len() - EXAMPLE_LINES / 2;
+        lines.splice(middle, ["...".to_owned()]);
+    }
+    let cut = lines
+        .iter()
+        .map(|line| escape::truncate(line, EXAMPLE_COLUMNS));
+    cut.collect::<Vec<_>>().join("\n")
+}

@@ -1,0 +1,106 @@
+//! The distribution of marks: summary figures and a histogram.
+
+use std::error::Error;
+
+use maud::{Markup, PreEscaped, html};
+use plotters::prelude::*;
+
+use super::ClassPage;
+use moulinette_model::points::Points;
+
+/// The last bin also holds the maximum and marks above it.
+const BINS: usize = 20;
+const PASSED: RGBColor = RGBColor(67, 131, 195);
+const FAILED: RGBColor = RGBColor(224, 130, 60);
+const GREY: RGBColor = RGBColor(128, 128, 128);
+
+pub(super) fn render(page: &ClassPage) -> Markup {
+    let mut marks: Vec<f64> = page
+        .rows
+        .iter()
+        .filter_map(|row| Some(row.mark?.number()))
+        .collect();
+    marks.sort_by(f64::total_cmp);
+    let count = marks.len();
+    let passed = page
+        .rows
+        .iter()
+        .filter(|row| row.mark.is_some() && row.passed)
+        .count();
+    let undecided = page.rows.iter().filter(|row| row.is_undecided).count();
+    html! {
+        dl.figures {
+            div { dt { "Students" } dd { (page.rows.len()) } }
+            div { dt { "Passed" } dd { (passed) } }
+            div { dt { "Not passed" } dd { (count - passed - undecided) } }
+            @if undecided > 0 { div { dt { "Undecided" } dd { (undecided) } } }
+            div { dt { "No mark" } dd { (page.rows.len() - count) } }
+            @if count > 0 {
+                div { dt { "Mean" } dd { (format!("{:.1}", marks.iter().sum::<f64>() / count as f64)) } }
+                div { dt { "Median" } dd { (format!("{:.1}", marks[(count - 1) / 2].midpoint(marks[count / 2]))) } }
+            }
+        }
+        @if count > 0 {
+            @match histogram(&marks, page.pass_mark.number(), page.scale.into()) {
+                Ok(svg) => figure {
+                    div role="img" aria-label="Histogram of the marks" { (PreEscaped(svg)) }
+                    figcaption.faint { "The vertical line is the pass mark, " (page.pass_mark) "." }
+                },
+                Err(error) => p.warning { "Cannot draw the histogram: " (error) },
+            }
+        }
+    }
+}
+
+fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<dyn Error>> {
+    let width = maximum / BINS as f64;
+    let (mut all, mut failed) = ([0u32; BINS], [0u32; BINS]);
+    for &mark in marks {
+        let bin = ((mark * BINS as f64 / maximum) as usize).min(BINS - 1);
+        all[bin] += 1;
+        failed[bin] += u32::from(mark < pass_mark);
+    }
+    let top = all.into_iter().max().unwrap_or_default() + 1;
+    let mut svg = String::new();
+    {
+        let area = SVGBackend::with_string(&mut svg, (860, 280)).into_drawing_area();
+        let mut chart = ChartBuilder::on(&area)
+            .margin(14)
+            .x_label_area_size(42)
+            .y_label_area_size(52)
+            .build_cartesian_2d(0.0..maximum, 0..top)?;
+        chart
+            .configure_mesh()
+            .disable_x_mesh()
+            .max_light_lines(1)
+            .light_line_style(TRANSPARENT)
+            .bold_line_style(GREY.mix(0.25))
+            .axis_style(GREY)
+            .label_style(("sans-serif", 16))
+            .x_label_formatter(&|mark: &f64| Points::rounded(*mark).to_string())
+            .y_labels(7)
+            .x_desc("Mark")
+            .y_desc("Students")
+            .draw()?;
+        // Failures are drawn over the totals, which splits a bin that contains the pass mark.
+        for (counts, color) in [(all, PASSED), (failed, FAILED)] {
+            let bins = counts
+                .into_iter()
+                .enumerate()
+                .filter(|(_, count)| *count > 0);
+            chart.draw_series(bins.map(|(bin, count)| {
+                let left = bin as f64 * width;
+                Rectangle::new(
+                    [(left + 0.04 * width, 0), (left + 0.96 * width, count)],
+                    color.filled(),
+                )
+            }))?;
+        }
+        chart.draw_series([PathElement::new(
+            [(pass_mark, 0), (pass_mark, top)],
+            GREY.stroke_width(2),
+        )])?;
+        area.present()?;
+    }
+    Ok(svg)
+}

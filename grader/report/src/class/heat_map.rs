@@ -1,0 +1,106 @@
+//! The table of students by exercises. Each cell links to its part of the student's report.
+
+use maud::{Markup, html};
+
+use super::layout::column;
+use super::{ClassPage, Row};
+use crate::escape;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
+use moulinette_model::scale::Scale;
+use moulinette_model::scorecard::State;
+
+pub(super) fn render(page: &ClassPage) -> Markup {
+    html! {
+        p.faint {
+            "Click a heading to sort, or a cell to open the report. "
+            "Key: – not submitted, × does not compile, ! refused, ? not graded, * provisional."
+            @if page.rows.iter().any(|row| row.is_awaiting) {
+                " While hand marks are awaited, the exercises show their automatic part, rescaled to the maximum."
+            }
+        }
+        input type="search" data-filter="heat-map" placeholder="Filter students" aria-label="Filter students";
+        div.scroll {
+            table id="heat-map" {
+                thead { tr {
+                    (column("Student")) (column("Mark"))
+                    @for (id, stats) in &page.exercises { th title=(stats.title) { button { (id) } } }
+                } }
+                tbody { @for row in &page.rows { (student(page, row)) } }
+                tfoot { tr {
+                    th { "Mean of submitted work" } td {}
+                    @for id in page.exercises.keys() {
+                        @if let Some(mean) = mean(page, id) {
+                            td class=(shade(mean, page.scale)) { (abridge(mean, page.scale)) }
+                        } @else { td {} }
+                    }
+                } }
+            }
+        }
+    }
+}
+
+fn student(page: &ClassPage, row: &Row) -> Markup {
+    let name = escape::line(&row.student.name);
+    html! {
+        tr data-id=(row.student.id) {
+            th scope="row" title={ (name) " (" (row.student.id) ")" } {
+                @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
+                // Namesakes differ only in this.
+                @if page.rows.iter().filter(|other| other.student.name == row.student.name).count() > 1 { " " span.faint { (row.student.id) } }
+            }
+            @if let Some(mark) = row.mark {
+                td.bad[!row.passed && !row.is_undecided] data-value=(mark) {
+                    (format!("{:.2}", mark.number()))
+                    @if let Some(bound) = row.student.mark_at_most { (format!("–{:.2}*", bound.number())) }
+                }
+            } @else {
+                td.faint data-value="" title=(escape::line(&row.student.note)) {
+                    @if row.is_awaiting { "awaiting hand marks" } @else { "none" }
+                }
+            }
+            @for id in page.exercises.keys() { (cell(row, id, page.scale)) }
+        }
+    }
+}
+
+fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
+    let Some(cell) = row.cells.get(id) else {
+        return html! { td data-value="" {} };
+    };
+    let link = |text: &str| html! { a href={ (row.student.report) "#" (id) } { (text) } };
+    let text = match cell.state {
+        State::Unfinished => return html! { td data-value="" { (link("?")) } },
+        State::Missing if cell.mark == Points::ZERO => return html! { td data-value="" { "–" } },
+        State::Refused if cell.mark == Points::ZERO => "!".to_owned(),
+        State::BuildFailed if cell.mark == Points::ZERO => "×".to_owned(),
+        _ => abridge(cell.mark, scale).to_string(),
+    };
+    html! { td class=(shade(cell.mark, scale)) data-value=(cell.mark) { (link(&text)) } }
+}
+
+fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
+    let cells = page.rows.iter().filter_map(|row| row.cells.get(id));
+    let graded = cells.filter(|cell| !matches!(cell.state, State::Missing | State::Unfinished));
+    let sum: u64 = graded.clone().map(|cell| cell.mark.hundredths()).sum();
+    sum.checked_div(graded.count() as u64)
+        .map(Points::from_hundredths)
+}
+
+/// Drops the decimals that a cell has no room for. Rounds down, so that only full marks look full.
+fn abridge(mark: Points, scale: Scale) -> Points {
+    let step = if scale.maximum() < Points::FULL {
+        10
+    } else {
+        100
+    };
+    Points::from_hundredths(mark.hundredths() / step * step)
+}
+
+/// Returns the CSS class of a mark: one for each fifth of the scale, and one for full marks.
+pub(super) fn shade(mark: Points, scale: Scale) -> String {
+    format!(
+        "h{}",
+        (mark.hundredths() * 5 / scale.maximum().hundredths()).min(5)
+    )
+}

@@ -1,0 +1,164 @@
+//! The sections of the class page.
+
+use std::cmp::Reverse;
+
+use maud::{Markup, html};
+
+use super::checks::{ExerciseStats, Group};
+use super::layout::{self, column, share, text};
+use super::{ClassPage, Ratio, distribution, heat_map, uploads};
+use crate::html::prose;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::scorecard::State;
+
+/// The number of checks or students named where a list must be short.
+const SHOWN: usize = 3;
+
+pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
+    let similarity = html! {
+        p { a href=(similarity) { "Ranked pairs with matching passages" } ". Similarity never changes a mark." }
+    };
+    let sections = [
+        ("attention", "Needs attention", uploads::attention(page)),
+        ("marks", "Marks", distribution::render(page)),
+        ("students", "Students", heat_map::render(page)),
+        ("uploads", "Uploads", uploads::table(page)),
+        ("suspects", "Checks to review", suspects(page)),
+        ("concepts", "Concept mastery", concepts(page)),
+        ("failures", "Common failures", failures(page)),
+        ("similarity", "Similarity", similarity),
+    ];
+    layout::sections(&sections)
+}
+
+fn suspects(page: &ClassPage) -> Markup {
+    let mut suspects = Vec::new();
+    for (id, stats) in &page.exercises {
+        suspects.extend(
+            stats
+                .suspects(&page.rows)
+                .into_iter()
+                .map(|suspect| (id, suspect)),
+        );
+    }
+    suspects.sort_by(|(_, a), (_, b)| b.strong.value().total_cmp(&a.strong.value()));
+    if suspects.is_empty() {
+        return html! { p { "Strong students fail no check unusually often." } };
+    }
+    html! {
+        p.faint {
+            "Students who pass most other checks fail these unusually often. Such a check may be hard, "
+            "or it may demand something that the statement does not say."
+        }
+        div.scroll { table {
+            thead { tr {
+                (column("Check")) (column("Strong students failing")) (column("Others failing")) th { "Examples" }
+            } }
+            tbody { @for (id, suspect) in suspects { tr {
+                td { (id) " " code { (suspect.check.id) } div.faint { (prose(&suspect.check.summary)) } }
+                (ratio(suspect.strong))
+                (ratio(suspect.others))
+                td { (links(page, id, suspect.rows.iter().take(SHOWN))) }
+            } } }
+        } }
+    }
+}
+
+fn concepts(page: &ClassPage) -> Markup {
+    let mut concepts: Vec<_> = page.concepts.iter().collect();
+    concepts.sort_by(|(_, a), (_, b)| a.students.value().total_cmp(&b.students.value()));
+    if concepts.is_empty() {
+        return html! { p { "No graded exercise covers a concept." } };
+    }
+    html! {
+        p.faint { "A student has mastered a concept if all its checks pass in the exercises that they submitted." }
+        input type="search" data-filter="mastery" placeholder="Filter concepts" aria-label="Filter concepts";
+        div.scroll.short { table id="mastery" {
+            thead { tr { (column("Code")) (column("Concept")) (column("Mastered by")) (column("Checks passed")) } }
+            tbody { @for (code, concept) in concepts { tr {
+                td { (code) } td { (prose(&concept.title)) }
+                (ratio(concept.students))
+                (share(concept.checks.value(), ""))
+            } } }
+        } }
+    }
+}
+
+fn failures(page: &ClassPage) -> Markup {
+    html! {
+        p.faint { "Students are grouped when they fail exactly the same checks, which often means the same mistake." }
+        @for (id, stats) in &page.exercises { (exercise_failures(page, id, stats)) }
+    }
+}
+
+fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -> Markup {
+    let (mut shared, single): (Vec<_>, Vec<_>) = stats
+        .groups
+        .iter()
+        .partition(|(_, group)| group.rows.len() > 1);
+    shared.sort_by_key(|(_, group)| Reverse(group.rows.len()));
+    let students: usize = stats.groups.values().map(|group| group.rows.len()).sum();
+    html! {
+        details open[page.exercises.len() <= SHOWN] {
+            summary { (id) " " (text(&stats.title)) " " span.faint { "(" (students) " with failures)" } }
+            @for ((state, failed), group) in shared {
+                details.check {
+                    summary { (group.rows.len()) " students: " (group_title(stats, *state, failed)) }
+                    (members(page, id, group))
+                    @if failed.len() > SHOWN { p { "Not passed: " (check_ids(stats, failed)) } }
+                }
+            }
+            @if !single.is_empty() {
+                p { "In no group: " (links(page, id, single.iter().flat_map(|(_, group)| &group.rows))) }
+            }
+        }
+    }
+}
+
+fn group_title(stats: &ExerciseStats, state: State, failed: &[usize]) -> Markup {
+    html! {
+        @if state == State::BuildFailed { "does not compile" }
+        @else if state == State::Refused { "refused" }
+        @else if failed.len() <= SHOWN { (check_ids(stats, failed)) }
+        @else if failed.len() == stats.checks.len() { "all " (failed.len()) " checks" }
+        @else { (check_ids(stats, &failed[..SHOWN])) " and " (failed.len() - SHOWN) " more" }
+    }
+}
+
+fn members(page: &ClassPage, id: &ExerciseId, group: &Group) -> Markup {
+    html! {
+        @if let Some((row, example)) = &group.example {
+            p { "Example from " (links(page, id, [row])) ":" }
+            pre { (example) }
+        }
+        p.members { (links(page, id, &group.rows)) }
+    }
+}
+
+fn check_ids(stats: &ExerciseStats, positions: &[usize]) -> Markup {
+    html! {
+        @for (at, &position) in positions.iter().enumerate() { @if at > 0 { ", " } code { (stats.checks[position].id) } }
+    }
+}
+
+/// Links to the exercise `id` in the report of each student.
+fn links<'a>(
+    page: &ClassPage,
+    id: &ExerciseId,
+    rows: impl IntoIterator<Item = &'a usize>,
+) -> Markup {
+    html! {
+        @for (at, &row) in rows.into_iter().enumerate() {
+            @let student = &page.rows[row].student;
+            @if at > 0 { " · " }
+            a href={ (student.report) "#" (id) } { (text(&student.name)) }
+        }
+    }
+}
+
+fn ratio(ratio: Ratio) -> Markup {
+    match ratio.total {
+        0 => html! { td data-value="" { "–" } },
+        total => share(ratio.value(), &format!("({} of {total})", ratio.count)),
+    }
+}

@@ -1,0 +1,190 @@
+//! The page of a term: every student's marks and total, for the course staff.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use maud::{Markup, html};
+
+use super::layout::{self, column, text};
+use super::{Attention, ClassPage, Row, Student, distribution, heat_map, uploads};
+use crate::{count, escape};
+use moulinette_model::exact::Exact;
+use moulinette_model::points::{Points, Weight};
+use moulinette_model::rules::CourseRules;
+use moulinette_model::term::{Statement, TermEntry, Work};
+
+/// The data of the page.
+#[derive(Debug)]
+pub struct TermPage<'a> {
+    /// The rules of the term.
+    pub rules: &'a CourseRules,
+    /// The assignments, in the order of each statement's entries.
+    pub assignments: Vec<TermAssignment>,
+    /// The students. Each `report` is the URL of a statement.
+    pub students: Vec<(Student, &'a Statement)>,
+    /// The things that need attention, most urgent first.
+    pub attention: Vec<Attention>,
+}
+
+/// An assignment, as listed on the page.
+#[derive(Debug)]
+pub struct TermAssignment {
+    /// Its name.
+    pub name: String,
+    /// The due date of students who have none of their own.
+    pub due: Option<Timestamp>,
+    /// The path of the class directory.
+    pub class: String,
+    /// The number of the class's state that was read.
+    pub state: u32,
+}
+
+impl TermPage<'_> {
+    /// Renders the page.
+    pub fn render(&self) -> String {
+        let pass_mark = self.rules.scale.threshold(self.rules.pass_mark);
+        let rows = self.students.iter().map(|(student, statement)| Row {
+            student: student.clone(),
+            mark: statement.total,
+            passed: statement.total >= Some(pass_mark),
+            ..Row::default()
+        });
+        let overview = ClassPage {
+            attention: self.attention.clone(),
+            pass_mark,
+            scale: self.rules.scale,
+            rows: rows.collect(),
+            ..ClassPage::default()
+        };
+        let sections = [
+            (
+                "attention",
+                "Needs attention",
+                uploads::attention(&overview),
+            ),
+            ("marks", "Totals", distribution::render(&overview)),
+            ("assignments", "Assignments", self.assignments()),
+            ("students", "Students", self.students(&overview.rows)),
+        ];
+        layout::document("Term results", &layout::sections(&sections))
+    }
+
+    fn assignments(&self) -> Markup {
+        let term = self.rules.term;
+        html! {
+            p.faint {
+                "Marks are out of " (self.rules.scale) ". Each student has "
+                (count(term.free_late_days as usize, "free late day")) ", and "
+                (count(term.drop_lowest as usize, "lowest mark")) " dropped."
+            }
+            div.scroll { table id="assignment-list" {
+                thead { tr {
+                    @for title in ["Assignment", "Due", "Weight", "Mean if submitted", "Missing", "Excused", "Pending", "Dropped", "Class"] {
+                        (column(title))
+                    }
+                } }
+                tbody { @for (at, assignment) in self.assignments.iter().enumerate() { (self.assignment(at, assignment)) } }
+            } }
+        }
+    }
+
+    fn assignment(&self, at: usize, assignment: &TermAssignment) -> Markup {
+        let entries = || {
+            self.students
+                .iter()
+                .map(|(_, statement)| &statement.entries[at])
+        };
+        let number =
+            |select: fn(&TermEntry) -> bool| entries().filter(|entry| select(entry)).count();
+        let submitted = entries().filter(|entry| entry.work != Work::Missing);
+        let marks = Vec::from_iter(
+            submitted.filter_map(|entry| Some((Exact::from(entry.work.mark()?), Weight::ONE))),
+        );
+        let mean = (!marks.is_empty()).then(|| decimal(Exact::mean(marks).round()));
+        let figures = [
+            self.rules
+                .assignment_weight(&assignment.name)
+                .number()
+                .to_string(),
+            mean.unwrap_or_default(),
+            number(|entry| entry.work == Work::Missing).to_string(),
+            number(|entry| matches!(entry.work, Work::Excused(_))).to_string(),
+            number(|entry| entry.work == Work::Pending).to_string(),
+            number(|entry| entry.is_dropped).to_string(),
+        ];
+        html! {
+            tr {
+                th scope="row" { (text(&assignment.name)) }
+                td { @if let Some(due) = assignment.due { (due.to_zoned(self.rules.time_zone.clone()).strftime("%F %R %Z")) } }
+                @for figure in &figures { td.number data-value=(figure) { (figure) } }
+                td { code { (text(&assignment.class)) } " " span.faint { "state " (assignment.state) } }
+            }
+        }
+    }
+
+    fn students(&self, rows: &[Row]) -> Markup {
+        let mut namesakes = BTreeMap::<&str, usize>::new();
+        for row in rows {
+            *namesakes.entry(&row.student.name).or_default() += 1;
+        }
+        html! {
+            p.faint {
+                "Click a heading to sort, or a name to open the statement. "
+                "Key: " s { "dropped" } ", +2 free late days used."
+            }
+            input type="search" data-filter="heat-map" placeholder="Filter students" aria-label="Filter students";
+            div.scroll { table.term id="heat-map" {
+                thead { tr {
+                    (column("Student")) (column("Total")) (column("Letter"))
+                    @for assignment in &self.assignments { (column(&escape::line(&assignment.name))) }
+                    (column("Free days used"))
+                } }
+                tbody { @for (row, (student, statement)) in rows.iter().zip(&self.students) {
+                    tr id={ "student-" (student.id) } data-id=(student.id) {
+                        th scope="row" title={ (escape::line(&student.name)) " (" (student.id) ")" } {
+                            a href=(student.report) { (text(&student.name)) }
+                            @if namesakes[student.name.as_str()] > 1 { " " span.faint { (student.id) } }
+                        }
+                        @if let Some(total) = row.mark {
+                            td.bad[!row.passed] data-value=(total) { (decimal(total)) }
+                            td { (text(self.rules.letter(total))) }
+                        } @else {
+                            td.faint data-value="" title=(escape::line(&student.note)) { "none" }
+                            td {}
+                        }
+                        @for entry in &statement.entries { (self.cell(entry)) }
+                        td data-value=(statement.free_days()) { (statement.free_days()) }
+                    }
+                } }
+            } }
+        }
+    }
+
+    fn cell(&self, entry: &TermEntry) -> Markup {
+        let (shade, shown) = match &entry.work {
+            Work::Marked { mark, .. } => (
+                Some(heat_map::shade(*mark, self.rules.scale)),
+                decimal(*mark),
+            ),
+            Work::Missing => (None, "missing".to_owned()),
+            Work::Excused(_) => (None, "excused".to_owned()),
+            Work::Pending => (None, "pending".to_owned()),
+        };
+        let value = entry
+            .work
+            .mark()
+            .map(|mark| mark.to_string())
+            .unwrap_or_default();
+        html! {
+            td class=[shade] data-value=(value) {
+                @if entry.is_dropped { s { (shown) } }
+                @else { (shown) }
+                @if entry.work.free_days() > 0 { " " sup { "+" (entry.work.free_days()) } }
+            }
+        }
+    }
+}
+
+fn decimal(mark: Points) -> String {
+    format!("{:.2}", mark.number())
+}

@@ -1,0 +1,93 @@
+//! The sections about the uploads: what needs attention, and each student's attempts.
+
+use std::collections::BTreeMap;
+
+use maud::{Markup, html};
+
+use super::layout::{column, text};
+use super::{ClassPage, Row};
+use crate::html::prose;
+
+/// A longer list of students is folded.
+const MAX_NAMES: usize = 8;
+
+pub(super) fn attention(page: &ClassPage) -> Markup {
+    if page.attention.is_empty() {
+        return html! { p { "Nothing needs attention." } };
+    }
+    let rows: BTreeMap<&str, &Row> = page
+        .rows
+        .iter()
+        .map(|row| (row.student.id.as_str(), row))
+        .collect();
+    let names = |ids: &[String]| {
+        html! {
+            @for (at, row) in ids.iter().filter_map(|id| rows.get(id.as_str())).enumerate() {
+                @if at > 0 { ", " }
+                a href={ "#student-" (row.student.id) } { (text(&row.student.name)) }
+            }
+        }
+    };
+    html! {
+        div.scroll.whole { table id="attention-list" {
+            thead { tr { (column("Kind")) (column("Students")) th { "Details" } } }
+            tbody { @for item in &page.attention { tr {
+                td.warning { (item.kind) }
+                td {
+                    @if item.students.is_empty() { span.faint { "The class" } }
+                    @else if item.students.len() <= MAX_NAMES { (names(&item.students)) }
+                    @else { details { summary { (item.students.len()) " students" } (names(&item.students)) } }
+                }
+                td { (prose(&item.text)) }
+            } } }
+        } }
+    }
+}
+
+pub(super) fn table(page: &ClassPage) -> Markup {
+    html! {
+        p.faint { "Each attempt links to its sources as they were graded. The one that counts is in bold." }
+        input type="search" data-filter="upload-list" placeholder="Filter uploads" aria-label="Filter uploads";
+        div.scroll { table id="upload-list" {
+            thead { tr {
+                (column("Student")) (column("ID")) (column("Team")) (column("Attempts")) (column("Days late"))
+                (column("Adjustments"))
+            } }
+            tbody { @for row in &page.rows { (line(row)) } }
+        } }
+    }
+}
+
+fn line(row: &Row) -> Markup {
+    let student = &row.student;
+    let days = Some(student.days_late)
+        .filter(|days| *days > 0)
+        .map(|days| days.to_string());
+    html! {
+        tr id={ "student-" (student.id) } {
+            th scope="row" {
+                @if row.has_report { a href=(student.report) { (text(&student.name)) } } @else { (text(&student.name)) }
+            }
+            td { (student.id) }
+            td { (text(&student.team)) }
+            td data-value=(student.attempts.len()) {
+                @for (number, attempt) in (1..).zip(&student.attempts) {
+                    div.counted[student.counted == Some(number)] {
+                        (number) ". " a href=(attempt.sources) { (text(&attempt.upload)) } " "
+                        span.faint { (attempt.time) }
+                    }
+                }
+            }
+            td.bad data-value=(student.days_late) { (days.unwrap_or_default()) }
+            td data-value=(row.adjustments.len()) {
+                @for adjustment in &row.adjustments {
+                    div {
+                        @if let Some(id) = &adjustment.exercise { (id) ": " }
+                        (adjustment.before.number()) " → " (adjustment.after.number()) " "
+                        span.faint { (text(&adjustment.reason)) }
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,284 @@
+//! Groups the failed checks of an exercise by cause, and orders the groups.
+
+use std::cmp::Reverse;
+
+use moulinette_model::ids::CheckKind;
+use moulinette_model::locale::tr;
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, State};
+use moulinette_model::verdict::{Resource, Verdict};
+
+use super::escape;
+
+/// The labels with which a judge begins the lines of a violation, and their messages.
+const LABELS: [(&str, &str); 4] = [
+    ("rule:", "label-rule"),
+    ("call:", "label-call"),
+    ("expected:", "label-expected"),
+    ("actual:", "label-actual"),
+];
+
+/// Checks that did not pass for the same reason.
+pub struct Failure<'c> {
+    /// The checks in scorecard order; never empty.
+    pub checks: Vec<&'c CheckScore>,
+}
+
+/// A requirement and its failures.
+pub struct Section<'c> {
+    /// `None` for checks that name no requirement.
+    pub requirement: Option<&'c RequirementScore>,
+    /// The failures whose first check tests this requirement.
+    pub failures: Vec<Failure<'c>>,
+}
+
+fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
+    let mut failures: Vec<Failure<'_>> = Vec::new();
+    if exercise.state != State::Graded {
+        return failures;
+    }
+    for check in exercise
+        .checks
+        .iter()
+        .filter(|check| check.verdict != Verdict::Passed)
+    {
+        match failures
+            .iter_mut()
+            .find(|failure| same_cause(failure.first(), check))
+        {
+            Some(failure) => failure.checks.push(check),
+            None => failures.push(Failure {
+                checks: vec![check],
+            }),
+        }
+    }
+    failures
+}
+
+/// Returns the failures in the order in which to fix them: those that cap the mark first, then
+/// those that affect the most checks, then those with the shortest counterexample. Budgets, which
+/// need correct results, and inconclusive checks come last.
+pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
+    let mut failures = group(exercise);
+    failures.sort_by_key(|failure| {
+        let check = failure.first();
+        // Among counterexamples with equally many steps, the shorter text has fewer calls.
+        let length = check
+            .counterexample
+            .as_ref()
+            .map_or((usize::MAX, 0), |example| {
+                (
+                    example.steps.len(),
+                    example.steps.iter().map(|step| step.call.len()).sum(),
+                )
+            });
+        (
+            failure.is_inconclusive(),
+            check.verdict == Verdict::NotRun,
+            check.id.kind() == CheckKind::Budget,
+            exercise.cap.is_some() && !failure.is_critical(),
+            Reverse(failure.checks.len()),
+            length,
+        )
+    });
+    failures
+}
+
+/// Returns the failures by requirement, in the order of the statement.
+pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
+    let mut failures = group(exercise);
+    let requirements = exercise.requirements.iter().map(Some).chain([None]);
+    requirements
+        .map(|requirement| Section {
+            requirement,
+            failures: failures
+                .extract_if(.., |failure| failure.requirement(exercise) == requirement)
+                .collect(),
+        })
+        .filter(|section| !section.failures.is_empty())
+        .collect()
+}
+
+fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
+    if left.verdict != right.verdict || left.resource != right.resource {
+        return false;
+    }
+    if is_todo(left) && is_todo(right) {
+        return true;
+    }
+    if let (Some(first), Some(second)) = (location(left), location(right)) {
+        return first == second;
+    }
+    if let (Some(first), Some(second)) = (panic_message(left), panic_message(right)) {
+        return first == second;
+    }
+    let same_reason = !reason(left).is_empty() && reason(left) == reason(right);
+    same_reason
+        && match (&left.counterexample, &right.counterexample) {
+            _ if left.verdict != Verdict::Failed => true,
+            (Some(left), Some(right)) => left.steps == right.steps,
+            (None, None) => left.requirements.first() == right.requirements.first(),
+            _ => false,
+        }
+}
+
+fn reason(check: &CheckScore) -> &str {
+    check
+        .counterexample
+        .as_ref()
+        .map_or(&check.detail, |example| &example.violation)
+}
+
+/// Returns the escaped lines of a failure message, with translated labels.
+pub fn reason_lines(reason: &str) -> Vec<String> {
+    // A judge escapes the line breaks of an `assert_eq!` in the submission.
+    let mut text = reason
+        .replace("\\n  left: ", "\n  left: ")
+        .replace("\\n right: ", "\n right: ");
+    // After the last value, the location would look like a part of it.
+    if let Some((heading, rest)) = text.split_once("\n  left: ")
+        && let Some((values, location)) = rest.rsplit_once(" (")
+        && location.contains(".rs:")
+    {
+        text = format!("{heading} ({location}\n  left: {values}");
+    }
+    let translate = |line: String| {
+        let translated = LABELS.iter().find_map(|(label, message)| {
+            let rest = line.strip_prefix(label)?.trim_start();
+            Some(format!("{:9} {rest}", tr!(message)))
+        });
+        translated.unwrap_or(line)
+    };
+    escape::lines(&text).map(translate).collect()
+}
+
+fn is_todo(check: &CheckScore) -> bool {
+    reason(check).contains("not yet implemented")
+}
+
+/// Returns the file and line of a panic in the submission, from `message (src/lib.rs:7)`.
+fn location(check: &CheckScore) -> Option<(&str, u32)> {
+    let (_, location) = reason(check).strip_suffix(')')?.rsplit_once(" (")?;
+    let (file, line) = location.split_once(':')?;
+    file.starts_with("src/")
+        .then_some((file, line.parse().ok()?))
+}
+
+/// Returns the message of a panic in the submission, which public and hidden checks word
+/// differently.
+fn panic_message(check: &CheckScore) -> Option<&str> {
+    match location(check) {
+        Some(_) => Some(
+            reason(check)
+                .rsplit_once(" (")?
+                .0
+                .trim_start_matches("panicked: "),
+        ),
+        None => reason(check).strip_prefix("panicked: "),
+    }
+}
+
+impl<'c> Failure<'c> {
+    /// Returns the check that represents the group.
+    pub fn first(&self) -> &'c CheckScore {
+        self.checks[0]
+    }
+
+    /// Returns the first requirement of the representative check.
+    pub fn requirement(&self, exercise: &'c ExerciseScore) -> Option<&'c RequirementScore> {
+        let id = self.first().requirements.first()?;
+        exercise
+            .requirements
+            .iter()
+            .find(|requirement| requirement.id == *id)
+    }
+
+    /// Returns the failure message, which may span several lines.
+    pub fn reason(&self) -> &'c str {
+        reason(self.first())
+    }
+
+    /// Returns the escaped lines of the failure message, with its labels in the current language.
+    pub fn reason_lines(&self) -> Vec<String> {
+        reason_lines(self.labelled().as_deref().unwrap_or(self.reason()))
+    }
+
+    /// Returns whether [`Self::reason_lines`] names the rule, the call and both outcomes.
+    pub fn is_labelled(&self) -> bool {
+        self.labelled().is_some()
+    }
+
+    /// Completes a judge's message with the rule and, for a panic, crash or hang, with the call.
+    fn labelled(&self) -> Option<String> {
+        let (check, reason) = (self.first(), self.reason());
+        let message = if reason.contains("\nexpected: ") {
+            reason.to_owned()
+        } else {
+            let example = check.counterexample.as_ref().filter(|_| !self.is_todo())?;
+            let step = example.steps.iter().rfind(|step| !step.actual.is_empty())?;
+            let expected = step.expected.as_deref().filter(|value| !value.is_empty());
+            format!(
+                "call: {}\nexpected: {}\nactual: {reason}",
+                step.call,
+                expected.unwrap_or("the call returns")
+            )
+        };
+        if message.starts_with("rule:") || check.summary.is_empty() {
+            return Some(message);
+        }
+        Some(format!("rule: {}\n{message}", check.summary))
+    }
+
+    /// Returns the file and line at which the submission panicked, if known.
+    pub fn location(&self) -> Option<(&'c str, u32)> {
+        self.checks.iter().find_map(|check| location(check))
+    }
+
+    /// Returns whether the checks ran into a `todo!()`.
+    pub fn is_todo(&self) -> bool {
+        is_todo(self.first())
+    }
+
+    /// Returns whether one of the checks is critical.
+    pub fn is_critical(&self) -> bool {
+        self.checks.iter().any(|check| check.critical)
+    }
+
+    /// Returns whether the checks were inconclusive.
+    pub fn is_inconclusive(&self) -> bool {
+        self.first().verdict == Verdict::Inconclusive
+    }
+
+    /// Returns a heading such as `spec/test_merge and 2 more failed`.
+    pub fn title(&self) -> String {
+        let checks = match self.checks.len() - 1 {
+            0 => self.first().id.to_string(),
+            others => tr!("and-more", names = self.first().id, count = others),
+        };
+        let title = tr!("failure-title", checks = checks, outcome = self.outcome());
+        if self.first().critical {
+            tr!("critical", text = title)
+        } else {
+            title
+        }
+    }
+
+    /// Returns the verdict as a phrase that can follow the names of the checks.
+    pub fn outcome(&self) -> String {
+        let check = self.first();
+        match (check.verdict, check.resource) {
+            (Verdict::Passed, _) => tr!("outcome-passed"),
+            (Verdict::Failed, _) if self.is_todo() => tr!("outcome-todo"),
+            (Verdict::Failed, _) => tr!("outcome-failed"),
+            (Verdict::TimedOut, _) => tr!("outcome-timed-out"),
+            (Verdict::Crashed, _) => tr!("outcome-crashed"),
+            (Verdict::Exhausted, Some(Resource::Memory)) => tr!("outcome-memory"),
+            (Verdict::Exhausted, Some(Resource::Output)) => tr!("outcome-output"),
+            (Verdict::Exhausted, Some(Resource::Processes)) => tr!("outcome-threads"),
+            (Verdict::Exhausted, Some(Resource::Disk)) => tr!("outcome-disk"),
+            (Verdict::Exhausted, None) => tr!("outcome-resource"),
+            (Verdict::NotCompiled, _) => tr!("outcome-not-compiled"),
+            (Verdict::NotRun, _) => tr!("outcome-not-run"),
+            (Verdict::Inconclusive, _) => tr!("outcome-inconclusive"),
+        }
+    }
+}

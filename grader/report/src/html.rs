@@ -1,0 +1,225 @@
+//! A self-contained HTML page: a summary, then the failures in the order in which to fix them.
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+use sha2::{Digest, Sha256};
+
+use moulinette_model::diagram::Diagram;
+use moulinette_model::gate::GateOutcome;
+use moulinette_model::locale::{self, tr};
+use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+
+use super::failures::{self, Failure};
+use super::{Heading, escape, gates, overall, view};
+
+mod failure;
+mod lanes;
+mod plot;
+mod rows;
+mod space_time;
+mod timeline;
+
+#[cfg(test)]
+mod tests;
+
+const STYLE: &str = concat!(include_str!("page.css"), include_str!("html/report.css"));
+const SCRIPT: &str = include_str!("html/report.js");
+/// The space-time diagrams of a page share this many rows, which bounds its size.
+const PAGE_ROWS: usize = 1200;
+/// The rows that a diagram may have however many others there are.
+const MIN_ROWS: usize = 20;
+
+/// A submitted exercise with its failures, by priority.
+type Section<'c> = (&'c ExerciseScore, Vec<Failure<'c>>);
+
+/// Renders the scorecard as an HTML document.
+pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
+    let headline = escape::line(&overall::headline(card));
+    let sections: Vec<Section<'_>> = view::submitted(card)
+        .map(|exercise| (exercise, failures::by_priority(exercise)))
+        .collect();
+    let max_rows = max_rows(&sections);
+    // Browsers run no script but ours, even if some text were not escaped.
+    let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
+    let policy =
+        format!("default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-{hash}'");
+    let page = html! {
+        (DOCTYPE)
+        html lang=(locale::current().code()) {
+            head {
+                meta charset="utf-8";
+                meta http-equiv="Content-Security-Policy" content=(policy);
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { (headline) }
+                style { (PreEscaped(STYLE)) }
+            }
+            body {
+                h1 { (headline) }
+                @if let Some(heading) = heading { (subject(heading)) }
+                @for (outcome, line) in gates::lines(card) { p.(gate_class(outcome)) { (prose(&line)) } }
+                @for notice in overall::notices(card) { p.warning { (prose(&notice)) } }
+                (overview(card, &sections))
+                @for section in &sections { (details(card, section, max_rows)) }
+                (concepts(card))
+                (lanes::definitions())
+                script { (PreEscaped(SCRIPT)) }
+            }
+        }
+    };
+    page.into_string() + "\n"
+}
+
+fn subject(heading: &Heading) -> Markup {
+    let facts = [
+        (
+            tr!("html-students", count = heading.students.len()),
+            heading.students.join(", "),
+        ),
+        (tr!("html-assignment"), heading.assignment.clone()),
+        (tr!("html-upload"), heading.upload.clone()),
+        (
+            tr!("html-submitted"),
+            heading
+                .submitted_at
+                .clone()
+                .unwrap_or_else(|| tr!("html-time-unknown")),
+        ),
+    ];
+    html! { dl.reason { @for (term, value) in facts { dt { (term) } dd { (escape::line(&value)) } } } }
+}
+
+/// Returns the largest limit on the rows of one diagram with which all fit in [`PAGE_ROWS`].
+fn max_rows(sections: &[Section<'_>]) -> usize {
+    let failures = sections.iter().flat_map(|(_, failures)| failures);
+    let lengths: Vec<usize> = failures
+        .filter_map(
+            |failure| match failure.first().counterexample.as_ref()?.diagram.as_ref()? {
+                Diagram::SpaceTime(diagram) => Some(rows::Run::new(diagram, PAGE_ROWS).rows.len()),
+                Diagram::History(_) => None,
+            },
+        )
+        .collect();
+    let fits = |limit: &usize| {
+        lengths
+            .iter()
+            .map(|length| length.min(limit))
+            .sum::<usize>()
+            <= PAGE_ROWS
+    };
+    (MIN_ROWS..=PAGE_ROWS).rev().find(fits).unwrap_or(MIN_ROWS)
+}
+
+fn gate_class(outcome: GateOutcome) -> &'static str {
+    match outcome {
+        GateOutcome::Met => "faint",
+        GateOutcome::Failed => "bad",
+        GateOutcome::NotApplicable | GateOutcome::Undecided => "warning",
+    }
+}
+
+fn mark_class(card: &Scorecard, exercise: &ExerciseScore) -> &'static str {
+    if !exercise.provisional && card.scale.mark(&exercise.exact) < card.pass_mark {
+        "bad"
+    } else if exercise.provisional || exercise.failed_critical() {
+        "warning"
+    } else {
+        "good"
+    }
+}
+
+fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
+    html! {
+        table.overview {
+            tr {
+                th { (tr!("column-exercise")) }
+                th.number { (tr!("column-mark")) }
+                th { (tr!("column-checks")) }
+                th { (tr!("html-fix-first")) }
+            }
+            @for (exercise, failures) in sections {
+                tr {
+                    td { a href={ "#" (exercise.id) } { (view::name(exercise)) } }
+                    td.number.(mark_class(card, exercise)) {
+                        (view::mark(card, exercise))
+                        @if exercise.cap.is_some() && !exercise.is_cap_undecided() { " " (tr!("is-capped")) }
+                        @if exercise.provisional { " " (tr!("provisional")) }
+                        div.meter style=(format!("--mark:{:.0}%", exercise.percentage.number())) {}
+                    }
+                    td { (prose(&view::state(exercise))) }
+                    td { (first_fix(exercise, failures)) }
+                }
+            }
+        }
+        @for line in overall::missing(card).iter().chain(&overall::trust(card)) { p.faint { (line) } }
+    }
+}
+
+fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
+    let mut findings = exercise.findings.iter();
+    html! {
+        @if let Some(error) = exercise.errors.first() {
+            (prose(&error.message))
+        } @else if let Some(first) = failures.first() {
+            a href={ "#" (failure::anchor(exercise, first)) } { (escape::line(&first.title())) }
+            @if !first.is_todo() { div.faint { (prose(&first.first().summary)) } }
+        } @else if let Some(finding) = findings.find(|finding| view::costs_points(exercise, finding)) {
+            (prose(&view::finding(finding)))
+        }
+    }
+}
+
+fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize) -> Markup {
+    let findings: Vec<String> = view::findings(exercise)
+        .into_iter()
+        .map(view::finding)
+        .collect();
+    html! {
+        details.exercise id=(exercise.id) open[view::has_details(exercise)] {
+            summary { h2 { (prose(&view::exercise_headline(card, exercise))) } }
+            (list(&view::lost_points(exercise)))
+            @for error in &exercise.errors { pre { (view::compile_error(error).join("\n")) } }
+            @for (at, failure) in failures.iter().enumerate() {
+                details.failure id=(failure::anchor(exercise, failure)) open[at == 0] {
+                    (failure::render(card, exercise, failure, max_rows))
+                }
+            }
+            (list(&findings))
+        }
+    }
+}
+
+fn list(lines: &[String]) -> Markup {
+    html! { @if !lines.is_empty() { ul { @for line in lines { li { (prose(line)) } } } } }
+}
+
+fn concepts(card: &Scorecard) -> Markup {
+    let weak = view::weak_concepts(card);
+    html! {
+        @if !weak.is_empty() {
+            h2 { (tr!("concepts-to-review")) }
+            table {
+                tr { th { (tr!("column-concept")) } th { (tr!("column-checks")) } }
+                @for (name, concept) in &weak {
+                    tr {
+                        td { (escape::line(name)) }
+                        td.number { (tr!("part-of", part = concept.passed, total = concept.total)) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Renders text in which paired backticks mark code.
+pub(super) fn prose(text: &str) -> Markup {
+    let text = escape::line(text);
+    let parts: Vec<&str> = text.split('`').collect();
+    let is_paired = parts.len() % 2 == 1;
+    html! {
+        @if is_paired {
+            @for (at, part) in parts.iter().enumerate() {
+                @if at % 2 == 1 { code { (part) } } @else { (part) }
+            }
+        } @else { (text) }
+    }
+}

@@ -1,0 +1,231 @@
+//! Draws the lines and arrows of a space-time diagram as SVG.
+//!
+//! Horizontal positions are percentages, so the picture fits any width without scaling its text.
+
+use std::collections::BTreeSet;
+
+use maud::{Markup, html};
+
+use super::rows::{Message, Row, Run};
+use crate::escape;
+use moulinette_model::diagram::Event;
+use moulinette_model::locale::tr;
+
+/// The height of a row in pixels, as in `report.css`.
+const ROW_HEIGHT: usize = 40;
+/// The letters of a partition repeat after this many pixels, so that some are always in view.
+const LETTER_INTERVAL: usize = 8 * ROW_HEIGHT;
+/// The number of arrow colours in `report.css`.
+const COLORS: usize = 6;
+/// Longer labels are truncated. The list of events has them in full.
+const MAX_LABEL_CHARS: usize = 18;
+/// A lost message ends this many lanes before its receiver.
+const LOST_GAP: f64 = 0.3;
+/// The share of the way that is drawn for a message that is still in flight.
+const IN_FLIGHT_AT: f64 = 0.3;
+
+/// Returns the arrowheads that all diagrams of a page share.
+pub fn definitions() -> Markup {
+    html! {
+        svg.definitions aria-hidden="true" {
+            @for color in 0..COLORS {
+                marker id={ "head" (color) } class={ "c" (color) } markerUnits="userSpaceOnUse"
+                    markerWidth="10" markerHeight="8" refX="14" refY="4" orient="auto" {
+                    path d="M0 0L10 4L0 8z" {}
+                }
+            }
+        }
+    }
+}
+
+/// Draws `run` with one group per row.
+pub fn render(run: &Run<'_>) -> Markup {
+    let mut lanes = Lanes {
+        run,
+        kinds: Vec::new(),
+    };
+    for message in run.messages.values() {
+        let kind = split_kind(message.label).0;
+        if !lanes.kinds.contains(&kind) {
+            lanes.kinds.push(kind);
+        }
+    }
+    html! {
+        svg.lanes height=(run.rows.len() * ROW_HEIGHT) aria-hidden="true" {
+            (lanes.partitions())
+            @for node in 0..run.nodes.len() { (lanes.node_line(node)) }
+            // Earlier rows are on top, so that arrows do not cover the labels that they pass.
+            @for (at, row) in run.rows.iter().enumerate().rev() { g { (lanes.row(at, row)) } }
+        }
+    }
+}
+
+struct Lanes<'r> {
+    run: &'r Run<'r>,
+    /// The first words of the message labels. Each has a colour.
+    kinds: Vec<&'r str>,
+}
+
+impl Lanes<'_> {
+    fn x(&self, node: usize) -> String {
+        self.between(node, node, 0.0)
+    }
+
+    fn between(&self, from: usize, to: usize, share: f64) -> String {
+        let lane = from as f64 + (to as f64 - from as f64) * share;
+        format!(
+            "{:.1}%",
+            (lane + 0.5) * 100.0 / self.run.nodes.len().max(1) as f64
+        )
+    }
+
+    fn color(&self, message: &Message<'_>) -> usize {
+        let kind = split_kind(message.label).0;
+        self.kinds
+            .iter()
+            .take_while(|known| **known != kind)
+            .count()
+            % COLORS
+    }
+
+    /// Returns the first row, the top and the bottom of each stretch of rows that are `alike`.
+    fn stretches(
+        &self,
+        alike: impl Fn(&Row<'_>, &Row<'_>) -> bool,
+    ) -> Vec<(&Row<'_>, usize, usize)> {
+        let mut end = 0;
+        let stretches = self.run.rows.chunk_by(|a, b| alike(a, b)).map(|rows| {
+            let top = if end == 0 { 0 } else { y(end) };
+            end += rows.len();
+            (&rows[0], top, y(end).min(self.run.rows.len() * ROW_HEIGHT))
+        });
+        stretches.collect()
+    }
+
+    fn node_line(&self, node: usize) -> Markup {
+        let is_down = |row: &Row<'_>| row.after.crashed.contains(&node);
+        html! {
+            @for (row, top, bottom) in self.stretches(|a, b| is_down(a) == is_down(b)) {
+                line.node.down[is_down(row)] x1=(self.x(node)) y1=(top) x2=(self.x(node)) y2=(bottom) {}
+            }
+        }
+    }
+
+    /// Shades each partition, and marks the nodes with the letters of their groups. Walls separate
+    /// the groups unless they interleave, since messages would then cross the walls.
+    fn partitions(&self) -> Markup {
+        let mut stretches = self.stretches(|a, b| a.after.groups == b.after.groups);
+        stretches.retain(|(row, ..)| !row.after.groups.is_empty());
+        html! {
+            @for (row, top, bottom) in stretches {
+                rect.partition y=(top) width="100%" height=(bottom - top) {}
+                @let groups: Vec<usize> = (0..self.run.nodes.len()).map(|node| row.after.group(node)).collect();
+                @let has_walls = groups.chunk_by(usize::eq).count() == BTreeSet::from_iter(&groups).len();
+                @for (node, &group) in groups.iter().enumerate() {
+                    @for y in (top..bottom).step_by(LETTER_INTERVAL) {
+                        text.group x=(self.x(node)) dx="6" y=(y + 28) { (('A'..='Z').nth(group).unwrap_or('?')) }
+                    }
+                    @if has_walls && node > 0 && groups[node - 1] != group {
+                        @let x = self.between(node - 1, node, 0.5);
+                        line.wall x1=(x) y1=(top) x2=(x) y2=(bottom) {}
+                    }
+                }
+            }
+        }
+    }
+
+    fn row(&self, at: usize, row: &Row<'_>) -> Markup {
+        let sent = row.sent.iter().map(|id| &self.run.messages[id]);
+        html! {
+            @for message in sent.filter(|message| message.in_flight) {
+                line class={ "pending c" (self.color(message)) } x1=(self.x(message.from)) y1=(y(at))
+                    x2=(self.between(message.from, message.to, IN_FLIGHT_AT)) y2=(y(at) + 16) {}
+            }
+            @match row.event {
+                Some(Event::Deliver { id }) => (self.arrow(at, &self.run.messages[id])),
+                Some(Event::Lose { id }) => (self.lost(at, &self.run.messages[id])),
+                Some(Event::Local { node, label }) => (self.label(at, *node, *node, "local", label)),
+                Some(Event::Crash { node }) => (self.label(at, *node, *node, "bad", &tr!("diagram-crashed"))),
+                Some(Event::Restart { node }) => (self.label(at, *node, *node, "good", &tr!("diagram-restarted"))),
+                Some(Event::Note { .. }) => line.note x2="100%" y1=(y(at)) y2=(y(at)) {},
+                _ => {},
+            }
+            @match (row.node, row.event) {
+                (Some(node), Some(Event::Crash { .. })) => rect.crash x=(self.x(node)) y=(y(at)) width="12" height="12" {},
+                (Some(node), _) => circle cx=(self.x(node)) cy=(y(at)) r="4" {},
+                // A step without events is drawn at the nodes whose state it changed.
+                (None, None) if at > 0 => {
+                    @for (node, state) in &row.after.states {
+                        @if self.run.rows[at - 1].after.states.get(node) != Some(state) {
+                            circle cx=(self.x(*node)) cy=(y(at)) r="4" {}
+                        }
+                    }
+                },
+                _ => {},
+            }
+            @for (node, badge) in &row.badges {
+                text.badge x=(self.x(*node)) y=(y(at) + 19) { (escape::line(badge)) }
+            }
+        }
+    }
+
+    fn arrow(&self, at: usize, message: &Message<'_>) -> Markup {
+        let (color, top) = (format!("c{}", self.color(message)), departure(at, message));
+        html! {
+            @if message.from == message.to {
+                // Paths cannot use percentages, but a nested picture can.
+                svg x=(self.x(message.to)) {
+                    path class={ "arrow " (color) } d=(format!("M0 {top}C-44 {top} -44 {0} 0 {0}", y(at))) {}
+                }
+            } @else {
+                line class={ "arrow " (color) } x1=(self.x(message.from)) y1=(top) x2=(self.x(message.to)) y2=(y(at)) {}
+            }
+            (self.label(at, message.from, message.to, &color, message.label))
+        }
+    }
+
+    fn lost(&self, at: usize, message: &Message<'_>) -> Markup {
+        let share = 1.0 - LOST_GAP / message.from.abs_diff(message.to).max(1) as f64;
+        let (color, x) = (
+            self.color(message),
+            self.between(message.from, message.to, share),
+        );
+        html! {
+            line class={ "lost c" (color) } x1=(self.x(message.from)) y1=(departure(at, message)) x2=(x) y2=(y(at)) {}
+            text.cross x=(x) y=(y(at) + 7) { "×" }
+            text class={ "middle c" (color) } x=(x) y=(y(at) + 19) { (caption(split_kind(message.label).0)) }
+        }
+    }
+
+    /// Labels an event at `node`, opposite the arrow that comes `from` a node. Narrow screens move
+    /// an `outer` label inwards.
+    fn label(&self, at: usize, from: usize, node: usize, class: &str, text: &str) -> Markup {
+        let side = if from > node || node == 0 {
+            "left"
+        } else {
+            "right"
+        };
+        let is_outer = node == 0 || node >= self.run.nodes.len().saturating_sub(1);
+        html! { text.(class).(side).outer[is_outer] x=(self.x(node)) y=(y(at)) { (caption(text)) } }
+    }
+}
+
+fn y(row: usize) -> usize {
+    row * ROW_HEIGHT + ROW_HEIGHT / 2 - 2
+}
+
+/// Returns the height at which a message that ends in row `at` starts. Arrows always slope down.
+fn departure(at: usize, message: &Message<'_>) -> usize {
+    y(message.row).min(y(at) - 12)
+}
+
+/// Returns a label whose details narrow screens can hide.
+fn caption(label: &str) -> Markup {
+    let label = escape::truncate(&escape::line(label), MAX_LABEL_CHARS);
+    let (kind, details) = split_kind(&label);
+    html! { (kind) @if !details.is_empty() { tspan { (details) } } }
+}
+
+fn split_kind(label: &str) -> (&str, &str) {
+    label.split_at(label.find([' ', '(', '{', ':', ',']).unwrap_or(label.len()))
+}

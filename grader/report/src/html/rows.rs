@@ -1,0 +1,208 @@
+//! Arranges the events of a run in the rows of a space-time diagram.
+//!
+//! A row holds one event, together with the messages that its node sends in response and the state
+//! changes that follow. Scorecards can be edited, so no index in an event is trusted.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use moulinette_model::diagram::{Event, SpaceTime, Step};
+
+/// States up to this many characters are drawn in full on the node's line.
+const MAX_BADGE_CHARS: usize = 14;
+
+/// A message and the row in which it was sent.
+pub struct Message<'d> {
+    pub row: usize,
+    pub from: usize,
+    pub to: usize,
+    pub label: &'d str,
+    /// Whether it is neither delivered nor lost by the end of the run.
+    pub in_flight: bool,
+}
+
+/// One moment of a run.
+#[derive(Default)]
+pub struct Row<'d> {
+    /// The step that begins in this row, if any.
+    pub step: Option<&'d Step>,
+    /// Whether the row belongs to the violating step.
+    pub violates: bool,
+    pub event: Option<&'d Event>,
+    /// The node at which the event happens.
+    pub node: Option<usize>,
+    /// The IDs of the messages sent.
+    pub sent: Vec<u32>,
+    /// The short form of each state whose short form changed.
+    pub badges: BTreeMap<usize, &'d str>,
+    pub after: Snapshot<'d>,
+}
+
+/// The nodes and the network at one moment.
+#[derive(Clone, Default)]
+pub struct Snapshot<'d> {
+    pub states: BTreeMap<usize, &'d str>,
+    pub crashed: BTreeSet<usize>,
+    /// The groups of the partition; empty if there is none.
+    pub groups: &'d [Vec<usize>],
+}
+
+impl Snapshot<'_> {
+    /// Returns the index of the group that contains `node`.
+    pub fn group(&self, node: usize) -> usize {
+        self.groups
+            .iter()
+            .take_while(|group| !group.contains(&node))
+            .count()
+    }
+}
+
+/// A run in rows. The first row has no event and stands for everything before the others.
+pub struct Run<'d> {
+    pub nodes: &'d [String],
+    pub rows: Vec<Row<'d>>,
+    pub messages: BTreeMap<u32, Message<'d>>,
+    /// Whether the first row stands for omitted events.
+    pub truncated: bool,
+}
+
+impl<'d> Run<'d> {
+    /// Arranges `diagram` and keeps its last `max_rows` rows.
+    pub fn new(diagram: &'d SpaceTime, max_rows: usize) -> Self {
+        let mut run = Self {
+            nodes: &diagram.nodes,
+            rows: vec![Row::default()],
+            messages: BTreeMap::new(),
+            truncated: diagram.truncated,
+        };
+        diagram.earlier.iter().for_each(|event| run.add(event));
+        let start = run.rows.len() - 1;
+        for (at, step) in diagram.steps.iter().enumerate() {
+            run.push_row();
+            run.last().step = Some(step);
+            run.last().violates = at + 1 == diagram.steps.len();
+            step.events.iter().for_each(|event| run.add(event));
+        }
+        let first = (run.rows.len() - 1).saturating_sub(max_rows).max(start);
+        run.truncated |= first > start;
+        run.start_at(first);
+        run
+    }
+
+    /// Returns the name of a node.
+    pub fn name(&self, node: usize) -> &'d str {
+        self.nodes.get(node).map_or("?", String::as_str)
+    }
+
+    fn last(&mut self) -> &mut Row<'d> {
+        self.rows.last_mut().expect("a run has a first row")
+    }
+
+    fn push_row(&mut self) {
+        let (violates, after) = (self.last().violates, self.last().after.clone());
+        self.rows.push(Row {
+            violates,
+            after,
+            ..Row::default()
+        });
+    }
+
+    /// Puts `event` into the last row if that is free, and otherwise into a new one.
+    fn place(&mut self, event: &'d Event, node: Option<usize>) -> &mut Snapshot<'d> {
+        if self.last().event.is_some() {
+            self.push_row();
+        }
+        let row = self.last();
+        (row.event, row.node) = (Some(event), node);
+        &mut row.after
+    }
+
+    fn add(&mut self, event: &'d Event) {
+        match *event {
+            Event::Send {
+                id,
+                from,
+                to,
+                ref label,
+            } => {
+                if self.last().node != Some(from) {
+                    self.place(event, Some(from));
+                }
+                self.last().sent.push(id);
+                let row = self.rows.len() - 1;
+                self.messages.insert(
+                    id,
+                    Message {
+                        row,
+                        from,
+                        to,
+                        label,
+                        in_flight: true,
+                    },
+                );
+            }
+            Event::Deliver { id } | Event::Lose { id } => {
+                let Some(message) = self.messages.get_mut(&id) else {
+                    return;
+                };
+                message.in_flight = false;
+                let node = matches!(event, Event::Deliver { .. }).then_some(message.to);
+                // A message without delay takes only one row.
+                let row = self.last();
+                if matches!(row.event, Some(Event::Send { .. })) && row.sent == [id] {
+                    row.event = None;
+                    row.sent.clear();
+                }
+                self.place(event, node);
+            }
+            Event::State { node, ref text } => {
+                let row = self.last();
+                let before = row.after.states.insert(node, text);
+                if before.map_or(row.node == Some(node), |before| {
+                    badge(before) != badge(text)
+                }) {
+                    row.badges.extend(badge(text).map(|badge| (node, badge)));
+                }
+            }
+            Event::Local { node, .. } => _ = self.place(event, Some(node)),
+            Event::Crash { node } => _ = self.place(event, Some(node)).crashed.insert(node),
+            Event::Restart { node } => _ = self.place(event, Some(node)).crashed.remove(&node),
+            Event::Partition { ref groups } => self.place(event, None).groups = groups,
+            Event::Heal => self.place(event, None).groups = &[],
+            Event::Note { .. } => _ = self.place(event, None),
+        }
+    }
+
+    /// Merges the rows up to and including `first` into one.
+    fn start_at(&mut self, first: usize) {
+        let step = self.rows[..=first].iter().rev().find_map(|row| row.step);
+        let after = self.rows[first].after.clone();
+        self.rows.splice(
+            ..=first,
+            [Row {
+                after,
+                ..Row::default()
+            }],
+        );
+        if let Some(next) = self.rows.get_mut(1) {
+            next.step = next.step.or(step);
+        }
+        for message in self.messages.values_mut() {
+            message.row = message.row.saturating_sub(first);
+        }
+    }
+}
+
+/// Returns a short state in full, or else the role before its first comma or bracket, if short.
+fn badge(state: &str) -> Option<&str> {
+    let role = state
+        .split_once([',', '[', '(', '{'])
+        .map(|(role, _)| role.trim());
+    let role = role.filter(|role| {
+        role.chars()
+            .all(|c| c.is_alphanumeric() || " -".contains(c))
+    });
+    [Some(state), role]
+        .into_iter()
+        .flatten()
+        .find(|text| (1..=MAX_BADGE_CHARS).contains(&text.chars().count()))
+}

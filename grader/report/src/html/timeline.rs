@@ -1,0 +1,60 @@
+//! The timeline of a history that is not linearizable: a column per client and a box per operation.
+
+use std::collections::BTreeSet;
+
+use maud::{Markup, html};
+
+use crate::escape;
+use moulinette_model::diagram::{Operation, Placement};
+use moulinette_model::locale::tr;
+
+/// Renders a grid with one row per call or return. Boxes share a row only if they are concurrent.
+pub fn render(operations: &[Operation]) -> Markup {
+    let mut operations: Vec<&Operation> = operations.iter().collect();
+    operations.sort_by_key(|operation| operation.called_at);
+    let clients: BTreeSet<usize> = operations
+        .iter()
+        .map(|operation| operation.client)
+        .collect();
+    let times = operations
+        .iter()
+        .flat_map(|operation| [Some(operation.called_at), operation.returned_at]);
+    let times: BTreeSet<u64> = times.flatten().collect();
+    // Grid lines count from 1, and the first row holds the names.
+    let row = |time: u64| times.range(..time).count() + 2;
+    let area = |operation: &Operation| {
+        // An operation with an unknown outcome never ends, but its client goes on to the next one.
+        let end = row(operation.returned_at.unwrap_or(operation.called_at)) + 1;
+        let column = clients.range(..=operation.client).count();
+        format!("grid-area:{}/{column}/{end}", row(operation.called_at))
+    };
+    html! {
+        figure.timeline style={ "--nodes:" (clients.len()) } {
+            div.scroll tabindex="0" role="group" aria-label=(tr!("timeline-title")) {
+                div.grid {
+                    @for client in &clients { b { (tr!("timeline-client", number = client)) } }
+                    @for operation in &operations { (operation_box(operation, &area(operation))) }
+                }
+            }
+            figcaption { (tr!("timeline-legend")) }
+        }
+    }
+}
+
+fn operation_box(operation: &Operation, area: &str) -> Markup {
+    let (class, mark, remark) = match &operation.placement {
+        Placement::Ordered { position, state } => {
+            ("ordered", position.to_string(), escape::line(state))
+        }
+        Placement::Impossible => ("impossible", "×".to_owned(), tr!("timeline-impossible")),
+        Placement::Unreached => ("unreached", String::new(), String::new()),
+    };
+    let is_open = operation.returned_at.is_none();
+    html! {
+        div.(class).open[is_open] style=(area) role="group" aria-label=(tr!("timeline-client", number = operation.client)) {
+            strong { (mark) } " " code { (escape::line(&operation.call)) } " → "
+            @if is_open { (tr!("timeline-unknown")) } @else { code { (escape::line(&operation.result)) } }
+            small { (remark) }
+        }
+    }
+}

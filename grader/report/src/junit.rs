@@ -1,0 +1,176 @@
+//! JUnit XML with one suite per exercise and one test case per check.
+//!
+//! Artemis expects the names of the model solution's cases from every student, and drops skipped
+//! cases. The names therefore never depend on the result or the language, and only `notes` is ever
+//! skipped. GitLab shows only the text of an element, and Artemis does so unless there is a `message`
+//! attribute, so there is none.
+
+use std::time::Duration;
+
+use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
+
+use moulinette_model::gate::GateOutcome;
+use moulinette_model::locale::translate_stored;
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
+use moulinette_model::verdict::Verdict;
+
+use super::failures::Failure;
+use super::{escape, overall, view};
+
+const PASSED: Option<NonSuccessKind> = None;
+const FAILED: Option<NonSuccessKind> = Some(NonSuccessKind::Failure);
+const ERROR: Option<NonSuccessKind> = Some(NonSuccessKind::Error);
+
+/// Renders the XML document. `directory` is the submission's path in the repository.
+pub fn render(card: &Scorecard, directory: &str) -> String {
+    let mut report = Report::new("moulinette");
+    report.set_time(duration(card.timing.wall_ms));
+    report.add_test_suites(
+        card.exercises
+            .iter()
+            .map(|exercise| suite(card, exercise, directory)),
+    );
+    let headline = vec![overall::headline(card)];
+    let result = match card.unmet_gates() {
+        _ if card.incomplete => case("result", ERROR, &headline),
+        None => case("result", PASSED, &[]),
+        Some(GateOutcome::Failed) => case("result", FAILED, &super::unmet_gates(card)),
+        Some(_) => case("result", ERROR, &super::unmet_gates(card)),
+    };
+    let mut summary = TestSuite::new("moulinette");
+    for mut case in [result, notes(&[headline, overall::notices(card)].concat())] {
+        case.set_classname("moulinette");
+        summary.add_test_case(case);
+    }
+    report.add_test_suite(summary);
+    report.to_string().expect("the report is valid UTF-8")
+}
+
+fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSuite {
+    let mut suite = TestSuite::new(exercise.id.as_str());
+    if exercise.state != State::Unfinished {
+        suite.add_property(("percentage", exercise.percentage.to_string().as_str()));
+    }
+    if let Some(at_most) = exercise.percentage_at_most {
+        suite.add_property(("percentage_at_most", at_most.to_string().as_str()));
+    }
+    if let Some(cap) = &exercise.cap {
+        suite.add_property(("uncapped", cap.uncapped.to_string().as_str()));
+    }
+    if let Some(late) = &exercise.late {
+        suite.add_property(("late", view::lateness(late).as_str()));
+    }
+    suite.set_time(duration(
+        card.timing
+            .exercises
+            .get(&exercise.id)
+            .map_or(0.0, |timing| timing.wall_ms),
+    ));
+    for mut case in cases(card, exercise) {
+        case.set_classname(exercise.id.as_str());
+        if exercise.state != State::Missing {
+            case.extra.insert(
+                "file".into(),
+                escape::line(&view::repository_path(directory, exercise, "")).into(),
+            );
+        }
+        suite.add_test_case(case);
+    }
+    suite
+}
+
+/// Returns one case per check, then `submission` and `notes`.
+fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
+    let checks = exercise.checks.iter();
+    let mut cases: Vec<_> = checks
+        .map(|check| check_case(card, exercise, check))
+        .collect();
+    let missing = exercise.missing_checks.iter();
+    cases.extend(missing.map(|id| case(&id.to_string(), FAILED, &[view::summary(exercise)])));
+    let findings = view::findings(exercise).into_iter().map(view::finding);
+    let mut remarks = vec![view::exercise_headline(card, exercise)];
+    remarks.extend(view::deductions(exercise));
+    let submission = if exercise.state == State::Graded {
+        remarks.extend(findings);
+        let kind = if exercise.is_cap_undecided() {
+            ERROR
+        } else {
+            FAILED
+        };
+        let cap = view::cap(exercise);
+        case("submission", kind.filter(|_| cap.is_some()), cap.as_slice())
+    } else {
+        let mut lines = vec![view::summary(exercise)];
+        lines.extend(
+            exercise
+                .errors
+                .iter()
+                .flat_map(view::compile_error)
+                .chain(findings),
+        );
+        if view::submitted(card).next().is_none() {
+            lines.extend(card.notes.iter().map(translate_stored));
+        }
+        let kind = if exercise.state == State::Unfinished {
+            ERROR
+        } else {
+            FAILED
+        };
+        case("submission", kind, &lines)
+    };
+    cases.extend([submission, notes(&remarks)]);
+    cases
+}
+
+fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> TestCase {
+    let kind = match check.verdict {
+        Verdict::Passed => PASSED,
+        _ if exercise.state == State::Unfinished => ERROR,
+        Verdict::Inconclusive | Verdict::Crashed => ERROR,
+        Verdict::Failed
+        | Verdict::TimedOut
+        | Verdict::Exhausted
+        | Verdict::NotCompiled
+        | Verdict::NotRun => FAILED,
+    };
+    let lines = match exercise.state {
+        State::Graded => view::failure(
+            card,
+            exercise,
+            &Failure {
+                checks: vec![check],
+            },
+        ),
+        _ => vec![view::summary(exercise)],
+    };
+    let mut case = case(&check.id.to_string(), kind, &lines);
+    case.status.set_type(check.verdict.as_str());
+    let timing = card
+        .timing
+        .exercises
+        .get(&exercise.id)
+        .and_then(|timing| timing.checks.get(&check.id));
+    case.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
+    case
+}
+
+/// Returns a skipped case, whose text is shown without counting as a failure.
+fn notes(lines: &[String]) -> TestCase {
+    with_text("notes", TestCaseStatus::skipped(), lines)
+}
+
+/// Creates a case. One that passed has no text and ignores `lines`.
+fn case(name: &str, kind: Option<NonSuccessKind>, lines: &[String]) -> TestCase {
+    let status = kind.map_or_else(TestCaseStatus::success, TestCaseStatus::non_success);
+    with_text(name, status, lines)
+}
+
+fn with_text(name: &str, mut status: TestCaseStatus, lines: &[String]) -> TestCase {
+    let lines: Vec<String> = lines.iter().map(|line| escape::line(line)).collect();
+    status.set_description(lines.join("\n"));
+    TestCase::new(escape::line(name), status)
+}
+
+fn duration(ms: f64) -> Duration {
+    Duration::try_from_secs_f64(ms / 1e3).unwrap_or_default()
+}

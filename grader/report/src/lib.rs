@@ -1,0 +1,136 @@
+//! Renders a scorecard in each output format.
+//!
+//! Reports show only facts that are in the scorecard. [`Scorecard::for_audience`] removes
+//! instructor-only data beforehand, so no format can leak it.
+
+use moulinette_model::gate::GateOutcome;
+use moulinette_model::locale;
+use moulinette_model::points::Points;
+use moulinette_model::scorecard::Scorecard;
+
+pub mod class;
+pub mod classroom50;
+pub mod diff;
+pub mod escape;
+mod explain;
+mod failures;
+mod gates;
+mod github;
+mod gradescope;
+mod hand_marks;
+mod html;
+mod json;
+mod junit;
+mod markdown;
+mod overall;
+mod page;
+pub mod replay;
+pub mod statement;
+mod terminal;
+mod view;
+pub mod watch;
+
+#[cfg(test)]
+mod tests;
+
+pub use explain::{explain, find_checks};
+pub use view::count;
+
+/// The output format of a report.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub enum Format {
+    /// A summary with the first thing to fix in each exercise.
+    Terminal,
+    /// The complete scorecard.
+    Json,
+    /// Markdown for a pull request or a job summary.
+    Markdown,
+    /// A self-contained web page.
+    Html,
+    /// JUnit XML for GitLab, Artemis and other CI systems.
+    Junit,
+    /// GitHub Actions annotations.
+    Github,
+    /// The `results.json` of a Gradescope autograder.
+    Gradescope,
+    /// The `result.json` of a Classroom 50 autograder.
+    Classroom50,
+}
+
+/// Settings that depend on where a report is shown.
+#[derive(Debug, Clone)]
+pub struct Options {
+    /// Whether terminal reports use ANSI colours.
+    pub colors: bool,
+    /// The column at which terminal reports wrap.
+    pub width: usize,
+    /// The path of the submission relative to the repository root, for file links in CI.
+    pub directory: String,
+    /// The score of an autograder for full marks. `None` keeps the course's scale.
+    pub max_score: Option<Points>,
+    /// The submission as Classroom 50 knows it.
+    pub submission: classroom50::Submission,
+    /// The scorecard file to name in suggested `explain` commands; `None` for the last grading.
+    pub card_file: Option<String>,
+    /// The subject of an HTML report, if it is one of a class.
+    pub heading: Option<Heading>,
+}
+
+/// The facts that let a student check that a report is about their work.
+#[derive(Debug, Clone)]
+pub struct Heading {
+    /// The student, or the members of a team.
+    pub students: Vec<String>,
+    /// The name of the assignment, or its exercises.
+    pub assignment: String,
+    /// The name of the upload.
+    pub upload: String,
+    /// The submission time, if known.
+    pub submitted_at: Option<String>,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            colors: false,
+            width: 100,
+            directory: String::new(),
+            max_score: None,
+            submission: classroom50::Submission::new(|_| None),
+            card_file: None,
+            heading: None,
+        }
+    }
+}
+
+/// Renders `card` in the current language; JSON is the same in all languages. The result is safe to
+/// print to a terminal or a CI log.
+pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
+    let translated = (format != Format::Json).then(|| card.in_language(locale::current()));
+    let card = translated.as_deref().unwrap_or(card);
+    let max_score = options.max_score.unwrap_or(card.scale.maximum());
+    match format {
+        Format::Terminal => terminal::render(card, options),
+        Format::Json => json::render(card),
+        Format::Markdown => escape::disarm(&markdown::render(card)),
+        Format::Html => escape::disarm(&html::render(card, options.heading.as_ref())),
+        Format::Junit => escape::disarm(&junit::render(card, &options.directory)),
+        Format::Github => github::render(card, &options.directory),
+        Format::Gradescope => gradescope::render(card, max_score),
+        Format::Classroom50 => classroom50::render(card, max_score, &options.submission),
+    }
+}
+
+/// Returns the reasons why gates were not met, then the headline that names them.
+pub fn unmet_gates(card: &Scorecard) -> Vec<String> {
+    let unmet = gates::lines(card).into_iter();
+    let reasons = unmet.filter_map(|(outcome, line)| (outcome > GateOutcome::Met).then_some(line));
+    reasons
+        .chain(card.unmet_gates().map(|_| overall::headline(card)))
+        .collect()
+}
+
+/// Makes a message that may quote a submission safe to print to a terminal or a CI log.
+pub fn sanitize(message: &str) -> String {
+    escape::disarm(&escape::lines(message).collect::<Vec<_>>().join("\n"))
+}

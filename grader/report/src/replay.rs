@@ -1,0 +1,142 @@
+//! The output of `moulinette replay`, and the command that other reports suggest.
+
+use super::failures::Failure;
+use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
+use super::{Options, escape, view};
+use moulinette_model::check::CheckInfo;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
+use moulinette_model::run_results::Replayed;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, Trust};
+use moulinette_model::verdict::Verdict;
+
+/// Lines shown of the output of one call. The last ones are kept, since they hold the backtrace.
+const MAX_OUTPUT_LINES: usize = 200;
+/// Longer lines of output are truncated.
+const MAX_OUTPUT_CHARS: usize = 2000;
+
+/// Returns a label and the command that replays a check, if the check ran and failed.
+pub(super) fn suggestion(
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+    card_file: Option<&str>,
+) -> Option<(String, String)> {
+    if check.verdict.earns()
+        || matches!(
+            check.verdict,
+            Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive
+        )
+    {
+        return None;
+    }
+    let label = if check
+        .counterexample
+        .as_ref()
+        .is_some_and(|example| example.test.is_some())
+    {
+        tr!("replay-offer-test")
+    } else {
+        tr!("replay-offer")
+    };
+    let card = card_file.map(|file| format!(" {file}")).unwrap_or_default();
+    Some((
+        label,
+        format!(
+            "moulinette replay{card} -e {} --check {}",
+            exercise.id, check.id
+        ),
+    ))
+}
+
+/// The facts about a check that a replay takes from a scorecard. They include no text.
+#[derive(Debug, Clone, Copy)]
+pub struct Before {
+    /// Whether the check passed.
+    pub passed: bool,
+    /// Whether a counterexample was stored.
+    pub has_script: bool,
+}
+
+/// Renders each call with its output and result, then the new verdict of `check`.
+pub fn render(
+    exercise: &ExerciseId,
+    check: &CheckInfo,
+    before: Before,
+    replayed: &Replayed,
+    options: &Options,
+) -> String {
+    let (mut page, Replayed { record, calls }) = (Page::new(options), replayed);
+    page.text(0, BOLD, &format!("{exercise} {}", check.id));
+    page.text(0, PLAIN, &check.summary);
+    page.blank();
+    if calls.is_empty() && !before.has_script {
+        page.text(0, DIM, &tr!("replay-whole-check"));
+        record
+            .counterexample
+            .iter()
+            .flat_map(view::steps)
+            .for_each(|line| page.code(5, PLAIN, &line));
+    }
+    for (number, call) in (1..).zip(calls) {
+        page.row(&[(DIM, &format!("{number:3}  ")), (PLAIN, &call.call)]);
+        let lines: Vec<String> = escape::lines(call.output.trim_matches('\n')).collect();
+        let omitted = lines.len().saturating_sub(MAX_OUTPUT_LINES);
+        if omitted > 0 {
+            page.code(5, DIM, &tr!("replay-omitted", count = omitted));
+        }
+        for line in &lines[omitted..] {
+            page.row(&[
+                (DIM, "     | "),
+                (WARNING, &escape::truncate(line, MAX_OUTPUT_CHARS)),
+            ]);
+        }
+        if !call.result.is_empty() {
+            page.text(5, DIM, &format!("-> {}", call.result));
+        }
+    }
+    page.blank();
+    let (style, verdict) = match record.verdict {
+        Verdict::Passed if before.has_script => (PASSED, tr!("replay-case-passes")),
+        Verdict::Passed => (PASSED, tr!("replay-passes")),
+        Verdict::Inconclusive => (WARNING, tr!("replay-inconclusive")),
+        _ if before.passed => (FAILED, tr!("replay-now-fails")),
+        _ => (FAILED, tr!("replay-still-fails")),
+    };
+    page.text(0, style, &verdict);
+    let current = CheckScore {
+        id: check.id.clone(),
+        requirements: check.requirements.clone(),
+        summary: check.summary.clone(),
+        critical: false,
+        trust: Trust::default(),
+        verdict: record.verdict,
+        detail: record.detail.clone(),
+        command: None,
+        counterexample: record.counterexample.clone(),
+        resource: record.resource,
+        criterion: None,
+        points: None,
+    };
+    let reason = Failure {
+        checks: vec![&current],
+    }
+    .reason_lines();
+    reason.iter().for_each(|line| page.text(2, style, line));
+    page.finish()
+}
+
+/// Renders the reason why the sources could not be run.
+pub fn rejected(results: &RunResults, options: &Options) -> String {
+    let mut page = Page::new(options);
+    page.text(0, FAILED, &tr!("replay-rejected"));
+    let lines = match results {
+        RunResults::BuildFailed { errors, .. } => {
+            errors.iter().flat_map(view::compile_error).collect()
+        }
+        RunResults::Refused { findings } => findings.iter().map(view::finding).collect(),
+        _ => Vec::new(),
+    };
+    lines.iter().for_each(|line| page.code(2, PLAIN, line));
+    page.finish()
+}

@@ -1,0 +1,171 @@
+//! A student's statement for a term: a self-contained HTML page that shows the arithmetic.
+
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+
+use super::escape;
+use moulinette_model::adjustment::{Adjustment, Change};
+use moulinette_model::locale::{self, tr};
+use moulinette_model::points::{Points, Weight};
+use moulinette_model::rules::CourseRules;
+use moulinette_model::term::{Statement, TermEntry, Work};
+
+const STYLE: &str = concat!(
+    include_str!("page.css"),
+    ":root { color-scheme: light dark; } .scroll { overflow-x: auto; } td { vertical-align: top; }\n",
+    "td:not(:last-child) { white-space: nowrap; } td:last-child { min-width: 16rem; }\n"
+);
+
+/// Renders the statement of `student` in the current language.
+pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> String {
+    let mut entries = Vec::from_iter(&statement.entries);
+    entries.sort_by_key(|entry| entry.due_order());
+    let has_budget = rules.term.free_late_days > 0;
+    let page = html! {
+        (DOCTYPE)
+        html lang=(locale::current().code()) {
+            head {
+                meta charset="utf-8";
+                meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { (tr!("term-title")) }
+                style { (PreEscaped(STYLE)) }
+            }
+            body {
+                h1 { (headline(statement, rules)) }
+                p { (tr!("labelled", label = tr!("term-title"), text = escape::line(student))) }
+                div.scroll { table {
+                    tr {
+                        th { (tr!("html-assignment")) }
+                        th { (tr!("term-column-due")) }
+                        th.number { (tr!("term-column-late")) }
+                        @if has_budget { th.number { (tr!("term-column-free")) } }
+                        th.number { (tr!("column-mark")) }
+                        th.number { (tr!("term-column-weight")) }
+                        th {}
+                    }
+                    @for entry in &entries { (row(entry, rules)) }
+                } }
+                @if let Some(total) = statement.total {
+                    h2 { (tr!("term-calculation")) }
+                    p { (formula(&entries, total)) }
+                    ul.faint {
+                        @if has_budget {
+                            li { (tr!("term-rule-free", used = statement.free_days(), budget = rules.term.free_late_days)) }
+                        }
+                        @if rules.term.drop_lowest > 0 { li { (tr!("term-rule-drop", count = rules.term.drop_lowest)) } }
+                        li { (tr!("term-rule-mean")) }
+                    }
+                } @else if statement.is_pending() {
+                    p.warning { (tr!("term-rule-pending")) }
+                }
+            }
+        }
+    };
+    page.into_string() + "\n"
+}
+
+fn headline(statement: &Statement, rules: &CourseRules) -> String {
+    let Some(total) = statement.total else {
+        return tr!(if statement.is_pending() {
+            "term-no-total"
+        } else {
+            "term-all-excused"
+        });
+    };
+    let threshold = rules.scale.threshold(rules.pass_mark);
+    let outcome = if total >= threshold {
+        "mark-passed"
+    } else {
+        "mark-not-passed"
+    };
+    let parts = [
+        tr!("term-total", mark = decimal(total), scale = rules.scale),
+        tr!("mark-letter", letter = escape::line(rules.letter(total))),
+        tr!(outcome, threshold = threshold),
+    ];
+    parts.join(", ")
+}
+
+fn row(entry: &TermEntry, rules: &CourseRules) -> Markup {
+    let (mut remarks, mut late) = (Vec::new(), 0);
+    match entry.work {
+        Work::Marked {
+            before,
+            mark,
+            days_late,
+            kept_percent,
+            ref adjustments,
+            ..
+        } => {
+            late = days_late;
+            remarks.extend(
+                (kept_percent < Points::FULL).then(|| tr!("term-kept", percent = kept_percent)),
+            );
+            remarks.extend(
+                (before != mark).then(|| tr!("term-without-free-days", mark = decimal(before))),
+            );
+            remarks.extend(adjustments.iter().map(describe));
+        }
+        Work::Missing => remarks.push(tr!("state-missing")),
+        Work::Excused(ref reason) => {
+            remarks.push(tr!("term-excused", reason = escape::line(reason)))
+        }
+        Work::Pending => remarks.push(tr!("term-pending")),
+    }
+    remarks.extend(entry.is_dropped.then(|| tr!("term-dropped")));
+    let remarks = remarks
+        .into_iter()
+        .reduce(|first, second| tr!("joined", first = first, second = second));
+    let days = |days: u32| html! { td.number { @if days > 0 { (days) } } };
+    html! {
+        tr.faint[entry.is_dropped] {
+            td { (escape::line(&entry.assignment)) }
+            td { @if let Some(due) = entry.due { (due.to_zoned(rules.time_zone.clone()).strftime("%F %R %Z")) } }
+            (days(late))
+            @if rules.term.free_late_days > 0 { (days(entry.work.free_days())) }
+            td.number { (entry.work.mark().map_or("–".to_owned(), decimal)) }
+            td.number { (weight(entry.weight)) }
+            td { (remarks.unwrap_or_default()) }
+        }
+    }
+}
+
+fn describe(adjustment: &Adjustment) -> String {
+    let reason = escape::line(&adjustment.reason);
+    let text = match adjustment.change {
+        Change::Set(_) => tr!("term-replaced", reason = reason),
+        Change::Add(_) | Change::Subtract(_) => tr!("term-adjusted", reason = reason),
+    };
+    match &adjustment.exercise {
+        Some(id) => tr!("labelled", label = id.to_string(), text = text),
+        None => text,
+    }
+}
+
+/// Returns a line such as `(2 × 15.00 + 1 × 12.00) ÷ (2 + 1) = 14.00`.
+fn formula(entries: &[&TermEntry], total: Points) -> String {
+    let (products, weights): (Vec<_>, Vec<_>) = entries
+        .iter()
+        .filter_map(|entry| entry.counted())
+        .map(|(mark, factor)| {
+            (
+                format!("{} × {}", weight(factor), decimal(mark)),
+                weight(factor),
+            )
+        })
+        .unzip();
+    format!(
+        "({}) ÷ ({}) = {}",
+        products.join(" + "),
+        weights.join(" + "),
+        decimal(total)
+    )
+}
+
+fn decimal(mark: Points) -> String {
+    locale::decimal(mark.number())
+}
+
+fn weight(weight: Weight) -> String {
+    tr!("number", value = weight.number())
+}

@@ -1,0 +1,108 @@
+//! Tests of the class page's statistics. `.ci/browser` tests the page in a browser.
+
+use super::sample::card;
+use crate::class::{ClassPage, Student};
+use moulinette_model::points::Points;
+use moulinette_model::scorecard::{Scorecard, State};
+use moulinette_model::verdict::Verdict;
+
+/// Returns a scorecard with checks `hidden/c0` to `hidden/c19`, all passed but those in `open`.
+fn with_verdict(verdict: Verdict, open: &[usize]) -> Scorecard {
+    let mut card = card();
+    card.exercises
+        .retain(|exercise| exercise.state == State::Graded);
+    card.exercises.truncate(1);
+    let checks = &mut card.exercises[0].checks;
+    let model = checks
+        .iter()
+        .find(|check| check.counterexample.is_some())
+        .expect("a counterexample");
+    *checks = vec![model.clone(); 20];
+    for (at, check) in checks.iter_mut().enumerate() {
+        check.id = format!("hidden/c{at}").parse().expect("a check ID");
+        check.verdict = if open.contains(&at) {
+            verdict
+        } else {
+            Verdict::Passed
+        };
+    }
+    card.mark = Some(Points::rounded(100.0 - 5.0 * open.len() as f64));
+    card
+}
+
+fn failing(checks: &[usize]) -> Option<Scorecard> {
+    Some(with_verdict(Verdict::Failed, checks))
+}
+
+/// Renders one section for a class that has each scorecard the given number of times.
+fn section(id: &str, class: &[(usize, Option<Scorecard>)]) -> String {
+    let mut page = ClassPage::default();
+    for (count, card) in class {
+        (0..*count).for_each(|_| page.add(Student::default(), card.as_ref()));
+    }
+    let html = page.render("");
+    let (_, rest) = html
+        .split_once(&format!("<section id=\"{id}\">"))
+        .expect("the section");
+    rest.split_once("</section>").expect("its end").0.to_owned()
+}
+
+#[test]
+fn students_without_a_mark_do_not_lower_the_mean() {
+    let html = section(
+        "marks",
+        &[(1, failing(&[])), (1, failing(&[1, 2])), (5, None)],
+    );
+    for figure in [
+        "No mark</dt><dd>5<",
+        "Mean</dt><dd>95.0<",
+        "Median</dt><dd>95.0<",
+        "<svg",
+    ] {
+        assert!(html.contains(figure), "{figure}: {html}");
+    }
+    assert!(!section("marks", &[]).contains("Mean"));
+}
+
+#[test]
+fn a_check_is_suspect_only_if_strong_students_fail_it() {
+    let class = [
+        (12, failing(&[])),
+        (8, failing(&[0])),
+        (20, failing(&[1, 2, 3, 4, 5, 6])),
+    ];
+    let html = section("suspects", &class);
+    assert!(
+        html.contains("hidden/c0") && html.contains("8 of 20"),
+        "{html}"
+    );
+    assert_eq!(html.matches("hidden/c").count(), 1, "{html}");
+}
+
+#[test]
+fn a_check_that_everyone_fails_is_suspect() {
+    assert!(section("suspects", &[(5, failing(&[7]))]).contains("hidden/c7"));
+}
+
+#[test]
+fn inconclusive_checks_are_not_failures() {
+    let class = [(10, Some(with_verdict(Verdict::Inconclusive, &[0])))];
+    assert!(!section("suspects", &class).contains("hidden/c0"));
+    assert!(section("failures", &class).contains("(0 with failures)"));
+}
+
+#[test]
+fn groups_share_all_failures_and_show_one_counterexample() {
+    let html = section(
+        "failures",
+        &[
+            (2, failing(&[1])),
+            (3, failing(&[1, 2])),
+            (1, failing(&[3])),
+        ],
+    );
+    let position = |text: &str| html.find(text).unwrap_or_else(|| panic!("{text}: {html}"));
+    assert!(position("3 students") < position("2 students"));
+    assert!(position("2 students") < position("In no group"));
+    assert_eq!(html.matches("c0.merge(").count(), 2, "{html}");
+}

@@ -1,0 +1,90 @@
+//! Tests of reports in French.
+
+use insta::assert_snapshot;
+
+use super::{FORMATS, Format, Options, card, render, student};
+use crate::{self as report, explain};
+use moulinette_model::locale::{self, Language};
+
+#[test]
+fn the_summary_in_french() {
+    assert_snapshot!(locale::with(Language::French, || render(
+        &card(),
+        Format::Terminal
+    )));
+}
+
+#[test]
+fn the_french_summary_fits_a_narrow_terminal() {
+    let options = Options {
+        width: 40,
+        ..Options::default()
+    };
+    let text = locale::with(Language::French, || {
+        report::render(&student(), Format::Terminal, &options)
+    });
+    assert!(
+        text.lines()
+            .all(|line| line.chars().count() <= 40 || line.contains("# #[")),
+        "{text}"
+    );
+}
+
+#[test]
+fn every_format_but_json_is_translated() {
+    let mut card = student();
+    card.exercises[0].title_translations =
+        [(Language::French, "Horloge traduite".to_owned())].into();
+    for format in FORMATS {
+        let [english, french] =
+            Language::ALL.map(|language| locale::with(language, || render(&card, format)));
+        if format == Format::Json {
+            assert_eq!(english, french);
+            continue;
+        }
+        for text in ["Note 23,16 à 23,96", "Horloge traduite"] {
+            assert!(
+                french.contains(text) && !english.contains(text),
+                "{text}: {french}"
+            );
+        }
+        for text in [
+            "Mark",
+            "hecks passed",
+            "Exercise",
+            "expected:",
+            "points lost",
+            "to review",
+            "ot submitted",
+        ] {
+            assert!(!french.contains(text), "{text}: {french}");
+        }
+    }
+}
+
+#[test]
+fn explain_translates_hints_and_the_labels_of_a_violation() {
+    let mut card = student();
+    for requirement in &mut card.exercises[0].requirements {
+        requirement.hint_translations = [(Language::French, "Relisez Lamport.".to_owned())].into();
+    }
+    for example in card.exercises[0]
+        .checks
+        .iter_mut()
+        .filter_map(|check| check.counterexample.as_mut())
+    {
+        example.violation = "call:     f()\nexpected: one leader\nactual:   two".to_owned();
+    }
+    let text = locale::with(Language::French, || {
+        explain(&card, None, None, &Options::default())
+    })
+    .unwrap();
+    assert!(
+        text.contains("Indice : Relisez Lamport.\n  Notions du cours à revoir"),
+        "{text}"
+    );
+    assert!(
+        text.contains("appel :   f()\n    attendu : one leader\n    obtenu :  two"),
+        "{text}"
+    );
+}

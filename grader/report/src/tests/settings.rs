@@ -1,0 +1,108 @@
+//! Tests of the course's scale and of withheld results, in all formats.
+
+use serde_json::Value;
+
+use super::{Audience, FORMATS, Format, Options, Points, Scorecard, render};
+use moulinette_model::adjustment::{Adjustment, Change};
+use moulinette_model::gate::GateOutcome;
+use moulinette_model::rubric::Critical;
+use moulinette_model::rules::{CourseRules, HiddenResults};
+use moulinette_model::verdict::Verdict;
+use moulinette_score::testing::{check_id, criterion, points, session, subject};
+use moulinette_score::{self as score, gates};
+
+/// Scores an exercise whose hidden check is critical, with a cap of 49.98.
+fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
+    let mut subject = subject(
+        "ex00",
+        vec![criterion("all", 100.0, &["spec/a", "hidden/secret"])],
+    );
+    subject.rubric = subject.rubric.with_critical(Critical {
+        checks: [check_id("hidden/secret")].into(),
+        cap: points(49.98),
+    });
+    let results = [subject.graded(Verdict::Passed, &[("hidden/secret", hidden)], Vec::new())];
+    Scorecard {
+        before_due: score::before_due(&results, rules, &session(), |id| {
+            rules.withheld_until(id, now.parse().unwrap())
+        })
+        .map(Box::new),
+        ..score::score(&results, rules, &session())
+    }
+}
+
+fn gradescope(card: &Scorecard, max_score: Option<Points>) -> Value {
+    let options = Options {
+        max_score,
+        ..Options::default()
+    };
+    serde_json::from_str(&crate::render(card, Format::Gradescope, &options)).unwrap()
+}
+
+#[test]
+fn marks_are_shown_and_judged_on_the_scale() {
+    let mut rules = CourseRules::default();
+    let out_of_100 = card(&rules, Verdict::Failed, "2027-01-01T00:00Z");
+    assert!(!out_of_100.passed);
+    assert_eq!(gradescope(&out_of_100, Some(points(20.0)))["score"], 9.99);
+
+    rules.scale = 20.0.try_into().unwrap();
+    let mut card = card(&rules, Verdict::Failed, "2027-01-01T00:00Z");
+    assert_eq!((card.mark, card.passed), (Some(points(10.0)), true));
+    for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
+        let text = render(&card, format).replace('\\', "");
+        assert!(
+            text.contains("Mark 10.00 / 20, letter P, passed (pass mark 10)"),
+            "{text}"
+        );
+        assert!(!text.contains("/ 100"), "{text}");
+    }
+    assert_eq!(gradescope(&card, None)["score"], 10.0);
+    assert_eq!(
+        gradescope(&card, Some(Points::FULL))["tests"][0]["score"],
+        50.0
+    );
+    for gate in [gates::fail_under, gates::fail_under_each] {
+        let outcomes = [50.0, 50.05].map(|percent| gate(&card, percent).outcome);
+        assert_eq!(outcomes, [GateOutcome::Met, GateOutcome::Failed]);
+    }
+
+    let adjustment = Adjustment {
+        exercise: None,
+        attempt: None,
+        change: Change::Add(points(1.5)),
+        reason: "Oral exam".to_owned(),
+    };
+    score::adjust(&mut card, &[adjustment], &rules);
+    assert!(render(&card, Format::Terminal).contains("Adjusted the mark from 10 to 11.5"));
+}
+
+#[test]
+fn withheld_results_change_no_report_until_the_grace_period_ends() {
+    let mut rules = CourseRules {
+        hidden_results: HiddenResults::AfterDue,
+        ..CourseRules::default()
+    };
+    (rules.late.due, rules.late.grace_minutes) = ("2027-01-31T12:00Z".parse().ok(), 30);
+    let cards = |now| {
+        [Verdict::Passed, Verdict::Failed, Verdict::Inconclusive].map(|it| card(&rules, it, now))
+    };
+    let (before, after) = ("2027-01-31T12:30:00Z", "2027-01-31T12:30:01Z");
+    for (now, is_withheld) in [(before, true), (after, false)] {
+        for format in FORMATS {
+            let [passed, failed, open] =
+                cards(now).map(|card| render(&card.for_audience(Audience::Student), format));
+            assert_eq!(passed == failed && failed == open, is_withheld, "{failed}");
+            assert_eq!(failed.contains("withheld"), is_withheld, "{failed}");
+            assert_eq!(failed.contains("secret"), !is_withheld, "{failed}");
+        }
+    }
+    let [passed, failed, _] = cards(before).map(|card| {
+        let mut results = gradescope(&card.for_platform(Audience::Student), None);
+        let tests = results["tests"].as_array_mut().unwrap();
+        tests.retain(|test| test["visibility"] != "after_due_date");
+        (results["score"].take(), results)
+    });
+    assert_eq!((passed.0, failed.0), (100.0.into(), 49.98.into()));
+    assert_eq!(passed.1, failed.1);
+}

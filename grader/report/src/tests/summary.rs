@@ -1,0 +1,240 @@
+//! Tests of the terminal summary and of `explain`.
+
+use insta::assert_snapshot;
+
+use super::{Format, Options, render, student};
+use crate::{self as report, explain};
+use moulinette_model::points::Points;
+use moulinette_model::scorecard::CapScore;
+use moulinette_model::verdict::{Finding, FindingKind, Verdict};
+
+#[test]
+fn the_summary_fits_the_terminal() {
+    for width in [40, 60, 80] {
+        let text = report::render(
+            &student(),
+            Format::Terminal,
+            &Options {
+                width,
+                ..Options::default()
+            },
+        );
+        // Breaking up a workflow command adds a space.
+        assert!(
+            text.replace("# #[", "##[")
+                .lines()
+                .all(|line| line.chars().count() <= width),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
+    let mut card = student();
+    let [low, high] = [4000, 10_000].map(Points::from_hundredths);
+    (card.mark, card.mark_at_most, card.letter) = (Some(low), Some(high), None);
+    let exercise = &mut card.exercises[1];
+    exercise.set_percentage(low.into(), Some(high.into()));
+    (exercise.checks[0].verdict, exercise.checks[0].critical) = (Verdict::Inconclusive, true);
+    exercise.cap = Some(CapScore {
+        limit: low,
+        uncapped: high,
+        checks: vec![exercise.checks[0].id.clone()],
+    });
+    let text = report::render(&card, Format::Terminal, &Options::default());
+    assert!(
+        text.ends_with("Mark 40.00 to 100.00 / 100, undecided (pass mark 50), provisional\n"),
+        "{text}"
+    );
+    assert!(
+        text.contains("if this inconclusive critical check fails"),
+        "{text}"
+    );
+}
+
+#[test]
+fn one_panic_is_one_failure_across_public_and_hidden_checks() {
+    let mut card = student();
+    for check in &mut card.exercises[1].checks {
+        (check.verdict, check.detail) = (Verdict::Failed, "panicked: empty ring".to_owned());
+    }
+    card.exercises[1].checks[0].detail = "empty ring (src/ring.rs:7)".to_owned();
+    let text = render(&card, Format::Terminal);
+    assert!(
+        text.contains("ex01: spec/test_tick and 8 more failed (src/ring.rs:7)"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_wrong_result_comes_before_the_budgets_that_it_fails() {
+    let mut card = student();
+    for check in &mut card.exercises[1].checks[6..] {
+        (check.verdict, check.detail) = (Verdict::Failed, "wrong result".to_owned());
+    }
+    assert!(render(&card, Format::Terminal).contains("ex01: hidden/threads failed"));
+}
+
+#[test]
+fn explain_everything() {
+    assert_snapshot!(explain(&student(), None, None, &Options::default()).unwrap());
+}
+
+#[test]
+fn explain_one_check() {
+    let check = |name| {
+        explain(
+            &student(),
+            Some(&"ex00".parse().unwrap()),
+            Some(name),
+            &Options::default(),
+        )
+    };
+    assert_snapshot!(check("merge_learns").unwrap());
+    assert!(
+        check("hidden/merge_lerns")
+            .unwrap_err()
+            .to_string()
+            .contains("did you mean `hidden/merge_learns`")
+    );
+}
+
+#[test]
+fn a_preview_is_not_called_incomplete() {
+    let mut card = student();
+    (card.mark, card.letter, card.passed) = (None, None, false);
+    let text = explain(&card, None, None, &Options::default()).unwrap();
+    assert!(text.contains("These points are a preview"), "{text}");
+    assert!(!text.contains("grading is incomplete"), "{text}");
+}
+
+#[test]
+fn part_of_a_name_suggests_the_check() {
+    let error = explain(&student(), None, Some("learns"), &Options::default()).unwrap_err();
+    let text = error.to_string();
+    assert!(
+        text.contains("did you mean `hidden/merge_learns`"),
+        "{text}"
+    );
+}
+
+#[test]
+fn every_report_explains_a_cap() {
+    let mut card = student();
+    let exercise = &mut card.exercises[1];
+    for check in &mut exercise.checks[..=6] {
+        (check.verdict, check.detail) = (Verdict::Failed, check.id.to_string());
+    }
+    exercise.checks[6].critical = true;
+    exercise.cap = Some(CapScore {
+        limit: Points::rounded(60.0),
+        uncapped: Points::rounded(91.0),
+        checks: vec![exercise.checks[6].id.clone()],
+    });
+    let formats = [
+        Format::Terminal,
+        Format::Markdown,
+        Format::Html,
+        Format::Junit,
+        Format::Github,
+        Format::Gradescope,
+    ];
+    let reports = formats.map(|format| render(&card, format));
+    assert!(
+        reports[0].contains("ex01: hidden/threads failed (critical)"),
+        "{}",
+        reports[0]
+    );
+    for text in reports
+        .into_iter()
+        .chain([explain(&card, None, None, &Options::default()).unwrap()])
+    {
+        let words = text
+            .replace('\\', "")
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ");
+        let expected = "Capped at 60 (91 points uncapped) because 1 critical check did not pass: hidden/threads";
+        assert!(words.contains(expected), "{text}");
+    }
+}
+
+#[test]
+fn explain_starts_with_the_critical_failure() {
+    let mut card = student();
+    let exercise = &mut card.exercises[1];
+    for check in &mut exercise.checks[..=6] {
+        (check.verdict, check.detail) = (Verdict::Failed, check.id.to_string());
+    }
+    exercise.checks[6].critical = true;
+    let text = explain(
+        &card,
+        Some(&card.exercises[1].id),
+        None,
+        &Options::default(),
+    )
+    .unwrap();
+    let first = text.lines().find(|line| line.contains('✗')).unwrap();
+    assert!(first.contains("hidden/threads failed (critical)"), "{text}");
+}
+
+#[test]
+fn explain_counts_most_undocumented_items() {
+    let mut card = student();
+    let findings = &mut card.exercises[0].findings;
+    let is_undocumented = |finding: &&Finding| finding.kind == FindingKind::MissingDocs;
+    let finding = findings.iter().find(is_undocumented).unwrap().clone();
+    findings.extend(vec![finding; 199]);
+    let text = explain(
+        &card,
+        Some(&card.exercises[0].id),
+        None,
+        &Options::default(),
+    )
+    .unwrap();
+    assert_eq!(text.matches("missing documentation").count(), 3, "{text}");
+    assert!(
+        text.contains("and 197 more without documentation"),
+        "{text}"
+    );
+}
+
+#[test]
+fn an_assertion_keeps_its_lines_and_precedes_the_checks_with_the_same_cause() {
+    let mut card = student();
+    for check in &mut card.exercises[1].checks {
+        check.verdict = Verdict::Failed;
+        check.detail = "assertion failed\n  left: 1\n right: 2 (src/ring.rs:7)".to_owned();
+    }
+    let summary = render(&card, Format::Terminal);
+    assert!(
+        summary.contains("assertion failed (src/ring.rs:7)\n    left: 1\n   right: 2\n"),
+        "{summary}"
+    );
+    assert!(render(&card, Format::Markdown).contains("\n  left: 1\n right: 2\n"));
+    let details = explain(
+        &card,
+        Some(&card.exercises[1].id),
+        None,
+        &Options::default(),
+    )
+    .unwrap();
+    let (reason, others) = details.split_once("Same cause").unwrap();
+    assert!(
+        reason.contains("right: 2") && others.contains("and 5 more"),
+        "{details}"
+    );
+}
+
+#[test]
+fn the_heading_explains_points_lost_without_a_failure() {
+    let mut card = student();
+    card.exercises[1].findings = card.exercises[0].findings.clone();
+    card.exercises[1].penalties = card.exercises[0].penalties[..1].to_vec();
+    let text = render(&card, Format::Terminal);
+    assert!(
+        text.contains("ex01: 9 of 9 checks passed, but 1 point lost for 3 compiler warnings"),
+        "{text}"
+    );
+}

@@ -1,0 +1,94 @@
+//! Worked examples of gates.
+
+use super::*;
+use crate::score;
+use crate::testing::{Subject, check_id, criterion, session, subject};
+use moulinette_model::gate::GateOutcome::{Failed, Met, NotApplicable, Undecided};
+use moulinette_model::result::ExerciseResult;
+use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::RunResults;
+
+/// Returns an exercise with four checks of 25 points, of which `spec/a` is critical.
+fn exercise() -> Subject {
+    let checks = ["spec/a", "spec/b", "spec/c", "spec/d"];
+    let mut subject = subject("ex00", vec![criterion("all", 100.0, &checks)]);
+    let mut critical = subject.rubric.critical().clone();
+    critical.checks.insert(check_id("spec/a"));
+    subject.rubric = subject.rubric.with_critical(critical);
+    subject
+}
+
+fn card(results: &[ExerciseResult<'_>]) -> Scorecard {
+    score(results, &CourseRules::default(), &session())
+}
+
+fn graded(except: &[(&str, Verdict)]) -> Scorecard {
+    card(&[exercise().graded(Verdict::Passed, except, Vec::new())])
+}
+
+#[test]
+fn thresholds_are_undecided_only_inside_the_range_of_the_mark() {
+    let card = graded(&[
+        ("spec/b", Verdict::Failed),
+        ("spec/c", Verdict::Inconclusive),
+    ]);
+    for (threshold, outcome) in [
+        (50.0, Met),
+        (50.01, Undecided),
+        (75.0, Undecided),
+        (75.01, Failed),
+    ] {
+        assert_eq!(fail_under(&card, threshold).outcome, outcome, "{threshold}");
+        assert_eq!(
+            fail_under_each(&card, threshold).outcome,
+            outcome,
+            "{threshold}"
+        );
+    }
+}
+
+#[test]
+fn critical_gate_does_not_depend_on_the_cap() {
+    let subject = exercise();
+    let outcome = |card: Scorecard| fail_on_critical(&card, |_| &subject.rubric).outcome;
+    let below_cap = graded(&[("spec/a", Verdict::Failed), ("spec/b", Verdict::Failed)]);
+    assert_eq!(below_cap.exercises[0].cap, None);
+    assert_eq!(outcome(below_cap), Failed);
+    assert_eq!(outcome(graded(&[("spec/b", Verdict::Failed)])), Met);
+    assert_eq!(outcome(graded(&[("spec/a", Verdict::NotCompiled)])), Failed);
+    assert_eq!(
+        outcome(graded(&[("spec/a", Verdict::Inconclusive)])),
+        Undecided
+    );
+    assert_eq!(outcome(card(&[subject.with(RunResults::Missing)])), Failed);
+}
+
+#[test]
+fn critical_gate_ignores_voided_checks() {
+    let mut subject = exercise();
+    subject.rubric = subject
+        .rubric
+        .void([(check_id("spec/a"), "Unfair".into())].into())
+        .unwrap();
+    let card = card(&[subject.with(RunResults::Missing)]);
+    assert_eq!(
+        fail_on_critical(&card, |_| &subject.rubric).outcome,
+        NotApplicable
+    );
+}
+
+#[test]
+fn only_checks_that_passed_before_can_regress() {
+    let before = graded(&[("spec/a", Verdict::Failed)]);
+    let mut changes = vec![("spec/a", Verdict::Failed)];
+    assert_eq!(baseline(&graded(&changes), &before).outcome, Met);
+    changes.push(("spec/c", Verdict::Inconclusive));
+    assert_eq!(baseline(&graded(&changes), &before).outcome, Undecided);
+    changes.push(("spec/b", Verdict::TimedOut));
+    let result = baseline(&graded(&changes), &before);
+    assert_eq!(result.outcome, Failed);
+    assert_eq!(result.causes[0].checks, [check_id("spec/b")]);
+    let missing = card(&[exercise().with(RunResults::Missing)]);
+    assert_eq!(baseline(&missing, &before).causes[0].checks.len(), 3);
+    assert_eq!(baseline(&card(&[]), &before).outcome, NotApplicable);
+}

@@ -1,0 +1,84 @@
+//! Applies the late policy.
+
+use jiff::tz::TimeZone;
+use jiff::{SignedDuration, Timestamp, Unit};
+
+use moulinette_model::exact::Exact;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::rules::{CourseRules, LatePolicy};
+use moulinette_model::scorecard::Lateness;
+
+/// Returns the deduction from `percent`, or `None` if the exercise is on time or has no due date.
+pub fn assess(
+    rules: &CourseRules,
+    exercise: &ExerciseId,
+    percent: &Exact,
+    submitted_at: Timestamp,
+) -> Option<Lateness> {
+    let policy = &rules.late;
+    let due = rules.due(exercise)?;
+    if submitted_at.duration_since(due)
+        <= SignedDuration::from_mins(i64::from(policy.grace_minutes))
+    {
+        return None;
+    }
+    let days = started_days(due, submitted_at, &rules.time_zone);
+    let kept = kept_share(policy, days);
+    Some(Lateness {
+        due: due.to_string(),
+        days,
+        time_zone: rules
+            .time_zone
+            .iana_name()
+            .filter(|name| *name != "UTC")
+            .map(str::to_owned),
+        kept_percent: kept.times(&Exact::full()).number(),
+        lost: percent.round().less(percent.times(&kept).round()),
+    })
+}
+
+/// Returns the share of a mark, from 0 to 1, that work keeps if it is `days` late.
+pub fn kept_share(policy: &LatePolicy, days: u32) -> Exact {
+    let days = days.saturating_sub(policy.free_days);
+    if days > policy.max_days {
+        return Exact::ZERO;
+    }
+    let lost = Exact::decimal(policy.percent_per_day).times(&days.into());
+    let kept = Exact::full().less(&lost).max(Exact::decimal(policy.floor));
+    kept.over(&Exact::full())
+}
+
+/// Counts calendar days, rounded up. A day ends at the wall-clock time of `due`, so it lasts 23 or
+/// 25 hours when the clocks change.
+fn started_days(due: Timestamp, submitted_at: Timestamp, zone: &TimeZone) -> u32 {
+    let [due, submitted_at] = [due, submitted_at].map(|time| time.to_zoned(zone.clone()));
+    due.until((Unit::Day, &submitted_at))
+        .map_or(u32::MAX, |span| {
+            span.get_days().unsigned_abs() + u32::from(!span.days(0).is_zero())
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn late_days_follow_the_calendar_across_clock_changes() {
+        let paris = TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
+        for (due, submitted_at, days) in [
+            ("2026-10-24T23:59+02:00", "2026-10-25T23:30+01:00", 1),
+            ("2026-10-24T23:59+02:00", "2026-10-25T22:59Z", 1),
+            ("2026-10-24T23:59+02:00", "2026-10-25T22:59:01Z", 2),
+            ("2026-10-25T02:30+02:00", "2026-10-25T02:10+01:00", 1),
+            ("2026-10-25T02:10+01:00", "2026-10-25T02:50+01:00", 1),
+            ("2027-03-27T23:59+01:00", "2027-03-28T23:59+02:00", 1),
+            ("2027-03-27T23:59+01:00", "2027-03-29T00:30+02:00", 2),
+        ] {
+            assert_eq!(
+                started_days(due.parse().unwrap(), submitted_at.parse().unwrap(), &paris),
+                days,
+                "{submitted_at}"
+            );
+        }
+    }
+}

@@ -1,0 +1,307 @@
+//! Property tests of scoring.
+
+use proptest::prelude::*;
+
+use super::score;
+use super::testing::{Subject, criterion, findings, record, session, subject};
+use moulinette_model::exact::Exact;
+use moulinette_model::points::{Points, Weight};
+use moulinette_model::rubric::{Criterion, Critical, Rule};
+use moulinette_model::rules::{CourseRules, LatePolicy};
+use moulinette_model::run_results::{CheckRecord, Measurement, RunResults};
+use moulinette_model::scorecard::{Scorecard, Timing};
+use moulinette_model::verdict::{Finding, FindingKind, Verdict};
+
+const VERDICTS: [Verdict; 8] = [
+    Verdict::Passed,
+    Verdict::Failed,
+    Verdict::TimedOut,
+    Verdict::Crashed,
+    Verdict::Exhausted,
+    Verdict::NotCompiled,
+    Verdict::NotRun,
+    Verdict::Inconclusive,
+];
+
+/// An exercise with one to five criteria of all kinds, a bonus and up to three critical checks.
+fn subjects() -> impl Strategy<Value = Subject> {
+    let shape = (
+        proptest::collection::vec(0.0..=10.0f64, 1..6),
+        any::<bool>(),
+        prop_oneof![Just(0), 1u64..500],
+        1u64..5000,
+    );
+    let critical = (
+        proptest::collection::vec(any::<prop::sample::Index>(), 0..4),
+        0u64..=10_000,
+    );
+    (proptest::collection::vec(shape, 1..5), 1u64..900, critical).prop_map(
+        |(shapes, bonus, (critical, cap))| {
+            let mut left = Points::FULL.hundredths();
+            let count = shapes.len();
+            let mut criteria: Vec<Criterion> = Vec::new();
+            for (at, (weights, all, over, part)) in shapes.into_iter().enumerate() {
+                let possible = if at + 1 == count {
+                    left
+                } else {
+                    part.min(left - (count - at - 1) as u64)
+                };
+                left -= possible;
+                let names: Vec<String> = (0..weights.len())
+                    .map(|n| format!("hidden/c{at}_{n}"))
+                    .collect();
+                let names: Vec<&str> = names.iter().map(String::as_str).collect();
+                let mut made = criterion(&format!("c{at}"), 1.0, &names);
+                made.points = Points::from_hundredths(possible + over);
+                made.cap = (over > 0).then(|| Points::from_hundredths(possible));
+                made.rule = if all {
+                    Rule::AllOrNothing
+                } else {
+                    Rule::Proportional
+                };
+                for (check, weight) in made.checks.iter_mut().zip(weights) {
+                    check.1 = Weight::new(weight).expect("a weight");
+                }
+                made.checks[0].1 = Weight::ONE;
+                criteria.push(made);
+            }
+            let extra = Criterion {
+                points: Points::from_hundredths(bonus),
+                bonus: true,
+                ..criterion("extra", 1.0, &["spec/x", "spec/y"])
+            };
+            criteria.push(extra);
+            let mut subject = subject("ex00", criteria);
+            subject.rubric = subject.rubric.with_critical(Critical {
+                checks: critical
+                    .iter()
+                    .map(|at| at.get(&subject.checks).id.clone())
+                    .collect(),
+                cap: Points::from_hundredths(cap),
+            });
+            subject
+        },
+    )
+}
+
+fn found() -> impl Strategy<Value = Vec<Finding>> {
+    let kinds = prop_oneof![
+        Just(FindingKind::Policy),
+        Just(FindingKind::Warning),
+        Just(FindingKind::MissingDocs),
+        Just(FindingKind::Files)
+    ];
+    proptest::collection::vec((kinds, 0u32..20), 0..4).prop_map(|kinds| {
+        kinds
+            .into_iter()
+            .flat_map(|(kind, count)| findings(kind, count))
+            .collect()
+    })
+}
+
+/// An exercise, a verdict for each of its checks, findings.
+fn graded_subjects() -> impl Strategy<Value = (Subject, Vec<Verdict>, Vec<Finding>)> {
+    (subjects(), found()).prop_flat_map(|(subject, found)| {
+        // Most checks pass, so that the points often exceed the cap.
+        let verdict = prop_oneof![
+            Just(Verdict::Passed),
+            proptest::sample::select(&VERDICTS[..])
+        ];
+        let verdicts = proptest::collection::vec(verdict, subject.checks.len());
+        (Just(subject), verdicts, Just(found))
+    })
+}
+
+fn records(subject: &Subject, verdicts: &[Verdict]) -> Vec<CheckRecord> {
+    subject
+        .checks
+        .iter()
+        .zip(verdicts)
+        .map(|(info, verdict)| record(&info.id, *verdict))
+        .collect()
+}
+
+type Shuffled = (
+    Subject,
+    Vec<CheckRecord>,
+    Vec<CheckRecord>,
+    Vec<Finding>,
+    Vec<Finding>,
+);
+
+/// Generates an exercise with the same results in two orders.
+fn shuffled() -> impl Strategy<Value = Shuffled> {
+    graded_subjects().prop_flat_map(|(subject, verdicts, found)| {
+        let records = records(&subject, &verdicts);
+        let again = Just(records.clone()).prop_shuffle();
+        (
+            Just(subject),
+            Just(records),
+            again,
+            Just(found.clone()),
+            Just(found).prop_shuffle(),
+        )
+    })
+}
+
+/// Scores the results as submitted three days late.
+fn graded(subject: &Subject, checks: Vec<CheckRecord>, findings: Vec<Finding>) -> Scorecard {
+    let due = Some("2026-11-20T00:00:00Z".parse().expect("a time"));
+    let late = LatePolicy {
+        percent_per_day: 7.0,
+        max_days: 9,
+        due,
+        ..LatePolicy::none()
+    };
+    let rules = CourseRules {
+        late,
+        ..CourseRules::default()
+    };
+    let mut session = session();
+    session.submitted_at = Some("2026-11-22T08:00:00Z".parse().expect("a time"));
+    score(
+        &[subject.with(RunResults::Graded { checks, findings })],
+        &rules,
+        &session,
+    )
+}
+
+/// Returns whether rounding each of `terms` summands can explain the difference.
+fn is_near(one: Points, other: Points, terms: usize) -> bool {
+    one.hundredths().abs_diff(other.hundredths()) <= terms as u64 / 2
+}
+
+proptest! {
+    #[test]
+    fn only_critical_checks_cap_and_no_kind_of_failure_avoids_it(subject in subjects(), at in any::<prop::sample::Index>()) {
+        let (id, critical) = (&at.get(&subject.checks).id, subject.rubric.critical());
+        // `None` is a check without any record.
+        for verdict in VERDICTS.map(Some).into_iter().chain([None]) {
+            let others = subject.checks.iter().filter(|check| check.id != *id);
+            let checks = others.map(|check| record(&check.id, Verdict::Passed));
+            let checks = checks.chain(verdict.map(|verdict| record(id, verdict))).collect();
+            let exercise = super::exercise::score(&subject.with(RunResults::Graded { checks, findings: vec![] }), None);
+            let verdict_of = |other: &_| if other == id { verdict.unwrap_or(Verdict::NotRun) } else { Verdict::Passed };
+            let earned: Exact = subject.rubric.criteria().iter().map(|it| super::criteria::mark(it, None, verdict_of).earned).sum();
+            let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
+            prop_assert_eq!(&exercise.exact, &if caps { earned.clone().min(critical.cap.into()) } else { earned.clone() });
+            prop_assert_eq!(exercise.cap.map(|cap| cap.checks), (exercise.exact < earned).then(|| vec![id.clone()]));
+        }
+    }
+
+    #[test]
+    fn one_more_passed_check_never_lowers_a_mark((subject, verdicts, found) in graded_subjects(), at in any::<prop::sample::Index>()) {
+        let before = graded(&subject, records(&subject, &verdicts), found.clone());
+        let mut better = verdicts;
+        let at = at.index(better.len());
+        better[at] = Verdict::Passed;
+        let after = graded(&subject, records(&subject, &better), found);
+        prop_assert!(after.mark >= before.mark, "{:?} then {:?}", before.mark, after.mark);
+        for (before, after) in before.exercises[0].criteria.iter().zip(&after.exercises[0].criteria) {
+            prop_assert!(after.points.earned >= before.points.earned);
+        }
+    }
+
+    #[test]
+    fn an_inconclusive_check_spans_the_marks_of_failing_and_passing((subject, verdicts, found) in graded_subjects(), at in any::<prop::sample::Index>()) {
+        let at = at.index(verdicts.len());
+        let with = |verdict| {
+            let mut verdicts = verdicts.clone();
+            verdicts[at] = verdict;
+            graded(&subject, records(&subject, &verdicts), found.clone())
+        };
+        let undecided = with(Verdict::Inconclusive);
+        prop_assert!(undecided.provisional);
+        let (failed, passed) = (with(Verdict::Failed), with(Verdict::Passed));
+        prop_assert_eq!(undecided.mark, failed.mark);
+        prop_assert_eq!(undecided.mark_at_most, passed.mark_at_most.or(passed.mark));
+        prop_assert_eq!(undecided.passed, failed.passed);
+        prop_assert!(undecided.letter.is_none() || (undecided.letter == failed.letter && undecided.letter == passed.letter));
+    }
+
+    #[test]
+    fn one_more_finding_never_raises_a_mark((subject, verdicts, found) in graded_subjects(), drop in any::<prop::sample::Index>()) {
+        let all = graded(&subject, records(&subject, &verdicts), found.clone());
+        let mut fewer = found;
+        if !fewer.is_empty() {
+            fewer.remove(drop.index(fewer.len()));
+        }
+        prop_assert!(graded(&subject, records(&subject, &verdicts), fewer).mark >= all.mark);
+    }
+
+    #[test]
+    fn marks_stay_within_their_bounds_and_add_up_but_for_rounding((subject, verdicts, found) in graded_subjects()) {
+        let card = graded(&subject, records(&subject, &verdicts), found);
+        let exercise = &card.exercises[0];
+        prop_assert!(exercise.percentage <= Points::FULL.plus(subject.rubric.bonus()));
+        for criterion in &exercise.criteria {
+            prop_assert!(criterion.points.earned <= criterion.points.possible);
+            let parts = exercise.checks.iter().filter(|check| check.criterion.as_ref() == Some(&criterion.id));
+            let scores: Vec<_> = parts.filter_map(|check| check.points).collect();
+            let earned: Points = scores.iter().map(|score| score.earned).sum();
+            prop_assert!(is_near(earned.min(criterion.points.possible), criterion.points.earned, scores.len()));
+        }
+        let earned: Points = exercise.criteria.iter().map(|criterion| criterion.points.earned).sum();
+        let lost: Points = exercise.penalties.iter().map(|penalty| penalty.lost).sum();
+        let late = exercise.late.as_ref().map_or(Points::ZERO, |late| late.lost);
+        prop_assert!(exercise.cap.as_ref().is_none_or(|cap| is_near(cap.uncapped, earned, exercise.criteria.len()) && cap.limit <= cap.uncapped));
+        let earned = exercise.cap.as_ref().map_or(earned, |cap| cap.limit);
+        prop_assert!(is_near(earned.less(lost), exercise.percentage.plus(late), exercise.criteria.len()));
+    }
+
+    #[test]
+    fn everything_passed_is_full_marks(subject in subjects()) {
+        let card = score(&[subject.graded(Verdict::Passed, &[], vec![])], &CourseRules::default(), &session());
+        prop_assert_eq!(card.mark, Some(Points::FULL.plus(subject.rubric.bonus())));
+    }
+
+    #[test]
+    fn the_order_of_results_does_not_matter((subject, records, shuffled, found, refound) in shuffled()) {
+        let one = graded(&subject, records, found);
+        let other = graded(&subject, shuffled, refound);
+        prop_assert_eq!(serde_json::to_string(&one).ok(), serde_json::to_string(&other).ok());
+    }
+
+    #[test]
+    fn the_order_of_exercises_does_not_matter((left, verdicts, found) in graded_subjects(), right in subjects()) {
+        let right = Subject { exercise: moulinette_model::exercise::Exercise { id: super::testing::exercise_id("ex01"), ..right.exercise }, ..right };
+        let one = left.with(RunResults::Graded { checks: records(&left, &verdicts), findings: found });
+        let other = right.with(RunResults::Missing);
+        let rules = CourseRules::default();
+        prop_assert_eq!(score(&[one.clone(), other.clone()], &rules, &session()), score(&[other, one], &rules, &session()));
+    }
+
+    #[test]
+    fn measured_figures_stay_in_the_timing_block((subject, verdicts, found) in graded_subjects(), figures in proptest::array::uniform5(any::<f64>())) {
+        let plain = graded(&subject, records(&subject, &verdicts), found.clone());
+        let [value, low, high, wall_ms, cpu_ms] = figures;
+        let mut measured = records(&subject, &verdicts);
+        for record in &mut measured {
+            let measurement = Measurement { unit: "ratio".to_owned(), value, low, high, limit: 2.0, samples: 9, points: Vec::new() };
+            *record = CheckRecord { measurement: Some(measurement), wall_ms, cpu_ms, ..record.clone() };
+        }
+        let measured = graded(&subject, measured, found);
+        let untimed = |card: &Scorecard| Scorecard { timing: Timing::default(), ..card.clone() };
+        prop_assert_eq!(untimed(&plain), untimed(&measured));
+        // The JSON round trip must also work for NaN and infinite measurements.
+        let text = serde_json::to_string(&measured).expect("a card is JSON");
+        prop_assert_eq!(serde_json::from_str::<Scorecard>(&text).expect("a card"), measured);
+    }
+
+    #[test]
+    fn points_are_finite_bounded_and_of_two_decimals_or_refused(bits in any::<u64>()) {
+        let number = f64::from_bits(bits);
+        match Points::new(number) {
+            Ok(points) => prop_assert!((points.number() - number).abs() < 1e-8 && number >= 0.0),
+            Err(_) => prop_assert!(!(0.0..=10_000.0).contains(&number) || (number * 100.0).fract() != 0.0),
+        }
+    }
+
+    #[test]
+    fn points_round_trip_through_text(hundredths in 0u64..1_000_000) {
+        let points = Points::from_hundredths(hundredths);
+        let text = serde_json::to_string(&points).expect("a number");
+        prop_assert_eq!(serde_json::from_str::<Points>(&text).expect("points"), points);
+        prop_assert_eq!(Points::new(points.number()), Ok(points));
+    }
+}

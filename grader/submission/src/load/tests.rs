@@ -1,0 +1,173 @@
+//! Tests of loading a submission.
+
+use std::fs;
+
+use tempfile::TempDir;
+
+use super::*;
+
+fn course() -> BTreeMap<ExerciseId, Exercise> {
+    let exercise = |id: &str| {
+        let text = format!(
+            "id = \"{id}\"\ntitle = \"T\"\nsummary = \"S\"\nentry = \"src/lib.rs\"\n[[requirement]]\nid = \"R1\"\ntext = \"t\"\nconcepts = []\n"
+        );
+        toml::from_str::<Exercise>(&text).expect("an exercise")
+    };
+    ["ex00", "ex01"]
+        .map(|id| (id.parse().expect("an id"), exercise(id)))
+        .into_iter()
+        .collect()
+}
+
+fn write(root: &TempDir, path: &str, bytes: &[u8]) {
+    let path = root.path().join(path);
+    fs::create_dir_all(path.parent().expect("a folder")).expect("created");
+    fs::write(path, bytes).expect("written");
+}
+
+fn read_all(root: &TempDir) -> Submission {
+    read(root.path(), &course(), &[], &[], &LoadLimits::default()).expect("a directory")
+}
+
+fn id(text: &str) -> ExerciseId {
+    text.parse().expect("an id")
+}
+
+#[test]
+fn folders_are_found_in_any_spelling_and_others_are_listed() {
+    let root = TempDir::new().expect("a directory");
+    write(&root, "EX00-clocks/src/lib.rs", b"");
+    write(&root, "notes/readme.md", b"");
+    write(&root, "ex77/src/lib.rs", b"");
+    for others in ["scorecard.json", ".git/HEAD", "target/debug/x"] {
+        write(&root, others, b"");
+    }
+    let submission = read_all(&root);
+    assert!(matches!(
+        submission.exercises[&id("ex00")],
+        LoadOutcome::Received(_)
+    ));
+    assert_eq!(submission.ignored, ["ex77", "notes"]);
+}
+
+#[test]
+fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
+    let root = TempDir::new().expect("a directory");
+    write(&root, "ex00_a/src/lib.rs", b"");
+    write(&root, "ex00_b/src/lib.rs", b"");
+    let submission = read_all(&root);
+    let LoadOutcome::Malformed(findings) = &submission.exercises[&id("ex00")] else {
+        panic!("ambiguous")
+    };
+    assert!(
+        findings[0].message.text.contains("`ex00_a`, `ex00_b`"),
+        "{}",
+        findings[0].message
+    );
+}
+
+#[test]
+fn a_folder_of_one_exercise_is_a_submission_of_it() {
+    let root = TempDir::new().expect("a directory");
+    write(&root, "src/lib.rs", b"pub fn f() {}\n");
+    let submission = read(
+        root.path(),
+        &course(),
+        &[],
+        &[id("ex01")],
+        &LoadLimits::default(),
+    )
+    .expect("read");
+    assert_eq!(
+        submission.exercises.keys().collect::<Vec<_>>(),
+        [&id("ex01")]
+    );
+    let named = TempDir::new().expect("a directory");
+    write(&named, "ex00/src/lib.rs", b"");
+    let inside = read(
+        &named.path().join("ex00"),
+        &course(),
+        &[],
+        &[],
+        &LoadLimits::default(),
+    )
+    .expect("read");
+    assert_eq!(inside.exercises.keys().collect::<Vec<_>>(), [&id("ex00")]);
+}
+
+const STARTER: &str = "pub fn mean() { todo!() }\npub fn sum() { todo!() }\n";
+const WORK: &str = "pub fn mean() {}\nfn sum() {}\n";
+
+/// Returns the files that are reported as misplaced in ex00, whose entry file has this text.
+fn misplaced(entry: &str, files: &[(&str, &str)]) -> Vec<String> {
+    let root = TempDir::new().expect("a folder");
+    write(&root, "ex00/Cargo.toml", b"[package]\nname = \"ex00\"\n");
+    write(&root, "ex00/src/lib.rs", entry.as_bytes());
+    for (path, text) in files {
+        write(&root, path, text.as_bytes());
+    }
+    let Some((_, LoadOutcome::Received(sources))) = read_all(&root).exercises.pop_first() else {
+        panic!("ex00 was not loaded beside {files:?}");
+    };
+    let findings = sources.findings.into_iter();
+    let findings =
+        findings.filter(|finding| finding.rule == moulinette_model::verdict::MISPLACED_ENTRY);
+    findings.map(|finding| finding.file).collect()
+}
+
+#[test]
+fn another_version_of_a_graded_file_is_reported_wherever_it_is() {
+    for path in [
+        "lib.rs",
+        "Lib.rs",
+        "ex00/src/lib.rs",
+        "solution/src/lib.rs",
+        "final.tar.gz",
+        "src/lib (1).rs",
+        "src/Lib.rs",
+        "src/lib.rs.txt",
+        "src/src/lib.rs",
+        "src/mean.rs",
+        "src/main.rs",
+    ] {
+        assert_eq!(
+            misplaced(STARTER, &[(&format!("ex00/{path}"), WORK)]),
+            [path]
+        );
+    }
+    for path in ["lib.rs", "src/lib.rs", "work/final.rs"] {
+        assert_eq!(misplaced(STARTER, &[(path, WORK)]), [format!("../{path}")]);
+    }
+    let module = [("ex00/src/a.rs", STARTER), ("ex00/src/src/a.rs", WORK)];
+    assert_eq!(misplaced("pub mod a;", &module), ["src/src/a.rs"]);
+    assert_eq!(misplaced("", &[("ex00/lib.rs", WORK)]), ["lib.rs"]);
+}
+
+#[test]
+fn copies_modules_and_unrelated_files_are_not_reported_as_misplaced() {
+    for (declaration, path, text) in [
+        ("", "ex00/lib.rs", STARTER),
+        (
+            "",
+            "ex00/src/main.rs",
+            "fn main() {\n    ex00::mean();\n}\n",
+        ),
+        ("", "ex00/tests/model.rs", WORK),
+        ("", "ex00/src/bin/tool.rs", WORK),
+        ("", "ex01/src/lib.rs", WORK),
+        ("", "notes.rs", "pub fn other() {}"),
+        ("", "handout.tar.gz", ""),
+        ("mod a;", "ex00/src/a.rs", WORK),
+        ("mod r#type;", "ex00/src/type/mod.rs", WORK),
+        ("#[path = \"b.rs\"] mod a;", "ex00/src/b.rs", WORK),
+        ("include!(\"../lib.rs\");", "ex00/lib.rs", WORK),
+        (
+            "macro_rules! m { ($n:ident) => { mod $n; } } m!(a);",
+            "ex00/src/a.rs",
+            WORK,
+        ),
+    ] {
+        let found = misplaced(&format!("{STARTER}{declaration}"), &[(path, text)]);
+        assert!(found.is_empty(), "{path} after `{declaration}`: {found:?}");
+    }
+}

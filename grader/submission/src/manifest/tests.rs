@@ -1,0 +1,104 @@
+//! Tests of manifest settings.
+
+use super::*;
+use crate::fixtures::sources;
+
+const TRIPLE: &str = "x86_64-unknown-linux-gnu";
+
+fn read(text: &str) -> Manifest {
+    Manifest::read(&sources(text, ""))
+}
+
+#[test]
+fn edition_follows_cargo_and_falls_back_to_2024() {
+    assert_eq!(read("edition = '2021'").edition(), Edition::E2021);
+    assert_eq!(read("").edition(), Edition::E2015);
+    assert_eq!(read("edition.workspace = true").edition(), Edition::E2024);
+    assert_eq!(
+        Manifest::read(&Sources::default()).edition(),
+        Edition::E2024
+    );
+    let invalid = read("edition = ");
+    assert_eq!(
+        (invalid.edition(), invalid.error.map(|error| error.line)),
+        (Edition::E2024, Some(3))
+    );
+}
+
+#[test]
+fn default_features_and_the_target_select_dependencies() {
+    let manifest = read(
+        "[dependencies]
+         json = { package = 'serde_json', version = '1', optional = true }
+         serde = { version = '1', optional = true }
+         rand = { version = '0.8', optional = true }
+         [target.'cfg(unix)'.dependencies.tokio]
+         version = '1'
+         [target.'cfg(windows)'.dependencies]
+         winapi = '0.3'
+         [dev-dependencies]
+         criterion = '0.5'
+         [features]
+         default = ['wire']
+         wire = ['dep:json', 'serde/rc', 'rand?/std']
+         off = ['rand']",
+    );
+    assert_eq!(manifest.features(), ["default", "serde", "wire"]);
+    let active = manifest.dependencies(TRIPLE);
+    let found: Vec<_> = active
+        .iter()
+        .map(|one| (&*one.name, &*one.package, manifest.line(&one.keys)))
+        .collect();
+    assert_eq!(
+        found,
+        [
+            ("json", "serde_json", 4),
+            ("serde", "serde", 5),
+            ("tokio", "tokio", 7)
+        ]
+    );
+    assert_eq!(active[1].features, ["rc"].into());
+}
+
+#[test]
+fn values_are_inherited_from_the_workspace() {
+    let mut sources = sources(
+        "version.workspace = true\n[dependencies]\nrand.workspace = true",
+        "",
+    );
+    sources.workspace =
+        Some("[workspace]\npackage.version = '1.2.3'\ndependencies.rand = '0.9'".to_owned());
+    let manifest = Manifest::read(&sources);
+    let variables = manifest.environment("ex00");
+    assert!(variables.contains(&("CARGO_PKG_VERSION_MINOR", "2".to_owned())));
+    assert!(variables.contains(&("CARGO_CRATE_NAME", "my_clocks".to_owned())));
+    let rand = &manifest.dependencies(TRIPLE)[0];
+    assert_eq!(
+        (&*rand.entry.req().to_string(), manifest.line(&rand.keys)),
+        ("^0.9", 5)
+    );
+}
+
+#[test]
+fn entry_is_the_manifest_path_then_the_expected_file_then_lib_rs() {
+    for (manifest, lib, other, entry) in [
+        ("[lib]\npath = './code/a.rs'", "", "code/a.rs", "code/a.rs"),
+        ("[lib]\npath = 'src/crdt.rs'", "", "src/b.rs", "src/lib.rs"),
+        ("", "", "src/crdt.rs", "src/crdt.rs"),
+        (
+            "",
+            "mod crdt; pub use crdt::*;",
+            "src/crdt.rs",
+            "src/lib.rs",
+        ),
+    ] {
+        let mut sources = sources(manifest, lib);
+        sources.files.insert(other.to_owned(), String::new());
+        assert_eq!(
+            Manifest::read(&sources)
+                .entry(&sources, "src/crdt.rs")
+                .as_deref(),
+            Some(entry)
+        );
+    }
+}

@@ -1,0 +1,146 @@
+//! The policy rules. POLICY.md describes them for students.
+
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+use moulinette_model::verdict::{Finding, FindingKind};
+
+/// A policy rule.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Rule {
+    /// Stable name, shown on the scorecard.
+    pub id: &'static str,
+    /// The ID of the message that gives the reason for the rule, and the alternative.
+    advice: &'static str,
+}
+
+impl Rule {
+    /// Returns a violation by `subject` at a 1-based line and column.
+    pub fn finding(self, file: &str, (line, column): (u32, u32), subject: Message) -> Finding {
+        Finding {
+            kind: FindingKind::Policy,
+            rule: self.id.to_owned(),
+            file: file.to_owned(),
+            line,
+            column,
+            message: msg!(self.advice, subject = subject),
+        }
+    }
+}
+
+/// Refuses unsafe code.
+pub const UNSAFE: Rule = Rule {
+    id: "unsafe-code",
+    advice: "policy-unsafe",
+};
+
+/// Refuses a build that reads a file outside the exercise folder.
+pub const INCLUSION: Rule = Rule {
+    id: "file-inclusion",
+    advice: "policy-inclusion",
+};
+
+pub(super) const PROC_MACRO: Rule = Rule {
+    id: "procedural-macro",
+    advice: "policy-macro",
+};
+
+const PROCESSES: Rule = Rule {
+    id: "processes",
+    advice: "policy-processes",
+};
+
+const FILES: Rule = Rule {
+    id: "files",
+    advice: "policy-files",
+};
+
+const NETWORK: Rule = Rule {
+    id: "network",
+    advice: "policy-network",
+};
+
+const PANIC_HOOK: Rule = Rule {
+    id: "panic-hook",
+    advice: "policy-panic-hook",
+};
+
+/// Library items whose use has a penalty.
+pub(super) struct Restricted {
+    pub rule: Rule,
+    /// A path of two segments.
+    pub module: &'static str,
+    /// The restricted items of the module. Empty means the whole module.
+    items: &'static [&'static str],
+}
+
+pub(super) const RESTRICTED: &[Restricted] = &[
+    Restricted::new(PROCESSES, "std::process", &["exit", "abort", "Command"]),
+    Restricted::new(PROCESSES, "tokio::process", &[]),
+    Restricted::new(FILES, "std::fs", &[]),
+    Restricted::new(FILES, "tokio::fs", &[]),
+    Restricted::new(
+        NETWORK,
+        "std::net",
+        &["TcpListener", "TcpStream", "UdpSocket"],
+    ),
+    Restricted::new(
+        NETWORK,
+        "tokio::net",
+        &["TcpListener", "TcpSocket", "TcpStream", "UdpSocket"],
+    ),
+    Restricted::new(PANIC_HOOK, "std::panic", &["set_hook", "take_hook"]),
+];
+
+impl Restricted {
+    const fn new(rule: Rule, module: &'static str, items: &'static [&'static str]) -> Self {
+        Self {
+            rule,
+            module,
+            items,
+        }
+    }
+
+    /// Returns the name of the restricted item that `path` refers to, if any.
+    pub fn find(&self, path: &[&str]) -> Option<String> {
+        if !self.module.split("::").eq(path.iter().copied().take(2)) {
+            return None;
+        }
+        if self.items.is_empty() {
+            return Some(self.module.to_owned());
+        }
+        let item = path.get(2).filter(|item| self.items.contains(item))?;
+        Some(format!("{}::{item}", self.module))
+    }
+
+    /// Returns the names relevant to this rule that `use path::*` imports.
+    pub fn children(&self, path: &[&str]) -> Vec<&'static str> {
+        match self.module.split_once("::") {
+            Some((library, module)) if path == [library] => vec![module],
+            Some((library, module)) if path == [library, module] => self.items.to_vec(),
+            _ => Vec::new(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_guide_lists_every_rule_and_item() {
+        let repository = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let refusals = [UNSAFE, INCLUSION, PROC_MACRO].map(|rule| rule.id);
+        let penalties = RESTRICTED
+            .iter()
+            .flat_map(|one| [&[one.rule.id, one.module], one.items].concat());
+        for name in penalties.chain(refusals) {
+            for path in ["POLICY.md", "docs/policy.fr.md"] {
+                let guide = fs_err::read_to_string(repository.join(path)).unwrap();
+                assert!(
+                    guide.contains(&format!("`{name}`")),
+                    "{path} lacks `{name}`"
+                );
+            }
+        }
+    }
+}

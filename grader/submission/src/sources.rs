@@ -1,0 +1,88 @@
+//! The files of one submitted exercise, held in memory.
+
+use std::collections::BTreeMap;
+
+use moulinette_course::hash_file;
+use moulinette_model::message::Message;
+use moulinette_model::verdict::{Finding, FindingKind};
+
+/// The files that the library of one exercise may need. Paths are relative to its folder.
+///
+/// Only the files that the compiler goes on to read affect the mark.
+#[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Sources {
+    /// Rust files, with `\n` line endings and no byte order mark.
+    pub files: BTreeMap<String, String>,
+    /// Other files, unchanged, for `include_str!` and similar macros.
+    pub assets: BTreeMap<String, Vec<u8>>,
+    /// Files that could not be loaded, with the reason. Reported only if the build needs them.
+    pub skipped: BTreeMap<String, Message>,
+    /// The text of Cargo.toml.
+    pub manifest: Option<String>,
+    /// The text of the workspace's Cargo.toml, if the manifest inherits from it or it sets profiles.
+    pub workspace: Option<String>,
+    /// Notes for the student. They cost no points.
+    pub findings: Vec<Finding>,
+}
+
+impl Sources {
+    /// Returns a digest of everything that can affect the results.
+    pub fn digest(&self) -> blake3::Hash {
+        let mut hasher = blake3::Hasher::new();
+        for (path, text) in &self.files {
+            hash_file(&mut hasher, path, text.as_bytes());
+        }
+        let manifest = self.manifest.as_deref().unwrap_or_default();
+        hash_file(&mut hasher, "Cargo.toml", manifest.as_bytes());
+        if let Some(workspace) = &self.workspace {
+            hash_file(&mut hasher, "../Cargo.toml", workspace.as_bytes());
+        }
+        for (path, bytes) in &self.assets {
+            hash_file(&mut hasher, path, bytes);
+        }
+        for (path, reason) in &self.skipped {
+            hash_file(
+                &mut hasher,
+                &format!("/skipped/{path}"),
+                reason.text.as_bytes(),
+            );
+        }
+        for finding in &self.findings {
+            let location = format!("{}:{}:{}", finding.file, finding.line, finding.column);
+            hash_file(&mut hasher, &finding.rule, location.as_bytes());
+            hash_file(&mut hasher, "", finding.message.text.as_bytes());
+        }
+        hasher.finalize()
+    }
+}
+
+/// Returns a finding about a whole file, of the kind that has no penalty.
+pub(super) fn note(rule: &str, file: &str, message: Message) -> Finding {
+    Finding {
+        kind: FindingKind::Files,
+        rule: rule.to_owned(),
+        file: file.to_owned(),
+        line: 0,
+        column: 0,
+        message,
+    }
+}
+
+/// Resolves `.` and `..` in a relative path. Returns `None` if the path leaves its base folder.
+pub fn normalize(path: &str) -> Option<String> {
+    let mut parts = Vec::new();
+    for part in path.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => _ = parts.pop()?,
+            part => parts.push(part),
+        }
+    }
+    (!path.starts_with('/')).then(|| parts.join("/"))
+}
+
+/// Splits a text into runs of letters, digits and underscores.
+pub fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !c.is_alphanumeric() && c != '_')
+        .filter(|word| !word.is_empty())
+}

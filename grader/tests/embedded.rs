@@ -1,0 +1,72 @@
+//! The program embeds the files of the repository, and lends its runtimes to other courses.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use moulinette_course::Course;
+
+const RUNTIMES: [&str; 4] = ["Cargo.toml", "Cargo.lock", "grader/judge", "grader/runner"];
+
+fn repository() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+#[test]
+#[cfg(feature = "course")]
+fn the_program_embeds_the_course_without_samples() {
+    let embedded = Course::embedded(moulinette::embedded());
+    let checkout = Course::read(&repository(), moulinette::embedded().runtimes).unwrap();
+
+    for parts in [RUNTIMES, ["exercises", "reference", "rubrics", "templates"]] {
+        assert_eq!(embedded.digest(&parts), checkout.digest(&parts));
+    }
+    assert!(!embedded.has_samples());
+}
+
+#[test]
+#[cfg(feature = "course")]
+fn the_built_in_course_needs_no_defaults() {
+    let course = Course::embedded(moulinette::embedded());
+
+    for (path, _) in course.below("exercises").chain(course.below("reference")) {
+        assert!(repository().join(path).is_file(), "{path} is a default");
+    }
+}
+
+#[test]
+fn a_course_adds_its_crates_to_the_built_in_ones() {
+    let root = tempfile::tempdir().unwrap();
+    for folder in ["exercises", "reference", "rubrics"] {
+        fs::create_dir(root.path().join(folder)).unwrap();
+    }
+    let manifest = "[workspace.dependencies]\nitoa = '=1.0.1'";
+    fs::write(root.path().join("Cargo.toml"), manifest).unwrap();
+
+    let course = Course::read(root.path(), moulinette::embedded().runtimes).unwrap();
+
+    let workspace = course.manifest().unwrap().workspace.as_ref().unwrap();
+    assert!(workspace.dependencies.contains_key("itoa"));
+    assert!(workspace.dependencies.contains_key("proptest"));
+    assert_eq!(course.below("reference").count(), 0);
+}
+
+/// Only a package reads `embedded/`, so nothing else would notice a missing link.
+#[test]
+fn a_package_gets_every_file_of_the_runtimes() {
+    let links = repository().join("grader/embedded");
+    // Without symbolic links, each is a text file.
+    if sandbox::testing::lacks("symbolic-links", links.join("POLICY.md").is_symlink()) {
+        return;
+    }
+
+    let course = Course::embedded(moulinette::embedded());
+    let mut paths = vec!["Cargo.toml", "Cargo.lock", "POLICY.md", "docs/policy.fr.md"];
+    for folder in &RUNTIMES[2..] {
+        paths.extend(course.below(folder).map(|(path, _)| path));
+    }
+
+    for path in paths {
+        let is_linked = links.join(path).is_file() || links.join(format!("{path}.in")).is_file();
+        assert!(is_linked, "add a link to {path} in grader/embedded");
+    }
+}
