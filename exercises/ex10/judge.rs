@@ -12,7 +12,7 @@ mod safety;
 mod scenarios;
 
 use ex10_protocol::{Response, Script, Step};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 use runner::Protocol;
 
@@ -43,7 +43,7 @@ type Predicate = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
 /// Checks each script without shrinking, which could make its results unspecified.
 fn check_each(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>], predicate: Predicate) -> Verdict {
-    property.fixed_cases(scripts, predicate)
+    property.every(shrink::never(scripts), predicate)
 }
 
 /// Compares each fixed script with the reference.

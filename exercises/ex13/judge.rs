@@ -101,14 +101,6 @@ trait InCluster {
         scripts: Vec<Vec<Step>>,
         property: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
     ) -> Verdict;
-
-    fn once_in_cluster(
-        &mut self,
-        script: Vec<Step>,
-        property: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
-    ) -> Verdict {
-        self.every_in_cluster(vec![script], property)
-    }
 }
 
 impl InCluster for PropertyRunner<'_, Script> {
@@ -125,7 +117,7 @@ impl InCluster for PropertyRunner<'_, Script> {
         scripts: Vec<Vec<Step>>,
         property: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
     ) -> Verdict {
-        let scripts = scripts.into_iter().map(with_cluster).collect();
+        let scripts: Vec<_> = scripts.into_iter().map(with_cluster).collect();
         self.every(scripts, |case| check_if_started(case, &property))
     }
 }

@@ -1,5 +1,6 @@
 //! Executes protocol steps on the API of the exercise.
 
+mod job;
 mod kafka;
 mod messages;
 mod nats;

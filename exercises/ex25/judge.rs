@@ -13,7 +13,7 @@ mod transactions;
 mod two_phase;
 
 use ex25_protocol::{Script, Step};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 
 judge::main!(crate::driver::Driver);
 
@@ -25,8 +25,6 @@ fn check_steps(
     predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     let (short, long): (Vec<_>, Vec<_>) = steps.into_iter().partition(|step| step.to_string().len() < 1000);
-    let verdict = property.every(short.chunks(8).map(<[Step]>::to_vec).collect(), &predicate);
-    long.into_iter().fold(verdict, |verdict, step| {
-        verdict.and_then(|| property.fixed_case(&[step], &predicate))
-    })
+    let verdict = property.every(short.chunks(8).map(<[Step]>::to_vec), &predicate);
+    verdict.and_then(|| property.every(shrink::never(long.chunks(1)), &predicate))
 }

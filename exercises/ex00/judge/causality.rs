@@ -5,7 +5,7 @@
 
 use ex00_protocol::{Order, Response, Script, Slot, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
 use crate::judge::model::Model;
@@ -60,9 +60,10 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
         .forall(history(ticked, transport), is_causal)
         .and_then(|| property.every(scripts.concat(), is_causal));
     let script = [tick(0, "A".into()), transport(0, 1)];
-    property.require_progress(verdict, &script, "its own bytes are refused", |response| {
+    let progress = Progress::new(&script, "its own bytes are refused", |response| {
         *response == Response::transport(Ok(()))
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R5: `from_bytes` never panics, and never reads truncated or meaningless bytes as another clock.
@@ -89,9 +90,10 @@ pub fn damaged_bytes_never_give_another_clock(property: &mut PropertyRunner<Scri
         .forall(with_queries(cut), rejects_damage)
         .and_then(|| property.every(scripts, rejects_damage));
     let script = [tick(0, "A".into()), compare(1, 0)];
-    property.require_progress(verdict, &script, "a tick changes nothing", |response| {
+    let progress = Progress::new(&script, "a tick changes nothing", |response| {
         *response == Response::compare(Order::Before)
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R6: the timestamps of events, also after `serde_json`, compare as their causal history says.

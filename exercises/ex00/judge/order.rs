@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex00_protocol::{Order, Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{CASES, CLOCKS, clock, nested_tick, nested_ticks_with, scenarios, tick_every_node};
@@ -70,13 +70,13 @@ pub fn compare_is_a_partial_order(property: &mut PropertyRunner<Script>) -> Verd
     let every_pair: Vec<Step> = CLOCKS
         .flat_map(|c| CLOCKS.map(move |other| compare(c, other)))
         .collect();
-    let verdict = property.forall_then(growth, &every_pair, partial_order);
+    let verdict = property.forall(with_suffix(growth, &every_pair), partial_order);
     if verdict != Verdict::Passed {
         return verdict;
     }
     let event = |c: Slot| tick(c, "A".to_owned());
     let apart = [event(0), event(1), event(1), compare(0, 1)];
-    property.fixed_case(&apart, distinguishes_clocks)
+    property.every(shrink::never([&apart]), distinguishes_clocks)
 }
 
 /// Guards against treating all clocks as equal, which also satisfies the partial-order laws.

@@ -26,7 +26,7 @@ pub fn a_key_hashes_to_its_sha256(property: &mut PropertyRunner<Script>) -> Verd
             let long = long_lengths(70_000).map(|length| "k".repeat(length));
             let keys = unusual_keys().into_iter().chain(long);
             let scripts = keys.map(|key| vec![hash_key("a".into()), hash_key(key)]);
-            property.every(scripts.collect(), is_part_of_the_digest)
+            property.every(scripts, is_part_of_the_digest)
         })
 }
 

@@ -76,7 +76,7 @@ pub fn removing_an_unknown_node_returns_an_empty_set(property: &mut PropertyRunn
             ]
             .concat()
         };
-        property.every(SIMILAR.map(script).collect(), releases_nothing)
+        property.every(SIMILAR.map(script), releases_nothing)
     })
 }
 

@@ -1,7 +1,7 @@
 //! Guards against vacuous passes by rings that find no owner and move no key.
 
 use ex01_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
 use crate::judge::{RING, ring};
@@ -32,7 +32,8 @@ pub fn require_an_owner(property: &mut PropertyRunner<Script>, verdict: Verdict)
 
 /// Fails a passing `verdict` unless a step of `script` returns an owner or a non-zero number.
 pub fn require_result(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step], text: &str) -> Verdict {
-    property.require_progress(verdict, script, text, |response| !is_trivial(response))
+    let progress = Progress::new(script, text, |response| !is_trivial(response));
+    property.require_progress(verdict, progress)
 }
 
 fn is_trivial(response: &Response) -> bool {

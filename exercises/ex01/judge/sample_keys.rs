@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex01_protocol::{Response, Script, Step, node, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, generators::related_names};
+use judge::{Case, PropertyRunner, Verdict, Violation, generators::related_names, shrink};
 
 use crate::judge::{RING, ring};
 
@@ -24,7 +24,7 @@ pub fn check(property: &mut PropertyRunner<Script>, queries: impl Fn(Vec<String>
             let mut script = ring(RING, 16, 1, &[0, 3]);
             script.extend(keys.iter().map(|key| owner(RING, key.clone())));
             script.extend(queries(keys));
-            verdict.and_then(|| property.fixed_case(&script, agrees_with_lookups))
+            verdict.and_then(|| property.every(shrink::never([&script]), agrees_with_lookups))
         })
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex02_protocol::{AppendSent, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, assuming, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, assuming, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::scenarios::{self, observe, observed};
@@ -26,8 +26,8 @@ pub fn higher_term_in_append_entries_is_adopted(property: &mut PropertyRunner<Sc
             assuming(leads_at_most_term_one, matches_reference_except(only_terms)),
         )
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::depositions, &[state(0), term(0)]),
+            property.every(
+                shrink::never(observed(scenarios::depositions, &[state(0), term(0)])),
                 matches_reference_except(only_terms),
             )
         })
@@ -92,10 +92,15 @@ pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Ve
     property
         .cases(64)
         .forall(script, matches_reference)
-        .and_then(|| property.fixed_cases(observed(scenarios::candidacies, &[votes_sent(0)]), requests_votes))
         .and_then(|| {
-            property.fixed_case(
-                &[&scenarios::election_among(300)[..2], &[votes_sent(0)]].concat(),
+            property.every(
+                shrink::never(observed(scenarios::candidacies, &[votes_sent(0)])),
+                requests_votes,
+            )
+        })
+        .and_then(|| {
+            property.every(
+                shrink::never([[&scenarios::election_among(300)[..2], &[votes_sent(0)]].concat()]),
                 matches_reference,
             )
         })
@@ -115,7 +120,7 @@ pub fn vote_request_carries_last_log_index_and_term(property: &mut PropertyRunne
         let scripts = observed(scenarios::log_comparisons, &[])
             .into_iter()
             .map(|script| [script, vec![election_timeout(0), election_timeout(0), votes_sent(0)]].concat());
-        property.fixed_cases(scripts, requests_votes)
+        property.every(shrink::never(scripts), requests_votes)
     })
 }
 
@@ -124,7 +129,7 @@ pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Ver
     property
         .cases(128)
         .forall(rival_requests(), no_extra_vote)
-        .and_then(|| property.fixed_cases(observed(scenarios::rivals, &[]), no_extra_vote))
+        .and_then(|| property.every(shrink::never(observed(scenarios::rivals, &[])), no_extra_vote))
         .and_then(|| require_a_vote(property))
 }
 
@@ -133,7 +138,7 @@ pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> 
     property
         .cases(192)
         .forall(requests_with_logs(), assuming(vote_requests_are_valid, no_extra_vote))
-        .and_then(|| property.fixed_cases(observed(scenarios::log_comparisons, &[]), no_extra_vote))
+        .and_then(|| property.every(shrink::never(observed(scenarios::log_comparisons, &[])), no_extra_vote))
         .and_then(|| require_a_vote(property))
 }
 
@@ -184,14 +189,14 @@ pub fn candidate_becomes_leader_with_a_majority(property: &mut PropertyRunner<Sc
     property
         .forall(script, assuming(votes_are_possible, matches_reference))
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::candidacies, &[state(0)]),
+            property.every(
+                shrink::never(observed(scenarios::candidacies, &[state(0)])),
                 matches_reference_except(only_terms),
             )
         })
         .and_then(|| {
-            property.fixed_cases(
-                [2, 4, 6, 7, 70, 300].map(|size| observe(scenarios::election_among(size), &[state(0)])),
+            property.every(
+                shrink::never([2, 4, 6, 7, 70, 300].map(|size| observe(scenarios::election_among(size), &[state(0)]))),
                 matches_reference,
             )
         })
@@ -229,8 +234,8 @@ pub fn new_leader_sends_append_entries_immediately(property: &mut PropertyRunner
         .cases(64)
         .forall(script, assuming(wins_the_next_term, sends_requests))
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::candidacies, &[leader(0), appends_sent(0)]),
+            property.every(
+                shrink::never(observed(scenarios::candidacies, &[leader(0), appends_sent(0)])),
                 sends_requests,
             )
         })
@@ -316,18 +321,18 @@ fn no_extra_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Helper: fails a node that never votes.
 fn require_a_vote(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.require_progress(
-        Verdict::Passed,
+    let progress = Progress::new(
         &started(0, vec![request_vote(0, 2, 1, 0, 0)]),
         "a new node refuses the first candidate",
         is_granted,
-    )
+    );
+    property.require_progress(Verdict::Passed, progress)
 }
 
 /// R3: hearing from a leader does not allow a second vote in the same term.
 pub fn append_entries_does_not_reset_the_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     property
-        .fixed_cases(observed(scenarios::late_rivals, &[]), no_extra_vote)
+        .every(shrink::never(observed(scenarios::late_rivals, &[])), no_extra_vote)
         .and_then(|| require_a_vote(property))
 }
 
@@ -347,7 +352,7 @@ pub fn an_eligible_candidate_gets_the_vote(property: &mut PropertyRunner<Script>
                 assuming(vote_requests_are_valid, matches_reference),
             )
         })
-        .and_then(|| property.fixed_cases(scripts.concat(), matches_reference))
+        .and_then(|| property.every(shrink::never(scripts.concat()), matches_reference))
 }
 
 /// R1: elections and replication also work with node IDs and terms that need more than 32 bits.
@@ -365,5 +370,5 @@ pub fn large_ids_and_terms_work(property: &mut PropertyRunner<Script>) -> Verdic
             .map(|script| observe(script, &[state(0), term(0), log(0), commit(0)]))
             .chain(scenarios::rivals(setup))
     });
-    property.fixed_cases(scripts, matches_reference)
+    property.every(shrink::never(scripts), matches_reference)
 }

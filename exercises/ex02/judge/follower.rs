@@ -1,7 +1,7 @@
 //! Checks of a single follower. Generated requests come from successive leaders, in any order.
 
 use ex02_protocol::{History, Response, Script, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scenarios::{self, observed};
@@ -20,7 +20,12 @@ fn among_appends(commit: u64, query: impl Fn(u8) -> BoxedStrategy<Step>) -> impl
 pub fn follower_truncates_only_conflicting_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .forall(among_appends(0, |n| Just(log(n)).boxed()), matches_reference)
-        .and_then(|| property.fixed_cases(observed(scenarios::following, &[log(0)]), matches_reference))
+        .and_then(|| {
+            property.every(
+                shrink::never(observed(scenarios::following, &[log(0)])),
+                matches_reference,
+            )
+        })
 }
 
 /// R6: a follower commits up to the smaller of `leader_commit` and the last index of a successful
@@ -30,8 +35,8 @@ pub fn follower_commits_up_to_the_last_matched_entry(property: &mut PropertyRunn
     property
         .forall(among_appends(9, asked), matches_reference_except(only_terms))
         .and_then(|| {
-            property.fixed_cases(
-                observed(
+            property.every(
+                shrink::never(observed(
                     scenarios::following,
                     &[
                         commit(0),
@@ -39,7 +44,7 @@ pub fn follower_commits_up_to_the_last_matched_entry(property: &mut PropertyRunn
                         committed(0, (1 << 32) + 1),
                         committed(0, u64::MAX),
                     ],
-                ),
+                )),
                 matches_reference_except(only_terms),
             )
         })
@@ -51,8 +56,8 @@ pub fn follower_applies_each_entry_once_in_order(property: &mut PropertyRunner<S
     property
         .forall(among_appends(9, |n| Just(applied_entries(n)).boxed()), predicate)
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::following, &[applied_entries(0)]),
+            property.every(
+                shrink::never(observed(scenarios::following, &[applied_entries(0)])),
                 matches_reference_except(only_terms),
             )
         })
@@ -72,7 +77,7 @@ pub fn follower_accepts_the_sender_of_append_entries_as_leader(property: &mut Pr
     });
     property
         .forall(script, follows)
-        .and_then(|| property.fixed_cases(observed(scenarios::following, &[leader(0)]), follows))
+        .and_then(|| property.every(shrink::never(observed(scenarios::following, &[leader(0)])), follows))
         .and_then(|| {
             // Messages of the same or a stale term do not make the node forget its leader.
             let events = [
@@ -81,12 +86,12 @@ pub fn follower_accepts_the_sender_of_append_entries_as_leader(property: &mut Pr
                 request_vote(0, 4, 1, 0, 0),
                 voted(0, 5, 2, true),
             ];
-            property.fixed_case(
-                &[
+            property.every(
+                shrink::never([[
                     started(0, vec![election_timeout(0); 2]),
                     scenarios::observe(events.to_vec(), &[state(0), leader(0)]),
                 ]
-                .concat(),
+                .concat()]),
                 follows,
             )
         })

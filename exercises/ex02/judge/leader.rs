@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use ex02_protocol::{AppendSent, Entry, Response, Role, Script, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scenarios::{self, observe, observed};
@@ -44,14 +44,14 @@ pub fn propose_appends_only_on_a_leader(property: &mut PropertyRunner<Script>) -
         .cases(192)
         .forall(script, assuming(has_one_valid_election, matches_reference))
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::leading_twice, &[log(0)]),
+            property.every(
+                shrink::never(observed(scenarios::leading_twice, &[log(0)])),
                 matches_reference_except(only_terms),
             )
         })
         .and_then(|| {
-            property.fixed_case(
-                &[scenarios::election_among(3), vec![submit(0, 7); 1100]].concat(),
+            property.every(
+                shrink::never([[scenarios::election_among(3), vec![submit(0, 7); 1100]].concat()]),
                 matches_reference,
             )
         })
@@ -87,18 +87,21 @@ pub fn only_a_leader_sends_heartbeats(property: &mut PropertyRunner<Script>) -> 
         .cases(192)
         .forall(script, assuming(has_one_valid_election, has_the_expected_targets))
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::leading_twice, &[heartbeat_timeout(0), appends_sent(0)]),
+            property.every(
+                shrink::never(observed(
+                    scenarios::leading_twice,
+                    &[heartbeat_timeout(0), appends_sent(0)],
+                )),
                 has_the_expected_targets,
             )
         })
         .and_then(|| {
-            property.fixed_case(
-                &[
+            property.every(
+                shrink::never([[
                     scenarios::election_among(70),
                     vec![[heartbeat_timeout(0), appends_sent(0)]; 20].concat(),
                 ]
-                .concat(),
+                .concat()]),
                 has_the_expected_targets,
             )
         })
@@ -152,7 +155,7 @@ pub fn append_entries_carries_all_entries_after_prev_log_index(property: &mut Pr
                 observed(scenarios::rejections, &queries),
                 vec![long],
             ];
-            property.fixed_cases(scripts.concat(), requests_match_the_log)
+            property.every(shrink::never(scripts.concat()), requests_match_the_log)
         })
 }
 
@@ -233,8 +236,8 @@ pub fn leader_retries_a_rejected_append_from_an_earlier_index(property: &mut Pro
         .cases(192)
         .forall(script, assuming(rejections_are_current, retries_from_earlier_index))
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::rejections, &[state(0), appends_sent(0)]),
+            property.every(
+                shrink::never(observed(scenarios::rejections, &[state(0), appends_sent(0)])),
                 retries_from_earlier_index,
             )
         })
@@ -301,11 +304,11 @@ pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Scri
         .cases(192)
         .forall(script, assuming(has_one_valid_election, matches_reference))
         .and_then(|| {
-            property.fixed_cases(
-                observed(
+            property.every(
+                shrink::never(observed(
                     scenarios::leading_twice,
                     &[commit(0), applied_entries(0), committed(0, 3)],
-                ),
+                )),
                 matches_reference_except(only_terms),
             )
         })
@@ -319,7 +322,7 @@ pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Scri
                 ]
                 .concat()
             });
-            property.fixed_cases(scripts, matches_reference)
+            property.every(shrink::never(scripts), matches_reference)
         })
 }
 
@@ -331,8 +334,8 @@ pub fn leader_commits_old_entries_only_with_a_current_term_entry(property: &mut 
         .cases(192)
         .forall(script, assuming(has_one_valid_election, matches_reference))
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::inheriting, &[commit(0), applied_entries(0)]),
+            property.every(
+                shrink::never(observed(scenarios::inheriting, &[commit(0), applied_entries(0)])),
                 matches_reference_except(only_terms),
             )
         })
@@ -358,8 +361,8 @@ pub fn stale_append_responses_are_ignored(property: &mut PropertyRunner<Script>)
         .cases(192)
         .forall(script, assuming(responses_are_stale, matches_reference))
         .and_then(|| {
-            property.fixed_cases(
-                observed(scenarios::leading_twice, &[commit(0)]),
+            property.every(
+                shrink::never(observed(scenarios::leading_twice, &[commit(0)])),
                 matches_reference_except(only_terms),
             )
         })

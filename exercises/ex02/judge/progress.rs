@@ -1,7 +1,7 @@
 //! Progress of a connected majority after faults.
 
 use ex02_protocol::{Entries, NodeSet, Role, Script, Size, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::cluster::{Transition, follow, name, schedule};
@@ -14,7 +14,10 @@ const LAST: u32 = 1000;
 pub fn connected_cluster_of_three_makes_progress(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(96)
-        .forall_then(schedule(Just(Size::Three)), &[stabilize(0b111, LAST)], progress)
+        .forall(
+            with_suffix(schedule(Just(Size::Three)), &[stabilize(0b111, LAST)]),
+            progress,
+        )
         .and_then(|| {
             // n3 misses a long history, and n1 then becomes unreachable.
             let script = [
@@ -23,16 +26,17 @@ pub fn connected_cluster_of_three_makes_progress(property: &mut PropertyRunner<S
                 vec![replicate(0, 0b10); 2],
                 vec![stabilize(0b110, LAST)],
             ];
-            property.fixed_case(&script.concat(), progress)
+            property.every(shrink::never([script.concat()]), progress)
         })
 }
 
 /// R10: after any schedule, three connected nodes out of five elect a leader, repair their logs and
 /// apply a new command.
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(96)
-        .forall_then(schedule(Just(Size::Five)), &[stabilize(0b1_0110, LAST)], progress)
+    property.cases(96).forall(
+        with_suffix(schedule(Just(Size::Five)), &[stabilize(0b1_0110, LAST)]),
+        progress,
+    )
 }
 
 /// R10: once all faults have ended, the timers that the nodes have set lead to a leader, and every
@@ -41,7 +45,7 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
     let size = prop_oneof![Just(Size::Three), Just(Size::Five)];
     property
         .cases(128)
-        .forall_then(schedule(size), &[heal(LAST)], progress)
+        .forall(with_suffix(schedule(size), &[heal(LAST)]), progress)
         .and_then(|| {
             // n3 misses a long history.
             let script = [
@@ -49,7 +53,7 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
                 vec![propose(0); 300],
                 vec![replicate(0, 0b10), campaign(1, 0b1), heal(LAST)],
             ];
-            property.fixed_case(&script.concat(), progress)
+            property.every(shrink::never([script.concat()]), progress)
         })
 }
 

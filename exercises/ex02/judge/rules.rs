@@ -1,7 +1,7 @@
 //! The unsafe direction of each rule of figure 2, checked on a single node after every call.
 
 use ex02_protocol::{AppendRequest, Call, Entries, Entry, Reply, Response, Role, Script, Step};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::model::{Event, Model, Rule, check, contains, term_at};
 use crate::judge::node_histories::{backlogs, elections, fixed, inspected, lifetime};
@@ -13,13 +13,13 @@ fn always(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>, rule: 
     let verdict = property
         .cases(96)
         .forall(lifetime(), holds)
-        .and_then(|| property.fixed_cases(scripts, holds));
-    property.require_progress(
-        verdict,
+        .and_then(|| property.every(shrink::never(scripts), holds));
+    let progress = Progress::new(
         &inspected(scenarios::election_among(5)),
         "the node does not lead, although every node has voted for it",
         |response| matches!(response, Response::inspect(node) if node.role == Role::Leader),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R3, R4: a node votes once per term and only for an up-to-date log, and leads only with the votes

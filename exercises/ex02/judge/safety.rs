@@ -11,7 +11,7 @@ use ex02_protocol::{
     steps::{cluster, heal},
 };
 use judge::invariants::{ElectionSafety, log_matching, never_decreases};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
 use crate::judge::cluster::{Node, any_size, follow, name, reelection, schedule};
@@ -33,6 +33,30 @@ enum About {
     Commits,
 }
 
+impl About {
+    /// Returns the progress that five connected nodes must make, by R10.
+    fn progress(self) -> Progress<'static, Script> {
+        Progress::checked_by(&[cluster(Size::Five), heal(1)], move |case| {
+            follow(case, |transition| {
+                let nodes = || transition.now.values();
+                let (happens, idle) = match self {
+                    Self::Leaders => (nodes().any(|node| node.role == Role::Leader), "nobody is elected"),
+                    Self::Logs => (
+                        nodes().filter(|node| !node.log.is_empty()).count() > 1,
+                        "no entry reaches another node",
+                    ),
+                    Self::Commits => (nodes().any(|node| node.commit > 0), "nothing is committed"),
+                };
+                if happens {
+                    Ok(())
+                } else {
+                    Err(Violation::new(transition.at, "progress, because no fault occurs", idle))
+                }
+            })
+        })
+    }
+}
+
 /// Runs schedules on clusters of any size.
 fn always(
     property: &mut PropertyRunner<Script>,
@@ -41,32 +65,7 @@ fn always(
     predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     let verdict = property.cases(schedules).forall(schedule(any_size()), predicate);
-    require_progress(property, about, verdict)
-}
-
-/// Fails a vacuous pass: by R10, five connected nodes must make progress.
-fn require_progress(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
-    if verdict != Verdict::Passed {
-        return verdict;
-    }
-    property.fixed_case(&[cluster(Size::Five), heal(1)], |case| {
-        follow(case, |transition| {
-            let nodes = || transition.now.values();
-            let (happens, idle) = match about {
-                About::Leaders => (nodes().any(|node| node.role == Role::Leader), "nobody is elected"),
-                About::Logs => (
-                    nodes().filter(|node| !node.log.is_empty()).count() > 1,
-                    "no entry reaches another node",
-                ),
-                About::Commits => (nodes().any(|node| node.commit > 0), "nothing is committed"),
-            };
-            if happens {
-                Ok(())
-            } else {
-                Err(Violation::new(transition.at, "progress, because no fault occurs", idle))
-            }
-        })
-    })
+    property.require_progress(verdict, about.progress())
 }
 
 /// R4, R9: no two nodes lead the same term.
@@ -308,7 +307,7 @@ pub fn committed_entries_are_applied_in_the_same_call(property: &mut PropertyRun
             Ok(())
         })
     });
-    require_progress(property, About::Commits, verdict)
+    property.require_progress(verdict, About::Commits.progress())
 }
 
 /// R8, R9: the last entry that a leader commits is of its own term (figure 8).
@@ -360,5 +359,5 @@ pub fn committed_entries_are_stored_on_a_majority(property: &mut PropertyRunner<
             Ok(())
         })
     });
-    require_progress(property, About::Commits, verdict)
+    property.require_progress(verdict, About::Commits.progress())
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex02_protocol::{HISTORIES, Response, Script, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::scenarios::{self, observe, observed};
@@ -46,7 +46,7 @@ pub fn election_timeouts_stay_in_range(property: &mut PropertyRunner<Script>) ->
             ]
             .concat()
         });
-        property.fixed_cases(scripts, in_range)
+        property.every(shrink::never(scripts), in_range)
     })
 }
 
@@ -142,7 +142,9 @@ pub fn vote_or_append_entries_resets_the_election_timer(property: &mut PropertyR
                 (*min, *max) = (1200, 1201);
             }
         }
-        property.fixed_cases(scripts, |case| restarts(case).and_then(|()| in_range(case)))
+        property.every(shrink::never(scripts), |case| {
+            restarts(case).and_then(|()| in_range(case))
+        })
     })
 }
 
@@ -183,7 +185,12 @@ pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> V
     property
         .cases(64)
         .forall(script, schedules)
-        .and_then(|| property.fixed_cases(observed(scenarios::leading_twice, &[heartbeat_timers(0)]), schedules))
+        .and_then(|| {
+            property.every(
+                shrink::never(observed(scenarios::leading_twice, &[heartbeat_timers(0)])),
+                schedules,
+            )
+        })
         .and_then(|| {
             let scripts = [1, 75, 1500, 70_000].map(|interval| {
                 observe(
@@ -196,7 +203,7 @@ pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> V
                     &[heartbeat_timers(0)],
                 )
             });
-            property.fixed_cases(scripts, schedules)
+            property.every(shrink::never(scripts), schedules)
         })
 }
 

@@ -7,11 +7,11 @@ use judge::generators::boundary_values;
 use judge::replicas::histories::{OLD, illustrated};
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::HISTORIES;
-use crate::judge::progress::require_progress;
+use crate::judge::progress::non_empty_after;
 
 const GCOUNTER: Replicas<Script> = Replicas {
     copy: gcounter_copy,
@@ -91,7 +91,7 @@ pub fn gcounter_replica_value_counts_one_replica(property: &mut PropertyRunner<S
                     gcounter_replica_value(c, c ^ 1, 0),
                 ]
             };
-            property.every(SIMILAR.map(script).collect(), matches_reference)
+            property.every(SIMILAR.map(script), matches_reference)
         })
 }
 
@@ -140,7 +140,7 @@ pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Scri
                 gcounter_value(0),
                 gcounter_value(1),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -151,7 +151,7 @@ pub fn gcounter_merge_is_commutative_associative_idempotent(property: &mut Prope
         &GCOUNTER,
         some(GCOUNTER.among(REPLICAS, updates(REPLICAS))),
     );
-    require_progress(property, &GCOUNTER, &COUNTED, verdict)
+    property.require_progress(verdict, non_empty_after(&GCOUNTER, &COUNTED))
 }
 
 /// R11: `GCounter` replicas that have observed each other's increments have the same value.
@@ -159,7 +159,7 @@ pub fn gcounters_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(32), &GCOUNTER, |count| {
         some(GCOUNTER.among(0..count, updates(0..count)))
     });
-    require_progress(property, &GCOUNTER, &COUNTED, verdict)
+    property.require_progress(verdict, non_empty_after(&GCOUNTER, &COUNTED))
 }
 
 fn signed_update(replicas: Range<Slot>) -> impl Strategy<Value = Step> {
@@ -226,7 +226,7 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
                 script.extend([pncounter_repeat(0, count), pncounter_merge(1, 0), pncounter_value(1)]);
             }
             script.extend([pncounter_merge(0, 1), pncounter_value(0)]);
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -237,7 +237,7 @@ pub fn pncounter_merge_is_commutative_associative_idempotent(property: &mut Prop
         &PNCOUNTER,
         some(PNCOUNTER.among(REPLICAS, signed_update(REPLICAS))),
     );
-    require_progress(property, &PNCOUNTER, &MOVED, verdict)
+    property.require_progress(verdict, non_empty_after(&PNCOUNTER, &MOVED))
 }
 
 /// R11: `PNCounter` replicas that have observed each other's changes have the same value.
@@ -245,13 +245,10 @@ pub fn pncounters_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(32), &PNCOUNTER, |count| {
         some(PNCOUNTER.among(0..count, signed_update(0..count)))
     });
-    require_progress(property, &PNCOUNTER, &MOVED, verdict)
+    property.require_progress(verdict, non_empty_after(&PNCOUNTER, &MOVED))
 }
 
 /// Compares `script` with the reference for each boundary amount up to `max`.
 fn check_amounts(property: &mut PropertyRunner<Script>, max: u64, script: fn(u64) -> Vec<Step>) -> Verdict {
-    property.every(
-        boundary_values(0..=max).into_iter().map(script).collect(),
-        matches_reference,
-    )
+    property.every(boundary_values(0..=max).into_iter().map(script), matches_reference)
 }

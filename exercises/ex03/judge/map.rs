@@ -7,11 +7,11 @@ use ex03_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{self, OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::HISTORIES;
-use crate::judge::progress::require_progress;
+use crate::judge::progress::non_empty_after;
 
 const KEYS: [&str; 2] = ["x", "y"];
 const MAP: Replicas<Script> = Replicas {
@@ -65,8 +65,8 @@ pub fn map_keys_excludes_removed_keys(property: &mut PropertyRunner<Script>) -> 
         .cases(128)
         .forall(some(prop_oneof![writing(0..2), read]), matches_reference)
         .and_then(|| {
-            property.fixed_case(
-                &[map_insert_many(0, 1100, 1030), map_remove_many(0, 2), map_keys(0)],
+            property.every(
+                shrink::never([[map_insert_many(0, 1100, 1030), map_remove_many(0, 2), map_keys(0)]]),
                 matches_reference,
             )
         })
@@ -98,7 +98,7 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
                 explained_by_one_order,
             )
         })
-        .and_then(|| property.fixed_case(&long_history(), illustrated(MAP, matches_reference)))
+        .and_then(|| property.every(shrink::never([long_history()]), illustrated(MAP, matches_reference)))
 }
 
 fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -136,59 +136,63 @@ pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Scrip
         [KEYS.map(at_key).concat(), vec![map_keys(c)]].concat()
     };
     let ending: Vec<Step> = REPLICAS.chain(MESSAGES).flat_map(queries).collect();
-    let verdict = property.cases(128).forall_then(updates(REPLICAS), &ending, |case| {
-        let mut has_value = BTreeMap::new();
-        for (at, step, response) in case.steps() {
-            match (step, response) {
-                (Step::map_get { c, key }, Response::map_get(value)) => {
-                    has_value.insert((*c, key.as_str()), value.is_some());
-                }
-                (Step::map_contains_key { c, key }, Response::map_contains_key(answer)) => {
-                    let truth = has_value.get(&(*c, key.as_str()));
-                    ensure!(
-                        truth.is_none_or(|truth| truth == answer),
-                        Violation::new(at, format!("{}, in agreement with `get`", !answer), answer)
-                    );
-                }
-                (Step::map_keys { c }, Response::map_keys(keys)) => {
-                    let there = has_value
-                        .iter()
-                        .filter(|((slot, _), has_value)| slot == c && **has_value);
-                    let expected: Vec<_> = there.map(|((_, key), _)| *key).collect();
-                    if expected != *keys {
-                        return Err(Violation::new(
-                            at,
-                            format!("{expected:?}, in agreement with `get`"),
-                            format!("{keys:?}"),
-                        ));
+    let verdict = property
+        .cases(128)
+        .forall(with_suffix(updates(REPLICAS), &ending), |case| {
+            let mut has_value = BTreeMap::new();
+            for (at, step, response) in case.steps() {
+                match (step, response) {
+                    (Step::map_get { c, key }, Response::map_get(value)) => {
+                        has_value.insert((*c, key.as_str()), value.is_some());
                     }
+                    (Step::map_contains_key { c, key }, Response::map_contains_key(answer)) => {
+                        let truth = has_value.get(&(*c, key.as_str()));
+                        ensure!(
+                            truth.is_none_or(|truth| truth == answer),
+                            Violation::new(at, format!("{}, in agreement with `get`", !answer), answer)
+                        );
+                    }
+                    (Step::map_keys { c }, Response::map_keys(keys)) => {
+                        let there = has_value
+                            .iter()
+                            .filter(|((slot, _), has_value)| slot == c && **has_value);
+                        let expected: Vec<_> = there.map(|((_, key), _)| *key).collect();
+                        if expected != *keys {
+                            return Err(Violation::new(
+                                at,
+                                format!("{expected:?}, in agreement with `get`"),
+                                format!("{keys:?}"),
+                            ));
+                        }
+                    }
+                    _ => {}
                 }
-                _ => {}
             }
-        }
-        Ok(())
-    });
-    require_progress(property, &MAP, &[map_insert(0, "x".to_owned(), 1)], verdict).and_then(|| {
-        let mut script = vec![map_insert(0, "x".into(), 1)];
-        script.extend(vec![pause(); 5]);
-        script.extend([map_insert(1, "x".into(), 2), map_merge(0, 1), map_get(0, "x".into())]);
-        let rule = "If new replicas A and then B write a key ten milliseconds apart, B wins.";
-        property.fixed_case(&script, |case| {
-            matches_reference(case).map_err(|violation| violation.rule(rule))
+            Ok(())
+        });
+    property
+        .require_progress(verdict, non_empty_after(&MAP, &[map_insert(0, "x".to_owned(), 1)]))
+        .and_then(|| {
+            let mut script = vec![map_insert(0, "x".into(), 1)];
+            script.extend(vec![pause(); 5]);
+            script.extend([map_insert(1, "x".into(), 2), map_merge(0, 1), map_get(0, "x".into())]);
+            let rule = "If new replicas A and then B write a key ten milliseconds apart, B wins.";
+            property.every(shrink::never([&script]), |case| {
+                matches_reference(case).map_err(|violation| violation.rule(rule))
+            })
         })
-    })
 }
 
 /// R11: the merge of two `LWWMap` is commutative, associative and idempotent.
 pub fn map_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(property.cases(96), &MAP, updates(REPLICAS));
-    require_progress(property, &MAP, &[map_insert(0, "x".to_owned(), 1)], verdict)
+    property.require_progress(verdict, non_empty_after(&MAP, &[map_insert(0, "x".to_owned(), 1)]))
 }
 
 /// R11: `LWWMap` replicas that have observed each other's writes have the same keys and values.
 pub fn maps_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(96), &MAP, |count| updates(0..count));
-    require_progress(property, &MAP, &[map_insert(0, "x".to_owned(), 1)], verdict)
+    property.require_progress(verdict, non_empty_after(&MAP, &[map_insert(0, "x".to_owned(), 1)]))
 }
 
 /// Returns a script with many keys, removals and overwrites. No writes of a key are concurrent, so

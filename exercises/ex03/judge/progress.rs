@@ -1,20 +1,14 @@
 //! Rejects replicas that stay empty, which satisfy the merge laws trivially.
 
 use ex03_protocol::{Response, Script, Step};
+use judge::Progress;
 use judge::replicas::Replicas;
-use judge::{PropertyRunner, Verdict};
 
-/// Fails a vacuous pass: a replica must show something after one of these writes.
-pub fn require_progress(
-    property: &mut PropertyRunner<Script>,
-    of: &Replicas<Script>,
-    writes: &[Step],
-    verdict: Verdict,
-) -> Verdict {
+/// Returns the requirement that a replica shows something after one of these writes.
+pub fn non_empty_after(of: &Replicas<Script>, writes: &[Step]) -> Progress<'static, Script> {
     let observed = |write: &Step| [vec![write.clone()], (of.look)(0)].concat();
     let script: Vec<Step> = writes.iter().flat_map(observed).collect();
-    let text = "the replica is still empty after a write";
-    property.require_progress(verdict, &script, text, is_non_empty)
+    Progress::new(&script, "the replica is still empty after a write", is_non_empty)
 }
 
 fn is_non_empty(response: &Response) -> bool {

@@ -7,11 +7,11 @@ use ex03_protocol::{Response, Script, Slot, Step, replica, steps::*};
 use judge::replicas::histories::{OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::prelude::*;
 
 use crate::judge::HISTORIES;
-use crate::judge::progress::require_progress;
+use crate::judge::progress::non_empty_after;
 
 const REGISTER: Replicas<Script> = Replicas {
     copy: register_copy,
@@ -308,8 +308,8 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
                     register_get(1),
                 ]
             };
-            property.fixed_case(
-                &[300, 66_000].map(round).concat(),
+            property.every(
+                shrink::never([[300, 66_000].map(round).concat()]),
                 illustrated(REGISTER, matches_reference),
             )
         })
@@ -318,11 +318,11 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
 /// R11: the merge of two `LWWRegister` is commutative, associative and idempotent.
 pub fn register_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(property.cases(96), &REGISTER, updates(REPLICAS));
-    require_progress(property, &REGISTER, &[register_set(0, 1)], verdict)
+    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(0, 1)]))
 }
 
 /// R11: `LWWRegister` replicas that have observed each other's writes hold the same value.
 pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(96), &REGISTER, |count| updates(0..count));
-    require_progress(property, &REGISTER, &[register_set(0, 1)], verdict)
+    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(0, 1)]))
 }

@@ -6,11 +6,11 @@ use ex03_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{KEYS, OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Presence, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::HISTORIES;
-use crate::judge::progress::require_progress;
+use crate::judge::progress::non_empty_after;
 
 const SET: Replicas<Script> = Replicas {
     copy: set_copy,
@@ -81,13 +81,13 @@ pub fn a_set_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Ver
         .cases(128)
         .forall(some(prop_oneof![writing(0..2), read]), matches_reference)
         .and_then(|| {
-            property.fixed_case(
-                &[
+            property.every(
+                shrink::never([[
                     set_insert_many(0, 300),
                     set_insert_many(0, 70),
                     set_len(0),
                     set_values(0),
-                ],
+                ]]),
                 matches_reference,
             )
         })
@@ -136,7 +136,7 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
         .and_then(|| {
             let script = long_history(|c| set_count(c, 1030));
-            property.fixed_case(&script, illustrated(SET, matches_reference))
+            property.every(shrink::never([&script]), illustrated(SET, matches_reference))
         })
 }
 
@@ -163,7 +163,12 @@ pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script
                 matches_reference,
             )
         })
-        .and_then(|| property.fixed_case(&long_history(set_values), illustrated(SET, matches_reference)))
+        .and_then(|| {
+            property.every(
+                shrink::never([long_history(set_values)]),
+                illustrated(SET, matches_reference),
+            )
+        })
 }
 
 /// Returns a script in which an old state arrives after the removal of many values.
@@ -222,7 +227,7 @@ fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R11: the merge of two `ORSet` is commutative, associative and idempotent.
 pub fn set_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(property.cases(96), &SET, some(SET.among(REPLICAS, writing(REPLICAS))));
-    require_progress(property, &SET, &[set_insert(0, "x".to_owned())], verdict)
+    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(0, "x".to_owned())]))
 }
 
 /// R11: `ORSet` replicas that have observed each other's changes have the same values.
@@ -230,7 +235,7 @@ pub fn sets_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(96), &SET, |count| {
         some(SET.among(0..count, writing(0..count)))
     });
-    require_progress(property, &SET, &[set_insert(0, "x".to_owned())], verdict)
+    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(0, "x".to_owned())]))
 }
 
 fn insert_key(c: Slot, key: usize, _: u32) -> Step {

@@ -33,7 +33,7 @@ pub fn timestamps_are_ordered_by_time_then_replica(property: &mut PropertyRunner
         let scripts = pairs
             .into_iter()
             .map(|(a, b)| vec![stamp_operators(a.clone(), b.clone()), stamp_compare(a.0, a.1, b.0, b.1)]);
-        property.every(scripts.collect(), matches_reference)
+        property.every(scripts, matches_reference)
     })
 }
 

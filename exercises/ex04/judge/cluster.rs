@@ -1,10 +1,10 @@
 //! Convergence bounds for whole clusters.
 
 use ex04_protocol::{Config, Response, Script, State, Step, detection, rounds, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::progress::require_progress;
+use crate::judge::progress::some_effect;
 
 /// Returns the size and configuration of the script's cluster.
 fn of(case: &Case<'_, Script>) -> Option<(u64, Config)> {
@@ -68,10 +68,13 @@ pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner
     }
     // Only a large cluster separates logarithmic from linear time.
     property
-        .once(vec![cluster(64, unlimited(64)), run(2), spread(17)], in_time)
+        .every(
+            shrink::by_steps([vec![cluster(64, unlimited(64)), run(2), spread(17)]]),
+            in_time,
+        )
         .and_then(|| {
-            property.once(
-                vec![cluster(4, unlimited(4)), spread(1), run(14), spread(1), spread(2)],
+            property.every(
+                shrink::by_steps([vec![cluster(4, unlimited(4)), spread(1), run(14), spread(1), spread(2)]]),
                 in_time,
             )
         })
@@ -116,10 +119,9 @@ pub fn no_member_is_suspected_without_message_loss(property: &mut PropertyRunner
         }
         Ok(())
     });
-    require_progress(
-        property,
+    property.require_progress(
         verdict,
-        &[cluster(2, Config::default()), until(1, State::Alive)],
+        some_effect(&[cluster(2, Config::default()), until(1, State::Alive)]),
     )
 }
 
@@ -228,15 +230,14 @@ pub fn retransmissions_in_a_cluster_are_bounded(property: &mut PropertyRunner<Sc
         }
         Ok(())
     });
-    require_progress(
-        property,
+    property.require_progress(
         verdict,
-        &[
+        some_effect(&[
             cluster(2, Config::default()),
             count_repeats(1, 2),
             spread(1),
             count_repeats(1, 2),
-        ],
+        ]),
     )
 }
 
@@ -254,11 +255,11 @@ pub fn cluster_views_converge(property: &mut PropertyRunner<Script>) -> Verdict 
     property
         .cases(12)
         .forall(script, check_convergence)
-        .and_then(|| property.fixed_case(&[seeded(9), until_met()], check_convergence))
+        .and_then(|| property.every(shrink::never([[seeded(9), until_met()]]), check_convergence))
         // The source of an update reaches too few of these members by itself.
         .and_then(|| {
-            property.fixed_case(
-                &[cluster(33, unlimited(33)), spread(17), run(1), spread(3)],
+            property.every(
+                shrink::never([[cluster(33, unlimited(33)), spread(17), run(1), spread(3)]]),
                 check_convergence,
             )
         })

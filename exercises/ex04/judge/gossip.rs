@@ -6,7 +6,7 @@ use ex04_protocol::{Action, Answers, Config, Response, SELF, Script, State, Step
 use judge::{PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
-use crate::judge::progress::require_progress;
+use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::gossip as scenarios;
 use crate::judge::{alive, gossiped, introduced, known, news};
@@ -44,12 +44,12 @@ pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Sc
         }
         Ok(())
     });
-    require_progress(
-        property,
-        verdict,
-        &[sync(alive(1..4)), gossip(1, vec![news(2, State::Alive, 1)]), pass(1)],
-    )
-    .and_then(|| play(property, scenarios::full_queue()))
+    property
+        .require_progress(
+            verdict,
+            some_effect(&[sync(alive(1..4)), gossip(1, vec![news(2, State::Alive, 1)]), pass(1)]),
+        )
+        .and_then(|| play(property, scenarios::full_queue()))
 }
 
 /// R15: an update that is applied is sent to `fanout` random members in at least log2 n ticks.
@@ -175,7 +175,9 @@ pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Sc
         }
         Ok(())
     });
-    require_progress(property, verdict, &[sync(alive(1..4)), pass(1)]).and_then(|| play(property, scenarios::echoes()))
+    property
+        .require_progress(verdict, some_effect(&[sync(alive(1..4)), pass(1)]))
+        .and_then(|| play(property, scenarios::echoes()))
 }
 
 /// R16: a member is forgotten when it has been `Dead` or `Left` for `dead_retention`.
@@ -299,6 +301,7 @@ pub fn member_stops_probing_after_leave(property: &mut PropertyRunner<Script>) -
         }
         Ok(())
     });
-    require_progress(property, verdict, &[sync(alive(1..4)), pass(1), leave()])
+    property
+        .require_progress(verdict, some_effect(&[sync(alive(1..4)), pass(1), leave()]))
         .and_then(|| play(property, scenarios::accused_after_leaving()))
 }

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex04_protocol::{Action, Answers, Peer, Response, SELF, Script, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::progress::require_progress;
+use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::membership as scenarios;
 use crate::judge::{alive, introduced, known, news, peer};
@@ -169,33 +169,33 @@ pub fn membership_queries_agree_with_all_members(property: &mut PropertyRunner<S
         }
         Ok(())
     });
-    require_progress(
-        property,
-        verdict,
-        &[sync(alive(1..4)), is_alive(1), alive_step(), members()],
-    )
-    .and_then(|| play(property, scenarios::view_sizes()))
-    .and_then(|| {
-        property.fixed_case(
-            &[
-                sync(alive([1])),
-                gossip(2, vec![news(1, State::Suspect, 0)]),
-                alive_step(),
-                is_alive(1),
-            ],
-            |case| {
-                let listed = case
-                    .steps()
-                    .any(|(_, _, seen)| matches!(seen, Response::alive((peers, _)) if peers.contains(&1)));
-                match case.steps().next_back() {
-                    Some((at, _, Response::is_alive(actual))) if *actual != listed => {
-                        Err(Violation::new(at, format!("{listed}, as in alive_members()"), actual))
-                    }
-                    _ => Ok(()),
-                }
-            },
+    property
+        .require_progress(
+            verdict,
+            some_effect(&[sync(alive(1..4)), is_alive(1), alive_step(), members()]),
         )
-    })
+        .and_then(|| play(property, scenarios::view_sizes()))
+        .and_then(|| {
+            property.every(
+                shrink::never([[
+                    sync(alive([1])),
+                    gossip(2, vec![news(1, State::Suspect, 0)]),
+                    alive_step(),
+                    is_alive(1),
+                ]]),
+                |case| {
+                    let listed = case
+                        .steps()
+                        .any(|(_, _, seen)| matches!(seen, Response::alive((peers, _)) if peers.contains(&1)));
+                    match case.steps().next_back() {
+                        Some((at, _, Response::is_alive(actual))) if *actual != listed => {
+                            Err(Violation::new(at, format!("{listed}, as in alive_members()"), actual))
+                        }
+                        _ => Ok(()),
+                    }
+                },
+            )
+        })
 }
 
 fn alive_step() -> Step {
@@ -228,7 +228,8 @@ pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>)
         [start, queries.collect()].concat()
     });
     let verdict = property.cases(6).forall(script, each_change_once);
-    require_progress(property, verdict, &[sync(alive(1..4)), members()])
+    property
+        .require_progress(verdict, some_effect(&[sync(alive(1..4)), members()]))
         .and_then(|| play(property, scenarios::notifications()))
 }
 
@@ -331,7 +332,7 @@ pub fn select_random_can_return_every_member(property: &mut PropertyRunner<Scrip
     // A uniform choice misses a member with a probability below 10^-10.
     let draws = (0..64).flat_map(|_| [select(Vec::new(), 2), pass(1)]);
     let script = [vec![sync(alive(1..=6))], draws.collect()].concat();
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         let draws = case.steps().filter_map(|(_, _, seen)| match seen {
             Response::select(drawn) => Some(drawn),
             _ => None,

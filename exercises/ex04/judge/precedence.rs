@@ -4,7 +4,7 @@ use ex04_protocol::{Action, Peer, Response, SELF, Script, State, Step, Update, s
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::progress::require_progress;
+use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::precedence as scenarios;
 use crate::judge::{alive, gossiped, known, news, peer};
@@ -223,14 +223,13 @@ pub fn outdated_suspicion_of_self_keeps_the_incarnation(property: &mut PropertyR
         }
         Ok(())
     });
-    require_progress(
-        property,
+    property.require_progress(
         verdict,
-        &[
+        some_effect(&[
             sync(alive(1..4)),
             gossip(1, vec![news(SELF, State::Suspect, 1)]),
             sync_request(1),
-        ],
+        ]),
     )
 }
 
@@ -261,7 +260,7 @@ pub fn alive_update_about_self_keeps_the_incarnation(property: &mut PropertyRunn
         }
         Ok(())
     });
-    require_progress(property, verdict, &[sync(alive(1..4)), sync_request(1)])
+    property.require_progress(verdict, some_effect(&[sync(alive(1..4)), sync_request(1)]))
 }
 
 /// R8: an update replaces the metadata and the address exactly when it wins and includes them.

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use ex04_protocol::{Action, Answers, Config, Peer, Response, Script, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::progress::require_progress;
+use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::probes as scenarios;
 use crate::judge::{alive, introduced, known, news, peer};
@@ -158,7 +158,8 @@ pub fn responsive_member_is_never_suspected(property: &mut PropertyRunner<Script
         }
         Ok(())
     });
-    require_progress(property, verdict, &[sync(alive(1..4)), pass(1), members()])
+    property
+        .require_progress(verdict, some_effect(&[sync(alive(1..4)), pass(1), members()]))
         .and_then(|| play(property, scenarios::healthy_peers()))
 }
 
@@ -287,7 +288,7 @@ pub fn suspect_becomes_dead_after_the_suspicion_timeout(property: &mut PropertyR
 fn check_repeated_suspicion(property: &mut PropertyRunner<Script>) -> Verdict {
     let rounds = (0..8).flat_map(|_| [gossip(1, vec![news(2, State::Suspect, 0)]), pass(1), members()]);
     let script = [vec![sync(alive(1..=2)), behave(2, Answers::Never)], rounds.collect()].concat();
-    property.fixed_case(&script, |case| match first(case, 2, State::Dead) {
+    property.every(shrink::never([&script]), |case| match first(case, 2, State::Dead) {
         Some(_) => Ok(()),
         None => Err(Violation::new(
             script.len() - 1,
@@ -425,7 +426,8 @@ pub fn indirect_ack_prevents_suspicion(property: &mut PropertyRunner<Script>) ->
             _ => Ok(()),
         }
     });
-    require_progress(property, verdict, &[sync(alive(1..4)), pass(1), members()])
+    property
+        .require_progress(verdict, some_effect(&[sync(alive(1..4)), pass(1), members()]))
         .and_then(|| play(property, scenarios::indirect_answers()))
 }
 
@@ -518,10 +520,10 @@ pub fn ping_req_gets_no_ack_if_the_target_is_unresponsive(property: &mut Propert
         }
         Ok(())
     });
-    require_progress(
-        property,
-        verdict,
-        &[sync(alive(1..4)), ping_req(1, 2, 1, false), pass(1)],
-    )
-    .and_then(|| play(property, scenarios::unanswered_relays()))
+    property
+        .require_progress(
+            verdict,
+            some_effect(&[sync(alive(1..4)), ping_req(1, 2, 1, false), pass(1)]),
+        )
+        .and_then(|| play(property, scenarios::unanswered_relays()))
 }

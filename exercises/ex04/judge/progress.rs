@@ -1,13 +1,13 @@
 //! Guards against vacuous passes by members that do nothing.
 
 use ex04_protocol::{Response, Script, Step};
-use judge::{PropertyRunner, Verdict};
+use judge::Progress;
 
-/// Fails a vacuous pass: the script must have some effect. It uses only steps that the property
-/// already needs.
-pub fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
+/// Returns the requirement that `script` has some effect. The script uses only steps that the
+/// property already needs.
+pub fn some_effect(script: &[Step]) -> Progress<'static, Script> {
     let text = "no message is sent and no member is known";
-    property.require_progress(verdict, script, text, |seen| !is_silent(seen))
+    Progress::new(script, text, |seen| !is_silent(seen))
 }
 
 fn is_silent(seen: &Response) -> bool {

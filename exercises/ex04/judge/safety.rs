@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ex04_protocol::State::{self, Alive, Dead, Left, Suspect};
 use ex04_protocol::{Action, Answers, Config, Peer, Record, Response, SELF, Script, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::records::check_records;
@@ -145,7 +145,7 @@ pub fn refutations_and_metadata_updates_raise_the_incarnation(property: &mut Pro
     let script = vec(step, 1..8).prop_map(|steps| [vec![sync(alive([1, 2]))], steps].concat());
     property
         .cases(96)
-        .forall_then(script, &[pass(3), last_sent(SELF)], check_own_updates)
+        .forall(with_suffix(script, &[pass(3), last_sent(SELF)]), check_own_updates)
 }
 
 fn check_own_updates(case: &Case<'_, Script>) -> Result<(), Violation> {

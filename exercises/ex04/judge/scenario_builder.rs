@@ -1,7 +1,7 @@
 //! Builds fixed scripts for a single member, with expectations attached to their steps.
 
 use ex04_protocol::{Action, Config, Peer, Response, Script, Step, Update, name, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, shrink};
 
 use crate::judge::{alive, gossiped};
 
@@ -17,7 +17,7 @@ pub struct Scenario {
 pub fn play(property: &mut PropertyRunner<Script>, scenarios: Vec<Scenario>) -> Verdict {
     scenarios.iter().fold(Verdict::Passed, |verdict, scenario| {
         verdict.and_then(|| {
-            property.fixed_case(&scenario.steps, |case| {
+            property.every(shrink::never([&scenario.steps]), |case| {
                 let responses: Vec<_> = case.steps().map(|(_, _, response)| response).collect();
                 let mut expectations = scenario.expectations.iter();
                 expectations

@@ -153,7 +153,7 @@ pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> 
 
 /// R10: a guard keeps its lock beyond the lease duration while `tick` is called.
 pub fn guard_renews_its_lease_automatically(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![outlive()], |case| {
+    property.every([vec![outlive()]], |case| {
         let lost = case
             .steps()
             .find(|(_, _, seen)| matches!(seen, Response::outlive(Outlived::Lost)));

@@ -1,7 +1,7 @@
 //! Guards against vacuous passes by services that never grant a lock.
 
 use ex05_protocol::{Answer, Response, Script, Step, Term, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{Progress, PropertyRunner, Verdict};
 use proptest::prelude::*;
 
 use crate::judge::model::{Aspect, predicate};
@@ -26,8 +26,9 @@ pub fn require_grant(property: &mut PropertyRunner<Script>, verdict: Verdict) ->
         (2, "été", "C", Term::Millis(5)),
     ];
     let text = "`try_acquire` grants no lock, although all are free";
-    property.require_progress(verdict, &script.map(ask), text, |seen| match seen {
+    let progress = Progress::new(&script.map(ask), text, |seen| match seen {
         Response::try_acquire(answer) => matches!(answer.value, Answer::Acquired { .. }),
         _ => false,
-    })
+    });
+    property.require_progress(verdict, progress)
 }

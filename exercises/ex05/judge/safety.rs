@@ -2,7 +2,7 @@
 //! service makes some progress.
 
 use ex05_protocol::{Answer, At, Response, Script, Step, Term, Token, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use runner::Protocol;
 
 use crate::judge::FEWER;
@@ -181,7 +181,7 @@ pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Scr
         expired(&reuse),
         with_ticks(&dropped, tick_expired, 212, &reuse),
     ];
-    property.fixed_cases(scripts, every_call_succeeds)
+    property.every(shrink::never(scripts), every_call_succeeds)
 }
 
 fn every_call_succeeds(case: &Case<'_, Script>) -> Result<(), Violation> {

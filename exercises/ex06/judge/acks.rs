@@ -1,7 +1,7 @@
 //! Checks of acknowledgement, flow control and dead letters.
 
 use ex06_protocol::{Contents, DEAD_LETTERS, Response, Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
@@ -150,13 +150,13 @@ pub fn at_most_once_ignores_max_unacked_messages(property: &mut PropertyRunner<S
         .cases(64)
         .forall(after(beginning, steps, 20), matches_logs)
         .and_then(|| {
-            property.once(
-                vec![
+            property.every(
+                shrink::by_steps([vec![
                     create(0, 1),
                     join(0, 0, vec![0], Semantics::AtMostOnce),
                     fill(0, 1025),
                     poll(0, 0, 2000),
-                ],
+                ]]),
                 matches_logs,
             )
         })
@@ -228,7 +228,7 @@ pub fn fifth_nack_moves_a_message_to_the_dead_letter_topic(property: &mut Proper
         .forall(after(beginning, steps, 16), matches_reference)
         .and_then(|| compare(property, &rejection_counts()))
         .and_then(|| check_dead_letter_behind_held_message(property))
-        .and_then(|| property.fixed_case(&[nack_around_timeout()], keeps_count_after_timeout))
+        .and_then(|| property.every(shrink::never([[nack_around_timeout()]]), keeps_count_after_timeout))
 }
 
 /// R8: without a dead letter topic, a message is redelivered after every `nack`.
@@ -395,7 +395,7 @@ fn check_dead_letter_behind_held_message(property: &mut PropertyRunner<Script>) 
     script.extend(vec![[poll(0, 0, 2), nack_offsets(0, 0, vec![(0, 1)])]; 5].concat());
     let rejected = script.len();
     script.extend([poll(0, 0, 2), rejoin(0, 0), poll(0, 0, 2), dead_letters(0)]);
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         let mut redelivered = false;
         for (at, _, response) in case.steps().skip(rejected) {
             match response {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ex06_protocol::{
     DEAD_LETTERS, Refusal, Response, Script, Semantics, Slot, Step, consumer as name_of, group as group_name, steps::*,
 };
-use judge::{PropertyRunner, Verdict, Violation, ensure};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{prelude::*, sample::subsequence};
 
 use crate::judge::group_model::{each_message_once, nothing_lost};
@@ -29,7 +29,7 @@ pub fn each_message_goes_to_one_group_member(property: &mut PropertyRunner<Scrip
         (beginning, proptest::collection::vec(steps, 1..20)).prop_map(|(beginning, steps)| [beginning, steps].concat());
     property
         .cases(CASES)
-        .forall_then(script, &everybody_polls(), each_message_once)
+        .forall(with_suffix(script, &everybody_polls()), each_message_once)
 }
 
 /// R5: a consumer receives only its subscribed topics, and its group receives each message once.
@@ -48,7 +48,7 @@ pub fn members_read_their_topics_only(property: &mut PropertyRunner<Script>) -> 
         (beginning, proptest::collection::vec(steps, 1..20)).prop_map(|(beginning, steps)| [beginning, steps].concat());
     property
         .cases(CASES)
-        .forall_then(script, &everybody_polls(), each_message_once)
+        .forall(with_suffix(script, &everybody_polls()), each_message_once)
         .and_then(|| {
             compare(
                 property,
@@ -95,7 +95,7 @@ pub fn partitions_are_split_evenly(property: &mut PropertyRunner<Script>) -> Ver
         .prop_map(|(partitions, changes)| [vec![create(0, partitions), joining(0, 0, &[0])], changes].concat());
     property
         .cases(48)
-        .forall_then(script, &[owners(0, 0)], is_balanced)
+        .forall(with_suffix(script, &[owners(0, 0)]), is_balanced)
         .and_then(|| {
             let mut scripts = Vec::new();
             for partitions in [2, 7, 10, 17] {
@@ -169,13 +169,13 @@ pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut Prop
     let beginning = vec![create(0, 3), joining(0, 0, &[0]), joining(0, 1, &[0])];
     property
         .cases(CASES)
-        .forall_then(after(beginning, steps, 24), &everybody_polls(), |case| {
+        .forall(with_suffix(after(beginning, steps, 24), &everybody_polls()), |case| {
             only_members(case)?;
             each_message_once(case)
         })
         .and_then(|| {
-            property.fixed_case(
-                &one_topic(
+            property.every(
+                shrink::never([one_topic(
                     2,
                     &[
                         poll(0, 0, 1),
@@ -184,7 +184,7 @@ pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut Prop
                         joining(0, 1, &[0]),
                         poll(0, 1, 3),
                     ],
-                ),
+                )]),
                 nothing_lost,
             )
         })
@@ -209,7 +209,7 @@ pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut Prop
                 rebalance(0),
                 owners(0, 0),
             ];
-            property.fixed_case(&script, is_balanced)
+            property.every(shrink::never([&script]), is_balanced)
         })
 }
 

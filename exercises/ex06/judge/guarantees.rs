@@ -1,7 +1,7 @@
 //! Checks of the delivery guarantees: at most once, at least once and exactly once.
 
 use ex06_protocol::{Response, Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::group_model::{each_message_once, nothing_lost, nothing_twice};
@@ -24,7 +24,7 @@ pub fn all_semantics_deliver_once_without_failures(property: &mut PropertyRunner
     let ending = [0, 1, 0, 1, 0, 1].map(|c| poll(0, c, 255));
     property
         .cases(CASES)
-        .forall_then(script, &ending, each_message_once)
+        .forall(with_suffix(script, &ending), each_message_once)
         .and_then(|| {
             // Equal contents do not make a duplicate, and neither does delivery to another group.
             let script = |semantics| {
@@ -105,7 +105,7 @@ pub fn unacknowledged_messages_are_redelivered_after_leave(property: &mut Proper
     ];
     property
         .cases(CASES)
-        .forall_then(script, &ending, nothing_lost)
+        .forall(with_suffix(script, &ending), nothing_lost)
         .and_then(|| {
             let handover = |first, second| {
                 vec![
@@ -127,7 +127,7 @@ pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut Prop
     let scripts =
         [(1, 0), (3, 1), (2, 2), (130, 1)].map(|(messages, acknowledged)| vec![time_out(messages, acknowledged)]);
     property
-        .every(scripts.into(), |case| {
+        .every(scripts, |case| {
             for (at, step, seen) in case.steps() {
                 let (Step::time_out { messages, acknowledged }, Response::time_out(Some(again))) = (step, seen) else {
                     continue;
@@ -158,14 +158,17 @@ pub fn each_delivery_has_its_own_timeout(property: &mut PropertyRunner<Script>) 
     let script = two_topics(1, &[poll(0, 0, 2), wait(), poll(0, 0, 2)]);
     let scripts = [65_537, (1 << 32) + 1].map(|millis| with(ack_timeout(millis), script.clone()));
     compare(property, &scripts)
-        .and_then(|| property.fixed_case(&[poll_around_timeouts()], redelivers_once_per_timeout))
+        .and_then(|| property.every(shrink::never([[poll_around_timeouts()]]), redelivers_once_per_timeout))
         .and_then(|| {
             let script = two_topics(1, &[poll(0, 0, 2), rejoin(0, 0), poll(0, 0, 2), wait(), poll(0, 0, 2)]);
             compare(property, &[with(ack_timeout(1), script)])
         })
         .and_then(|| {
             let polls = vec![[wait(), poll(0, 0, 1)]; 12].concat();
-            property.fixed_case(&with(ack_timeout(20), one_topic(12, &polls)), redelivers_first_message)
+            property.every(
+                shrink::never([with(ack_timeout(20), one_topic(12, &polls))]),
+                redelivers_first_message,
+            )
         })
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex06_protocol::{Response, Script, Semantics, Slot, Step, steps::*, topic};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::consumer_model::matches_logs;
@@ -95,7 +95,7 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
                 (one_topic(300, &[consume(0, 0, 300), committed(0)]), &[(0, 299)]),
             ];
             cases.iter().fold(Verdict::Passed, |verdict, (script, commits)| {
-                verdict.and_then(|| property.fixed_case(script, |case| has_commits(case, commits)))
+                verdict.and_then(|| property.every(shrink::never([script]), |case| has_commits(case, commits)))
             })
         })
         .and_then(|| {
@@ -107,7 +107,7 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
                 consume(0, 0, 24),
                 committed(0),
             ];
-            property.fixed_case(&script, commits_each_partition)
+            property.every(shrink::never([&script]), commits_each_partition)
         })
 }
 
@@ -150,7 +150,7 @@ pub fn joining_consumer_starts_at_the_committed_offset(property: &mut PropertyRu
     let verdict = property
         .cases(CASES)
         .forall(committing(poll(0, 0, 1)), predicate)
-        .and_then(|| property.examples(examples, predicate));
+        .and_then(|| property.every(shrink::if_short(examples), predicate));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 

@@ -80,7 +80,7 @@ pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdi
                     ],
                 )
             };
-            property.every([2, 1025].map(script).into(), delivers_in_order)
+            property.every([2, 1025].map(script), delivers_in_order)
         })
 }
 

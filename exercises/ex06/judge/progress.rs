@@ -1,7 +1,7 @@
 //! Guards against vacuous passes by brokers that store and deliver nothing.
 
 use ex06_protocol::{Response, Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{Progress, PropertyRunner, Verdict};
 
 /// Fails a vacuous pass: some message must be delivered.
 pub fn require_delivery(property: &mut PropertyRunner<Script>, semantics: Semantics, verdict: Verdict) -> Verdict {
@@ -12,7 +12,8 @@ pub fn require_delivery(property: &mut PropertyRunner<Script>, semantics: Semant
         poll(0, 0, 1),
     ];
     let text = "the published message is not delivered";
-    property.require_progress(verdict, &script, text, is_progress)
+    let progress = Progress::new(&script, text, is_progress);
+    property.require_progress(verdict, progress)
 }
 
 /// Fails a vacuous pass: `publish` must not return the same position for every message.
@@ -20,7 +21,8 @@ pub fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict) 
     let messages = (0..8).map(|number| publish(0, Some(number % 6)));
     let script: Vec<Step> = [create(0, 4)].into_iter().chain(messages).collect();
     let text = "all messages are at offset 0 of partition 0";
-    property.require_progress(verdict, &script, text, is_progress)
+    let progress = Progress::new(&script, text, is_progress);
+    property.require_progress(verdict, progress)
 }
 
 fn is_progress(seen: &Response) -> bool {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex06_protocol::{Record, Refusal, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 
@@ -148,7 +148,7 @@ pub fn a_key_stays_in_its_partition(property: &mut PropertyRunner<Script>) -> Ve
     let verdict = property
         .cases(CASES)
         .forall(publishing(), keeps_partitions)
-        .and_then(|| property.once(script, keeps_partitions));
+        .and_then(|| property.every(shrink::by_steps([script]), keeps_partitions));
     require_storage(property, verdict)
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex06_protocol::{AfterCleanup, Refusal, Response, Script, Slot, Step, steps::*, topic};
-use judge::{PropertyRunner, Verdict, Violation, ensure};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::scenarios::{compare, fill};
@@ -159,7 +159,7 @@ pub fn stats_exclude_messages_removed_by_cleanup(property: &mut PropertyRunner<S
                 total_messages(),
                 messages_per_topic(),
             ];
-            property.once([beginning(), rest].concat(), counts_match_retention)
+            property.every(shrink::by_steps([[beginning(), rest].concat()]), counts_match_retention)
         })
 }
 
@@ -177,7 +177,10 @@ pub fn retained_messages_are_delivered_after_cleanup(property: &mut PropertyRunn
     let ending = [cleanup(), joining(0, 0, &[0, 1, 2]), poll(0, 0, 255)];
     property
         .cases(16)
-        .forall_then(after(beginning(), steps, 14), &ending, delivers_retained_messages)
+        .forall(
+            with_suffix(after(beginning(), steps, 14), &ending),
+            delivers_retained_messages,
+        )
         .and_then(|| {
             // Cleaning up one topic does not move the group in another.
             let rest = vec![

@@ -1,7 +1,7 @@
 //! The critical checks.
 
 use ex06_protocol::{Contents, Response, Script, Semantics, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select, strategy::Union};
 
 use crate::judge::progress::require_delivery;
@@ -99,7 +99,7 @@ fn optional_moves(property: &mut PropertyRunner<Script>) -> Moves {
     ];
     let implemented = candidates.into_iter().filter(|(call, _)| {
         let script = [published(1), vec![call.clone()]].concat();
-        property.fixed_case(&script, |_| Ok(())) == Verdict::Passed
+        property.every(shrink::never([&script]), |_| Ok(())) == Verdict::Passed
     });
     implemented.map(|(_, moves)| moves).collect()
 }
@@ -156,7 +156,12 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         .forall(histories(Vec::new(), 3, moves), is_safe)
         .and_then(|| property.cases(12).forall(histories(vec![short()], 2, aging), is_safe))
         .and_then(|| property.every(examples, is_safe))
-        .and_then(|| property.fixed_case(&[poll_after_cleanup(4, 2)], retained_messages_are_delivered));
+        .and_then(|| {
+            property.every(
+                shrink::never([[poll_after_cleanup(4, 2)]]),
+                retained_messages_are_delivered,
+            )
+        });
     SEMANTICS.into_iter().fold(verdict, |verdict, semantics| {
         require_delivery(property, semantics, verdict)
     })
@@ -215,12 +220,14 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
         .and_then(|| property.cases(CASES).forall(histories(Vec::new(), 1, moves), is_safe));
     let script = [published(1), vec![poll(0, 0, 1), acknowledge(0, 0), leave(0, 0)]].concat();
     let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
-    let verdict = property.require_progress(verdict, &script, "the acknowledgement is refused", |response| {
+    let progress = Progress::new(&script, "the acknowledgement is refused", |response| {
         *response == Response::acknowledge(Ok(()))
     });
-    property.require_progress(verdict, &script, "the member cannot leave", |response| {
+    let verdict = property.require_progress(verdict, progress);
+    let progress = Progress::new(&script, "the member cannot leave", |response| {
         *response == Response::leave(Ok(()))
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R8, R7: after a timeout, `AtLeastOnce` delivers the unacknowledged messages again and no other,
@@ -231,13 +238,13 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
     let rounds = vec![[poll(0, 0, 1), wait()]; 7].concat();
     let neglected = [vec![ack_timeout(1)], published(1), rounds, vec![drain(0)]].concat();
     let verdict = property
-        .once(neglected, is_safe)
+        .every(shrink::by_steps([neglected]), is_safe)
         .and_then(|| {
             property
                 .cases(24)
                 .forall(histories(vec![ack_timeout(1)], 2, moves), is_safe)
         })
-        .and_then(|| property.fixed_case(&[time_out(3, 1)], redelivers_only_unacknowledged));
+        .and_then(|| property.every(shrink::never([[time_out(3, 1)]]), redelivers_only_unacknowledged));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
@@ -280,7 +287,7 @@ pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<S
                 poll_contents(2, 0, 1),
             ]);
             verdict.and_then(|| {
-                property.fixed_case(&script, |case| {
+                property.every(shrink::never([&script]), |case| {
                     for (at, _, response) in case.steps() {
                         if let Response::poll_contents(actual) = response
                             && actual.first() != Some(&contents)
@@ -304,7 +311,7 @@ pub fn rejected_messages_are_never_dropped(property: &mut PropertyRunner<Script>
         &[poll(0, 0, 1), dead_letters(0), drain(1)],
     ]
     .concat();
-    let verdict = property.fixed_case(&script, |case| {
+    let verdict = property.every(shrink::never([&script]), |case| {
         let mut is_kept = false;
         for (at, _, response) in case.steps() {
             match response {

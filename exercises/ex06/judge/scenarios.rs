@@ -1,14 +1,14 @@
 //! Building blocks of fixed scripts. Their topics have one partition, so results are determined.
 
 use ex06_protocol::{Contents, Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 
 use crate::judge::joining;
 
 /// Compares each script with the reference. Scripts are not shrunk, because removing a step could
 /// make the results unspecified.
 pub fn compare(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>]) -> Verdict {
-    property.fixed_cases(scripts, matches_reference)
+    property.every(shrink::never(scripts), matches_reference)
 }
 
 /// Publishes `count` messages without keys.

@@ -1,7 +1,7 @@
 //! Checks of the creation, configuration, statistics and deletion of topics.
 
 use ex06_protocol::{DEAD_LETTERS, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*};
 use runner::Protocol;
 
@@ -108,7 +108,7 @@ pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunne
                 ];
                 scripts.push([before, after].concat());
             }
-            property.fixed_cases(scripts, delivers_in_order)
+            property.every(shrink::never(scripts), delivers_in_order)
         })
 }
 

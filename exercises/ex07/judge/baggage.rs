@@ -2,7 +2,7 @@
 
 use ex07_protocol::{Script, Step, steps::*};
 use judge::generators::{long_lengths, related_names};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::prelude::*;
 
 use crate::judge::{long_text, one_of, script, slot};
@@ -33,7 +33,7 @@ pub fn baggage_keeps_the_last_value(property: &mut PropertyRunner<Script>) -> Ve
         sets.chain([remove_item(0, removed.clone())]).chain(gets).collect()
     });
     verdict
-        .and_then(|| property.every(related.collect(), matches_reference))
+        .and_then(|| property.every(related, matches_reference))
         .and_then(|| {
             let script = [
                 set_item(0, long_text(), long_text()),
@@ -42,7 +42,7 @@ pub fn baggage_keeps_the_last_value(property: &mut PropertyRunner<Script>) -> Ve
                 item(0, long_text() + "x"),
                 item(0, "a".into()),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -58,7 +58,7 @@ pub fn baggage_iter_yields_each_item_once(property: &mut PropertyRunner<Script>)
             .chain([items(0)])
             .collect()
     });
-    verdict.and_then(|| property.every(large.collect(), matches_reference))
+    verdict.and_then(|| property.every(large, matches_reference))
 }
 
 /// R13: changing a clone of a `Baggage` does not change the original, or the reverse.

@@ -1,7 +1,7 @@
 //! The traces and parents of contexts and spans.
 
 use ex07_protocol::{Response, SamplerKind, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::Index};
 
 use crate::judge::{VALID_STATES, lineage::Lineage, longest_state, one_of, receive_flags, script, slot, span, trace};
@@ -60,7 +60,7 @@ pub fn child_context_has_the_trace_and_id_of_its_parent(property: &mut PropertyR
             child(3, 1),
             ids(3),
         ];
-        property.fixed_case(&script, ids_match_lineage)
+        property.every(shrink::never([&script]), ids_match_lineage)
     })
 }
 
@@ -78,7 +78,7 @@ pub fn child_context_inherits_flags_and_tracestate(property: &mut PropertyRunner
         .forall(script(step, 16), matches_reference)
         .and_then(|| {
             let script = [set_state(0, longest_state()), child(1, 0), state(1)];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -89,7 +89,7 @@ pub fn traceparent_round_trip_preserves_the_context(property: &mut PropertyRunne
         .prop_map(|((high, low), span, sampled)| vec![context(0, high, low, span, sampled), reread(0)]);
     property.cases(96).forall(made, matches_reference).and_then(|| {
         let script = vec![set_parent(0), reread(0)];
-        property.once(script, matches_reference)
+        property.every(shrink::by_steps([script]), matches_reference)
     })
 }
 
@@ -152,7 +152,7 @@ pub fn links_are_not_parents(property: &mut PropertyRunner<Script>) -> Verdict {
         note(2, 2),
         ids(2),
     ];
-    property.fixed_case(&[&linked[..], &alone].concat(), ids_match_lineage)
+    property.every(shrink::never([[&linked[..], &alone].concat()]), ids_match_lineage)
 }
 
 /// R7: an exported span has the IDs that `context` returned.
@@ -175,7 +175,7 @@ pub fn exported_span_has_the_ids_of_its_context(property: &mut PropertyRunner<Sc
             end(1),
             span_ids(1),
         ];
-        property.fixed_case(&script, ids_match_lineage)
+        property.every(shrink::never([&script]), ids_match_lineage)
     })
 }
 
@@ -223,7 +223,7 @@ pub fn span_inherits_the_tracestate_of_its_parent(property: &mut PropertyRunner<
                 ],
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             let script = vec![
@@ -235,6 +235,6 @@ pub fn span_inherits_the_tracestate_of_its_parent(property: &mut PropertyRunner<
                 note(1, 1),
                 state(1),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }

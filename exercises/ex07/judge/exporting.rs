@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex07_protocol::{ExportCall, Response, SamplerKind, Script, Slot, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -14,21 +14,24 @@ const MANY: u16 = 200;
 
 /// R11: spans that end one after another share calls of `export`.
 pub fn spans_are_exported_in_batches(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![count_exports(MANY)], |case: &Case<'_, Script>| {
-        for (at, step, seen) in case.steps() {
-            if let (Step::count_exports { spans: MANY }, Response::count_exports(calls)) = (step, seen)
-                && !(1..=u32::from(MANY) / 2).contains(calls)
-            {
-                let most = MANY / 2;
-                return Err(Violation::new(
-                    at,
-                    format!("1 to {most} calls of `export` for {MANY} spans"),
-                    format!("{calls} calls"),
-                ));
+    property.every(
+        shrink::by_steps([vec![count_exports(MANY)]]),
+        |case: &Case<'_, Script>| {
+            for (at, step, seen) in case.steps() {
+                if let (Step::count_exports { spans: MANY }, Response::count_exports(calls)) = (step, seen)
+                    && !(1..=u32::from(MANY) / 2).contains(calls)
+                {
+                    let most = MANY / 2;
+                    return Err(Violation::new(
+                        at,
+                        format!("1 to {most} calls of `export` for {MANY} spans"),
+                        format!("{calls} calls"),
+                    ));
+                }
             }
-        }
-        Ok(())
-    })
+            Ok(())
+        },
+    )
 }
 
 /// R11: an exporter's failure causes no panic, and spans that end after it recovers are exported
@@ -43,7 +46,7 @@ pub fn exporting_resumes_after_an_exporter_failure(property: &mut PropertyRunner
     let script = vec(step, 1..24).prop_map(|steps| [steps, vec![exporter_works(true), flush()]].concat());
     property.cases(160).forall(script, exports_unless_failing).and_then(|| {
         let script = [export_after_outage(1, 40), export_after_outage(1100, 1)];
-        property.fixed_case(&script, matches_reference)
+        property.every(shrink::never([&script]), matches_reference)
     })
 }
 
@@ -111,14 +114,14 @@ fn exports_unless_failing(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R11: `StdoutExporter` exports spans without an error.
 pub fn stdout_exporter_returns_ok(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![print_span()], matches_reference)
+    property.every([vec![print_span()]], matches_reference)
 }
 
 /// R11: `JaegerExporter` does not panic if nothing is listening.
 pub fn jaeger_exporter_does_not_panic_without_a_collector(property: &mut PropertyRunner<Script>) -> Verdict {
     let endpoints = ["", "127.0.0.1:1", "http://127.0.0.1:1/api/traces"];
-    property.once(
-        endpoints.map(|endpoint| send_span(endpoint.into())).to_vec(),
+    property.every(
+        shrink::by_steps([endpoints.map(|endpoint| send_span(endpoint.into())).to_vec()]),
         |_| Ok(()),
     )
 }
@@ -148,7 +151,7 @@ pub fn concurrent_end_and_flush_export_each_span_once(property: &mut PropertyRun
     let held = [overlap(1, false), overlap(1, true), overlap(2500, false)];
     property
         .races(scripts.into(), check_flushes)
-        .and_then(|| property.fixed_case(&held, exports_each_span_once))
+        .and_then(|| property.every(shrink::never([&held]), exports_each_span_once))
 }
 
 /// Checks a script in which span 0 ends before a race.

@@ -2,7 +2,7 @@
 //! (w3c/trace-context, `test/test.py`).
 
 use ex07_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::progress::require_parsed_header;
@@ -41,7 +41,7 @@ pub fn from_traceparent_parses_a_valid_header(property: &mut PropertyRunner<Scri
             let script = (0..=255)
                 .map(|flags| read(format!("00-{TRACE}-{SPAN}-{flags:02x}")))
                 .collect();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -114,7 +114,7 @@ pub fn traceparent_with_an_invalid_field_is_rejected(property: &mut PropertyRunn
                 .map(read),
             );
         }
-        property.once(script, matches_reference)
+        property.every(shrink::by_steps([script]), matches_reference)
     })
 }
 
@@ -177,7 +177,10 @@ pub fn traceparent_of_a_later_version_is_parsed(property: &mut PropertyRunner<Sc
         .and_then(|| {
             let versions = (1..=254).map(|version| format!("{version:02x}-{TRACE}-{SPAN}-01"));
             let tails = ["-A.B", "0-x", &"-x".repeat(150)].map(|tail| format!("01-{TRACE}-{SPAN}-01{tail}"));
-            property.once(versions.chain(tails).map(read).collect(), matches_if_specified)
+            property.every(
+                shrink::by_steps([versions.chain(tails).map(read).collect()]),
+                matches_if_specified,
+            )
         })
 }
 
@@ -215,8 +218,18 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     property
         .cases(64)
         .forall(script, is_not_corrupted)
-        .and_then(|| property.once(cut.chain(zero).flat_map(read_both_ways).collect(), is_not_corrupted))
-        .and_then(|| property.fixed_case(&[usual.concat(), states.concat()].concat(), matches_reference))
+        .and_then(|| {
+            property.every(
+                shrink::by_steps([cut.chain(zero).flat_map(read_both_ways).collect()]),
+                is_not_corrupted,
+            )
+        })
+        .and_then(|| {
+            property.every(
+                shrink::never([[usual.concat(), states.concat()].concat()]),
+                matches_reference,
+            )
+        })
 }
 
 /// Accepts the refusal of a valid header, and a lenient reading of an invalid one.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ex07_protocol::{Response, Script, Step, steps::*};
 use judge::randomness::{self, SAMPLE};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -62,8 +62,8 @@ pub fn from_hex_rejects_invalid_input(property: &mut PropertyRunner<Script>) -> 
                 span_from_hex(pattern.replace('#', &"a".repeat(16))),
             ]
         };
-        property.fixed_case(
-            &[" #", "#\n", "0x#", "0#", "+#", ""].map(padded).concat(),
+        property.every(
+            shrink::never([[" #", "#\n", "0x#", "0#", "+#", ""].map(padded).concat()]),
             matches_reference,
         )
     })
@@ -76,9 +76,8 @@ pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verd
         (threads(), count()).prop_map(|(threads, count)| generate_traces(threads, count)),
         (threads(), count()).prop_map(|(threads, count)| generate_spans(threads, count)),
     ];
-    property.cases(3).forall_then(
-        vec(query, 1..=4),
-        &[generate_spans(2, 2100), generate_traces(2, 300)],
+    property.cases(3).forall(
+        with_suffix(vec(query, 1..=4), &[generate_spans(2, 2100), generate_traces(2, 300)]),
         |case: &Case<'_, Script>| {
             let (mut traces, mut spans) = (BTreeSet::new(), BTreeSet::new());
             for (at, _, seen) in case.steps() {
@@ -99,7 +98,7 @@ pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verd
 /// R1: generated IDs use the whole range: each bit is set in about half of them.
 pub fn generated_ids_use_all_bits(property: &mut PropertyRunner<Script>) -> Verdict {
     let drawing = vec![generate_traces(1, SAMPLE), generate_spans(1, SAMPLE)];
-    property.once(drawing, |case: &Case<'_, Script>| {
+    property.every(shrink::by_steps([drawing]), |case: &Case<'_, Script>| {
         for (at, step, seen) in case.steps() {
             match (step, seen) {
                 (Step::generate_traces { count: SAMPLE, .. }, Response::generate_traces(drawn)) => {
@@ -155,8 +154,8 @@ pub fn generated_ids_do_not_collide(property: &mut PropertyRunner<Script>) -> Ve
         Ok(())
     };
     property
-        .fixed_case(
-            &[generate_spans(1, SAMPLE), generate_traces(1, SAMPLE)],
+        .every(
+            shrink::never([[generate_spans(1, SAMPLE), generate_traces(1, SAMPLE)]]),
             has_random_bits,
         )
         .and_then(|| property.races(vec![vec![race_ids(Schedule::default())]], are_distinct))

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex07_protocol::{Response, Script, Slot, Step, Value, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::slot;
@@ -33,7 +33,7 @@ pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) ->
                 export_burst(1025),
                 export_burst(5000),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -46,9 +46,8 @@ pub fn a_panic_ends_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
 
 /// R10: a span ended by `end` is exported at most once, and a dropped span exactly once.
 pub fn explicitly_ended_span_is_exported_at_most_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(160).forall_then(
-        lifecycles(&[end, end, finish]),
-        &[start(0), end(0), flush()],
+    property.cases(160).forall(
+        with_suffix(lifecycles(&[end, end, finish]), &[start(0), end(0), flush()]),
         |case: &Case<'_, Script>| {
             // For each name, the numbers of spans that were dropped and that were ended by `end`.
             let mut counts = BTreeMap::<String, (usize, usize)>::new();

@@ -1,7 +1,7 @@
 //! The W3C propagator and composite propagators.
 
 use ex07_protocol::{PropagatorKind, Script, Slot, Step, own_header, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::{VALID_STATES, longest_state, matches_if_specified, one_of, script, slot, span, trace};
@@ -31,7 +31,7 @@ pub fn inject_writes_both_headers(property: &mut PropertyRunner<Script>) -> Verd
             sent(0, "traceparent".into()),
             sent_state(0),
         ];
-        property.fixed_case(&script, matches_reference)
+        property.every(shrink::never([&script]), matches_reference)
     })
 }
 
@@ -185,7 +185,7 @@ pub fn extract_drops_an_invalid_tracestate_but_keeps_the_context(property: &mut 
             list_of(32) + ",bad",
         ];
         property.every(
-            lists.chain(long).map(|list| extract_with_state(0, list)).collect(),
+            lists.chain(long).map(|list| extract_with_state(0, list)),
             matches_if_specified,
         )
     })
@@ -231,7 +231,7 @@ pub fn composite_injects_with_every_propagator(property: &mut PropertyRunner<Scr
             sent(0, own_header(1)),
             sent_state(0),
         ];
-        property.once(script, matches_reference)
+        property.every(shrink::by_steps([script]), matches_reference)
     })
 }
 
@@ -256,8 +256,8 @@ pub fn composite_extracts_the_first_context_found(property: &mut PropertyRunner<
             header(0, own_header(1), GOOD.replace("-01", "-00")),
             query,
         ];
-        property.once(
-            [extract_with_state(0, "a=1".into()), ending].concat(),
+        property.every(
+            shrink::by_steps([[extract_with_state(0, "a=1".into()), ending].concat()]),
             matches_reference,
         )
     })

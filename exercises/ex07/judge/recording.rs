@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use ex07_protocol::{Attributes, KEYS, Kind, Response, Script, Slot, Status, Step, Times, Value, steps::*};
 use judge::generators::long_lengths;
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::Protocol;
 
@@ -80,7 +80,7 @@ pub fn span_records_its_attributes(property: &mut PropertyRunner<Script>) -> Ver
                 finish,
                 &[attributes],
             );
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             let script = span_script(
@@ -92,7 +92,7 @@ pub fn span_records_its_attributes(property: &mut PropertyRunner<Script>) -> Ver
                 finish,
                 &[attributes],
             );
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -113,7 +113,7 @@ pub fn span_records_its_events_in_order(property: &mut PropertyRunner<Script>) -
         span_script(Vec::new(), late.collect(), finish, &[events])
     });
     verdict
-        .and_then(|| property.every(long.collect(), matches_reference))
+        .and_then(|| property.every(long, matches_reference))
         .and_then(|| {
             let script = span_script(
                 vec![],
@@ -121,7 +121,7 @@ pub fn span_records_its_events_in_order(property: &mut PropertyRunner<Script>) -
                 finish,
                 &[events],
             );
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -137,7 +137,7 @@ pub fn set_status_records_the_outcome(property: &mut PropertyRunner<Script>) -> 
     let script = vec(step, 0..4).prop_map(|late| span_script(Vec::new(), late, finish, &[status]));
     property.cases(96).forall(script, check_status).and_then(|| {
         let script = span_script(vec![], vec![set_error(S, long_text())], finish, &[status]);
-        property.fixed_case(&script, matches_reference)
+        property.every(shrink::never([&script]), matches_reference)
     })
 }
 
@@ -188,7 +188,7 @@ pub fn span_records_its_kind(property: &mut PropertyRunner<Script>) -> Verdict {
             finish(Slot::MAX),
             kind(Slot::MAX),
         ];
-        property.once(script, matches_reference)
+        property.every(shrink::by_steps([script]), matches_reference)
     })
 }
 
@@ -249,7 +249,7 @@ pub fn end_returns_what_was_recorded(property: &mut PropertyRunner<Script>) -> V
             end,
             &[attributes, kind, status, links, span_state],
         );
-        property.once(script, matches_reference)
+        property.every(shrink::by_steps([script]), matches_reference)
     })
 }
 
@@ -273,7 +273,7 @@ pub fn span_without_a_tracer_is_recorded_but_not_exported(property: &mut Propert
                 end(S),
                 events(S),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -321,17 +321,20 @@ pub fn span_records_start_event_and_end_times(property: &mut PropertyRunner<Scri
         lasting: true,
         punctual: true,
     };
-    property.once(vec![times(true), times(false)], |case: &Case<'_, Script>| {
-        for (at, _, seen) in case.steps() {
-            if let Response::times(times) = seen
-                && *times != right
-            {
-                let (expected, actual) = wrong_time(times);
-                return Err(Violation::new(at, expected, actual));
+    property.every(
+        shrink::by_steps([vec![times(true), times(false)]]),
+        |case: &Case<'_, Script>| {
+            for (at, _, seen) in case.steps() {
+                if let Response::times(times) = seen
+                    && *times != right
+                {
+                    let (expected, actual) = wrong_time(times);
+                    return Err(Violation::new(at, expected, actual));
+                }
             }
-        }
-        Ok(())
-    })
+            Ok(())
+        },
+    )
 }
 
 /// Returns the expected and actual outcome for the first wrong property.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex07_protocol::{Response, SamplerKind, Script, Slot, Step, name, ratio, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::progress::{require_exported_span, require_sampled_trace};
@@ -72,7 +72,7 @@ pub fn unsampled_spans_are_not_exported(property: &mut PropertyRunner<Script>) -
                 panic_with(1),
                 flush(),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -109,7 +109,7 @@ pub fn the_sampler_is_asked_once_about_the_span(property: &mut PropertyRunner<Sc
         .forall(script, sampler_is_called_at_start)
         .and_then(|| {
             let script = [trace_with(SamplerKind::Scripted), start(255), start(255), asked()];
-            property.fixed_case(&script, sampler_is_called_at_start)
+            property.every(shrink::never([&script]), sampler_is_called_at_start)
         })
 }
 
@@ -301,23 +301,26 @@ pub fn ratio_sampler_samples_the_given_fraction(property: &mut PropertyRunner<Sc
     property.cases(1).forall(script, fractions_match_ratios).and_then(|| {
         // The rarer answer has a mean of 120. By Chernoff's bound, it is outside 40..=220 with a
         // probability below 1e-13.
-        property.fixed_case(&[4, 996].map(|per_mille| count_sampled(per_mille, 1, 30_000)), |case| {
-            for ((at, _, seen), range) in case.steps().zip([40..=220, 29_780..=29_960]) {
-                if let Response::count_sampled(count) = seen
-                    && !range.contains(count)
-                {
-                    return Err(Violation::new(at, format!("a count in {range:?}"), count));
+        property.every(
+            shrink::never([[4, 996].map(|per_mille| count_sampled(per_mille, 1, 30_000))]),
+            |case| {
+                for ((at, _, seen), range) in case.steps().zip([40..=220, 29_780..=29_960]) {
+                    if let Response::count_sampled(count) = seen
+                        && !range.contains(count)
+                    {
+                        return Err(Violation::new(at, format!("a count in {range:?}"), count));
+                    }
                 }
-            }
-            Ok(())
-        })
+                Ok(())
+            },
+        )
     })
 }
 
 /// R8, R9: a tracer with a `RatioSampler` exports that fraction of its root spans.
 pub fn tracer_exports_the_sampled_fraction(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(
-        RATIOS.map(|per_mille| count_recorded(per_mille, DRAWS)).to_vec(),
+    property.every(
+        shrink::by_steps([RATIOS.map(|per_mille| count_recorded(per_mille, DRAWS)).to_vec()]),
         fractions_match_ratios,
     )
 }
@@ -389,6 +392,11 @@ pub fn sampling_decision_reaches_all_descendants(property: &mut PropertyRunner<S
         let passed_on = [child(1, 0), sampled(1), inject(0, 0), receive(2, 0), sampled(2)];
         let remote = [build_under(3, 2), start(3), note(3, 3), sampled(3), finish(3)];
         let last = [if decision { finish(0) } else { end(0) }, flush()];
-        verdict.and_then(|| property.fixed_case(&[&root[..], &passed_on, &remote, &last].concat(), matches_reference))
+        verdict.and_then(|| {
+            property.every(
+                shrink::never([[&root[..], &passed_on, &remote, &last].concat()]),
+                matches_reference,
+            )
+        })
     })
 }

@@ -1,7 +1,7 @@
 //! Checks of retries, backoff and load balancing.
 
 use ex08_protocol::{Balance, CODES, Code, Outcome, Policy, Response, RetriedCall, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
@@ -165,8 +165,8 @@ pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyR
         .cases(12)
         .forall(failing_calls(), has_the_right_outcome)
         .and_then(|| {
-            property.examples(
-                limits.into_iter().chain([all_codes]).chain(fatal_calls()),
+            property.every(
+                shrink::if_short(limits.into_iter().chain([all_codes]).chain(fatal_calls())),
                 has_the_right_outcome,
             )
         })
@@ -181,7 +181,7 @@ pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -
             vec![Code::Unavailable; failures],
         )]
     });
-    let verdict = property.examples(fatal_calls().chain(unrepeated), |case| {
+    let verdict = property.every(shrink::if_short(fatal_calls().chain(unrepeated)), |case| {
         each_call(case, |_, _, (_, allowed), call| match call.intervals_ms.len() {
             attempts if attempts > allowed => Err([
                 format!("no retry after attempt {allowed}"),
@@ -191,12 +191,12 @@ pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -
         })
     });
     let healthy = [retry(retrying(3, &RETRYABLE), 0, Vec::new())];
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &healthy,
         "a successful attempt is not returned",
         |seen| matches!(seen, Response::retry(calls) if calls.iter().all(|call| call.outcome == Outcome::Success)),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R10: each wait is between half and all of the policy's backoff, and no wait follows the last
@@ -225,7 +225,7 @@ pub fn retry_backoff_grows_up_to_max_backoff(property: &mut PropertyRunner<Scrip
     property
         .cases(16)
         .forall(failing_calls(), waits_as_configured)
-        .and_then(|| property.examples(examples.into_iter().chain(slow), waits_as_configured))
+        .and_then(|| property.every(shrink::if_short(examples.into_iter().chain(slow)), waits_as_configured))
 }
 
 /// R9: an attempt is abandoned after `request_timeout_ms`, and gives `Timeout` unless
@@ -249,7 +249,7 @@ pub fn retry_attempt_times_out_after_request_timeout(property: &mut PropertyRunn
         99_000,
         Vec::new(),
     )]);
-    property.examples(examples, has_the_right_outcome)
+    property.every(shrink::if_short(examples), has_the_right_outcome)
 }
 
 /// Checks the choices of a `balance` step against its strategy.
@@ -334,7 +334,7 @@ fn counts(chosen: &[u8], servers: usize) -> Vec<usize> {
 pub fn round_robin_chooses_each_server_in_turn(property: &mut PropertyRunner<Script>) -> Verdict {
     let examples = [(1, 3), (2, 8), (3, 9), (4, 16), (6, 18), (17, 40), (7, 1100)]
         .map(|(n, count)| vec![balance(Balance::RoundRobin, n, count, vec![0, 9, 0, 2, 5])]);
-    property.examples(examples, follows_the_strategy)
+    property.every(shrink::if_short(examples), follows_the_strategy)
 }
 
 /// R12: in each round of `WeightedRoundRobin`, a server is chosen as many times as its weight.
@@ -359,7 +359,7 @@ pub fn weighted_round_robin_follows_the_weights(property: &mut PropertyRunner<Sc
             vec![0, 3],
         )]
     });
-    property.examples(examples, follows_the_strategy)
+    property.every(shrink::if_short(examples), follows_the_strategy)
 }
 
 /// R13: `LeastConnections` chooses a server with the fewest connections that have not been dropped.
@@ -376,20 +376,20 @@ pub fn least_connections_chooses_the_least_used_server(property: &mut PropertyRu
     property
         .cases(6)
         .forall(script, follows_the_strategy)
-        .and_then(|| property.examples(examples, follows_the_strategy))
+        .and_then(|| property.every(shrink::if_short(examples), follows_the_strategy))
 }
 
 /// R13: `Random` chooses each server with equal probability, independently of the previous choice.
 pub fn random_balancing_is_uniform_and_independent(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.examples(
-        [2, 3, 7].map(|n| vec![balance(Balance::Random, n, 1000 * u16::from(n), vec![0])]),
+    property.every(
+        shrink::if_short([2, 3, 7].map(|n| vec![balance(Balance::Random, n, 1000 * u16::from(n), vec![0])])),
         follows_the_strategy,
     )
 }
 
 /// R11, R20: the channel of a connection leads to the server that its `endpoint` names.
 pub fn connection_leads_to_the_server_of_its_endpoint(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![spread(6)], |case| match case.steps().next() {
+    property.every(shrink::by_steps([vec![spread(6)]]), |case| match case.steps().next() {
         Some((at, _, Response::spread(counts))) if counts != &[3, 3] => Err(Violation::wrong_value(at, [3, 3], counts)),
         _ => Ok(()),
     })

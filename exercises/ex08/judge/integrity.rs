@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
 use ex08_protocol::{Code, Response, Script, State, Step, TaskView, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
@@ -169,7 +169,7 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
     property
         .cases(4)
         .forall(scripts, keeps_tasks)
-        .and_then(|| property.examples(examples, keeps_tasks))
+        .and_then(|| property.every(shrink::if_short(examples), keeps_tasks))
 }
 
 /// R3: an import that succeeds creates all its tasks, and one that fails creates none, whether a
@@ -186,7 +186,7 @@ pub fn import_creates_all_or_nothing(property: &mut PropertyRunner<Script>) -> V
         bad(1025, 0),
     ];
     let examples = imports.map(|import| vec![task("a"), import, task("b"), get(0), get(1), list(None)]);
-    property.examples(examples, keeps_tasks)
+    property.every(shrink::if_short(examples), keeps_tasks)
 }
 
 /// Requires that each watcher of task 0 reads its statuses in order, up to an error. A repeated
@@ -242,5 +242,8 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
         script.extend((0..watchers).map(|w| events(w, count)));
         script
     };
-    property.examples([(1, 2), (3, 9), (1, 260)].map(script), skips_no_change)
+    property.every(
+        shrink::if_short([(1, 2), (3, 9), (1, 260)].map(script)),
+        skips_no_change,
+    )
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex08_protocol::{Auth, Code, Input, Method, Metrics, Rejection, Response, Script, Step, Validity, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// `StreamUpdates` completes the task, so that the `WatchTask` after it ends.
@@ -40,7 +40,7 @@ pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdi
     ]
     .map(|(count, rejection)| vec![chain(Method::GetTask, count, rejection)]);
     let examples = METHODS.map(|method| vec![chain(method, 2, Rejection::None)]);
-    property.examples(examples.into_iter().chain(others), matches_reference)
+    property.every(shrink::if_short(examples.into_iter().chain(others)), matches_reference)
 }
 
 /// R6, R20: a rejected request fails and changes no task, whichever method it calls.
@@ -48,7 +48,7 @@ pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyR
     let examples = (0..)
         .zip(METHODS)
         .map(|(n, method)| vec![chain(method, 3, Rejection::Request(n % 3))]);
-    let verdict = property.examples(examples, |case| match case.steps().next() {
+    let verdict = property.every(shrink::if_short(examples), |case| match case.steps().next() {
         Some((at, _, Response::chain(call))) if call.code == Code::Ok || call.tasks_changed => Err(Violation::new(
             at,
             "the call fails and changes no task",
@@ -57,17 +57,17 @@ pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyR
         _ => Ok(()),
     });
     let accepted = [chain(Method::CreateTask, 2, Rejection::None)];
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &accepted,
         "an accepted request is not served",
         |seen| matches!(seen, Response::chain(call) if call.code == Code::Ok),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R6: the library's three interceptors have distinct, non-empty names.
 pub fn interceptors_have_names(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![interceptor_names()], |case| {
+    property.every([vec![interceptor_names()]], |case| {
         let Some((at, _, Response::interceptor_names(names))) = case.steps().next() else {
             return Ok(());
         };
@@ -85,8 +85,10 @@ pub fn interceptors_have_names(property: &mut PropertyRunner<Script>) -> Verdict
 
 /// R6, R20: metadata set by an interceptor reaches the following interceptors and the client.
 pub fn metadata_pass_through_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.examples(
-        [Method::CreateTask, Method::ListTasks, Method::StreamUpdates].map(|method| vec![metadata(method)]),
+    property.every(
+        shrink::if_short(
+            [Method::CreateTask, Method::ListTasks, Method::StreamUpdates].map(|method| vec![metadata(method)]),
+        ),
         matches_reference,
     )
 }
@@ -112,8 +114,8 @@ pub fn auth_interceptor_validates_the_bearer_token(property: &mut PropertyRunner
         "Digest secret",
     ];
     let examples = headers.map(|header| vec![auth(vec![(Some(header.into()), Validity::Valid)])]);
-    property.examples(
-        examples.into_iter().chain([vec![auth(token_history())]]),
+    property.every(
+        shrink::if_short(examples.into_iter().chain([vec![auth(token_history())]])),
         matches_reference,
     )
 }
@@ -171,21 +173,25 @@ pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> 
         accepts_only_valid_tokens,
     );
     let valid = [auth(vec![(Some("Bearer x1".into()), Validity::Valid)])];
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &valid,
         "a valid token is rejected",
         |seen| matches!(seen, Response::auth(results) if results.iter().all(|result| result.code == Code::Ok)),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R7, R20: a server with `AuthInterceptor` serves a call only if its token is valid.
 pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.fixed_case(&[authenticated_calls(token_history())], accepts_only_valid_tokens);
+    let verdict = property.every(
+        shrink::never([[authenticated_calls(token_history())]]),
+        accepts_only_valid_tokens,
+    );
     let valid = [authenticated_calls(vec![(Some("Bearer x1".into()), Validity::Valid)])];
-    property.require_progress(verdict, &valid, "a call with a valid token is not served", |seen| {
+    let progress = Progress::new(&valid, "a call with a valid token is not served", |seen| {
         *seen == Response::authenticated_calls(vec![true])
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R8: a call is active until it ends, and is then recorded once with its method and code.
@@ -197,8 +203,8 @@ pub fn metrics_record_each_call_once(property: &mut PropertyRunner<Script>) -> V
         .map(|input| metrics(METHODS.map(|method| (method, input)).to_vec()));
     let steps = [metrics(Vec::new())].into_iter().chain(calls);
     property
-        .examples(steps.map(|step| vec![step]), matches_reference)
-        .and_then(|| property.fixed_case(&[abandon_watch()], records_the_cancellation))
+        .every(shrink::if_short(steps.map(|step| vec![step])), matches_reference)
+        .and_then(|| property.every(shrink::never([[abandon_watch()]]), records_the_cancellation))
 }
 
 /// Checks that a dropped watch is recorded once, and not as a failure of the server or the request.

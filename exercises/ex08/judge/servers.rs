@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex08_protocol::{Code, Enabled, Health, HealthCall, Method, Response, Script, Shutdown, Step, Timeouts, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, generators::related_names, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, generators::related_names, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
@@ -65,7 +65,7 @@ pub fn health_watchers_receive_changes_in_order(property: &mut PropertyRunner<Sc
     property
         .cases(32)
         .forall(vec(call, 2..11).prop_map(|calls| vec![health(calls)]), reports_health)
-        .and_then(|| property.examples(examples, reports_health))
+        .and_then(|| property.every(shrink::if_short(examples), reports_health))
 }
 
 fn reports_health(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -155,8 +155,8 @@ pub fn health_and_reflection_are_served_only_if_enabled(property: &mut PropertyR
         (ByBuilder, ByBuilder),
         (ByBoth, ByBoth),
     ];
-    property.examples(
-        settings.map(|(health, reflection)| vec![extras(health, reflection)]),
+    property.every(
+        shrink::if_short(settings.map(|(health, reflection)| vec![extras(health, reflection)])),
         matches_reference,
     )
 }
@@ -170,13 +170,13 @@ pub fn message_above_max_message_size_is_rejected(property: &mut PropertyRunner<
         message(70_000, 69_000),
         message(6 << 20, 5 << 20),
     ];
-    property.once(script, matches_reference)
+    property.every(shrink::by_steps([script]), matches_reference)
 }
 
 /// R17: a request fails if its response has not started after `request_timeout_ms`; other requests
 /// are served.
 pub fn requests_have_a_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_case(&[timeout()], |case| {
+    property.every(shrink::never([[timeout()]]), |case| {
         let Some((at, _, Response::timeout(actual))) = case.steps().next() else {
             return Ok(());
         };
@@ -200,7 +200,7 @@ pub fn requests_have_a_timeout(property: &mut PropertyRunner<Script>) -> Verdict
 /// R18: a shutdown finishes the calls in progress, and then `serve_with_shutdown` returns `Ok`.
 pub fn a_shutdown_waits_for_running_calls(property: &mut PropertyRunner<Script>) -> Verdict {
     let examples = [Method::ImportTasks, Method::StreamUpdates].map(|method| vec![shutdown(method)]);
-    property.examples(examples, |case| {
+    property.every(shrink::if_short(examples), |case| {
         let expected = Shutdown {
             returned_early: false,
             items_served: Ok(4),
@@ -217,10 +217,13 @@ pub fn a_shutdown_waits_for_running_calls(property: &mut PropertyRunner<Script>)
 
 /// R16: beyond `max_concurrent_connections` a connection is not served until another closes.
 pub fn connections_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![limit_connections(1), limit_connections(3)], matches_reference)
+    property.every(
+        shrink::by_steps([vec![limit_connections(1), limit_connections(3)]]),
+        matches_reference,
+    )
 }
 
 /// R15: `build` gives `BindError` for an address in use.
 pub fn build_returns_bind_error_for_an_address_in_use(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![taken()], matches_reference)
+    property.every([vec![taken()]], matches_reference)
 }

@@ -2,7 +2,7 @@
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
 use ex08_protocol::{Code, Response, Script, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 fn title() -> impl Strategy<Value = String> {
@@ -66,7 +66,7 @@ pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdi
     property
         .cases(4)
         .forall(after_some(steps, 12), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R1: an empty title gives `INVALID_ARGUMENT` and creates nothing; an unknown ID gives
@@ -86,7 +86,7 @@ pub fn invalid_requests_return_the_specified_status_code(property: &mut Property
     property
         .cases(4)
         .forall(after_some(steps, 10), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R2: `ListTasks` streams all tasks, or those with the given status, in order of creation.
@@ -113,7 +113,7 @@ pub fn lists_stream_tasks_in_order(property: &mut PropertyRunner<Script>) -> Ver
     property
         .cases(4)
         .forall(after_some(steps, 12), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R3: `ImportTasks` creates the streamed tasks in order, or gives `INVALID_ARGUMENT` for an empty
@@ -142,7 +142,7 @@ pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>
     property
         .cases(4)
         .forall(after_some(steps, 8), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R4: each update is answered at once with the changed task; an unknown task ends the stream with
@@ -167,8 +167,8 @@ pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) ->
     property
         .cases(4)
         .forall(after_some(steps, 8), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
-        .and_then(|| property.fixed_case(&later, keeps_the_creation_time))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::never([&later]), keeps_the_creation_time))
 }
 
 fn keeps_the_creation_time(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -228,7 +228,7 @@ pub fn a_watch_sees_every_change_and_ends(property: &mut PropertyRunner<Script>)
     property
         .cases(4)
         .forall(after_some(following, 6), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
-        .and_then(|| property.fixed_case(&shared, matches_reference))
-        .and_then(|| property.fixed_case(&lagging, has_no_gap))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::never([&shared]), matches_reference))
+        .and_then(|| property.every(shrink::never([&lagging]), has_no_gap))
 }

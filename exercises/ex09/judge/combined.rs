@@ -2,7 +2,7 @@
 
 use ex09_protocol::Operation::{Delete, Get, Put, PutLeased};
 use ex09_protocol::{End, Order, Query, Response, Script, Wanted, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 use crate::judge::watches::matches_ignoring_event_order;
 
@@ -31,7 +31,7 @@ pub fn read_options_can_be_combined(property: &mut PropertyRunner<Script>) -> Ve
             .chain(queries.map(|options| query("/a".into(), options)))
             .collect()
     });
-    property.examples(examples, matches_reference)
+    property.every(shrink::if_short(examples), matches_reference)
 }
 
 /// R8: replayed and new events obey `filters` and `prev_kv` and carry complete entries, also after
@@ -105,11 +105,11 @@ pub fn watch_options_can_be_combined(property: &mut PropertyRunner<Script>) -> V
         drain(2),
     ];
     property
-        .examples(
-            filtered.into_iter().chain([one_commit, cancelled, compacted]),
+        .every(
+            shrink::if_short(filtered.into_iter().chain([one_commit, cancelled, compacted])),
             matches_ignoring_event_order,
         )
-        .and_then(|| property.examples(replays, skips_no_event))
+        .and_then(|| property.every(shrink::if_short(replays), skips_no_event))
 }
 
 /// Accepts a watch that is refused or ends, but not one that skips an event.
@@ -169,8 +169,13 @@ pub fn transactions_can_attach_leases(property: &mut PropertyRunner<Script>) -> 
         ],
     ];
     property
-        .examples(examples, matches_reference)
-        .and_then(|| property.fixed_case(&[fill("/".into(), 4), commit_with_options()], matches_reference))
+        .every(shrink::if_short(examples), matches_reference)
+        .and_then(|| {
+            property.every(
+                shrink::never([[fill("/".into(), 4), commit_with_options()]]),
+                matches_reference,
+            )
+        })
 }
 
 /// R8, R2: an ignored `put`, a read-only transaction and a failed transaction create no revision
@@ -191,5 +196,5 @@ pub fn calls_that_change_nothing_are_not_commits(property: &mut PropertyRunner<S
             drain(0),
         ]
     });
-    property.examples(examples, matches_reference)
+    property.every(shrink::if_short(examples), matches_reference)
 }

@@ -5,7 +5,7 @@ use ex09_protocol::Action::{
     Watch,
 };
 use ex09_protocol::{Reply, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::prelude::*;
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -57,7 +57,10 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
     ));
     scripts.extend([GetPast, Put(2)].map(|other| racing(&[write("/x".into(), 1)], (Compact, other), &after)));
     property
-        .fixed_case(&[write("/x".into(), 0), get("/x".into())], makes_progress)
+        .every(
+            shrink::never([[write("/x".into(), 0), get("/x".into())]]),
+            makes_progress,
+        )
         .and_then(|| property.atomic_by(scripts, outcome))
 }
 
@@ -90,8 +93,8 @@ pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<S
     scripts.push(racing(&[], (Watch, Put(1)), &[drain(1)]));
     scripts.push(racing(&[write("/x".into(), 1)], (Watch, Compact), &[drain(1)]));
     property
-        .fixed_case(
-            &[watch(0, "/x".into()), write("/x".into(), 0), drain(0)],
+        .every(
+            shrink::never([[watch(0, "/x".into()), write("/x".into(), 0), drain(0)]]),
             makes_progress,
         )
         .and_then(|| property.atomic_by(scripts, outcome))

@@ -1,7 +1,7 @@
 //! Checks of current keys: values, versions, revisions and prefixes.
 
 use ex09_protocol::{Order, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::{CASES, key, one_of_two, prefix, related_keys, script, value};
@@ -39,7 +39,7 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
     property
         .cases(CASES)
         .forall(script(steps, 24), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R1: `delete` removes a key or a prefix, and counts and returns the removed keys.
@@ -69,7 +69,7 @@ pub fn deletions_are_counted_and_returned(property: &mut PropertyRunner<Script>)
     property
         .cases(CASES)
         .forall(script(steps, 24), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R1: with `prev_kv`, `put` returns the entry that it replaced.
@@ -85,7 +85,7 @@ pub fn put_with_prev_kv_returns_the_previous_entry(property: &mut PropertyRunner
     property
         .cases(CASES)
         .forall(script(steps, 16), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R1: with `ignore_value`, `put` does nothing if and only if the key already has that value.
@@ -118,7 +118,7 @@ pub fn put_with_ignore_value_skips_an_unchanged_value(property: &mut PropertyRun
     property
         .cases(CASES)
         .forall(script(steps, 20), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R2: each commit has a greater revision than all before it.
@@ -134,8 +134,11 @@ pub fn revisions_rise_with_each_commit(property: &mut PropertyRunner<Script>) ->
     ]];
     property
         .cases(CASES)
-        .forall_then(script(committing(), 20), &[revisions()], revisions_increase)
-        .and_then(|| property.examples(examples, revisions_increase))
+        .forall(
+            with_suffix(script(committing(), 20), &[revisions()]),
+            revisions_increase,
+        )
+        .and_then(|| property.every(shrink::if_short(examples), revisions_increase))
 }
 
 fn revisions_increase(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -176,7 +179,7 @@ pub fn the_current_revision_is_the_last_commit(property: &mut PropertyRunner<Scr
     property
         .cases(CASES)
         .forall(vec(steps, 1..16).prop_map(|steps| steps.concat()), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R3: the version is 1 when a key is created, also when it is created again, and rises by 1 with
@@ -197,7 +200,7 @@ pub fn version_counts_the_puts_since_creation(property: &mut PropertyRunner<Scri
     property
         .cases(CASES)
         .forall(script(steps, 20), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R2, R3: a key carries the revision of the commit that created it and of the last that wrote it.
@@ -215,7 +218,7 @@ pub fn key_records_its_create_and_mod_revision(property: &mut PropertyRunner<Scr
     property
         .cases(CASES)
         .forall(script(steps, 24), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R6: a prefix read returns and counts exactly the keys that start with the prefix.
@@ -237,7 +240,7 @@ pub fn prefix_get_returns_exactly_the_matching_keys(property: &mut PropertyRunne
     property
         .cases(CASES)
         .forall(script(steps, 24), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R6: keys are sorted as requested, and `limit` keeps the first ones.
@@ -267,7 +270,7 @@ pub fn prefix_get_applies_sort_order_and_limit(property: &mut PropertyRunner<Scr
     property
         .cases(CASES)
         .forall(script(steps, 24), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R6: with `keys_only`, a read returns keys without their values.
@@ -277,5 +280,5 @@ pub fn keys_only_leaves_values_out(property: &mut PropertyRunner<Script>) -> Ver
     property
         .cases(CASES)
         .forall(script(steps, 12), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }

@@ -1,7 +1,7 @@
 //! Checks of leases.
 
 use ex09_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::watches::matches_ignoring_event_order;
@@ -57,12 +57,11 @@ pub fn revoking_a_lease_deletes_its_keys(property: &mut PropertyRunner<Script>) 
     .map(with_leases);
     property
         .cases(CASES)
-        .forall_then(
-            script(steps, 24).prop_map(with_leases),
-            &[end(0), list("/".into())],
+        .forall(
+            with_suffix(script(steps, 24).prop_map(with_leases), &[end(0), list("/".into())]),
             matches_reference,
         )
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R10: each `put` replaces the key's lease; without a lease the key becomes permanent.
@@ -92,7 +91,7 @@ pub fn a_put_sets_the_lease_of_its_key(property: &mut PropertyRunner<Script>) ->
             script(steps, 20).prop_map(move |script| [beginning.to_vec(), script].concat()),
             matches_reference,
         )
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R10: `lease_info` lists each key that is attached to the lease once, and no other.
@@ -119,7 +118,10 @@ pub fn lease_info_lists_the_attached_keys(property: &mut PropertyRunner<Script>)
         .map(|n| put_leased(format!("/{n}"), 0, 0))
         .chain([lease_keys(0)])
         .collect();
-    property.examples(changed.into_iter().chain([many]).map(with_leases), matches_reference)
+    property.every(
+        shrink::if_short(changed.into_iter().chain([many]).map(with_leases)),
+        matches_reference,
+    )
 }
 
 /// R8, R10: watchers receive one `Delete` for each key of a revoked lease.
@@ -140,12 +142,11 @@ pub fn revoking_a_lease_sends_delete_events(property: &mut PropertyRunner<Script
     ])];
     property
         .cases(CASES)
-        .forall_then(
-            script(steps, 20).prop_map(with_leases),
-            &[end(0), drain(0)],
+        .forall(
+            with_suffix(script(steps, 20).prop_map(with_leases), &[end(0), drain(0)]),
             matches_ignoring_event_order,
         )
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R10: using an unknown or ended lease is an error and changes nothing.
@@ -175,8 +176,8 @@ pub fn unknown_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verd
     property
         .cases(CASES)
         .forall(script(steps, 16), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
-        .and_then(|| property.fixed_case(&[use_expired_lease()], timers_work))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::never([[use_expired_lease()]]), timers_work))
 }
 
 /// R10: the keys of an expired lease disappear.
@@ -226,7 +227,7 @@ pub fn keepalive_restores_the_full_ttl(property: &mut PropertyRunner<Script>) ->
         keep_alive(0),
         lease_keys(0),
     ];
-    property.fixed_case(&script, matches_reference)
+    property.every(shrink::never([&script]), matches_reference)
 }
 
 /// R10: a lease has the requested duration; one below the minimum is raised to it or refused.
@@ -236,7 +237,7 @@ pub fn short_leases_are_raised_or_refused(property: &mut PropertyRunner<Script>)
         let asked = [0, 500, least - 1, least, least + 1, least + 1500, 70_000_000, 1 << 33];
         [limit_leases(secs)].into_iter().chain(asked.map(granted)).collect()
     });
-    property.examples(examples, grants_the_right_duration)
+    property.every(shrink::if_short(examples), grants_the_right_duration)
 }
 
 fn grants_the_right_duration(case: &Case<'_, Script>) -> Result<(), Violation> {

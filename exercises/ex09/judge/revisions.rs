@@ -1,7 +1,7 @@
 //! Checks of historical reads and compaction.
 
 use ex09_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{CASES, key, moment, one_of_two, prefix, script, timers_work, value};
@@ -48,7 +48,7 @@ pub fn get_at_a_revision_returns_the_historical_value(property: &mut PropertyRun
     property
         .cases(CASES)
         .forall(script(steps, 30), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R5: a read below the compacted revision gives `RevisionCompacted` with both revisions.
@@ -76,7 +76,7 @@ pub fn compacted_revisions_are_refused(property: &mut PropertyRunner<Script>) ->
     property
         .cases(CASES)
         .forall(script(steps, 24), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R5: compaction does not change the present or later revisions.
@@ -126,7 +126,7 @@ pub fn compaction_preserves_later_revisions(property: &mut PropertyRunner<Script
             (script(steps, 24), afterwards).prop_map(|(script, more)| [script, more].concat()),
             matches_reference,
         )
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R5: revisions are compacted automatically after `revision_retention_secs`, and not long before.

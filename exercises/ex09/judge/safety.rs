@@ -3,7 +3,7 @@
 
 use ex09_protocol::Operation::{self, Delete, GetPrefix, GetPrefixAt, Put, PutLeased};
 use ex09_protocol::{End, Moment, Relation, Response, Script, Step, Wanted, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 
@@ -46,9 +46,9 @@ fn check(
 ) -> Verdict {
     let scripts = scripts.prop_map(|script| [script, suffix.to_vec()].concat());
     property
-        .fixed_case(simple, makes_progress)
+        .every(shrink::never([simple]), makes_progress)
         .and_then(|| property.cases(CASES).forall(scripts, is_safe))
-        .and_then(|| property.examples(examples, is_safe))
+        .and_then(|| property.every(shrink::if_short(examples), is_safe))
 }
 
 /// Generates operations of which one may be impossible: a write with a lease that has ended, or a

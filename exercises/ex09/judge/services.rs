@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex09_protocol::{Probe, Response, Script, Service, Slot, Status, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, generators::related_names, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, generators::related_names, matches_reference, shrink};
 use proptest::{
     prelude::*,
     sample::{select, subsequence},
@@ -122,7 +122,7 @@ pub fn services_are_found_in_their_namespace(property: &mut PropertyRunner<Scrip
     property
         .cases(CASES)
         .forall(of_different_services(steps, 20), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R11: `discover` returns the latest registration of each ID, with all its fields.
@@ -147,7 +147,7 @@ pub fn discover_returns_the_latest_registration(property: &mut PropertyRunner<Sc
             script(prop_oneof![2 => registering(), 1 => asking], 12),
             matches_reference,
         )
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R11: the tag filter keeps exactly the services that have all the requested tags.
@@ -176,7 +176,7 @@ pub fn discover_requires_all_requested_tags(property: &mut PropertyRunner<Script
             of_different_services(prop_oneof![2 => registering(), 1 => asking], 16),
             matches_reference,
         )
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R11: the status filter keeps exactly the services that have that status.
@@ -223,8 +223,8 @@ pub fn a_service_ends_with_its_lease(property: &mut PropertyRunner<Script>) -> V
     property
         .cases(CASES)
         .forall(of_different_services(steps, 20), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
-        .and_then(|| property.fixed_case(&[expire_service()], timers_work))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::never([[expire_service()]]), timers_work))
 }
 
 /// R11: `discover` returns the current address of each registered service, and no service that was
@@ -265,7 +265,7 @@ pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner
     property
         .cases(CASES)
         .forall(scripts, finds_the_live_services)
-        .and_then(|| property.examples(examples, finds_the_live_services))
+        .and_then(|| property.every(shrink::if_short(examples), finds_the_live_services))
 }
 
 /// Compares only the IDs and addresses of discovered services with the reference.
@@ -369,7 +369,7 @@ pub fn health_checks_determine_the_service_status(property: &mut PropertyRunner<
         [Status::Passing, Status::Warning, Status::Critical]
             .map(|status| discover_status("service".into(), "checked".into(), Vec::new(), status)),
     );
-    property.fixed_case(&script, status_follows_checks)
+    property.every(shrink::never([&script]), status_follows_checks)
 }
 
 /// R14: a service's status follows its checks when a server stops, starts or is replaced.
@@ -396,7 +396,7 @@ pub fn health_checks_detect_later_changes(property: &mut PropertyRunner<Script>)
         becomes(2, vec![Status::Warning, Status::Critical]),
         becomes(3, critical()),
     ];
-    property.fixed_case(&script, status_follows_checks)
+    property.every(shrink::never([&script]), status_follows_checks)
 }
 
 fn filters_by_status(case: &Case<'_, Script>) -> Result<(), Violation> {

@@ -2,7 +2,7 @@
 
 use ex09_protocol::Operation::{Delete, DeletePrefix, GetPrefix, Put, PutLeased};
 use ex09_protocol::{Relation, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::{CASES, key, moment, one_of_two, operations, prefix, script, slot, value};
@@ -41,7 +41,7 @@ pub fn transaction_comparisons_select_the_branch(property: &mut PropertyRunner<S
     property
         .cases(CASES)
         .forall(script(steps, 24), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// Returns scripts that compare values and versions near the limits of their representations.
@@ -103,7 +103,7 @@ pub fn transaction_compares_create_and_mod_revision(property: &mut PropertyRunne
     property
         .cases(CASES)
         .forall(script(steps, 20), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R7: a transaction compares a key's lease, which is 0 for a permanent key.
@@ -166,7 +166,7 @@ pub fn transaction_runs_operations_in_order_as_one_commit(property: &mut Propert
     property
         .cases(CASES)
         .forall(script(steps, 20), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R7: a transaction fails and changes nothing if the chosen branch uses an unknown lease.
@@ -195,5 +195,5 @@ pub fn a_refused_transaction_changes_nothing(property: &mut PropertyRunner<Scrip
     property
         .cases(CASES)
         .forall(script(steps, 16), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }

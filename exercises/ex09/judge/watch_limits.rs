@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex09_protocol::{End, Event, Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// R9: a reader fewer than `event_buffer_size` events behind loses nothing.
@@ -29,7 +29,7 @@ pub fn watcher_lagging_within_the_buffer_loses_no_event(property: &mut PropertyR
     property
         .cases(16)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// A buffer size that holds eleven events and the marks that the driver writes to read them.
@@ -61,7 +61,7 @@ pub fn watcher_lagging_beyond_the_buffer_sees_no_gap(property: &mut PropertyRunn
     property
         .cases(16)
         .forall(script, has_no_gap)
-        .and_then(|| property.examples(examples, has_no_gap))
+        .and_then(|| property.every(shrink::if_short(examples), has_no_gap))
 }
 
 /// Requires that each watch delivers the puts to its key in order, or ends because it lags.
@@ -149,8 +149,8 @@ pub fn watchers_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(16)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
-        .and_then(|| property.fixed_case(&reuse, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::never([&reuse]), matches_reference))
 }
 
 /// R9: a cancelled or dropped watch frees its slot, at the next event at the latest.
@@ -178,7 +178,7 @@ pub fn cancelled_or_dropped_watch_frees_its_slot(property: &mut PropertyRunner<S
     property
         .cases(6)
         .forall(script, free_slot_is_granted)
-        .and_then(|| property.examples(examples, free_slot_is_granted))
+        .and_then(|| property.every(shrink::if_short(examples), free_slot_is_granted))
 }
 
 /// Checks that a watch is accepted eventually if its key has a free slot.

@@ -1,7 +1,7 @@
 //! Checks of the events that watches deliver.
 
 use ex09_protocol::{Delivery, Response, Script, Step, Wanted, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 
@@ -47,8 +47,8 @@ pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<S
     ];
     property
         .cases(CASES)
-        .forall_then(script(steps, 24), &[0, 1, 2].map(drain), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .forall(with_suffix(script(steps, 24), &[0, 1, 2].map(drain)), matches_reference)
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R8: when one commit changes several keys, each change is delivered, in whatever order.
@@ -65,7 +65,7 @@ pub fn watch_delivers_every_event_of_a_prefix_delete(property: &mut PropertyRunn
     property
         .cases(CASES)
         .forall(watching_prefixes(many), matches_ignoring_event_order)
-        .and_then(|| property.examples(examples, matches_ignoring_event_order))
+        .and_then(|| property.every(shrink::if_short(examples), matches_ignoring_event_order))
 }
 
 /// R7, R8: each change of a transaction is delivered, in whatever order.
@@ -138,8 +138,8 @@ pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Sc
     ];
     property
         .cases(CASES)
-        .forall_then(script(steps, 24), &[0, 1, 2].map(drain), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .forall(with_suffix(script(steps, 24), &[0, 1, 2].map(drain)), matches_reference)
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R8: `filters` excludes exactly the given kinds of event.
@@ -153,8 +153,8 @@ pub fn watch_filters_exclude_the_given_event_types(property: &mut PropertyRunner
     let examples = [vec![watch_nothing()]];
     property
         .cases(CASES)
-        .forall_then(script(steps, 24), &[0, 1, 2].map(drain), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .forall(with_suffix(script(steps, 24), &[0, 1, 2].map(drain)), matches_reference)
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R8: with `prev_kv`, a `Delete` event carries the deleted entry.
@@ -165,9 +165,10 @@ pub fn delete_event_carries_prev_kv(property: &mut PropertyRunner<Script>) -> Ve
         2 => key().prop_map(delete),
         1 => slot().prop_map(drain_deletions),
     ];
-    property
-        .cases(CASES)
-        .forall_then(script(steps, 24), &[0, 1, 2].map(drain_deletions), matches_reference)
+    property.cases(CASES).forall(
+        with_suffix(script(steps, 24), &[0, 1, 2].map(drain_deletions)),
+        matches_reference,
+    )
 }
 
 /// R8: a response's revision is not below that of its events or of the previous response.
@@ -192,7 +193,7 @@ pub fn watch_response_revisions_never_decrease(property: &mut PropertyRunner<Scr
     property
         .cases(CASES)
         .forall(script(steps, 20), revisions_do_not_decrease)
-        .and_then(|| property.examples(examples, revisions_do_not_decrease))
+        .and_then(|| property.every(shrink::if_short(examples), revisions_do_not_decrease))
 }
 
 fn revisions_do_not_decrease(case: &Case<'_, Script>) -> Result<(), Violation> {

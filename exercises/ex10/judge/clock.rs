@@ -62,7 +62,7 @@ pub fn now_for_node_adds_the_clock_skew(property: &mut PropertyRunner<Script>) -
 /// R8: `time_scale` multiplies real time, but not `advance` or `sleep`.
 pub fn time_scale_multiplies_real_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [0, 50, 100, 250, 10_000].map(|percent| vec![scaled(percent)]);
-    property.every(scripts.into(), |case: &Case<'_, Script>| {
+    property.every(scripts, |case: &Case<'_, Script>| {
         case.steps().try_for_each(|(at, _, response)| match response {
             Response::scaled(reading) if *reading != Reading::OnTime => {
                 let actual = if *reading == Reading::Behind {

@@ -3,7 +3,7 @@
 use crate::judge::{check_each, check_rate, compare, named, same_delays};
 use ex10_protocol::{Action, Condition, Op, Response, Script, Step, Window, steps::*};
 use judge::generators::related_names;
-use judge::{Case, PropertyRunner, Verdict, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::schedule::Schedule;
 use std::collections::BTreeSet;
@@ -306,7 +306,7 @@ pub fn failpoint_fires_with_its_probability(property: &mut PropertyRunner<Script
         .fold(Verdict::Passed, |verdict, (action, condition, percent)| {
             let script = [register(POINT.into(), action, condition, None), errors(3000)];
             verdict.and_then(|| {
-                property.fixed_case(&script, |case| {
+                property.every(shrink::never([&script]), |case| {
                     case.steps().try_for_each(|(at, _, response)| match response {
                         Response::failures(count) => {
                             check_rate(at, "calls fail", *count as usize, 3000, f64::from(percent) / 100.0)

@@ -4,7 +4,7 @@ use crate::judge::network::{check_losses, network_fault, separate};
 use crate::judge::scenarios::{action, reports, run_plan};
 use crate::judge::{check_each, check_rate, compare, named, node, same_delays, same_view};
 use ex10_protocol::{Action, Delay, EventKind, Fault, Kind, Lifetime, Plan, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::Protocol;
 use std::collections::BTreeSet;
@@ -184,7 +184,7 @@ pub fn faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
                 .map(|number| inject(&format!("f{number}"), &Fault::ProcessCrash, Some(100)))
                 .collect();
             plan.extend([Plan::Wait(100), action(1)]);
-            property.fixed_case(&[run_plan(&plan)], predicate)
+            property.every(shrink::never([[run_plan(&plan)]]), predicate)
         })
 }
 

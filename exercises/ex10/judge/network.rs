@@ -3,7 +3,7 @@
 use crate::judge::{SEEDS, check_each, check_rate, compare, node, same_view};
 use ex10_protocol::{Delay, Fault, Kind, Lifetime, Node, Response, Script, Sent, Step, steps::*};
 use judge::generators::RELATED_IDS;
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::Protocol;
 
@@ -182,7 +182,7 @@ pub fn jitter_stays_in_bounds(property: &mut PropertyRunner<Script>) -> Verdict 
     // The last two have more jitter than base latency.
     let settings = [(1000, 100), (5000, 900), (3_000_000, 1_500_000), (100, 5000), (0, 500)];
     let scripts = settings.map(|(base, jitter)| vec![network(7, 0, base, jitter), latencies(0, 1, 500)]);
-    property.every(scripts.into(), |case: &Case<'_, Script>| {
+    property.every(scripts, |case: &Case<'_, Script>| {
         let (mut low, mut high, mut varies) = (0, 0, false);
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -300,15 +300,18 @@ pub fn latencies_follow_their_distribution(property: &mut PropertyRunner<Script>
     })
     .and_then(|| {
         let rule = |micros| delay(None, None, Delay::Fixed(micros), 50);
-        property.fixed_case(&[rule(1000), rule(2000), latencies(0, 1, DRAWS)], |case| {
-            case.steps().try_for_each(|(at, _, response)| {
-                let Response::latencies(all) = response else {
-                    return Ok(());
-                };
-                let both = all.iter().filter(|micros| **micros > 2500).count();
-                check_rate(at, "latencies include both rules", both, all.len(), 0.25)
-            })
-        })
+        property.every(
+            shrink::never([[rule(1000), rule(2000), latencies(0, 1, DRAWS)]]),
+            |case| {
+                case.steps().try_for_each(|(at, _, response)| {
+                    let Response::latencies(all) = response else {
+                        return Ok(());
+                    };
+                    let both = all.iter().filter(|micros| **micros > 2500).count();
+                    check_rate(at, "latencies include both rules", both, all.len(), 0.25)
+                })
+            },
+        )
     })
 }
 
@@ -353,7 +356,7 @@ pub fn check_losses(property: &mut PropertyRunner<Script>, mut script: Vec<Step>
         (Sent::Partitioned, 0.0),
         (Sent::Other, 0.0),
     ];
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         for (at, _, response) in case.steps() {
             let Response::traffic(all) = response else { continue };
             for (outcome, rate) in rates {
@@ -417,18 +420,18 @@ pub fn same_seed_gives_same_losses_and_latencies(property: &mut PropertyRunner<S
         }
         Ok(())
     });
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &draws(1),
         "no message is ever lost",
         |response| matches!(response, Response::traffic(all) if all.iter().any(|sent| *sent != Sent::Arrived)),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R7: networks with different seeds give different sequences of losses.
 pub fn different_seeds_give_different_results(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = SEEDS.map(|seed| [network(seed, 50, 0, 0), traffic(0, 1, 64)]).concat();
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         for (at, _, response) in case.steps().skip(1).step_by(2) {
             if let Some((earlier, ..)) = case.steps().take(at).find(|(_, _, other)| *other == response) {
                 return Err(Violation::new(

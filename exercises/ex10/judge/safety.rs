@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ex10_protocol::{
     Action, EventKind, Fault, Kind, Lifetime, Node, Op, Outcome, Plan, Response, Script, Sent, Step, steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
@@ -231,9 +231,10 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
         .every(fixed, stops_blocked_messages)
         .and_then(|| property.cases(48).forall(scripts, stops_blocked_messages));
     let healed = [separate(0, 1, Lifetime::Forever), heal_all(), traffic(0, 1, 1)];
-    property.require_progress(verdict, &healed, "no message arrives after `heal_all`", |seen| {
+    let progress = Progress::new(&healed, "no message arrives after `heal_all`", |seen| {
         *seen == Response::traffic(vec![Sent::Arrived])
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R4, R13: a partition holds even if another is added or expired ones are removed at the same time.
@@ -346,12 +347,15 @@ pub fn injected_fault_stays_active_until_it_ends(property: &mut PropertyRunner<S
             Plan::RemoveFault("f1".into()),
         ])
     });
-    let verdict = property.every(twins.collect(), keeps_faults_active).and_then(|| {
+    let verdict = property.every(twins, keeps_faults_active).and_then(|| {
         property
             .cases(32)
             .forall(vec(step, 2..8).prop_map(observed), keeps_faults_active)
     });
-    property.require_progress(verdict, &[run_plan(&[inject("f1", &Fault::ProcessCrash)])], "no fault is injected", |seen| {
-        matches!(seen, Response::run(Some(report)) if report.events.iter().any(|(kind, ..)| *kind == EventKind::FaultInjected))
-    })
+    let script = [run_plan(&[inject("f1", &Fault::ProcessCrash)])];
+    let progress = Progress::new(&script, "no fault is injected", |seen| {
+        matches!(seen, Response::run(Some(report))
+            if report.events.iter().any(|(kind, ..)| *kind == EventKind::FaultInjected))
+    });
+    property.require_progress(verdict, progress)
 }

@@ -4,7 +4,7 @@ use crate::judge::network::network_fault;
 use crate::judge::{SEEDS, check_each, compare, named, same_view};
 use ex10_protocol::{Event, EventKind, Fault, Plan, Report, Response, Script, Step, steps::*};
 use judge::generators::related_names;
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*};
 use runner::Protocol;
 use std::collections::{BTreeMap, BTreeSet};
@@ -224,7 +224,8 @@ pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict
         invariant("one".into(), vec![true]),
         run_plan(&[Plan::CheckInvariant("one".into())]),
     ];
-    property.require_progress(verdict, &holding, "a run without a violation is no success", is_success)
+    let progress = Progress::new(&holding, "a run without a violation is no success", is_success);
+    property.require_progress(verdict, progress)
 }
 
 fn is_success(response: &Response) -> bool {
@@ -459,12 +460,12 @@ pub fn same_seed_injects_the_same_faults(property: &mut PropertyRunner<Script>) 
             ))
         }
     });
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &scripts[1],
         "the run has no events",
         |response| matches!(response, Response::run_seeded(Some(report)) if !report.events.is_empty()),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R10: `event_log` has the events of all runs, in order of time.

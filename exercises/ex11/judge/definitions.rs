@@ -10,7 +10,7 @@ use crate::judge::{Case, KINDS, LEVELS};
 /// R1: `is_strongly_consistent` is true exactly when `w + r > n`.
 pub fn is_strongly_consistent_when_w_plus_r_exceeds_n(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = |n| (0..=n).flat_map(|w| (0..=n).map(move |r| overlaps(n, w, r))).collect();
-    property.every((0..9).map(script).collect(), matches_reference)
+    property.every((0..9).map(script), matches_reference)
 }
 
 /// R1: `is_strongly_consistent` is never true for quorums that can miss each other, and `strong`
@@ -22,7 +22,7 @@ pub fn disjoint_quorums_are_never_strongly_consistent(property: &mut PropertyRun
             .collect()
     };
     let scripts = (1..9).map(disjoint).chain((1..=64).map(|n| vec![strong(n)]));
-    property.every(scripts.collect(), |case| {
+    property.every(scripts, |case| {
         for (at, step, seen) in case.steps() {
             match (step, seen) {
                 (Step::overlaps { n, w, r }, Response::overlaps(true)) if w + r <= *n => {
@@ -52,13 +52,13 @@ pub fn quorum_arithmetic_does_not_overflow(property: &mut PropertyRunner<Script>
         ]
     };
     property
-        .every(sizes().map(script).collect(), matches_reference)
-        .and_then(|| property.every(sizes().map(|n| vec![strong(n)]).collect(), strong_enough))
+        .every(sizes().map(script), matches_reference)
+        .and_then(|| property.every(sizes().map(|n| vec![strong(n)]), strong_enough))
 }
 
 /// R1: `strong(n)` gives overlapping quorums in which writes need a majority.
 pub fn strong_returns_overlapping_quorums(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every((1..=64).map(|n| vec![strong(n)]).collect(), strong_enough)
+    property.every((1..=64).map(|n| vec![strong(n)]), strong_enough)
 }
 
 fn strong_enough(case: &Case<'_>) -> Result<(), Violation> {
@@ -99,11 +99,11 @@ pub fn pacelc_follows_from_cap_class_and_quorums(property: &mut PropertyRunner<S
     let scripts = systems
         .into_iter()
         .map(|system| vec![system, pacelc(), partition(vec![1]), pacelc()]);
-    property.every(scripts.collect(), matches_reference)
+    property.every(scripts, matches_reference)
 }
 
 /// R5: levels are ordered from the weakest to the strongest.
 pub fn consistency_levels_are_ordered_by_strength(property: &mut PropertyRunner<Script>) -> Verdict {
     let pairs = LEVELS.iter().flat_map(|a| LEVELS.map(|b| vec![is_weaker(*a, b)]));
-    property.every(pairs.collect(), matches_reference)
+    property.every(pairs, matches_reference)
 }

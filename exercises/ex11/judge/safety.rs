@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex11_protocol::{Kind, Level, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{Progress, PropertyRunner, Verdict, Violation};
 
 use crate::judge::Case;
 use crate::judge::fixed::{get, put, three_nodes};
@@ -154,16 +154,13 @@ pub fn observe(script: Vec<Step>) -> Vec<Step> {
 
 /// Checks the safety property on each of `scripts`.
 pub fn check_each(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>) -> Verdict {
-    property.every(scripts.into_iter().map(observe).collect(), is_safe)
+    property.every(scripts.into_iter().map(observe), is_safe)
 }
 
-/// Returns `verdict`, or a failure if a system of this kind cannot store a value without a partition.
-pub fn require_progress(property: &mut PropertyRunner<Script>, kind: Kind, verdict: Verdict) -> Verdict {
+/// Returns the requirement that a system of this kind can store a value without a partition.
+pub fn stores_a_value(kind: Kind) -> Progress<'static, Script> {
     let script = [three_nodes(kind), put("x", 1), read("x".into(), Level::Linearizable)];
-    property.require_progress(
-        verdict,
-        &script,
-        "the value cannot be written and read back",
-        |response| matches!(response, Response::read(Ok(Some(_)))),
-    )
+    Progress::new(&script, "the value cannot be written and read back", |response| {
+        matches!(response, Response::read(Ok(Some(_))))
+    })
 }

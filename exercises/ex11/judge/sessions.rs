@@ -1,7 +1,7 @@
 //! Checks of session guarantees.
 
 use ex11_protocol::{Kind, Level, Refusal, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{Progress, PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::fixed::{stale_replicas, three_nodes};
@@ -45,12 +45,12 @@ fn check_guarantees(property: &mut PropertyRunner<Script>, guarantees: Guarantee
         session_write(0, "x".into(), vec![1]),
         session_read(0, "x".into(), Level::Session),
     ];
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &healthy,
         "the session cannot write a value and read it back",
         |response| matches!(response, Response::session_read(Ok(Some(_)))),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R9: with `read_your_writes`, a read never misses the session's last write of that key.
@@ -87,7 +87,7 @@ pub fn session_enforces_only_the_requested_guarantees(property: &mut PropertyRun
     property
         .cases(160)
         .forall(clients(&[Kind::AP], any::<Guarantees>().boxed()), same_responses)
-        .and_then(|| property.every(short.collect(), same_responses))
+        .and_then(|| property.every(short, same_responses))
 }
 
 /// R4, R5, R9: a session refuses only what the system or a guarantee forbids, and a refused

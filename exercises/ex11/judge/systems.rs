@@ -1,11 +1,11 @@
 //! Checks of reads, writes and convergence under partitions.
 
 use ex11_protocol::{Kind, Level, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::fixed::{cluster_sizes, conflicts, get, isolate, put, related_keys, splits, three_nodes};
-use crate::judge::safety::{check_each, is_safe, observe, require_progress};
+use crate::judge::safety::{check_each, is_safe, observe, stores_a_value};
 use crate::judge::{
     KINDS, LEVELS, history, key, network, same_outcomes, same_responses, shifting_sides, value, writes,
 };
@@ -76,7 +76,7 @@ pub fn keys_and_values_are_stored_exactly(property: &mut PropertyRunner<Script>)
         ]);
     }
     let verdict = check_each(property, scripts);
-    require_progress(property, Kind::AP, verdict)
+    property.require_progress(verdict, stores_a_value(Kind::AP))
 }
 
 /// R4, R5, R7: a CP system acknowledges a write only with its quorum, and a strong read never
@@ -96,9 +96,12 @@ pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> 
     let shifting = shifting_sides(Kind::CP, prop_oneof![writes(), reads(&STRONG)].boxed());
     let histories = prop_oneof![history(&[Kind::CP], step), shifting];
     let verdict = property
-        .forall_then(histories.prop_map(observe), &[heal(), strong_read()], is_safe)
+        .forall(
+            with_suffix(histories.prop_map(observe), &[heal(), strong_read()]),
+            is_safe,
+        )
         .and_then(|| check_each(property, scripts));
-    require_progress(property, Kind::CP, verdict)
+    property.require_progress(verdict, stores_a_value(Kind::CP))
 }
 
 /// R5, R10: without a read quorum, a CP system answers weak reads from the reachable nodes and
@@ -131,9 +134,9 @@ pub fn refused_write_is_never_visible(property: &mut PropertyRunner<Script>) -> 
     let scripts = history(&[Kind::CP], prop_oneof![writes(), network()].boxed());
     let verdict = property
         .cases(64)
-        .forall_then(scripts.prop_map(observe), &ending, is_safe)
+        .forall(with_suffix(scripts.prop_map(observe), &ending), is_safe)
         .and_then(|| check_each(property, vec![[&[three_nodes(Kind::CP)], &ending[..]].concat()]));
-    require_progress(property, Kind::CP, verdict)
+    property.require_progress(verdict, stores_a_value(Kind::CP))
 }
 
 /// R6, R10: an AP system always answers from the reachable nodes, whatever the quorums and level.
@@ -171,9 +174,9 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
     ]);
     let verdict = property
         .cases(160)
-        .forall_then(histories.prop_map(observe), &ending, is_safe)
+        .forall(with_suffix(histories.prop_map(observe), &ending), is_safe)
         .and_then(|| check_each(property, conflicts()));
-    require_progress(property, Kind::AP, verdict)
+    property.require_progress(verdict, stores_a_value(Kind::AP))
 }
 
 /// R8, R10: a CA system acknowledges no write during a partition, and never returns a stale value.
@@ -183,7 +186,7 @@ pub fn ca_replicas_never_diverge(property: &mut PropertyRunner<Script>) -> Verdi
         .cases(48)
         .forall(history(&[Kind::CA], step).prop_map(observe), is_safe)
         .and_then(|| check_each(property, splits(Kind::CA)));
-    require_progress(property, Kind::CA, verdict)
+    property.require_progress(verdict, stores_a_value(Kind::CA))
 }
 
 /// R8, R10: a CA system refuses reads and writes during a partition, and works otherwise.
@@ -226,7 +229,7 @@ pub fn versions_rise_with_every_write(property: &mut PropertyRunner<Script>) -> 
     long.extend(["x", "y"].map(|key| read_version(key.into(), Level::Eventual)));
     property
         .forall(history(&MOSTLY_AP, step), same_outcomes)
-        .and_then(|| property.once(long, same_outcomes))
+        .and_then(|| property.every(shrink::by_steps([long]), same_outcomes))
 }
 
 /// Compares the results of `query` with the reference's while replicas diverge and converge.

@@ -6,7 +6,7 @@ use ex12_protocol::{Number, Reply, Response, Script, Slot, Step, ValueId, Vote, 
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{Mismatch, mismatch, number, slot, wide_numbers};
 
 /// The model of an acceptor.
@@ -250,5 +250,5 @@ fn check(
         .cases(192)
         .forall(scripts, &predicate)
         .and_then(|| property.every(histories, &predicate));
-    require_progress(property, Progress::Promises, verdict)
+    property.require_progress(verdict, About::Promises.progress())
 }

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ex12_protocol::steps::{campaign, cluster, offer};
 use ex12_protocol::{AcceptorSet, Event, Number, Reply, RoleIndex, Script, ValueId};
-use judge::{Case, PropertyRunner, Verdict, ensure};
+use judge::{Case, PropertyRunner, Verdict, ensure, shrink};
 
 use crate::judge::cluster::{MANY_SCHEDULES, SCHEDULES, check_events, check_schedules};
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{Mismatch, is_majority, mismatch};
 
 /// R1, R9: proposal numbers are unique, and those of each proposer increase.
@@ -64,8 +64,9 @@ pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) ->
         campaign(0, 0b011, AcceptorSet::MAX),
         offer(0, 0b011),
     ];
-    let verdict = check_schedules(property, MANY_SCHEDULES, predicate).and_then(|| property.once(overtaken, predicate));
-    require_progress(property, Progress::Offers, verdict)
+    let verdict = check_schedules(property, MANY_SCHEDULES, predicate)
+        .and_then(|| property.every(shrink::by_steps([overtaken]), predicate));
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// The messages that a proposer has sent and received, which determine the offers that are safe.

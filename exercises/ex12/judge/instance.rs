@@ -6,7 +6,7 @@ use ex12_protocol::{Decision, LONG, Response, Script, Slot, Step, ValueId, steps
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{is_majority, slot};
 
 /// R11: if a majority of acceptors is up, the first proposed value is chosen.
@@ -29,11 +29,7 @@ pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -
                 vec![instance_with(0, id, 3, learners), decide(0, value_id), decide(0, 2)]
             });
             property.every(
-                [(70, 34), (301, 150)]
-                    .map(after_failures)
-                    .into_iter()
-                    .chain(unusual)
-                    .collect(),
+                [(70, 34), (301, 150)].map(after_failures).into_iter().chain(unusual),
                 decides,
             )
         })
@@ -51,7 +47,7 @@ pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verd
         });
         property.every(scripts.to_vec(), is_safe)
     });
-    require_progress(property, Progress::Decisions, verdict)
+    property.require_progress(verdict, About::Decisions.progress())
 }
 
 /// Generates proposals of several values, between which a minority of acceptors stops.
@@ -83,12 +79,14 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
         })
     });
     let verdict = property.cases(96).forall(script, is_safe);
-    require_progress(property, Progress::Decisions, verdict).and_then(|| {
-        property.every(
-            [(2, 1), (4, 2), (70, 35), (301, 151)].map(after_failures).to_vec(),
-            is_safe,
-        )
-    })
+    property
+        .require_progress(verdict, About::Decisions.progress())
+        .and_then(|| {
+            property.every(
+                [(2, 1), (4, 2), (70, 35), (301, 151)].map(after_failures).to_vec(),
+                is_safe,
+            )
+        })
 }
 
 /// R11: stopping a stopped or unknown acceptor changes nothing.

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex12_protocol::{Decision, LONG, Response, Script, Slot, Step, ValueId, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{Mismatch, is_majority, mismatch, slot};
 
 /// R12: an appended value is chosen and becomes the last entry of the log.
@@ -27,7 +27,7 @@ pub fn append_adds_the_value_to_the_log(property: &mut PropertyRunner<Script>) -
                     .map(|value_id| append_value(0, 3, value_id))
                     .chain([append_value(0, 4, 1), log(0)]),
             );
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -62,31 +62,33 @@ pub fn stable_leader_runs_phase_one_once(property: &mut PropertyRunner<Script>) 
     let verdict = property
         .cases(96)
         .forall(script, |case| matches_model(case, &[Topic::Prepares]));
-    require_progress(property, Progress::Leaders, verdict).and_then(|| {
-        property.every(
-            [
-                takeovers(&prepares(0)),
-                vec![
-                    [
-                        vec![
-                            new_log(0, 5),
-                            prepares(0),
-                            append(0, 1),
-                            prepares(0),
-                            stop(0, 0),
-                            append(0, 1),
-                            recover(0, 0),
-                        ],
-                        vec![append(0, 1); 1100],
-                        vec![prepares(0)],
-                    ]
-                    .concat(),
-                ],
-            ]
-            .concat(),
-            |case| matches_model(case, &[Topic::Prepares]),
-        )
-    })
+    property
+        .require_progress(verdict, About::Leaders.progress())
+        .and_then(|| {
+            property.every(
+                [
+                    takeovers(&prepares(0)),
+                    vec![
+                        [
+                            vec![
+                                new_log(0, 5),
+                                prepares(0),
+                                append(0, 1),
+                                prepares(0),
+                                stop(0, 0),
+                                append(0, 1),
+                                recover(0, 0),
+                            ],
+                            vec![append(0, 1); 1100],
+                            vec![prepares(0)],
+                        ]
+                        .concat(),
+                    ],
+                ]
+                .concat(),
+                |case| matches_model(case, &[Topic::Prepares]),
+            )
+        })
 }
 
 /// R13: a proposer runs phase 1 before it takes over from another leader.
@@ -98,7 +100,8 @@ pub fn new_leader_runs_phase_one(property: &mut PropertyRunner<Script>) -> Verdi
     let verdict = property
         .cases(96)
         .forall(script, |case| matches_model(case, &[Topic::Takeovers]));
-    require_progress(property, Progress::Leaders, verdict)
+    property
+        .require_progress(verdict, About::Leaders.progress())
         .and_then(|| property.every(takeovers(&prepares(0)), |case| matches_model(case, &[Topic::Takeovers])))
 }
 

@@ -6,13 +6,13 @@ use ex12_protocol::{LONG, Number, Response, Script, Slot, Step, ValueId, steps::
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{Predicate, is_majority, number, slot, wide_numbers};
 
 /// R8: a value is not learned before more than half of the acceptors have accepted it.
 pub fn learner_waits_for_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = count_acceptances(property, is_safe);
-    require_progress(property, Progress::Learning, verdict)
+    property.require_progress(verdict, About::Learning.progress())
 }
 
 /// R8: a value is learned as soon as more than half of the acceptors have accepted it.
@@ -51,7 +51,7 @@ pub fn learner_counts_a_duplicate_acceptance_once(property: &mut PropertyRunner<
             is_safe,
         )
     });
-    require_progress(property, Progress::Learning, verdict)
+    property.require_progress(verdict, About::Learning.progress())
 }
 
 /// R8: acceptances under different numbers do not add up, also if they are of the same value.
@@ -68,9 +68,9 @@ pub fn learner_counts_each_proposal_number_separately(property: &mut PropertyRun
                 .filter(move |other| one < *other && (one.round == other.round || one.proposer == other.proposer))
                 .map(move |other| acceptances(3, 7, [(*one, 0), (*other, 1)]))
         });
-        property.every(scripts.collect(), is_safe)
+        property.every(scripts, is_safe)
     });
-    require_progress(property, Progress::Learning, verdict)
+    property.require_progress(verdict, About::Learning.progress())
 }
 
 /// R8: the order of the messages does not matter: an acceptance counts, whatever its acceptor has
@@ -82,7 +82,7 @@ pub fn learner_counts_acceptances_in_any_order(property: &mut PropertyRunner<Scr
 /// R8: a learned value stays learned, whatever acceptances of other proposals arrive.
 pub fn learned_value_is_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = mix_proposals(property, is_safe);
-    require_progress(property, Progress::Learning, verdict)
+    property.require_progress(verdict, About::Learning.progress())
 }
 
 /// Checks `predicate` on acceptances of several proposals, in any order.

@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::leader::{outages, with_faults};
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{Mismatch, is_majority, mismatch};
 
 /// R9, R12: the log has each chosen value once and in order, and its entries never change, whatever
@@ -19,7 +19,7 @@ pub fn log_entries_never_change(property: &mut PropertyRunner<Script>) -> Verdic
         .forall(scripts, is_safe)
         .and_then(|| property.every(interrupted_appends(), is_safe))
         .and_then(|| property.every(unusual_values(), is_safe));
-    require_progress(property, Progress::Entries, verdict)
+    property.require_progress(verdict, About::Entries.progress())
 }
 
 /// R12: without a majority, no value is chosen or added to the log.
@@ -34,8 +34,8 @@ pub fn append_fails_without_a_majority(property: &mut PropertyRunner<Script>) ->
     let verdict = property
         .cases(96)
         .forall(script, is_safe)
-        .and_then(|| property.every(outages().into_iter().map(observe_log).collect(), is_safe));
-    require_progress(property, Progress::Entries, verdict)
+        .and_then(|| property.every(outages().into_iter().map(observe_log), is_safe));
+    property.require_progress(verdict, About::Entries.progress())
 }
 
 /// R13: a proposer gets no value chosen after another leader's without running phase 1, even if
@@ -53,7 +53,7 @@ pub fn takeover_needs_phase_one(property: &mut PropertyRunner<Script>) -> Verdic
     let scripts = prop_oneof![restarts, shifting_majorities()]
         .prop_map(|script| number_values(script, |leader, value_id| vec![append_and_count(0, leader, value_id)]));
     let verdict = property.cases(128).forall(scripts, takeovers_prepare);
-    require_progress(property, Progress::Entries, verdict)
+    property.require_progress(verdict, About::Entries.progress())
 }
 
 /// The acceptors that are up during an append, and its leader.

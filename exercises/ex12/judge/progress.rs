@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex12_protocol::{AcceptorSet, Event, RoleIndex, Script, Step, ValueId, Vote, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::cluster::{events, schedule, size};
@@ -13,17 +13,19 @@ use crate::judge::{Mismatch, is_majority, mismatch};
 /// R10: after any schedule, a proposer that is alone with a majority has a value chosen and learned
 /// in two attempts.
 pub fn sole_proposer_with_a_majority_gets_a_value_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(128)
-        .forall_then(schedule(Just(3)), &[stabilize(0, 0b110)], reaches_agreement)
+    property.cases(128).forall(
+        with_suffix(schedule(Just(3)), &[stabilize(0, 0b110)]),
+        reaches_agreement,
+    )
 }
 
 /// R9, R10: a proposer that is alone with three of five acceptors has a value chosen: the same one,
 /// if one was chosen before.
 pub fn later_proposer_recovers_the_chosen_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(192)
-        .forall_then(schedule(Just(5)), &[stabilize(1, 0b1_0110)], reaches_agreement)
+    property.cases(192).forall(
+        with_suffix(schedule(Just(5)), &[stabilize(1, 0b1_0110)]),
+        reaches_agreement,
+    )
 }
 
 /// The property that after `stabilize` every learner has a value, and that it is the one chosen

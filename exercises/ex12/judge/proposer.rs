@@ -3,10 +3,10 @@
 mod model;
 
 use ex12_protocol::{LONG, Number, Script, Slot, Step, ValueId, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*};
 
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{number, slot, wide_numbers};
 use model::{Aspect, matches_model};
 
@@ -32,7 +32,7 @@ pub fn proposal_numbers_compare_by_round_first(property: &mut PropertyRunner<Scr
             })
             .collect()
     });
-    property.every(pairs.collect(), matches_reference)
+    property.every(pairs, matches_reference)
 }
 
 /// R1: `prepare` returns increasing numbers that carry the proposer's ID.
@@ -68,7 +68,7 @@ pub fn prepare_after_a_nack_exceeds_highest_seen(property: &mut PropertyRunner<S
     property
         .forall(script, |case| matches_model(case, Aspect::Numbers))
         .and_then(|| {
-            let scripts = wide_numbers()
+            let scripts: Vec<_> = wide_numbers()
                 .into_iter()
                 .flat_map(|seen| {
                     [0, 1, 20].map(|age| {
@@ -91,7 +91,7 @@ pub fn prepare_after_a_nack_exceeds_highest_seen(property: &mut PropertyRunner<S
 /// R5: there is no quorum before more than half of the acceptors, counted once each, have promised.
 pub fn promises_are_counted_by_acceptor(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = count_promises(property, Aspect::FalseQuorum);
-    require_progress(property, Progress::Quorums, verdict)
+    property.require_progress(verdict, About::Quorums.progress())
 }
 
 /// R5: there is a quorum as soon as more than half of the acceptors have promised the current
@@ -124,7 +124,7 @@ fn count_promises(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verd
 /// R5: a `Nack` or `Prepare` does not count as a promise.
 pub fn nack_does_not_count_as_a_promise(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = among_refusals(property, Aspect::FalseQuorum);
-    require_progress(property, Progress::Quorums, verdict)
+    property.require_progress(verdict, About::Quorums.progress())
 }
 
 /// R5: a `Nack` or `Prepare` does not cancel the promises of other acceptors or for other
@@ -155,8 +155,8 @@ fn among_refusals(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verd
                 promise(0, 1, 0, None),
                 nack(0, 2, 0, rival(999)),
             ];
-            property.once(
-                [initial_prepares(0), replies.map(|reply| [reply, quorum(0, 3)]).concat()].concat(),
+            property.every(
+                shrink::by_steps([[initial_prepares(0), replies.map(|reply| [reply, quorum(0, 3)]).concat()].concat()]),
                 |case| matches_model(case, aspect),
             )
         })
@@ -165,7 +165,7 @@ fn among_refusals(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verd
 /// R5: promises of an older proposal do not count, whenever they arrive.
 pub fn older_promises_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = mix_proposals(property, Aspect::FalseQuorum);
-    require_progress(property, Progress::Quorums, verdict)
+    property.require_progress(verdict, About::Quorums.progress())
 }
 
 /// Checks `aspect` on promises for the current and for earlier proposals.
@@ -211,13 +211,13 @@ pub fn accept_needs_a_majority_of_promises(property: &mut PropertyRunner<Script>
             .prop_map(move |steps| [vec![accept(p, OWN, total)], steps.concat()].concat())
     });
     let verdict = property.forall(script, |case| matches_model(case, Aspect::FalseOffer));
-    require_progress(property, Progress::Offers, verdict)
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// R7: `accept` never passes over the highest-numbered value that a majority of promises reports.
 pub fn accept_adopts_the_highest_numbered_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = report_values(property, Aspect::FalseOffer);
-    require_progress(property, Progress::Offers, verdict)
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// R7: with a quorum, `accept` returns the highest-numbered value among all promises received for
@@ -318,13 +318,13 @@ pub fn accept_sends_one_value_per_proposal_number(property: &mut PropertyRunner<
             });
             property.every(scripts.to_vec(), |case| matches_model(case, Aspect::FalseOffer))
         });
-    require_progress(property, Progress::Offers, verdict)
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// R5, R7: a new proposal needs new promises, and respects the values that they report.
 pub fn new_proposal_needs_new_promises(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = propose_again(property, Aspect::FalseOffer);
-    require_progress(property, Progress::Offers, verdict)
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// Checks `aspect` on a proposal that follows an offer.

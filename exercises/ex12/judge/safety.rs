@@ -8,7 +8,7 @@ use judge::{Case, PropertyRunner, Verdict};
 use crate::judge::cluster::{MANY_SCHEDULES, SCHEDULES, check_events, check_schedules};
 use crate::judge::learner::Acceptances;
 use crate::judge::search;
-use crate::judge::vacuity::{Progress, require_progress};
+use crate::judge::vacuity::About;
 use crate::judge::{is_majority, mismatch};
 
 /// R9: two different values are never both accepted by a majority.
@@ -37,7 +37,7 @@ pub fn at_most_one_value_is_chosen(property: &mut PropertyRunner<Script>) -> Ver
     };
     let verdict =
         check_schedules(property, MANY_SCHEDULES, predicate).and_then(|| search::explore(property, predicate));
-    require_progress(property, Progress::Choices, verdict)
+    property.require_progress(verdict, About::Choices.progress())
 }
 
 /// R8, R9: a learner returns a value only if it has heard that a majority accepted it under one
@@ -62,7 +62,7 @@ pub fn learners_learn_only_chosen_values(property: &mut PropertyRunner<Script>) 
             _ => Ok(()),
         })
     });
-    require_progress(property, Progress::Learning, verdict)
+    property.require_progress(verdict, About::Learning.progress())
 }
 
 /// R9: all learners learn the same value, and keep it.
@@ -88,7 +88,7 @@ pub fn learners_never_disagree(property: &mut PropertyRunner<Script>) -> Verdict
             _ => Ok(()),
         })
     });
-    require_progress(property, Progress::Learning, verdict)
+    property.require_progress(verdict, About::Learning.progress())
 }
 
 /// R9: every value sent to acceptors or learned is one that a proposer wanted.
@@ -111,7 +111,7 @@ pub fn only_proposed_values_are_sent_or_learned(property: &mut PropertyRunner<Sc
             _ => Ok(()),
         })
     });
-    require_progress(property, Progress::Offers, verdict)
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// R2, R3, R9: an acceptor never promises or accepts a number below one that it has already
@@ -136,7 +136,7 @@ pub fn acceptors_keep_their_promises(property: &mut PropertyRunner<Script>) -> V
             Ok(())
         })
     });
-    require_progress(property, Progress::Acceptances, verdict)
+    property.require_progress(verdict, About::Acceptances.progress())
 }
 
 /// R4, R9: a promise reports the acceptor's highest-numbered accepted value.
@@ -160,5 +160,5 @@ pub fn promises_report_the_highest_accepted_proposal(property: &mut PropertyRunn
             _ => Ok(()),
         })
     });
-    require_progress(property, Progress::Promises, verdict)
+    property.require_progress(verdict, About::Promises.progress())
 }

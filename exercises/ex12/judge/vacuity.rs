@@ -1,13 +1,13 @@
 //! Guards against vacuous passes by roles that never promise, propose or learn.
 
 use ex12_protocol::{Decision, Event, Number, Reply, Response, Script, Step, Vote, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::Progress;
 
 use crate::judge::cluster::events;
 
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
-pub enum Progress {
+pub enum About {
     /// An acceptor promises or accepts.
     Acceptances,
     /// An acceptor promises.
@@ -28,7 +28,13 @@ pub enum Progress {
     Leaders,
 }
 
-impl Progress {
+impl About {
+    /// Returns the requirement that this kind of progress happens.
+    pub fn progress(self) -> Progress<'static, Script> {
+        let (script, text) = self.script();
+        Progress::new(&script, text, shows_progress)
+    }
+
     /// Returns a fault-free script and the message for a lack of progress. Where possible, the
     /// script uses only one role.
     fn script(self) -> (Vec<Step>, &'static str) {
@@ -72,12 +78,6 @@ impl Progress {
             ),
         }
     }
-}
-
-/// Returns `verdict`, or a failure if the property passed vacuously.
-pub fn require_progress(property: &mut PropertyRunner<Script>, progress: Progress, verdict: Verdict) -> Verdict {
-    let (script, text) = progress.script();
-    property.require_progress(verdict, &script, text, shows_progress)
 }
 
 fn shows_progress(seen: &Response) -> bool {

@@ -1,7 +1,7 @@
 //! Client operations on a single node and on a healthy cluster.
 
 use ex13_protocol::{InvalidConfig, Reply, Response, Role, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::prelude::*;
 
 use crate::judge::invariants::keeps_data;
@@ -52,7 +52,12 @@ pub fn single_node_serves_writes_and_reads(property: &mut PropertyRunner<Script>
                 matches_reference,
             )
         })
-        .and_then(|| property.fixed_case(&[lone_write("a".into(), vec![7; 66_000])], matches_reference))
+        .and_then(|| {
+            property.every(
+                shrink::never([[lone_write("a".into(), vec![7; 66_000])]]),
+                matches_reference,
+            )
+        })
 }
 
 /// R1, R14: `start` validates the configuration and creates a follower that knows no leader.
@@ -72,7 +77,12 @@ pub fn start_creates_a_follower_without_a_leader(property: &mut PropertyRunner<S
     let expected = "a follower in term 0 with no log, leader or voters, which answers NotLeader(None)";
     property
         .every(scripts, each_response(is_idle_follower, expected))
-        .and_then(|| property.once(INVALID.map(start_misconfigured).to_vec(), matches_reference))
+        .and_then(|| {
+            property.every(
+                shrink::by_steps([INVALID.map(start_misconfigured).to_vec()]),
+                matches_reference,
+            )
+        })
 }
 
 /// R1: a configuration that the library's own validation refuses is an error.
@@ -88,8 +98,8 @@ pub fn requests_fail_after_shutdown(property: &mut PropertyRunner<Script>) -> Ve
             .all(|reply| !reply.is_success() && *reply != Reply::TimedOut),
         _ => true,
     };
-    property.once(
-        vec![ask_stopped()],
+    property.every(
+        [vec![ask_stopped()]],
         each_response(refuses, "two errors, without waiting"),
     )
 }
@@ -129,7 +139,7 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
                 isolate(0),
                 get_a(),
             ];
-            property.fixed_case(&script, keeps_data)
+            property.every(shrink::never([&script]), keeps_data)
         })
         .and_then(|| {
             // The absent node holds an old value of `a` and none of `b`.
@@ -167,15 +177,17 @@ pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRun
                 change_at_follower(),
             ];
             let deletions = [delete("a".into()), delete("a".into())];
-            property.once_in_cluster(
-                [
-                    &[set_a(1)][..],
-                    &requests,
-                    &[isolate(0), rejoin()],
-                    &requests,
-                    &deletions,
-                ]
-                .concat(),
+            property.every_in_cluster(
+                vec![
+                    [
+                        &[set_a(1)][..],
+                        &requests,
+                        &[isolate(0), rejoin()],
+                        &requests,
+                        &deletions,
+                    ]
+                    .concat(),
+                ],
                 matches_reference,
             )
         })
@@ -188,8 +200,14 @@ pub fn initializing_a_cluster_twice_fails(property: &mut PropertyRunner<Script>)
         .cases(3)
         .forall_in_cluster(script(vec![], steps, 8, read_all()), matches_reference)
         .and_then(|| {
-            property.once_in_cluster(
-                vec![set_a(1), initialize_again(), reboot(), initialize_again(), get_a()],
+            property.every_in_cluster(
+                vec![vec![
+                    set_a(1),
+                    initialize_again(),
+                    reboot(),
+                    initialize_again(),
+                    get_a(),
+                ]],
                 matches_reference,
             )
         })

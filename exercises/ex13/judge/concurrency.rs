@@ -2,7 +2,7 @@
 
 use ex13_protocol::{Action, Completed, Reply, Response, Script, TimedAction, steps::*};
 use judge::history::{self, Recorded, Sequential};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::aio::Call;
 use std::collections::BTreeMap;
@@ -119,8 +119,8 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
                 Response::get_at_new_leader(Reply::Value(value)) => *value == Some(vec![70]),
                 _ => true,
             };
-            property.fixed_case(
-                &[get_at_new_leader(70)],
+            property.every(
+                shrink::never([[get_at_new_leader(70)]]),
                 each_response(is_current, "Value(Some([70])), or an error"),
             )
         })

@@ -1,7 +1,7 @@
 //! Checks of a cluster in which one node is isolated, or stopped and restarted.
 
 use ex13_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::invariants::keeps_data;
@@ -21,7 +21,7 @@ pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<
         .and_then(|| {
             // Of four leaders among three nodes, one leads for the second time.
             let rounds = (1..4).flat_map(|n| [set_a(n), get_a(), isolate(0), get_a()]);
-            property.once_in_cluster(rounds.collect(), keeps_data)
+            property.every_in_cluster(vec![rounds.collect()], keeps_data)
         })
 }
 
@@ -71,7 +71,7 @@ pub fn isolated_leader_serves_no_read(property: &mut PropertyRunner<Script>) -> 
                 get_isolated("a".into()),
                 get_isolated("a".into()),
             ];
-            property.fixed_case(&script, isolated_node_serves_no_read)
+            property.every(shrink::never([&script]), isolated_node_serves_no_read)
         })
         .and_then(|| {
             let script = [
@@ -82,7 +82,7 @@ pub fn isolated_leader_serves_no_read(property: &mut PropertyRunner<Script>) -> 
                 get_isolated("b".into()),
                 get_isolated("a".into()),
             ];
-            property.fixed_case(&script, isolated_node_serves_no_read)
+            property.every(shrink::never([&script]), isolated_node_serves_no_read)
         })
 }
 
@@ -111,7 +111,7 @@ pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Scrip
                 reboot(),
                 get_a(),
             ];
-            property.once_in_cluster(script, keeps_data)
+            property.every_in_cluster(vec![script], keeps_data)
         })
 }
 
@@ -123,8 +123,8 @@ pub fn acknowledged_writes_survive_a_cluster_restart(property: &mut PropertyRunn
         .cases(8)
         .forall_in_cluster(script(vec![], steps, 14, ending), keeps_data)
         .and_then(|| {
-            property.once_in_cluster(
-                vec![set_a(1), reboot(), get_a(), set_a(2), reboot(), get_a()],
+            property.every_in_cluster(
+                vec![vec![set_a(1), reboot(), get_a(), set_a(2), reboot(), get_a()]],
                 keeps_data,
             )
         })

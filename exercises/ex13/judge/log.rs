@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex13_protocol::{Op, Response, RpcOutcome, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_entries;
@@ -79,7 +79,7 @@ pub fn storage_methods_return_the_appended_entries(property: &mut PropertyRunner
                 get_log_state(),
                 all(),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
             let script = [
@@ -89,7 +89,7 @@ pub fn storage_methods_return_the_appended_entries(property: &mut PropertyRunner
                 delete_conflict_logs(255),
                 get_log_state(),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -114,7 +114,7 @@ pub fn openraft_traits_return_the_appended_entries(property: &mut PropertyRunner
                 append(2, 2, each_kind()),
                 read(0, 9),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -137,7 +137,7 @@ pub fn storage_methods_and_openraft_traits_share_one_log(property: &mut Property
                 delete_conflict_logs(5),
                 ends(),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -171,7 +171,7 @@ pub fn purge_records_the_last_purged_log_id(property: &mut PropertyRunner<Script
             let script = changes
                 .into_iter()
                 .flat_map(|step| [step, ends(), get_log_state(), read_with_reader(0)]);
-            property.once(script.collect(), matches_reference)
+            property.every(shrink::by_steps([script.collect()]), matches_reference)
         })
 }
 
@@ -194,8 +194,8 @@ pub fn read_vote_returns_the_last_saved_vote(property: &mut PropertyRunner<Scrip
                 purge_beyond(3),
                 save_vote(LARGE, u64::MAX, false),
             ];
-            property.once(
-                changes.into_iter().flat_map(|step| [step, read_vote()]).collect(),
+            property.every(
+                shrink::by_steps([changes.into_iter().flat_map(|step| [step, read_vote()]).collect()]),
                 matches_reference,
             )
         })
@@ -238,7 +238,7 @@ pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
                 delete_conflict_logs(2),
             ];
             let script = changes.into_iter().flat_map(|step| [step, ends(), read_with_reader(0)]);
-            property.once(script.collect(), keeps_entries)
+            property.every(shrink::by_steps([script.collect()]), keeps_entries)
         })
         .and_then(|| {
             let script = [
@@ -249,7 +249,7 @@ pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
                 purge(255),
                 read_with_reader(256),
             ];
-            property.fixed_case(&script, keeps_entries)
+            property.every(shrink::never([&script]), keeps_entries)
         })
 }
 
@@ -314,9 +314,11 @@ pub fn saved_vote_survives_log_changes(property: &mut PropertyRunner<Script>) ->
 pub fn restarted_node_grants_no_lower_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let calls = prop_oneof![3 => super::network::vote_request(), 1 => (1..4_u8).prop_map(restart_node)];
     let restart = vec![call(3, 2, 5), restart_node(2), call(1, 2, 5), call(3, 2, 4)];
-    property.once(restart, grants_no_lower_vote).and_then(|| {
-        property
-            .cases(8)
-            .forall(script(vec![], calls, 16, vec![]), grants_no_lower_vote)
-    })
+    property
+        .every(shrink::by_steps([restart]), grants_no_lower_vote)
+        .and_then(|| {
+            property
+                .cases(8)
+                .forall(script(vec![], calls, 16, vec![]), grants_no_lower_vote)
+        })
 }

@@ -1,7 +1,7 @@
 //! Checks of membership changes.
 
 use ex13_protocol::{Reply, Response, Script, Step, UNREACHABLE, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_data;
@@ -34,7 +34,7 @@ pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Scr
                 vec![0, 1, 2, 3, 4],
                 vec![4],
             ];
-            property.once_in_cluster(with_voters(changes.map(change).to_vec()), matches_reference)
+            property.every_in_cluster(vec![with_voters(changes.map(change).to_vec())], matches_reference)
         })
 }
 
@@ -47,9 +47,10 @@ pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) 
         .cases(8)
         .forall_in_cluster(script(vec![], steps, 12, ending), keeps_data);
     let growth = [start_cluster(3, 0), change(vec![0, 1, 2, 3])];
-    property.require_progress(verdict, &growth, "no voter can be added", |seen| {
+    let progress = Progress::new(&growth, "no voter can be added", |seen| {
         *seen == Response::change(Reply::Ok)
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R10: removed voters no longer count towards the majority.

@@ -1,7 +1,7 @@
 //! The metrics of nodes.
 
 use ex13_protocol::{Metrics, Response, Role, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{InCluster, each_response, operation, script};
@@ -73,7 +73,7 @@ fn uncommitted_entries_are_not_applied(property: &mut PropertyRunner<Script>) ->
         isolated_metrics(),
         last_index_matches(),
     ];
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         let mut first = None;
         for (at, _, seen) in case.steps() {
             match seen {

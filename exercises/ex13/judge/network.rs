@@ -1,7 +1,7 @@
 //! Checks of RPCs between nodes.
 
 use ex13_protocol::{Response, RpcOutcome, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::prelude::*;
 
 use crate::judge::script;
@@ -70,8 +70,8 @@ pub fn isolated_node_sends_and_receives_no_rpc(property: &mut PropertyRunner<Scr
             )
         })
         .and_then(|| {
-            property.fixed_case(
-                &[cut(2), replicate(1, 2), replicate(2, 3), reconnect(2), replicate(1, 2)],
+            property.every(
+                shrink::never([[cut(2), replicate(1, 2), replicate(2, 3), reconnect(2), replicate(1, 2)]]),
                 matches_reference,
             )
         })
@@ -98,6 +98,6 @@ pub fn rpc_to_a_stopped_or_unknown_node_fails(property: &mut PropertyRunner<Scri
                 replace_node(2),
                 call(1, 2, 1),
             ];
-            property.fixed_case(&script, matches_without_busy_retry)
+            property.every(shrink::never([&script]), matches_without_busy_retry)
         })
 }

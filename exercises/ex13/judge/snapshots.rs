@@ -1,7 +1,7 @@
 //! Log compaction and snapshot transfer in clusters.
 
 use ex13_protocol::{Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_data;
@@ -46,7 +46,12 @@ pub fn log_is_compacted_by_the_snapshot_policy(property: &mut PropertyRunner<Scr
                 .is_some_and(|(_, step, _)| matches!(step, Step::start_cluster { every: EVERY, .. }));
             if filled && set_up { predicate(case) } else { Ok(()) }
         })
-        .and_then(|| property.fixed_case(&[start_cluster(1, 0), fill(110), purged()], matches_reference))
+        .and_then(|| {
+            property.every(
+                shrink::never([[start_cluster(1, 0), fill(110), purged()]]),
+                matches_reference,
+            )
+        })
 }
 
 /// R7, R10: a node that joins after the log was purged receives all the data.

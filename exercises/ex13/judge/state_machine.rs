@@ -1,7 +1,7 @@
 //! The state machine and its snapshots, as the library uses them.
 
 use ex13_protocol::{Contents, Op, Reply, Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -102,8 +102,8 @@ pub fn apply_executes_entries_in_log_order(property: &mut PropertyRunner<Script>
         .cases(CASES)
         .forall(script(vec![], steps, 16, vec![]), keeps_state)
         .and_then(|| {
-            property.once(
-                with_related_keys(&[apply(0, vec![Op::Delete("a".into())])], 0),
+            property.every(
+                shrink::by_steps([with_related_keys(&[apply(0, vec![Op::Delete("a".into())])], 0)]),
                 keeps_state,
             )
         })
@@ -148,7 +148,12 @@ pub fn apply_returns_one_response_per_entry(property: &mut PropertyRunner<Script
     property
         .cases(CASES)
         .forall(script(vec![], apply_any(), 12, vec![]), responds_to_each_entry)
-        .and_then(|| property.fixed_case(&[apply(0, vec![Op::Delete("a".into()); 1100])], responds_to_each_entry))
+        .and_then(|| {
+            property.every(
+                shrink::never([[apply(0, vec![Op::Delete("a".into()); 1100])]]),
+                responds_to_each_entry,
+            )
+        })
 }
 
 /// Compares the responses of all steps but `apply` with the reference's.
@@ -164,8 +169,8 @@ pub fn applied_state_returns_last_entry_and_membership(property: &mut PropertyRu
         .forall(script(vec![], steps, 12, vec![]), matches_except_apply)
         .and_then(|| {
             let ops = memberships().into_iter().chain([Op::Blank, Op::Delete("a".into())]);
-            property.once(
-                ops.flat_map(|op| [apply(0, vec![op]), applied_state(0)]).collect(),
+            property.every(
+                shrink::by_steps([ops.flat_map(|op| [apply(0, vec![op]), applied_state(0)]).collect()]),
                 matches_except_apply,
             )
         })
@@ -213,12 +218,12 @@ pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<S
             let mut script = vec![apply(0, keys().map(|key| set_op(&key, 1)).collect())];
             script.extend(transfer());
             script.extend(keys().map(|key| value_of(1, key)));
-            property.fixed_case(&script, keeps_state)
+            property.every(shrink::never([&script]), keeps_state)
         })
         .and_then(|| {
             let write = apply(0, vec![Op::Set("a".into(), vec![7; 66_000])]);
-            property.fixed_case(
-                &[&[write][..], &transfer(), &[value_of(1, "a".into())]].concat(),
+            property.every(
+                shrink::never([[&[write][..], &transfer(), &[value_of(1, "a".into())]].concat()]),
                 keeps_state,
             )
         })
@@ -248,10 +253,12 @@ fn snapshot_exchanges(query: impl Strategy<Value = Step>, ending: Vec<Step>) -> 
 /// R7: installing a snapshot replaces the whole state of the machine.
 pub fn install_snapshot_replaces_the_whole_state(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = snapshot_exchanges(machine().prop_map(applied_state), read_both_machines());
-    property
-        .cases(CASES)
-        .forall(scripts, keeps_state)
-        .and_then(|| property.once(repeated_transfers(|m| value_of(m, "a".into())), keeps_state))
+    property.cases(CASES).forall(scripts, keeps_state).and_then(|| {
+        property.every(
+            shrink::by_steps([repeated_transfers(|m| value_of(m, "a".into()))]),
+            keeps_state,
+        )
+    })
 }
 
 /// R7: the snapshot that was built or installed last is the current one.
@@ -294,6 +301,6 @@ pub fn snapshot_is_consistent_with_a_concurrent_apply(property: &mut PropertyRun
     };
     let consistent = each_response(is_consistent, "index 1 with a = [1], or index 2 with a = [2]");
     property
-        .fixed_case(&[build_after_apply()], &consistent)
+        .every(shrink::never([[build_after_apply()]]), &consistent)
         .and_then(|| property.races(vec![vec![build_during_apply(Schedule::default())]], &consistent))
 }

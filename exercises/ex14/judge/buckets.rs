@@ -1,7 +1,7 @@
 //! Checks of a single k-bucket.
 
 use ex14_protocol::{Contact, Id, Response, Script, Step, addresses, node_id, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
@@ -22,7 +22,7 @@ pub fn bucket_holds_at_most_k_contacts(property: &mut PropertyRunner<Script>) ->
     property
         .cases(96)
         .forall(script, has_the_right_size)
-        .and_then(|| property.examples(examples, has_the_right_size))
+        .and_then(|| property.every(shrink::if_short(examples), has_the_right_size))
 }
 
 fn has_the_right_size(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -68,7 +68,7 @@ pub fn bucket_updates_a_known_contact(property: &mut PropertyRunner<Script>) -> 
     property
         .cases(128)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R3: a newcomer to a full bucket is discarded or replaces the least recently seen contact.

@@ -1,7 +1,7 @@
 //! Checks of IDs, keys and the XOR metric.
 
 use ex14_protocol::{Id, Response, Script, Step, spread, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ pub fn distance_is_the_xor_of_the_ids(property: &mut PropertyRunner<Script>) -> 
             (any_id(), any_id()).prop_map(|(a, b)| vec![xor(a, b), xor(b, a), xor(a, a)]),
             matches_reference,
         )
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R1: the common prefix is counted in bits, up to 256.
@@ -28,21 +28,21 @@ pub fn common_prefix_is_counted_in_bits(property: &mut PropertyRunner<Script>) -
         let b = branching(a, bits, 1000 + bits as u64);
         vec![common(a, b), common(b, a)]
     });
-    property.every(scripts.collect(), matches_reference)
+    property.every(scripts, matches_reference)
 }
 
 /// R1: `bit_at` counts from the most significant bit.
 pub fn bit_at_counts_from_the_most_significant_bit(property: &mut PropertyRunner<Script>) -> Verdict {
     let ids = [spread(0), Id(spread(0).0.map(|byte| !byte)), spread(1)];
     property.every(
-        (0..=255).map(|pos| ids.map(|id| bit(id, pos)).to_vec()).collect(),
+        (0..=255).map(|pos| ids.map(|id| bit(id, pos)).to_vec()),
         matches_reference,
     )
 }
 
 /// R1: random IDs are distinct, and each of their bits varies.
 pub fn random_ids_vary_in_every_bit(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_case(&[random(300)], are_well_distributed)
+    property.every(shrink::never([[random(300)]]), are_well_distributed)
 }
 
 /// Checks at least 96 IDs. Uniform ones fail with a probability below 2^-80.
@@ -108,8 +108,8 @@ pub fn from_public_key_gives_each_key_its_own_id(property: &mut PropertyRunner<S
     property
         .cases(24)
         .forall(script, is_injective)
-        .and_then(|| property.examples(examples, is_injective))
-        .and_then(|| property.fixed_case(&similar, are_well_distributed))
+        .and_then(|| property.every(shrink::if_short(examples), is_injective))
+        .and_then(|| property.every(shrink::never([&similar]), are_well_distributed))
 }
 
 fn is_injective(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -150,5 +150,5 @@ pub fn keys_are_sha256(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(64)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }

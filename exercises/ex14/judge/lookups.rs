@@ -1,7 +1,7 @@
 //! Checks of `find_node` and `bootstrap`.
 
 use ex14_protocol::{ErrorKind, Found, Id, Message, Response, Script, Step, node_id, spread, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
@@ -120,7 +120,7 @@ pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>
             prop_oneof![random_lookups(64), random_lookups(128), random_lookups(15)],
             finds_the_closest,
         )
-        .and_then(|| property.examples(examples, finds_the_closest))
+        .and_then(|| property.every(shrink::if_short(examples), finds_the_closest))
 }
 
 /// R7: `find_node` returns the 20 closest other nodes that have answered, or all if there are
@@ -133,7 +133,7 @@ pub fn find_node_returns_responding_nodes_by_distance(property: &mut PropertyRun
         ring(&[256, 259, 257, 260, 258], node_id(256)),
     ];
     property
-        .examples(examples, |case| {
+        .every(shrink::if_short(examples), |case| {
             for (at, n, target, found) in lookups(case) {
                 let fail = |expected: String| Err(Violation::new(at, expected, format!("{:?}", found.nodes)));
                 if found.nodes.contains(&node_id(n)) {
@@ -164,7 +164,7 @@ pub fn find_node_returns_responding_nodes_by_distance(property: &mut PropertyRun
             // A limit on the number of rounds fails only on such a long path, so it is not critical.
             let mut nodes = ranked(256..296, &node_id(300));
             nodes.reverse();
-            property.fixed_case(&ring(&nodes, node_id(300)), finds_the_closest)
+            property.every(shrink::never([ring(&nodes, node_id(300))]), finds_the_closest)
         })
 }
 
@@ -190,7 +190,7 @@ pub fn lookup_queries_each_node_at_most_once(property: &mut PropertyRunner<Scrip
     property
         .cases(5)
         .forall(random_lookups(64), queries_once)
-        .and_then(|| property.examples(examples, queries_once))
+        .and_then(|| property.every(shrink::if_short(examples), queries_once))
 }
 
 fn queries_once(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -214,7 +214,7 @@ pub fn lookup_keeps_two_or_three_requests_in_flight(property: &mut PropertyRunne
     property
         .cases(5)
         .forall(random_lookups(64), limits_requests)
-        .and_then(|| property.examples(examples, limits_requests))
+        .and_then(|| property.every(shrink::if_short(examples), limits_requests))
 }
 
 fn limits_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -266,7 +266,7 @@ pub fn find_node_skips_unresponsive_nodes(property: &mut PropertyRunner<Script>)
     property
         .cases(8)
         .forall(script, finds_the_closest)
-        .and_then(|| property.examples(examples, finds_the_closest))
+        .and_then(|| property.every(shrink::if_short(examples), finds_the_closest))
 }
 
 /// R10: after `bootstrap`, a node knows its neighbours and they know it.
@@ -310,7 +310,7 @@ pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<
     property
         .cases(8)
         .forall(script, members_know_each_other)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 fn members_know_each_other(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -358,5 +358,5 @@ pub fn bootstrap_through_an_unresponsive_node_fails(property: &mut PropertyRunne
         ],
         vec![network(3), kill(0), join(1, 0), kill(5), join(1, 5), join(1, 2)],
     ];
-    property.examples(examples, matches_reference)
+    property.every(shrink::if_short(examples), matches_reference)
 }

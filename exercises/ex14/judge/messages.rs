@@ -1,7 +1,7 @@
 //! Checks of `handle_message`.
 
 use ex14_protocol::{Id, Message, Response, Script, Step, node_id, spread, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
@@ -24,7 +24,7 @@ pub fn ping_and_store_are_acknowledged(property: &mut PropertyRunner<Script>) ->
     property
         .cases(32)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R5: `handle_message` returns `None` for a response.
@@ -115,8 +115,8 @@ pub fn find_node_request_returns_the_closest_contacts(property: &mut PropertyRun
     property
         .cases(48)
         .forall(pings_then_request(Message::FindNode), lists_the_closest)
-        .and_then(|| property.examples(examples, lists_the_closest))
-        .and_then(|| property.examples([senders, moves], knows_the_same_addresses))
+        .and_then(|| property.every(shrink::if_short(examples), lists_the_closest))
+        .and_then(|| property.every(shrink::if_short([senders, moves]), knows_the_same_addresses))
 }
 
 /// R5, R6: `FindValue` for an unknown key returns the 20 closest contacts.
@@ -125,7 +125,7 @@ pub fn find_value_of_an_unknown_key_returns_contacts(property: &mut PropertyRunn
     property
         .cases(48)
         .forall(pings_then_request(Message::FindValue), lists_the_closest)
-        .and_then(|| property.examples(examples, lists_the_closest))
+        .and_then(|| property.every(shrink::if_short(examples), lists_the_closest))
 }
 
 /// R5: `FindValue` is answered with the value stored last under that key.
@@ -170,7 +170,7 @@ pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>
     property
         .cases(64)
         .forall(script, returns_the_last_value)
-        .and_then(|| property.examples(examples, returns_the_last_value))
+        .and_then(|| property.every(shrink::if_short(examples), returns_the_last_value))
 }
 
 fn returns_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {

@@ -1,7 +1,7 @@
 //! Critical checks that judge only whether contacts and values are lost.
 
 use ex14_protocol::{Id, Message, Response, Script, Step, node_id, spread, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,8 +18,8 @@ pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Scrip
     let near = node_id(270);
     let queries = [table_closest(near, 4), table_add(near, 1), table_closest(near, 4)];
     property.cases(64).forall(scripts, includes_the_nearest).and_then(|| {
-        property.examples(
-            [filled_table(20, (256..266).map(node_id), &queries)],
+        property.every(
+            shrink::if_short([filled_table(20, (256..266).map(node_id), &queries)]),
             includes_the_nearest,
         )
     })
@@ -142,7 +142,8 @@ pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) 
         .forall(scripts, nothing_is_lost)
         .and_then(|| check_put_skips_dead_nodes(property));
     let script = [network(4), put(0, spread(0), vec![1]), get(1, spread(0))];
-    property.require_progress(verdict, &script, "the value is not found", is_value)
+    let progress = Progress::new(&script, "the value is not found", is_value);
+    property.require_progress(verdict, progress)
 }
 
 /// Helper: lets a response name 20 dead nodes that are closer to the key than all 20 live ones. The
@@ -158,7 +159,7 @@ fn check_put_skips_dead_nodes(property: &mut PropertyRunner<Script>) -> Verdict 
     script.extend(dead.iter().map(|n| introduce(live[0], *n)));
     script.extend(dead.iter().copied().map(kill));
     script.push(put(writer, key, vec![1]));
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         for (at, _, response) in case.steps() {
             if let Response::put(Ok(stored)) = response
                 && let Some(n) = live.iter().find(|n| !stored.contains(&node_id(**n)))
@@ -190,30 +191,29 @@ pub fn local_values_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let contacts: Vec<_> = (1..=24).map(|n| handle(0, node_id(n), Message::Ping)).collect();
     let [alone, with_contacts] = [&[], &contacts[..]].map(|contacts| [&[standalone(0)], contacts, &values].concat());
     let verdict = property
-        .fixed_case(&alone, nothing_is_lost)
-        .and_then(|| property.fixed_case(&with_contacts, nothing_is_lost));
-    property
-        .require_progress(verdict, &alone, "the value is not found", is_value)
-        .and_then(|| {
-            // `Dht` is not part of the core API.
-            if property.fixed_case(&[dht(vec![1])], |_| Ok(())) != Verdict::Passed {
-                return Verdict::Passed;
-            }
-            let script = [0, 1].map(|last| dht([vec![7; 70], vec![last]].concat()));
-            property.fixed_case(&script, |case| {
-                let mut keys = BTreeSet::new();
-                for (at, _, response) in case.steps() {
-                    if let Response::dht((key, _)) = response
-                        && !keys.insert(*key)
-                    {
-                        return Err(Violation::new(
-                            at,
-                            "a new key, or the earlier data is lost",
-                            format!("{key:?}"),
-                        ));
-                    }
+        .every(shrink::never([&alone]), nothing_is_lost)
+        .and_then(|| property.every(shrink::never([&with_contacts]), nothing_is_lost));
+    let progress = Progress::new(&alone, "the value is not found", is_value);
+    property.require_progress(verdict, progress).and_then(|| {
+        // `Dht` is not part of the core API.
+        if property.every(shrink::never([[dht(vec![1])]]), |_| Ok(())) != Verdict::Passed {
+            return Verdict::Passed;
+        }
+        let script = [0, 1].map(|last| dht([vec![7; 70], vec![last]].concat()));
+        property.every(shrink::never([&script]), |case| {
+            let mut keys = BTreeSet::new();
+            for (at, _, response) in case.steps() {
+                if let Response::dht((key, _)) = response
+                    && !keys.insert(*key)
+                {
+                    return Err(Violation::new(
+                        at,
+                        "a new key, or the earlier data is lost",
+                        format!("{key:?}"),
+                    ));
                 }
-                Ok(())
-            })
+            }
+            Ok(())
         })
+    })
 }

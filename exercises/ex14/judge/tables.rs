@@ -1,7 +1,7 @@
 //! Checks of a routing table without a network.
 
 use ex14_protocol::{Id, Response, Script, Step, node_id, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,7 +50,7 @@ pub fn closest_returns_contacts_by_distance(property: &mut PropertyRunner<Script
     property
         .cases(96)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R4: the local node is never a contact, even if it is added.
@@ -93,7 +93,7 @@ pub fn each_prefix_length_has_a_bucket(property: &mut PropertyRunner<Script>) ->
     property
         .cases(96)
         .forall(script, buckets_match_prefixes)
-        .and_then(|| property.examples(examples, buckets_match_prefixes))
+        .and_then(|| property.every(shrink::if_short(examples), buckets_match_prefixes))
 }
 
 fn buckets_match_prefixes(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -153,7 +153,7 @@ pub fn full_bucket_does_not_affect_other_buckets(property: &mut PropertyRunner<S
     property
         .cases(96)
         .forall(script, buckets_are_filled)
-        .and_then(|| property.examples(examples, buckets_are_filled))
+        .and_then(|| property.every(shrink::if_short(examples), buckets_are_filled))
 }
 
 fn buckets_are_filled(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -216,7 +216,7 @@ pub fn routing_table_updates_a_known_contact(property: &mut PropertyRunner<Scrip
     property
         .cases(96)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// Returns a script that fills a new table and then runs `queries`.

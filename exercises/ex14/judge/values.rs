@@ -1,7 +1,7 @@
 //! Checks of `put`, `get` and `Dht`.
 
 use ex14_protocol::{ErrorKind, Id, Message, Response, Script, Step, node_id, spread, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::prelude::*;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +30,7 @@ pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<S
     property
         .cases(8)
         .forall(script, stores_on_the_closest)
-        .and_then(|| property.examples(examples, stores_on_the_closest))
+        .and_then(|| property.every(shrink::if_short(examples), stores_on_the_closest))
 }
 
 fn stores_on_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -74,7 +74,7 @@ pub fn put_stores_locally_if_the_node_is_among_the_closest(property: &mut Proper
         let mut script = vec![network(32), put(nodes[31], key, vec![6]), put(n, key, vec![7])];
         script.extend((0..32).filter(|other| *other != n).map(kill));
         script.push(get(n, key));
-        verdict.and_then(|| property.fixed_case(&script, keeps_a_copy))
+        verdict.and_then(|| property.every(shrink::never([&script]), keeps_a_copy))
     })
 }
 
@@ -164,7 +164,7 @@ pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> 
     property
         .cases(8)
         .forall(script, gets_the_last_value)
-        .and_then(|| property.examples(examples, gets_the_last_value))
+        .and_then(|| property.every(shrink::if_short(examples), gets_the_last_value))
         .and_then(|| {
             // Each node knows only the next, and only the last has the value.
             let mut script: Vec<_> = nodes[..6].windows(2).map(|pair| introduce(pair[1], pair[0])).collect();
@@ -172,7 +172,7 @@ pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> 
                 handle(near, node_id(nodes[1]), Message::Store(key, vec![7])),
                 get(nodes[5], key),
             ]);
-            property.fixed_case(&script, keeps_a_copy)
+            property.every(shrink::never([&script]), keeps_a_copy)
         })
 }
 
@@ -200,7 +200,7 @@ pub fn get_finds_a_value_with_one_replica_left(property: &mut PropertyRunner<Scr
     property
         .cases(12)
         .forall(script, gets_the_last_value)
-        .and_then(|| property.examples(examples, gets_the_last_value))
+        .and_then(|| property.every(shrink::if_short(examples), gets_the_last_value))
 }
 
 /// R10, R11: in a network built by `bootstrap`, every node finds a value that was put.
@@ -260,7 +260,7 @@ pub fn get_returns_none_for_an_unknown_key(property: &mut PropertyRunner<Script>
     property
         .cases(4)
         .forall(script, gets_the_last_value_or_none)
-        .and_then(|| property.examples(examples, gets_the_last_value_or_none))
+        .and_then(|| property.every(shrink::if_short(examples), gets_the_last_value_or_none))
 }
 
 /// R12: a `Dht` stores data under its SHA-256, gives `NotFound` for other keys, and starts without
@@ -284,7 +284,7 @@ pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -
         (0..260_u16).map(|n| n.to_be_bytes().to_vec()).collect(),
         vec![vec![7; 65_537]],
     ];
-    property.examples(examples.map(script), matches_reference)
+    property.every(shrink::if_short(examples.map(script)), matches_reference)
 }
 
 /// R11: a node built by `new` stores values locally, and its `find_node` returns its contacts.
@@ -307,6 +307,6 @@ pub fn a_node_without_a_network_works_locally(property: &mut PropertyRunner<Scri
         ])
         .collect();
     property
-        .fixed_case(&lookup, finds_the_closest)
-        .and_then(|| property.fixed_case(&values, matches_reference))
+        .every(shrink::never([&lookup]), finds_the_closest)
+        .and_then(|| property.every(shrink::never([&values]), matches_reference))
 }

@@ -2,7 +2,7 @@
 
 use ex15_protocol::Algorithm::{Bully, RaftBased, Ring};
 use ex15_protocol::{Message, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 
 type Scripts = Vec<Vec<Step>>;
 type Property<'a> = &'a dyn Fn(&Case<'_, Script>) -> Result<(), Violation>;
@@ -12,7 +12,7 @@ const EXTREME_IDS: [u64; 5] = [0, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
 
 /// Runs scripts without shrinking, which could turn them into cases that the statement leaves open.
 pub fn run(property: &mut PropertyRunner<Script>, scripts: Scripts, holds: Property<'_>) -> Verdict {
-    property.fixed_cases(scripts, holds)
+    property.every(shrink::never(scripts), holds)
 }
 
 fn bully() -> Step {

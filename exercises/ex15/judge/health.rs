@@ -2,7 +2,7 @@
 
 use ex15_protocol::Answer::{self, Status};
 use ex15_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 
 use crate::judge::fixed;
 
@@ -81,5 +81,5 @@ pub fn probe_times_out_on_a_silent_server(property: &mut PropertyRunner<Script>)
 
 /// R14: `last_check` is taken during `check`.
 pub fn health_check_sets_last_check(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_case(&[is_dated()], is_true)
+    property.every(shrink::never([[is_dated()]]), is_true)
 }

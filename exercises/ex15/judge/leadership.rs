@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use ex15_protocol::{Algorithm, Message, Outgoing, Response, Script, State, Step, steps::*};
 use judge::generators::swarm;
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
 use crate::judge::clusters::{self, Crashes, elections};
@@ -275,7 +275,7 @@ pub fn vote_counts_once(property: &mut PropertyRunner<Script>) -> Verdict {
     .concat();
     let without_getter = |steps: Vec<Step>| observed(steps.into_iter().filter(|step| *step != is_leader(0)).collect());
     property
-        .every(fixed.into_iter().map(without_getter).collect(), counts_each_vote_once)
+        .every(fixed.into_iter().map(without_getter), counts_each_vote_once)
         .and_then(|| property.cases(256).forall(scripts, counts_each_vote_once))
 }
 
@@ -320,12 +320,12 @@ pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>)
     });
     let verdict = property.cases(96).forall(scripts, elects_at_most_one);
     let alone = [cluster(Algorithm::RaftBased, vec![1, 2, 3]), elect(vec![2], 0)];
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &alone,
         "the only candidate does not become everyone's leader",
         |seen| matches!(seen, Response::elect(outcome) if outcome.leaders.iter().all(|(_, leader)| *leader == Some(2))),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 fn leads_only_without_a_rival(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -377,7 +377,8 @@ pub fn manager_yields_to_a_higher_member(property: &mut PropertyRunner<Script>) 
     });
     let verdict = property.cases(32).forall(scripts, leads_only_without_a_rival);
     let alone = [manager(LOCAL, 2, Algorithm::Bully), join(), trigger(), manager_leader()];
-    property.require_progress(verdict, &alone, "the only member does not become leader", |seen| {
+    let progress = Progress::new(&alone, "the only member does not become leader", |seen| {
         *seen == Response::manager_leader(Some(LOCAL))
-    })
+    });
+    property.require_progress(verdict, progress)
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use ex15_protocol::{Algorithm, Response, Script, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
 use crate::judge::fixed;
@@ -110,7 +110,7 @@ pub fn heartbeat_adds_a_healthy_member(property: &mut PropertyRunner<Script>) ->
     property
         .cases(64)
         .forall(scripts, &predicate)
-        .and_then(|| property.once(repeated, &predicate))
+        .and_then(|| property.every(shrink::by_steps([repeated]), &predicate))
 }
 
 /// R9, R15: the local node is `Healthy` after each `join`, and absent after each `leave`.

@@ -1,7 +1,7 @@
 //! Elections by majority.
 
 use ex15_protocol::{Algorithm, Message, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select, sample::subsequence};
 
 use crate::judge::clusters::{Election, elections};
@@ -95,7 +95,7 @@ pub fn a_new_election_needs_new_votes(property: &mut PropertyRunner<Script>) -> 
         vote(2),
         is_leader(0),
     ];
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         for (at, _, seen) in case.steps() {
             let expected = at == script.len() - 1;
             if *seen == Response::is_leader(!expected) {

@@ -4,7 +4,7 @@
 use std::mem::discriminant;
 
 use ex15_protocol::{Algorithm, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, shrink};
 
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
@@ -68,7 +68,7 @@ pub fn require_change(property: &mut PropertyRunner<Script>, progress: Progress,
         return verdict;
     }
     let (script, text) = progress.script();
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         let seen: Vec<_> = case.steps().map(|(_, _, seen)| seen).collect();
         let differ = |one, other| discriminant::<Response>(one) == discriminant(other) && one != other;
         let happens = seen.iter().any(|one| seen.iter().any(|other| differ(*one, *other)));

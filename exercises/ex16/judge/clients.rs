@@ -1,7 +1,7 @@
 //! Checks of clients, servers and addresses.
 
 use ex16_protocol::{Port, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 pub const PORT: Port = 50051;
@@ -30,8 +30,8 @@ pub fn client_call_returns_the_service_error_code(property: &mut PropertyRunner<
         vec![serve_others(PORT), client_create(PORT, 1, 1), client_create(PORT, 1, 1)],
     ];
     property
-        .every(scripts.collect(), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .every(scripts, matches_reference)
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R8, R11: request metadata reaches the service, and response metadata reaches the client.
@@ -43,7 +43,7 @@ pub fn metadata_travel_both_ways(property: &mut PropertyRunner<Script>) -> Verdi
             client_create_with_id(PORT, e, id),
         ]);
     }
-    property.once(script, matches_reference)
+    property.every(shrink::by_steps([script]), matches_reference)
 }
 
 /// R11, R16: all clients of an address see the same users, and clients of another one do not.
@@ -62,12 +62,12 @@ pub fn clients_of_one_address_see_the_same_users(property: &mut PropertyRunner<S
 
 /// R9: a client reaches the `UserServiceServer` of a server that also has other services.
 pub fn client_finds_its_service_among_several(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(
-        vec![
+    property.every(
+        shrink::by_steps([vec![
             serve_among_others(PORT, vec![1, 2]),
             client_get(PORT, 2),
             client_get(PORT, 3),
-        ],
+        ]]),
         matches_reference,
     )
 }
@@ -82,7 +82,7 @@ pub fn any_host_name_and_port_is_accepted(property: &mut PropertyRunner<Script>)
         .flat_map(|(e, port)| [client_get(port, e), serve(port, vec![e])])
         .collect();
     servers.extend((1..).zip(ports).map(|(e, port)| client_get(port, e)));
-    property.examples([hosts.to_vec(), servers], matches_reference)
+    property.every(shrink::if_short([hosts.to_vec(), servers]), matches_reference)
 }
 
 /// R9: a second server at an address is refused, and the first one stays as it is.
@@ -111,8 +111,8 @@ pub fn serve_on_a_used_address_fails(property: &mut PropertyRunner<Script>) -> V
             .collect(),
     ];
     property
-        .once(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .every(shrink::by_steps([script]), matches_reference)
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 fn one_script_each(texts: &[&str], step: impl Fn(String) -> Step) -> Vec<Vec<Step>> {
@@ -135,7 +135,7 @@ pub fn malformed_addresses_are_refused(property: &mut PropertyRunner<Script>) ->
         "localhost:4294967376",
         "50051",
     ];
-    property.examples(one_script_each(&texts, serve_at), matches_reference)
+    property.every(shrink::if_short(one_script_each(&texts, serve_at)), matches_reference)
 }
 
 /// R10: `connect` gives `InvalidArgument` unless the endpoint is `http://host:port`.
@@ -158,7 +158,7 @@ pub fn malformed_endpoints_are_refused(property: &mut PropertyRunner<Script>) ->
         "xhttp://localhost:80",
         "éééé:80",
     ];
-    property.examples(one_script_each(&texts, connect_to), matches_reference)
+    property.every(shrink::if_short(one_script_each(&texts, connect_to)), matches_reference)
 }
 
 /// R10, R12: a client that connects before its server starts works from then on.
@@ -194,16 +194,19 @@ pub fn call_without_a_server_returns_unavailable(property: &mut PropertyRunner<S
 
 /// R12: a call to a server without a `UserServiceServer` gives `Unimplemented`.
 pub fn call_to_a_missing_service_returns_unimplemented(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.examples(
-        [serve_others(PORT), serve_nothing(PORT)].map(|start| vec![start, client_get(PORT, 1), client_get(PORT, 1)]),
+    property.every(
+        shrink::if_short(
+            [serve_others(PORT), serve_nothing(PORT)]
+                .map(|start| vec![start, client_get(PORT, 1), client_get(PORT, 1)]),
+        ),
         matches_reference,
     )
 }
 
 /// R13, R16: many tasks use one client at the same time.
 pub fn client_can_be_shared_between_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(
-        vec![serve(PORT, Vec::new()), create_from_tasks(PORT, 1025)],
+    property.every(
+        shrink::by_steps([vec![serve(PORT, Vec::new()), create_from_tasks(PORT, 1025)]]),
         matches_reference,
     )
 }

@@ -1,7 +1,7 @@
 //! Checks of `parse_proto` and `compile_protos`.
 
 use ex16_protocol::{Definitions, Omission, Script, Step, Style, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Returns one script per text, each with the usual header.
@@ -70,7 +70,7 @@ pub fn parse_proto_returns_the_methods_in_order(property: &mut PropertyRunner<Sc
     property
         .cases(24)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R14: whitespace, line breaks and comments do not change the result of `parse_proto`.
@@ -86,7 +86,7 @@ pub fn parse_proto_ignores_whitespace_and_comments(property: &mut PropertyRunner
     property
         .cases(32)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R14: a method that uses an undefined message is an error.
@@ -112,7 +112,7 @@ pub fn parse_proto_rejects_undefined_messages(property: &mut PropertyRunner<Scri
     property
         .cases(16)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R14: a missing `returns` or an unclosed brace is an error.
@@ -135,7 +135,7 @@ pub fn parse_proto_rejects_incomplete_definitions(property: &mut PropertyRunner<
     property
         .cases(16)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R15: `compile_protos` accepts a file if and only if its contents are valid.
@@ -165,13 +165,13 @@ pub fn compile_protos_accepts_only_valid_files(property: &mut PropertyRunner<Scr
     property
         .cases(8)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R15: a file that does not exist cannot be compiled.
 pub fn compile_protos_fails_on_a_missing_file(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(
-        vec![compile_missing("proto/missing.proto".to_owned())],
+    property.every(
+        shrink::by_steps([vec![compile_missing("proto/missing.proto".to_owned())]]),
         matches_reference,
     )
 }

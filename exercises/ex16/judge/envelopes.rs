@@ -1,7 +1,7 @@
 //! Checks of `Request`, `Response`, `MetadataMap`, `Code` and `Status`.
 
 use ex16_protocol::{Script, Shortcut, Step, steps::*};
-use judge::{PropertyRunner, Verdict, generators::related_names, matches_reference};
+use judge::{PropertyRunner, Verdict, generators::related_names, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Returns texts that trimming, splitting, escaping or truncation would change.
@@ -73,7 +73,7 @@ pub fn metadata_get_returns_the_last_inserted_value(property: &mut PropertyRunne
     property
         .cases(64)
         .forall(vec(step, 1..10), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R2: metadata keys ignore ASCII case.
@@ -89,7 +89,7 @@ pub fn metadata_keys_ignore_case(property: &mut PropertyRunner<Script>) -> Verdi
     property
         .cases(64)
         .forall(vec(step, 1..10), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R2, R16: `append` adds a value, `get` finds the first, `get_all` all in order, and `insert`
@@ -131,24 +131,24 @@ pub fn metadata_append_keeps_every_value_of_a_key(property: &mut PropertyRunner<
     property
         .cases(96)
         .forall(vec(step, 1..14), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R3: the twelve codes of the course text have the numbers of gRPC.
 pub fn status_codes_have_their_grpc_numbers(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![codes()], matches_reference)
+    property.every([vec![codes()]], matches_reference)
 }
 
 /// R3, R16: the five codes that the statement adds to the course text have the numbers of gRPC,
 /// too.
 pub fn added_status_codes_have_their_grpc_numbers(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![more_codes()], matches_reference)
+    property.every([vec![more_codes()]], matches_reference)
 }
 
 /// R3, R16: `from_i32` returns the code of a number, and `Unknown` for a number that has none.
 pub fn from_i32_returns_the_code_of_a_number(property: &mut PropertyRunner<Script>) -> Verdict {
     let numbers = (-2..20).chain([i32::MIN, -256, -5, 32, 37, 256, 261, 65_536, 65_541, i32::MAX]);
-    property.every(numbers.map(|number| vec![code_of(number)]).collect(), matches_reference)
+    property.every(numbers.map(|number| vec![code_of(number)]), matches_reference)
 }
 
 /// R4: a status keeps its code and message, and each shortcut uses the code that it is named after.
@@ -168,7 +168,7 @@ pub fn status_keeps_its_code_and_message(property: &mut PropertyRunner<Script>) 
     property
         .cases(48)
         .forall(vec(step, 1..6), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R4, R16: `Status` implements `Error`, and its `Display` output contains the message.
@@ -177,5 +177,5 @@ pub fn status_implements_error_and_display(property: &mut PropertyRunner<Script>
     property
         .cases(8)
         .forall(text().prop_map(|text| vec![error_contains(text)]), matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }

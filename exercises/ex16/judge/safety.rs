@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex16_protocol::{Answer, Call, ErrorCode, Port, Response, Script, Slot, Step, email, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 use runner::schedule::Schedule;
 
@@ -164,7 +164,7 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
     property
         .cases(32)
         .forall(scripts, keeps_users)
-        .and_then(|| property.examples(examples, keeps_users))
+        .and_then(|| property.every(shrink::if_short(examples), keeps_users))
 }
 
 /// R6: no two users have the same e-mail, and a refused creation changes no user.
@@ -180,8 +180,8 @@ pub fn create_user_rejects_a_duplicate_email(property: &mut PropertyRunner<Scrip
     ]];
     property
         .cases(48)
-        .forall_then(vec(step, 2..14), &[get(1), get(2), get(3)], keeps_users)
-        .and_then(|| property.examples(examples, keeps_users))
+        .forall(with_suffix(vec(step, 2..14), &[get(1), get(2), get(3)]), keeps_users)
+        .and_then(|| property.every(shrink::if_short(examples), keeps_users))
 }
 
 /// Pairs of calls that conflict, on a service that has the user 3.
@@ -262,6 +262,6 @@ pub fn clients_create_users(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(32)
         .forall(script, keeps_users)
-        .and_then(|| property.once(example, keeps_users))
+        .and_then(|| property.every(shrink::by_steps([example]), keeps_users))
         .and_then(|| property.races([CONFLICTS[0], CONFLICTS[3]].map(race).into(), keeps_users))
 }

@@ -1,7 +1,7 @@
 //! Checks of direct calls to the user service.
 
 use ex16_protocol::{Response, Script, Typo, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::safety::service_races;
@@ -30,12 +30,15 @@ pub fn get_user_of_an_unknown_id_returns_not_found(property: &mut PropertyRunner
     property
         .cases(24)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R5: the users of a service are unknown to another one.
 pub fn services_do_not_share_users(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![create(1, 1), get_elsewhere(1), get(1)], matches_reference)
+    property.every(
+        shrink::by_steps([vec![create(1, 1), get_elsewhere(1), get(1)]]),
+        matches_reference,
+    )
 }
 
 /// R6: an empty field gives `InvalidArgument`, otherwise a taken e-mail gives `AlreadyExists`, and
@@ -66,23 +69,23 @@ pub fn incomplete_users_are_refused(property: &mut PropertyRunner<Script>) -> Ve
     property
         .cases(32)
         .forall(script, matches_reference)
-        .and_then(|| property.examples(examples, matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
 /// R7: ids are different, however quickly users are created one after another.
 pub fn user_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![ids(1000)], matches_reference)
+    property.every(shrink::by_steps([vec![ids(1000)]]), matches_reference)
 }
 
 /// R13: two concurrent calls have the results of one call after the other.
 pub fn concurrent_calls_are_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.atomic(service_races());
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &[create(1, 1), get(1)],
         "no created user is found",
         |response| matches!(response, Response::get(Ok(user)) if user.has_id),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R8: a response carries the `x-request-id` of its request.
@@ -94,7 +97,7 @@ pub fn response_echoes_the_request_id(property: &mut PropertyRunner<Script>) -> 
             .map(|(e, id)| correlate(e, key.into(), id))
             .collect()
     });
-    property.examples(examples, matches_reference)
+    property.every(shrink::if_short(examples), matches_reference)
 }
 
 /// R5, R6: names and e-mails are stored unchanged, and only an equal e-mail counts as taken.
@@ -120,5 +123,5 @@ pub fn names_and_emails_are_kept_exactly(property: &mut PropertyRunner<Script>) 
         .zip(names.iter().cycle())
         .map(|(email, name)| create_and_get((*name).into(), email))
         .collect();
-    property.once([script.clone(), script].concat(), matches_reference)
+    property.every(shrink::by_steps([[script.clone(), script].concat()]), matches_reference)
 }

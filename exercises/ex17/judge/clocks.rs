@@ -4,7 +4,7 @@ use ex17_protocol::{Response, SIMILAR, Script, Slot, Step, actor, steps::*};
 use judge::replicas::histories::illustrated;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, some};
 use judge::replicas::{Knowledge, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::HISTORIES;
@@ -44,7 +44,7 @@ pub fn a_clock_counts_each_actor(property: &mut PropertyRunner<Script>) -> Verdi
         .forall(some(prop_oneof![increments(), reading()]), matches_reference)
         .and_then(|| {
             let script = [clock_inc_many(0, 1, 66_000), clock_get(0, 0)];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -75,7 +75,7 @@ pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdi
                 clock_get(1, 2),
                 clock_get(1, 1029),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -137,9 +137,10 @@ pub fn happens_before_is_false_without_causal_order(property: &mut PropertyRunne
         clock_inc(1, 1),
         clock_happens_before(0, 1),
     ];
-    property.require_progress(verdict, &ordered, "{1: 1} is not before {1: 2}", |response| {
+    let progress = Progress::new(&ordered, "{1: 1} is not before {1: 2}", |response| {
         *response == Response::clock_happens_before(true)
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// The property that `happens_before` is true only for ordered clocks. A missed order only keeps a

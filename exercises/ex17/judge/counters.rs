@@ -7,7 +7,7 @@ use ex17_protocol::{Script, Slot, Step, steps::*};
 use judge::replicas::histories::illustrated;
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::HISTORIES;
@@ -57,8 +57,8 @@ pub fn gcounter_merge_keeps_the_larger_counts(property: &mut PropertyRunner<Scri
         })
         .and_then(|| {
             let round = |count| [gcounter_inc_many(0, count), gcounter_merge(1, 0), gcounter_read(1)];
-            property.fixed_case(
-                &[200, 60, 1000].map(round).concat(),
+            property.every(
+                shrink::never([[200, 60, 1000].map(round).concat()]),
                 illustrated(GCOUNTER, matches_reference),
             )
         })
@@ -121,8 +121,8 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
         })
         .and_then(|| {
             let round = |count| [pncounter_dec_many(0, count), pncounter_merge(1, 0), pncounter_read(1)];
-            property.fixed_case(
-                &[200, 60, 65_280, 1].map(round).concat(),
+            property.every(
+                shrink::never([[200, 60, 65_280, 1].map(round).concat()]),
                 illustrated(PNCOUNTER, matches_reference),
             )
         })

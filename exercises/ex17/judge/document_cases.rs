@@ -2,7 +2,7 @@
 
 use ex17_protocol::{Datum, Script, Step, steps::*};
 use judge::generators::related_names;
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use runner::Protocol;
 
 /// Returns a script that writes many similar keys, reading each before and afterwards.
@@ -56,7 +56,7 @@ pub fn check_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
                 document_held(c + 1, x()),
             ]);
         }
-        verdict.and_then(|| property.fixed_case(&script, prints_like_reference))
+        verdict.and_then(|| property.every(shrink::never([&script]), prints_like_reference))
     })
 }
 
@@ -78,7 +78,7 @@ pub fn check_merged_overwrites(property: &mut PropertyRunner<Script>) -> Verdict
             document_held(1, "x".into()),
         ]
     };
-    property.fixed_case(&values.map(round).concat(), prints_like_reference)
+    property.every(shrink::never([values.map(round).concat()]), prints_like_reference)
 }
 
 /// Compares responses as text, which distinguishes `0.0` from `-0.0`.

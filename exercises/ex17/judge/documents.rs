@@ -6,7 +6,7 @@ use ex17_protocol::{Datum, Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::btree_map, collection::vec, prelude::*, sample::select};
 
 use crate::judge::HISTORIES;
@@ -63,9 +63,10 @@ pub fn accepted_puts_are_read_back(property: &mut PropertyRunner<Script>) -> Ver
         .cases(32)
         .forall(script, predicate)
         .and_then(|| property.every(vec![keys, long_log(commit_get(0, "x".into()))], predicate));
-    property.require_progress(verdict, &[commit_put(0, "x".into(), 1)], "`put` fails", |response| {
+    let progress = Progress::new(&[commit_put(0, "x".into(), 1)], "`put` fails", |response| {
         *response == Response::commit_put(true)
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R16: `keys` gives the keys that were put, each once.
@@ -236,7 +237,7 @@ pub fn concurrent_values_of_every_kind_have_one_winner(property: &mut PropertyRu
         document_held(0, x()),
         document_held(1, x()),
     ];
-    property.cases(160).forall_then(script, &ending, |case| {
+    property.cases(160).forall(with_suffix(script, &ending), |case| {
         let (mut written, mut shown) = (Vec::new(), None);
         for (at, step, response) in case.steps() {
             match (step, response) {
@@ -297,7 +298,7 @@ pub fn later_write_wins_within_one_clock_tick(property: &mut PropertyRunner<Scri
                 document_merge(1, 0),
                 document_get(1, "0".into()),
             ];
-            property.fixed_case(&script, illustrated(DOCUMENT, matches_reference))
+            property.every(shrink::never([&script]), illustrated(DOCUMENT, matches_reference))
         })
 }
 

@@ -6,7 +6,7 @@ use ex17_protocol::{Script, Slot, Step, steps::*};
 use judge::replicas::histories::illustrated;
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
 const VALUES: [&str; 3] = ["x", "X", "y"];
@@ -50,7 +50,7 @@ pub fn a_gset_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Ve
                 gset_len(1),
                 gset_values(1),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -66,7 +66,7 @@ pub fn gset_merge_is_union(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(128)
         .forall(script, illustrated(GSET, matches_reference))
-        .and_then(|| property.fixed_case(&large, matches_reference))
+        .and_then(|| property.every(shrink::never([&large]), matches_reference))
 }
 
 /// R18: the merge of two `GSet` is commutative, associative and idempotent.

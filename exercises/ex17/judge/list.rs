@@ -9,7 +9,7 @@ use ex17_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, plays_by_the_rules, some};
 use judge::replicas::{self, Knowledge, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::HISTORIES;
@@ -89,13 +89,8 @@ pub fn list_indices_skip_deleted_elements(property: &mut PropertyRunner<Script>)
                 .map(|i| list_insert(0, i as usize / 2, i, 0))
                 .chain([list_values(0)])
                 .collect();
-            [(1, 132), (0, 260)]
-                .map(run)
-                .iter()
-                .chain([&middle])
-                .fold(Verdict::Passed, |verdict, script| {
-                    verdict.and_then(|| property.fixed_case(script, matches_reference))
-                })
+            let runs = [(1, 132), (0, 260)].map(run);
+            property.every(shrink::never(runs.iter().chain([&middle])), matches_reference)
         })
 }
 
@@ -135,7 +130,7 @@ pub fn list_len_excludes_deleted_elements(property: &mut PropertyRunner<Script>)
                 list_delete_many(0, 71),
                 list_len(0),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -186,7 +181,7 @@ pub fn lists_hold_what_was_inserted_and_not_deleted(property: &mut PropertyRunne
                 list_merge(0, 1),
                 list_values(0),
             ];
-            property.fixed_case(&script, illustrated(LIST, matches_reference))
+            property.every(shrink::never([&script]), illustrated(LIST, matches_reference))
         })
 }
 
@@ -212,7 +207,7 @@ pub fn lists_agree_on_one_order_of_elements(property: &mut PropertyRunner<Script
                 list_merge(1, 0),
                 list_values(1),
             ];
-            property.fixed_case(&script, illustrated(LIST, matches_reference))
+            property.every(shrink::never([&script]), illustrated(LIST, matches_reference))
         })
 }
 
@@ -236,8 +231,8 @@ pub fn merged_lists_report_their_length(property: &mut PropertyRunner<Script>) -
             Ok(())
         })
         .and_then(|| {
-            property.fixed_case(
-                &[list_insert(0, 0, 1, 0), list_merge(1, 0), list_len(1)],
+            property.every(
+                shrink::never([[list_insert(0, 0, 1, 0), list_merge(1, 0), list_len(1)]]),
                 matches_reference,
             )
         })

@@ -8,7 +8,7 @@ use ex17_protocol::{Script, Slot, Step, steps::*};
 use judge::replicas::histories::{KEYS, illustrated};
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::HISTORIES;
@@ -87,7 +87,7 @@ pub fn map_keys_lists_each_inserted_key_once(property: &mut PropertyRunner<Scrip
     property
         .cases(96)
         .forall(script, matches_reference)
-        .and_then(|| property.fixed_case(&large, matches_reference))
+        .and_then(|| property.every(shrink::never([&large]), matches_reference))
 }
 
 /// R11: merging two maps merges the values of common keys and adds the new keys.
@@ -108,7 +108,7 @@ pub fn maps_merge_key_by_key(property: &mut PropertyRunner<Script>) -> Verdict {
                 map_get(1, "269".into()),
                 map_get(1, "299".into()),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 

@@ -6,7 +6,7 @@ use ex17_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{KEYS, OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Presence, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::HISTORIES;
@@ -99,7 +99,7 @@ pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRun
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
         .and_then(|| {
             let script = long_history(|c| orswot_count(c, 1030));
-            property.fixed_case(&script, illustrated(ORSWOT, matches_reference))
+            property.every(shrink::never([&script]), illustrated(ORSWOT, matches_reference))
         })
 }
 
@@ -111,7 +111,12 @@ pub fn merged_orswot_lists_each_element_once(property: &mut PropertyRunner<Scrip
         .cases(128)
         .forall(script, illustrated(ORSWOT, observed_remove))
         .and_then(|| HISTORIES.check(property, LISTING, [insert_key, remove_key], matches_reference))
-        .and_then(|| property.fixed_case(&long_history(orswot_values), illustrated(ORSWOT, matches_reference)))
+        .and_then(|| {
+            property.every(
+                shrink::never([long_history(orswot_values)]),
+                illustrated(ORSWOT, matches_reference),
+            )
+        })
 }
 
 /// Returns a script in which an old state arrives after the removal of many elements.

@@ -137,7 +137,7 @@ pub fn register_ignores_duplicate_and_stale_writes(property: &mut PropertyRunner
     property.cases(128).forall(script, latest).and_then(|| {
         let scripts = fixed_scripts(|_, write| vec![mvreg_set(0, write), mvreg_read(0)]);
         let twice = scripts.into_iter().map(|script| [script.clone(), script].concat());
-        property.every(twice.collect(), latest)
+        property.every(twice, latest)
     })
 }
 

@@ -3,7 +3,7 @@
 use ex17_protocol::{Script, Slot, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::replicas::traffic::{REPLICAS, pairs, some};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Generates an operation of a remote actor.
@@ -38,7 +38,7 @@ pub fn counter_operations_commute_and_are_idempotent(property: &mut PropertyRunn
                 .collect()
         };
         property.every(
-            boundary_values(1..=u64::MAX - 8).into_iter().map(script).collect(),
+            boundary_values(1..=u64::MAX - 8).into_iter().map(script),
             matches_reference,
         )
     })
@@ -70,10 +70,7 @@ pub fn merge_includes_applied_operations(property: &mut PropertyRunner<Script>) 
                     gcounter_read(1),
                 ]
             };
-            property.every(
-                boundary_values(1..=u64::MAX).into_iter().map(script).collect(),
-                matches_reference,
-            )
+            property.every(boundary_values(1..=u64::MAX).into_iter().map(script), matches_reference)
         })
 }
 
@@ -88,7 +85,7 @@ pub fn max_register_starts_at_min_and_keeps_the_maximum(property: &mut PropertyR
         .cases(64)
         .forall(script, matches_reference)
         .and_then(|| property.every(extreme_pairs(|a, b| max_apply(vec![a, b])), matches_reference))
-        .and_then(|| property.once(vec![max_apply(Vec::new())], matches_reference))
+        .and_then(|| property.every(shrink::by_steps([vec![max_apply(Vec::new())]]), matches_reference))
 }
 
 /// R15: `apply_op` leaves the larger of the state and the operation.

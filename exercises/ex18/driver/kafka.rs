@@ -1,6 +1,6 @@
 //! The producer and its consumers.
 
-use super::races::{Job, WAIT};
+use super::job::{Job, WAIT};
 use super::{Driver, TIMEOUT, text};
 use ex18::{FutureProducer, KafkaConfig, Message, StreamConsumer};
 use ex18_protocol::{Envelope, Outcome, Record, Reset, Slot, Waited, key_name, name};

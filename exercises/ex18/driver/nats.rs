@@ -1,6 +1,6 @@
 //! The NATS client and its subscriptions.
 
-use super::races::{Job, WAIT};
+use super::job::{Job, WAIT};
 use super::{Driver, TIMEOUT, text};
 use ex18::{Message, NatsClient, NatsSubscription, nats_connect};
 use ex18_protocol::{Outcome, Received, Slot, name};

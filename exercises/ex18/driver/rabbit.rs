@@ -1,6 +1,6 @@
 //! The connection to RabbitMQ, its queues and their consumers.
 
-use super::races::{Job, WAIT};
+use super::job::{Job, WAIT};
 use super::{Driver, LONG, TIMEOUT, text};
 use ex18::{Message, RabbitChannel, RabbitConnection, RabbitConsumer};
 use ex18_protocol::{Outcome, Slot, name};

@@ -1,46 +1,9 @@
 //! Operations on two threads. The module of each system prepares its own.
 
+use super::job::{Finish, Job};
 use super::{Driver, kafka, nats, rabbit, redis};
-use ex18_protocol::{Op, Outcome, RACE_TIMEOUT_MS};
-use runner::aio::Boxed;
+use ex18_protocol::{Op, Outcome};
 use runner::schedule::{Raced, Schedule};
-use std::time::Duration;
-use tokio::time::Instant;
-
-/// The time limit of an operation that waits for a message.
-pub(super) const WAIT: Duration = Duration::from_millis(RACE_TIMEOUT_MS);
-
-/// Records the result of an operation in the driver, after the race.
-type Finish = Box<dyn FnOnce(&mut Driver) -> Outcome + Send>;
-
-/// An operation that owns the handles it needs.
-pub(super) struct Job(Box<dyn FnOnce() -> Boxed<'static, Finish> + Send>);
-
-impl Job {
-    /// Creates a job that runs `call` in the race, and `finish` after it.
-    pub(super) fn new<T: Send + 'static>(
-        call: impl AsyncFnOnce() -> T + Send + 'static,
-        finish: impl FnOnce(&mut Driver, T) -> Outcome + Send + 'static,
-    ) -> Self {
-        Self(Box::new(move || {
-            Box::pin(async move {
-                let started = Instant::now();
-                let result = call().await;
-                let is_late = started.elapsed() >= WAIT;
-                let finish = move |driver: &mut Driver| match finish(driver, result) {
-                    outcome if is_late => Outcome::AtTimeout(Box::new(outcome)),
-                    outcome => outcome,
-                };
-                Box::new(finish) as Finish
-            })
-        }))
-    }
-
-    /// Creates a job whose result needs no conversion.
-    pub(super) fn plain(call: impl AsyncFnOnce() -> Outcome + Send + 'static) -> Self {
-        Self::new(call, |_, outcome| outcome)
-    }
-}
 
 fn prepare(driver: &mut Driver, op: Op) -> Job {
     let job = match op {
@@ -70,7 +33,7 @@ fn prepare(driver: &mut Driver, op: Op) -> Job {
 async fn run(jobs: Vec<Job>) -> Vec<Finish> {
     let mut finishes = Vec::new();
     for job in jobs {
-        finishes.push(job.0().await);
+        finishes.push(job.start().await);
     }
     finishes
 }

@@ -1,6 +1,6 @@
 //! The streams of Redis and their groups.
 
-use super::races::Job;
+use super::job::Job;
 use super::{Driver, messages};
 use ex18::{ConsumerGroup, RedisStreams, StreamEntry};
 use ex18_protocol::{Outcome, Pending, Slot, StreamId, name};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use ex18_protocol::{Envelope, Reset::Earliest, Response, Script, Step, name, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, option, prelude::*};
 
 use crate::judge::offsets::{reads_every_offset, respects_offsets};
@@ -36,7 +36,7 @@ pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script
                 for_related(&[|t| send(t, Some(1)), |t| send(t, Some(1))]),
             ]
             .concat();
-            property.once(script, respects_offsets)
+            property.every(shrink::by_steps([script]), respects_offsets)
         })
 }
 
@@ -72,7 +72,7 @@ pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict
                 send(0, None),
                 poll_all(0, 9),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -87,7 +87,7 @@ pub fn a_key_stays_in_its_partition(property: &mut PropertyRunner<Script>) -> Ve
     property
         .cases(48)
         .forall(after(vec![create(0, 4)], steps, 24), keeps_keys_in_place)
-        .and_then(|| property.once(long, keeps_keys_in_place))
+        .and_then(|| property.every(shrink::by_steps([long]), keeps_keys_in_place))
 }
 
 fn keeps_keys_in_place(case: &Case<'_>) -> Result<(), Violation> {
@@ -138,7 +138,12 @@ pub fn keys_spread_over_all_partitions(property: &mut PropertyRunner<Script>) ->
     cases
         .into_iter()
         .fold(Verdict::Passed, |verdict, (partitions, keys, pattern)| {
-            verdict.and_then(|| property.fixed_case(&[create(0, partitions), spread(0, keys, pattern)], is_spread))
+            verdict.and_then(|| {
+                property.every(
+                    shrink::never([[create(0, partitions), spread(0, keys, pattern)]]),
+                    is_spread,
+                )
+            })
         })
 }
 
@@ -157,7 +162,7 @@ pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Scr
                 let key = Some(" É".repeat(payload.len().min(100)));
                 script.extend([send_payload(0, Envelope { key, payload }), poll_payload(0)]);
             }
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             let script = [
@@ -165,7 +170,7 @@ pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Scr
                 vec![join(0, None, Earliest, super::RELATED.to_vec()), poll_metadata(0)],
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -176,14 +181,14 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
     let ending = drain_all();
     property
         .cases(96)
-        .forall_then(after(beginning, steps, 24), &ending, reads_every_offset)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), reads_every_offset)
         .and_then(|| {
             let script = for_related(&[
                 |t| join(t, None, Earliest, vec![t]),
                 |t| send(t, None),
                 |c| poll_all(c, 20),
             ]);
-            property.once(script, respects_offsets)
+            property.every(shrink::by_steps([script]), respects_offsets)
         })
         .and_then(|| {
             let script = [
@@ -192,7 +197,7 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
                 vec![join(0, None, Earliest, vec![0]), poll_all(0, 2000)],
             ]
             .concat();
-            property.fixed_case(&script, respects_offsets)
+            property.every(shrink::never([&script]), respects_offsets)
         })
 }
 
@@ -203,7 +208,7 @@ pub fn partitions_are_read_in_order(property: &mut PropertyRunner<Script>) -> Ve
     let ending = drain_all();
     property
         .cases(72)
-        .forall_then(after(beginning, steps, 24), &ending, reads_every_offset)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), reads_every_offset)
         .and_then(|| {
             // The topics appear after the subscription. Partition 10 of t1 is not partition 0 of
             // t11.
@@ -215,7 +220,7 @@ pub fn partitions_are_read_in_order(property: &mut PropertyRunner<Script>) -> Ve
             ];
             script.extend((0..100).flat_map(|key| [send(1, Some(key)), send(11, Some(key))]));
             script.push(poll_all(0, 300));
-            property.once(script, respects_offsets)
+            property.every(shrink::by_steps([script]), respects_offsets)
         })
 }
 
@@ -231,7 +236,7 @@ pub fn consumers_without_a_group_read_everything(property: &mut PropertyRunner<S
     let ending = drain_all();
     property
         .cases(72)
-        .forall_then(after(beginning, steps, 24), &ending, reads_every_offset)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), reads_every_offset)
 }
 
 /// R5: `subscribe` replaces the subscription before: other topics are no longer read.
@@ -243,7 +248,7 @@ pub fn subscribe_replaces_the_previous_topics(property: &mut PropertyRunner<Scri
     });
     property
         .cases(64)
-        .forall_then(script, &[poll_all(0, 200)], reads_every_offset)
+        .forall(with_suffix(script, &[poll_all(0, 200)]), reads_every_offset)
         .and_then(|| {
             // A topic that stays subscribed keeps its position.
             let script = |group| {
@@ -358,8 +363,8 @@ pub fn poll_returns_none_at_its_timeout(property: &mut PropertyRunner<Script>) -
         subscribe(0, vec![]),
         timed_poll(0, 20_000),
     ];
-    property.once(
-        [&[join(0, None, Earliest, vec![0])][..], &polls, &others].concat(),
+    property.every(
+        shrink::by_steps([[&[join(0, None, Earliest, vec![0])][..], &polls, &others].concat()]),
         returns_on_time,
     )
 }

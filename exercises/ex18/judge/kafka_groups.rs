@@ -5,7 +5,7 @@ use ex18_protocol::{
     Script, Step,
     steps::*,
 };
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::kafka::{drain_all, sending};
@@ -28,7 +28,7 @@ pub fn kafka_group_members_share_the_messages(property: &mut PropertyRunner<Scri
     let ending = drain_all();
     property
         .cases(96)
-        .forall_then(after(beginning, steps, 24), &ending, reads_every_offset)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), reads_every_offset)
         .and_then(|| {
             // Members may subscribe to different topics.
             let script = [
@@ -42,7 +42,7 @@ pub fn kafka_group_members_share_the_messages(property: &mut PropertyRunner<Scri
                 poll_all(1, 9),
                 poll_all(2, 9),
             ];
-            property.fixed_case(&script, reads_every_offset)
+            property.every(shrink::never([&script]), reads_every_offset)
         })
 }
 
@@ -53,7 +53,7 @@ pub fn kafka_group_reads_each_partition_once_in_order(property: &mut PropertyRun
     let ending = drain_all();
     property
         .cases(96)
-        .forall_then(after(beginning, steps, 24), &ending, reads_every_offset)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), reads_every_offset)
         .and_then(|| {
             // A `latest` member skips nothing in partitions that its group has not reached yet.
             let sends = (0..12).map(|key| send(0, Some(key))).collect();
@@ -65,7 +65,7 @@ pub fn kafka_group_reads_each_partition_once_in_order(property: &mut PropertyRun
             .concat();
             property
                 .cases(1)
-                .forall_then(Just(script), &drain_all(), reads_every_offset)
+                .forall(with_suffix(Just(script), &drain_all()), reads_every_offset)
         })
 }
 
@@ -80,14 +80,14 @@ pub fn kafka_groups_read_independently(property: &mut PropertyRunner<Script>) ->
     let ending = drain_all();
     property
         .cases(72)
-        .forall_then(after(beginning, steps, 24), &ending, reads_every_offset)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), reads_every_offset)
         .and_then(|| {
             let script = [
                 vec![send(0, None)],
                 for_related(&[|g| join(g, Some(g), Earliest, vec![0]), poll]),
             ]
             .concat();
-            property.fixed_case(&script, reads_every_offset)
+            property.every(shrink::never([&script]), reads_every_offset)
         })
 }
 
@@ -103,7 +103,7 @@ pub fn kafka_group_loses_nothing_when_members_change(property: &mut PropertyRunn
     let ending = [vec![member(0)], drain_all()].concat();
     property
         .cases(96)
-        .forall_then(after(beginning, steps, 30), &ending, reads_every_offset)
+        .forall(with_suffix(after(beginning, steps, 30), &ending), reads_every_offset)
         .and_then(|| {
             let script = [
                 member(0),
@@ -116,7 +116,7 @@ pub fn kafka_group_loses_nothing_when_members_change(property: &mut PropertyRunn
                 member(2),
                 poll_all(2, 9),
             ];
-            property.fixed_case(&script, reads_every_offset)
+            property.every(shrink::never([&script]), reads_every_offset)
         })
 }
 
@@ -130,7 +130,7 @@ pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner
     let ending = [poll_all(0, 200)];
     property
         .cases(64)
-        .forall_then(script, &ending, reads_every_offset)
+        .forall(with_suffix(script, &ending), reads_every_offset)
         .and_then(|| {
             // The starting position is chosen for each topic, when it is first subscribed.
             let script = |group| {
@@ -152,8 +152,8 @@ pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner
                 ]
             };
             property
-                .fixed_case(&script(None), reads_every_offset)
-                .and_then(|| property.fixed_case(&script(Some(0)), reads_every_offset))
+                .every(shrink::never([script(None)]), reads_every_offset)
+                .and_then(|| property.every(shrink::never([script(Some(0))]), reads_every_offset))
         })
         .and_then(|| {
             // A topic that appears after the first poll has no messages to skip.
@@ -168,8 +168,8 @@ pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner
                 ]
             };
             property
-                .fixed_case(&script(None), reads_every_offset)
-                .and_then(|| property.fixed_case(&script(Some(0)), reads_every_offset))
+                .every(shrink::never([script(None)]), reads_every_offset)
+                .and_then(|| property.every(shrink::never([script(Some(0))]), reads_every_offset))
         })
 }
 
@@ -188,7 +188,7 @@ pub fn kafka_group_resumes_from_its_offset(property: &mut PropertyRunner<Script>
     let ending = drain_all();
     property
         .cases(64)
-        .forall_then(script, &ending, reads_every_offset)
+        .forall(with_suffix(script, &ending), reads_every_offset)
         .and_then(|| {
             let script = [
                 member(0),
@@ -201,7 +201,7 @@ pub fn kafka_group_resumes_from_its_offset(property: &mut PropertyRunner<Script>
                 member(2),
                 poll(2),
             ];
-            property.fixed_case(&script, reads_every_offset)
+            property.every(shrink::never([&script]), reads_every_offset)
         })
 }
 
@@ -219,5 +219,5 @@ pub fn offset_reset_latest_applies_to_each_partition(property: &mut PropertyRunn
     });
     property
         .cases(12)
-        .forall_then(scripts, &drain_all(), reads_every_offset)
+        .forall(with_suffix(scripts, &drain_all()), reads_every_offset)
 }

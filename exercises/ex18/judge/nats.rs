@@ -1,7 +1,7 @@
 //! Checks of NATS subscriptions.
 
 use ex18_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{after, for_related, payloads};
@@ -20,9 +20,8 @@ pub fn nats_subscribers_receive_all_messages_in_order(property: &mut PropertyRun
     let beginning = vec![listen(0, 0), listen(1, 0)];
     property
         .cases(96)
-        .forall_then(
-            after(beginning, steps, 14),
-            &[receive_all(0), receive_all(1)],
+        .forall(
+            with_suffix(after(beginning, steps, 14), &[receive_all(0), receive_all(1)]),
             matches_reference,
         )
         .and_then(|| {
@@ -31,7 +30,7 @@ pub fn nats_subscribers_receive_all_messages_in_order(property: &mut PropertyRun
                 .chain([repeat_payloads(), publish(0, 2)])
                 .chain((0..70).map(receive_all))
                 .collect();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -46,7 +45,7 @@ pub fn nats_subscriptions_are_independent(property: &mut PropertyRunner<Script>)
     let ending: Vec<Step> = (0..3).map(receive_all).collect();
     property
         .cases(96)
-        .forall_then(vec(steps, 1..20), &ending, matches_reference)
+        .forall(with_suffix(vec(steps, 1..20), &ending), matches_reference)
         .and_then(|| {
             let script = vec![
                 listen(0, 0),
@@ -58,7 +57,7 @@ pub fn nats_subscriptions_are_independent(property: &mut PropertyRunner<Script>)
                 receive_all(1),
                 receive_all(2),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -74,7 +73,7 @@ pub fn nats_subscription_receives_only_its_subject(property: &mut PropertyRunner
         .forall(after(beginning, steps, 16), matches_reference)
         .and_then(|| {
             let script = for_related(&[|s| listen(s, s), |s| publish(s, 1), receive_all]);
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -93,7 +92,7 @@ pub fn nats_message_keeps_its_subject_and_payload(property: &mut PropertyRunner<
                     .concat(),
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -113,7 +112,7 @@ pub fn a_slow_subscriber_loses_nothing(property: &mut PropertyRunner<Script>) ->
     });
     property.cases(2).forall(script, matches_reference).and_then(|| {
         let script = [listen(0, 0), publish(0, 10_100), receive_all(0)];
-        property.fixed_case(&script, matches_reference)
+        property.every(shrink::never([&script]), matches_reference)
     })
 }
 
@@ -133,7 +132,7 @@ pub fn a_subscription_waits_for_messages(property: &mut PropertyRunner<Script>) 
                 receive_meanwhile(0, 1, 5),
                 receive_meanwhile(0, 0, 61_000),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -151,7 +150,7 @@ pub fn nats_subscription_ends_when_the_client_is_dropped(property: &mut Property
     let ending = [receive_all(0), receive_all(1), receive(0)];
     property
         .cases(24)
-        .forall_then(script, &ending, matches_reference)
+        .forall(with_suffix(script, &ending), matches_reference)
         .and_then(|| {
             let script = vec![
                 listen(0, 0),
@@ -161,6 +160,6 @@ pub fn nats_subscription_ends_when_the_client_is_dropped(property: &mut Property
                 disconnect_meanwhile(2),
                 receive(1),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }

@@ -1,7 +1,7 @@
 //! Checks of RabbitMQ's queues, competing consumers and acknowledgements.
 
 use ex18_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{after, for_related, payloads};
@@ -51,11 +51,11 @@ pub fn queues_are_first_in_first_out(property: &mut PropertyRunner<Script>) -> V
                     .concat(),
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             let script = [vec![declare(0), consume(0, 0)], vec![put(0); 1100], vec![take_all(0)]].concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -71,7 +71,7 @@ pub fn queue_message_keeps_its_routing_key_and_payload(property: &mut PropertyRu
                 &payloads().map(|payload| take_payload(0, 200, payload)),
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -93,7 +93,10 @@ pub fn redeclaring_a_queue_keeps_its_messages(property: &mut PropertyRunner<Scri
     let beginning = vec![declare(0), consume(0, 0)];
     property
         .cases(64)
-        .forall_then(after(beginning, steps, 12), &[take_all(0)], matches_reference)
+        .forall(
+            with_suffix(after(beginning, steps, 12), &[take_all(0)]),
+            matches_reference,
+        )
         .and_then(|| {
             let script = vec![
                 declare(0),
@@ -104,7 +107,7 @@ pub fn redeclaring_a_queue_keeps_its_messages(property: &mut PropertyRunner<Scri
                 consume(0, 0),
                 take_all(0),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -118,7 +121,7 @@ pub fn channels_share_the_queues(property: &mut PropertyRunner<Script>) -> Verdi
         .forall(after(beginning, steps, 14), matches_reference)
         .and_then(|| {
             let script = vec![declare(0), put_elsewhere(0), consume(0, 0), take_all(0)];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -135,7 +138,7 @@ pub fn unknown_queues_are_refused(property: &mut PropertyRunner<Script>) -> Verd
         .collect();
     property
         .cases(72)
-        .forall_then(vec(steps, 1..14), &ending, matches_reference)
+        .forall(with_suffix(vec(steps, 1..14), &ending), matches_reference)
 }
 
 /// R11: only the default exchange `""` exists; publishing on another is refused and reaches no
@@ -145,9 +148,10 @@ pub fn unknown_exchanges_are_refused(property: &mut PropertyRunner<Script>) -> V
     let refused = exchange.prop_map(|name| put_on_exchange(0, name.into()));
     let steps = prop_oneof![2 => Just(put(0)), 2 => refused, 1 => Just(take(0))];
     let beginning = vec![declare(0), consume(0, 0)];
-    property
-        .cases(48)
-        .forall_then(after(beginning, steps, 10), &[take_all(0)], matches_reference)
+    property.cases(48).forall(
+        with_suffix(after(beginning, steps, 10), &[take_all(0)]),
+        matches_reference,
+    )
 }
 
 /// R12: a consumer that found the queue empty receives later messages.
@@ -190,17 +194,17 @@ pub fn dropping_a_consumer_requeues_its_messages_in_order(property: &mut Propert
     ];
     property
         .cases(96)
-        .forall_then(after(beginning, steps, 24), &ending, matches_reference)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), matches_reference)
         .and_then(|| {
-            property.fixed_case(
-                &on_two_channels(&[
+            property.every(
+                shrink::never([on_two_channels(&[
                     declare(0),
                     drop_consumer(0),
                     take_all(10),
                     drop_consumer(10),
                     consume(1, 0),
                     take_all(1),
-                ]),
+                ])]),
                 matches_reference,
             )
         })
@@ -230,7 +234,7 @@ pub fn acknowledged_messages_are_not_redelivered(property: &mut PropertyRunner<S
     let ending = [drop_consumer(0), drop_consumer(1), consume(0, 0), take_all(0)];
     property
         .cases(96)
-        .forall_then(after(beginning, steps, 24), &ending, matches_reference)
+        .forall(with_suffix(after(beginning, steps, 24), &ending), matches_reference)
         .and_then(|| {
             let script = on_two_channels(&[
                 take(0),
@@ -242,7 +246,7 @@ pub fn acknowledged_messages_are_not_redelivered(property: &mut PropertyRunner<S
                 consume(1, 0),
                 take_all(1),
             ]);
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -260,7 +264,7 @@ pub fn ack_of_a_message_that_is_not_held_fails(property: &mut PropertyRunner<Scr
     let ending = [drop_consumer(0), drop_consumer(1), consume(0, 0), take_all(0)];
     property
         .cases(96)
-        .forall_then(after(beginning, steps, 20), &ending, matches_reference)
+        .forall(with_suffix(after(beginning, steps, 20), &ending), matches_reference)
         .and_then(|| {
             let script = [
                 vec![repeat_payloads()],
@@ -274,7 +278,7 @@ pub fn ack_of_a_message_that_is_not_held_fails(property: &mut PropertyRunner<Scr
                 ]),
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             // Messages at the same position of two queues are different messages.
@@ -291,6 +295,6 @@ pub fn ack_of_a_message_that_is_not_held_fails(property: &mut PropertyRunner<Scr
                 ack(0, 0),
                 ack(1, 0),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }

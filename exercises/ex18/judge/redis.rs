@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex18_protocol::{Response, Script, Step, StreamId, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{
     collection::{btree_map, vec},
     option,
@@ -76,13 +76,13 @@ pub fn xadd_ids_increase_within_a_millisecond(property: &mut PropertyRunner<Scri
         })
         .and_then(|| {
             let script = [add_in_order(0, 1100)];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
 /// R14: the first number of an id is the time, in milliseconds since 1970.
 pub fn xadd_id_starts_with_the_current_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_case(&[add(0, 300), add_dated(0)], |case| {
+    property.every(shrink::never([[add(0, 300), add_dated(0)]]), |case| {
         match case.steps().find(|(_, _, seen)| **seen == Response::add_dated(false)) {
             Some((at, _, _)) => Err(Violation::new(
                 at,
@@ -103,15 +103,15 @@ pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -
     ];
     property
         .cases(64)
-        .forall_then(vec(steps, 1..8), &[read_fields(0)], matches_reference)
+        .forall(with_suffix(vec(steps, 1..8), &[read_fields(0)]), matches_reference)
         .and_then(|| {
             let names = judge::generators::related_names("id")
                 .into_iter()
                 .chain((0..300).map(|n| n.to_string()));
             let mut fields: BTreeMap<_, _> = names.map(|name| (name, "a=b,\n".to_owned())).collect();
             fields.insert("long".into(), "é".repeat(3000));
-            property.fixed_case(
-                &[add_fields(0, fields.clone()), add_fields(0, fields), read_fields(0)],
+            property.every(
+                shrink::never([[add_fields(0, fields.clone()), add_fields(0, fields), read_fields(0)]]),
                 matches_reference,
             )
         })
@@ -133,11 +133,11 @@ pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Scri
                 read(0, StreamId::Entry(1), Some(1050)),
                 short_ids_agree(0),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             let script = for_related(&[|x| add(x, 1), |x| read(x, StreamId::Number(0), None)]);
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -163,7 +163,7 @@ pub fn stream_ids_compare_as_numbers(property: &mut PropertyRunner<Script>) -> V
                 read(0, StreamId::Pair(u64::MAX, u64::MAX), None),
                 read(0, StreamId::Number(1 << 63), None),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 

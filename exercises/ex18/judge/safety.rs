@@ -2,7 +2,7 @@
 
 use ex18_protocol::Reset::{Earliest, Latest};
 use ex18_protocol::{Envelope, Received, Response, Script, Slot, Step, StreamId, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, ensure};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, option, prelude::*};
 
@@ -13,12 +13,13 @@ use crate::judge::{Case, RELATED, after, for_related, payloads};
 
 /// Fails a passing `verdict` unless `script` delivers a message.
 pub fn require_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
-    property.require_progress(verdict, script, "no message is delivered", |response| match response {
+    let progress = Progress::new(script, "no message is delivered", |response| match response {
         Response::poll_all(records) => !records.is_empty(),
         Response::receive_all(Some((payloads, _))) | Response::take_all(payloads) => !payloads.is_empty(),
         Response::group_read_all(entries) => !entries.is_empty(),
         _ => false,
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// Runs generated scripts with `ending`, and then the examples. The first must deliver a message.
@@ -28,10 +29,8 @@ fn check(
     ending: &[Step],
     examples: &[Vec<Step>],
 ) -> Verdict {
-    let generated = property.cases(96).forall_then(scripts, ending, delivers_once);
-    let verdict = examples.iter().fold(generated, |verdict, script| {
-        verdict.and_then(|| property.fixed_case(script, delivers_once))
-    });
+    let generated = property.cases(96).forall(with_suffix(scripts, ending), delivers_once);
+    let verdict = generated.and_then(|| property.every(shrink::never(examples), delivers_once));
     require_delivery(property, verdict, &examples[0])
 }
 
@@ -247,7 +246,7 @@ pub fn unacknowledged_messages_are_redelivered(property: &mut PropertyRunner<Scr
         vec![take_all(0), ack(0, 0), ack_again(0), consume(0, 0), take_all(0)],
     ];
     check(property, scripts, &requeue_everything(), &examples)
-        .and_then(|| property.fixed_case(&equal.concat(), keeps_two))
+        .and_then(|| property.every(shrink::never([equal.concat()]), keeps_two))
 }
 
 /// Checks that one acknowledgement, made twice, removes at most one of three equal messages.
@@ -364,11 +363,12 @@ pub fn payloads_arrive_unchanged(property: &mut PropertyRunner<Script>) -> Verdi
     let fields =
         [("a", "x=y,\n"), ("A", ""), ("long", &"é".repeat(3000))].map(|(name, value)| (name.into(), value.into()));
     script.extend([add_fields(0, fields.into()), read_fields(0)]);
-    let verdict = property.fixed_case(&script, keeps_payloads);
+    let verdict = property.every(shrink::never([&script]), keeps_payloads);
     let progress = [listen(0, 0), publish(0, 1), receive(0)];
-    property.require_progress(verdict, &progress, "no message is delivered", |response| {
+    let progress = Progress::new(&progress, "no message is delivered", |response| {
         matches!(response, Response::receive(Some(Received::Message(_))))
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// Checks that each read returns what the step before it wrote, if that was accepted.

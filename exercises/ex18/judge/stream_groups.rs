@@ -1,7 +1,7 @@
 //! Checks of the consumer groups of Redis Streams, and of their pending entries.
 
 use ex18_protocol::{Script, Step, StreamId, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::redis::{INVALID_IDS, adding, count};
@@ -34,7 +34,7 @@ pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRun
     let ending = [group_read(0, 0, 0, None)];
     property
         .cases(96)
-        .forall_then(after(beginning(), steps, 16), &ending, matches_reference)
+        .forall(with_suffix(after(beginning(), steps, 16), &ending), matches_reference)
         .and_then(|| {
             let script = [
                 add(0, 1100),
@@ -44,7 +44,7 @@ pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRun
                 add(0, 1),
                 group_read(0, 0, 0, None),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             let script = [
@@ -52,7 +52,7 @@ pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRun
                 for_related(&[|g| group(0, g, StreamId::Number(0)), |g| group_read(0, g, 0, None)]),
             ]
             .concat();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -81,7 +81,7 @@ pub fn stream_group_begins_after_its_start_id(property: &mut PropertyRunner<Scri
                 add(0, 1),
                 group_read(0, 0, 0, None),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -109,7 +109,7 @@ pub fn creating_a_stream_group_twice_fails(property: &mut PropertyRunner<Script>
                 ],
             ]
             .concat();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -133,7 +133,7 @@ pub fn xreadgroup_and_xack_reject_an_unknown_group(property: &mut PropertyRunner
                 group_ack(0, 0, vec![0]),
                 group(0, 0, StreamId::Number(0)),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -148,9 +148,8 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
     ];
     property
         .cases(96)
-        .forall_then(
-            after(beginning(), steps, 14),
-            &[group_ack(0, 0, vec![0, 1, 2])],
+        .forall(
+            with_suffix(after(beginning(), steps, 14), &[group_ack(0, 0, vec![0, 1, 2])]),
             matches_reference,
         )
         .and_then(|| {
@@ -162,7 +161,7 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
                 group_ack(0, 0, (0..=255).rev().collect()),
                 read(0, StreamId::Number(0), Some(2)),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -178,9 +177,8 @@ pub fn xpending_lists_unacknowledged_entries(property: &mut PropertyRunner<Scrip
     let beginning = [beginning(), vec![group(0, 1, StreamId::Number(0))]].concat();
     property
         .cases(96)
-        .forall_then(
-            after(beginning, steps, 14),
-            &[pending(0, 0), pending(0, 1)],
+        .forall(
+            with_suffix(after(beginning, steps, 14), &[pending(0, 0), pending(0, 1)]),
             matches_reference,
         )
         .and_then(|| {
@@ -190,7 +188,7 @@ pub fn xpending_lists_unacknowledged_entries(property: &mut PropertyRunner<Scrip
                 vec![group_read(0, 0, 0, None), pending(0, 0)],
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -220,7 +218,7 @@ pub fn xinfo_group_returns_the_last_delivered_id(property: &mut PropertyRunner<S
                 group_ack(0, 0, vec![0, 1]),
                 delivered(0, 0),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -238,7 +236,10 @@ pub fn pending_entries_can_be_claimed(property: &mut PropertyRunner<Script>) -> 
     ];
     property
         .cases(96)
-        .forall_then(after(beginning(), steps, 14), &[pending(0, 0)], matches_reference)
+        .forall(
+            with_suffix(after(beginning(), steps, 14), &[pending(0, 0)]),
+            matches_reference,
+        )
         .and_then(|| {
             let script = [
                 add(0, 200),
@@ -253,6 +254,6 @@ pub fn pending_entries_can_be_claimed(property: &mut PropertyRunner<Script>) -> 
                 pending(0, 1),
                 delivered(0, 0),
             ];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }

@@ -2,7 +2,7 @@
 
 use crate::judge::{FLAGS, flags, long_text, one_of, slot};
 use ex19_protocol::{ExportCall, KEYS, Operation, Record, Response, Script, Status, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::btree_map, collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -21,7 +21,7 @@ fn lifecycles() -> impl Strategy<Value = Vec<Step>> {
 pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(64)
-        .forall_then(lifecycles(), &[exported(0)], matches_reference)
+        .forall(with_suffix(lifecycles(), &[exported(0)]), matches_reference)
         .and_then(|| {
             let scripts = vec![
                 vec![start(0), end(0), exported(0), end(0), exported(0)],
@@ -38,7 +38,7 @@ pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> V
         })
         .and_then(|| {
             let script = [vec![[start(0), end(0)]; 2100].concat(), vec![exported(0)]].concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -99,8 +99,8 @@ pub fn exported_spans_are_complete(property: &mut PropertyRunner<Script>) -> Ver
                 exported(0),
             ];
             property
-                .fixed_case(&[large], matches_reference)
-                .and_then(|| property.fixed_case(&unsampled, matches_reference))
+                .every(shrink::never([[large]]), matches_reference)
+                .and_then(|| property.every(shrink::never([&unsampled]), matches_reference))
         })
 }
 
@@ -112,7 +112,7 @@ pub fn unsampled_spans_are_not_exported(property: &mut PropertyRunner<Script>) -
     ];
     property
         .cases(48)
-        .forall_then(vec(step, 1..10), &[exported(0)], matches_reference)
+        .forall(with_suffix(vec(step, 1..10), &[exported(0)]), matches_reference)
         .and_then(|| {
             let family = |flags| {
                 vec![
@@ -185,7 +185,7 @@ pub fn dropping_the_provider_exports_every_ended_span(property: &mut PropertyRun
     let script = (1..6_u16, 0..6_u16).prop_map(|(spans, flushed)| vec![exported_on_drop(spans, flushed)]);
     property.cases(16).forall(script, matches_reference).and_then(|| {
         let script = [exported_on_drop(1100, 3)];
-        property.fixed_case(&script, matches_reference)
+        property.every(shrink::never([&script]), matches_reference)
     })
 }
 
@@ -194,9 +194,9 @@ pub fn exporters_accept_any_batch(property: &mut PropertyRunner<Script>) -> Verd
     let scripts = [0, 1, 3]
         .into_iter()
         .flat_map(|spans| [vec![otlp(spans)], vec![jaeger(spans)]]);
-    property.every(scripts.collect(), matches_reference).and_then(|| {
+    property.every(scripts, matches_reference).and_then(|| {
         // Not compared with the reference, which would print every span.
-        property.fixed_case(&[otlp(1030), jaeger(1030)], |case| {
+        property.every(shrink::never([[otlp(1030), jaeger(1030)]]), |case| {
             match case
                 .steps()
                 .find(|(_, _, seen)| matches!(seen, Response::otlp(false) | Response::jaeger(false)))

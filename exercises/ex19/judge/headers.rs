@@ -3,7 +3,7 @@
 
 use crate::judge::{one_of, span, trace};
 use ex19_protocol::{CALLER, Context, Response, Script, Step, caller_state, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// `tracestate` lists that are valid in both levels of the standard, and that need no
@@ -43,7 +43,10 @@ pub fn inject_writes_the_standard_headers(property: &mut PropertyRunner<Script>)
             sampled: true,
             state: state.split(',').map(Into::into).collect(),
         };
-        property.fixed_case(&long_states().map(context).map(inject), matches_reference)
+        property.every(
+            shrink::never([long_states().map(context).map(inject)]),
+            matches_reference,
+        )
     })
 }
 
@@ -76,7 +79,7 @@ pub fn extract_reads_a_valid_traceparent(property: &mut PropertyRunner<Script>) 
             let script = (0..=255)
                 .flat_map(|flags| read(format!("00-{:x}-{:x}-{flags:02x}", u128::MAX, u64::MAX)))
                 .collect();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -94,11 +97,11 @@ pub fn extract_keeps_tracestate(property: &mut PropertyRunner<Script>) -> Verdic
         .forall(script, matches_reference)
         .and_then(|| {
             let script = long_states().map(|state| extract(Some(example("00")), Some(state)));
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
             let script = vec![extract(Some(example("00")), Some("a=1, b=2".into()))];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -109,7 +112,8 @@ fn require_acceptance(property: &mut PropertyRunner<Script>, verdict: Verdict) -
         .map(|flags| read(format!("00-{trace}-{span}-{flags}")))
         .concat();
     let text = "valid headers are refused too";
-    property.require_progress(verdict, &good, text, |seen| matches!(seen, Response::extract(Some(_))))
+    let progress = Progress::new(&good, text, |seen| matches!(seen, Response::extract(Some(_))));
+    property.require_progress(verdict, progress)
 }
 
 /// Generates an invalid field, with its index in the header.
@@ -169,7 +173,7 @@ pub fn extract_rejects_malformed_fields(property: &mut PropertyRunner<Script>) -
                 script.extend(read(example(version).replace(id, &"0".repeat(id.len()))));
             }
         }
-        property.once(script, matches_reference)
+        property.every(shrink::by_steps([script]), matches_reference)
     })
 }
 
@@ -198,7 +202,10 @@ pub fn extract_rejects_a_wrong_number_of_fields(property: &mut PropertyRunner<Sc
             good.replace('-', "--"),
             good.replace('-', "0"),
         ];
-        property.once(cut.chain(other).flat_map(read).collect(), matches_reference)
+        property.every(
+            shrink::by_steps([cut.chain(other).flat_map(read).collect()]),
+            matches_reference,
+        )
     })
 }
 
@@ -227,11 +234,14 @@ pub fn extract_accepts_future_versions(property: &mut PropertyRunner<Script>) ->
         .and_then(|| {
             let versions = (1..=255).map(|version| example(&format!("{version:02x}")));
             let tails = ["-A-B.c", "é", "0-x", &"-x".repeat(150)].map(|tail| example("01") + tail);
-            property.once(versions.chain(tails).flat_map(read).collect(), matches_reference)
+            property.every(
+                shrink::by_steps([versions.chain(tails).flat_map(read).collect()]),
+                matches_reference,
+            )
         })
         .and_then(|| {
             let script = vec![extract(Some(example("cc") + "-x"), Some("a=1".into()))];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -257,8 +267,13 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     property
         .cases(64)
         .forall(script, is_not_corrupted)
-        .and_then(|| property.once(cut.chain(wide).chain(zero).flat_map(read).collect(), is_not_corrupted))
-        .and_then(|| property.fixed_case(&usual.concat(), matches_reference))
+        .and_then(|| {
+            property.every(
+                shrink::by_steps([cut.chain(wide).chain(zero).flat_map(read).collect()]),
+                is_not_corrupted,
+            )
+        })
+        .and_then(|| property.every(shrink::never([usual.concat()]), matches_reference))
 }
 
 /// Accepts the refusal of a valid header, and a lenient reading of an invalid one.

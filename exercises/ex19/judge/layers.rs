@@ -2,7 +2,7 @@
 
 use crate::judge::slot;
 use ex19_protocol::{ExportCall, Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -49,11 +49,11 @@ pub fn layers_are_notified_of_tracer_spans(property: &mut PropertyRunner<Script>
                 end(1),
                 layer_calls(0),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
             let script = vec![watch(1), provide(vec![]), start(0), end(0), layer_calls(0)];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
             let race = race_exports(ExportCall::Finish(0), ExportCall::Finish(1), Schedule::default());
@@ -90,6 +90,6 @@ pub fn init_replaces_the_previous_subscriber(property: &mut PropertyRunner<Scrip
             make(1),
             layer_calls(0),
         ];
-        property.once(script, matches_reference)
+        property.every(shrink::by_steps([script]), matches_reference)
     })
 }

@@ -2,7 +2,7 @@
 
 use ex19_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::generators::related_names;
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -39,13 +39,13 @@ pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
                 .chain([drop_handles()])
                 .chain(similar_names().into_iter().map(|name| count(0, name)))
                 .collect();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
             let script = [1 << 31, 1 << 32, 1 << 53, 1, 1 << 62, 0]
                 .map(|n| [add(0, "a".into(), n), count(0, "a".into())])
                 .concat();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
             let script = [
@@ -53,7 +53,7 @@ pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
                 vec![count(0, "0".into()), count(0, "2099".into())],
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -72,7 +72,7 @@ pub fn counter_ignores_negative_values(property: &mut PropertyRunner<Script>) ->
                 add(0, "a".into(), i64::MIN),
                 count(0, "a".into()),
             ];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -110,12 +110,12 @@ pub fn histograms_keep_all_values(property: &mut PropertyRunner<Script>) -> Verd
                 .chain([drop_handles()])
                 .chain(similar_names().into_iter().map(|name| values(0, name)))
                 .collect();
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
             // Whether `NaN` is kept is open, so no read follows it.
             let script = [record_many(4200), values(0, "a".into()), record_nan(0, "a".into())];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -124,7 +124,7 @@ pub fn histogram_keeps_extreme_values(property: &mut PropertyRunner<Script>) -> 
     let script = [1e-310, f64::MAX, f64::INFINITY, f64::NEG_INFINITY]
         .map(|value| [record(0, "a".into(), value), values(0, "a".into())])
         .concat();
-    property.once(script, matches_reference)
+    property.every(shrink::by_steps([script]), matches_reference)
 }
 
 /// R14: `percentile` removes no value, not even one that another thread records meanwhile.
@@ -147,8 +147,13 @@ pub fn percentile_returns_a_value_near_its_rank(property: &mut PropertyRunner<Sc
     let ending = [0.0, 0.5, 1.0, 50.0, 99.5, 100.0].map(query);
     property
         .cases(40)
-        .forall_then(vec(step, 0..40), &ending, near_the_rank)
-        .and_then(|| property.fixed_case(&[&ending[..], &[record_many(2100)], &ending].concat(), near_the_rank))
+        .forall(with_suffix(vec(step, 0..40), &ending), near_the_rank)
+        .and_then(|| {
+            property.every(
+                shrink::never([[&ending[..], &[record_many(2100)], &ending].concat()]),
+                near_the_rank,
+            )
+        })
         .and_then(|| {
             let script = |values: [f64; 3]| [&values.map(|value| record(0, "a".into(), value))[..], &ending].concat();
             property.every(
@@ -220,33 +225,31 @@ pub fn recording_nan_does_not_panic(property: &mut PropertyRunner<Script>) -> Ve
         1 => Just(record_nan(0, "a".into())),
         1 => (0..=100_u8).prop_map(|p| percentile(0, "a".into(), f64::from(p))),
     ];
-    let verdict = property
-        .cases(32)
-        .forall_then(vec(step, 1..10), &[percentile(0, "a".into(), 50.0)], |_| Ok(()));
+    let verdict = property.cases(32).forall(
+        with_suffix(vec(step, 1..10), &[percentile(0, "a".into(), 50.0)]),
+        |_| Ok(()),
+    );
     // An implementation that always returns `None` must not pass.
     let plain = [record(0, "a".into(), 1.0), record(0, "a".into(), 3.0)].into_iter();
     let plain: Vec<Step> = plain
         .chain([0, 50, 100].map(|p| percentile(0, "a".into(), f64::from(p))))
         .collect();
     let text = "`percentile` returns None although two values were recorded";
-    property
-        .require_progress(verdict, &plain, text, |seen| {
-            matches!(seen, Response::percentile(Some(_)))
-        })
-        .and_then(|| {
-            // `sort_by` detects an inconsistent order only on longer inputs.
-            let step = |n: i32| {
-                if n % 5 == 0 {
-                    record_nan(0, "a".into())
-                } else {
-                    record(0, "a".into(), (n * 37 % 101).into())
-                }
-            };
-            property.once(
-                (0..100)
-                    .flat_map(|n| [step(n), percentile(0, "a".into(), 50.0)])
-                    .collect(),
-                |_| Ok(()),
-            )
-        })
+    let progress = Progress::new(&plain, text, |seen| matches!(seen, Response::percentile(Some(_))));
+    property.require_progress(verdict, progress).and_then(|| {
+        // `sort_by` detects an inconsistent order only on longer inputs.
+        let step = |n: i32| {
+            if n % 5 == 0 {
+                record_nan(0, "a".into())
+            } else {
+                record(0, "a".into(), (n * 37 % 101).into())
+            }
+        };
+        property.every(
+            shrink::by_steps([(0..100)
+                .flat_map(|n| [step(n), percentile(0, "a".into(), 50.0)])
+                .collect()]),
+            |_| Ok(()),
+        )
+    })
 }

@@ -3,7 +3,7 @@
 use crate::judge::{flags, slot};
 use ex19_protocol::Operation::{End, Enter, Leave, New, Open, Receive, Start, Under, Unwind};
 use ex19_protocol::{Operation, Script, Slot, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// Generates operations that create spans with `making`, and enter and exit them in stack order.
@@ -59,7 +59,7 @@ pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Sc
                 Leave(0),
                 Open(2),
             ])];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
             let script = [lineages(
@@ -68,7 +68,7 @@ pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Sc
                     .chain((0..=255).rev().flat_map(|s| [Leave(s), Open(s)]))
                     .collect(),
             )];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -120,13 +120,13 @@ pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>)
                     .flat_map(|_| [Open(0), Enter(0), Leave(1), Open(1), Enter(1), Open(2), Leave(0)])
                     .collect(),
             )];
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
 /// R3: a span entered on one thread is not current on another.
 pub fn each_thread_has_its_own_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![elsewhere()], matches_reference)
+    property.every([vec![elsewhere()]], matches_reference)
 }
 
 /// Generates two root spans, enters one of them, and then creates spans with `making`.
@@ -157,13 +157,13 @@ pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<
                 Under(2, 0),
                 Under(3, 2),
             ])];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
 /// R4, R15: `info_span!` works where nothing else of the crate is imported.
 pub fn info_span_needs_no_other_import(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![unimported()], matches_reference)
+    property.every([vec![unimported()]], matches_reference)
 }
 
 /// R7: `start` creates a child of the current span, however that was created, or a root span if
@@ -189,7 +189,7 @@ pub fn tracer_starts_a_child_of_the_current_span(property: &mut PropertyRunner<S
                 Leave(2),
                 Start(3),
             ])];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }
 
@@ -211,6 +211,6 @@ pub fn start_with_context_overrides_the_current_span(property: &mut PropertyRunn
                 Leave(0),
                 Start(2),
             ])];
-            property.once(script, matches_reference)
+            property.every(shrink::by_steps([script]), matches_reference)
         })
 }

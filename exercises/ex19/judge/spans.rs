@@ -2,7 +2,7 @@
 
 use crate::judge::{long_text, one_of, slot, span, trace};
 use ex19_protocol::{KEYS, Response, Script, Slot, Status, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ pub fn new_span_keeps_its_name_trace_and_parent(property: &mut PropertyRunner<Sc
         .prop_map(|(name, trace, parent)| vec![given(name, trace, parent)]);
     property.cases(32).forall(scripts, matches_reference).and_then(|| {
         let script = [given(long_text(), "a".repeat(32), None)];
-        property.fixed_case(&script, matches_reference)
+        property.every(shrink::never([&script]), matches_reference)
     })
 }
 
@@ -39,7 +39,7 @@ pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> 
                 vec![set_attribute(0, "key-0".into(), long_text()), end(0), attributes(0)],
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -59,7 +59,7 @@ pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdic
                 vec![add_event(0, long_text()), end(0), events(0)],
             ]
             .concat();
-            property.fixed_case(&script, matches_reference)
+            property.every(shrink::never([&script]), matches_reference)
         })
 }
 
@@ -132,8 +132,7 @@ pub fn set_status_records_the_outcome(property: &mut PropertyRunner<Script>) -> 
             };
             property.every(
                 all.iter()
-                    .flat_map(|first| all.iter().map(move |last| script(first, last)))
-                    .collect(),
+                    .flat_map(|first| all.iter().map(move |last| script(first, last))),
                 check_status,
             )
         })
@@ -150,5 +149,5 @@ pub fn span_records_start_event_and_end_times(property: &mut PropertyRunner<Scri
 pub fn root_span_is_the_span_without_a_parent(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (0..5_u8)
         .flat_map(|spans| (0..=spans).map(move |orphan| vec![root(spans, (orphan < spans).then_some(orphan))]));
-    property.every(scripts.collect(), matches_reference)
+    property.every(scripts, matches_reference)
 }

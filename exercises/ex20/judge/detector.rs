@@ -3,7 +3,7 @@
 
 use ex20_protocol::{Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// A node must be dead once its silence is this many times the limit.
@@ -13,7 +13,7 @@ const MAX_DELAY_FACTOR: u64 = 10;
 pub fn new_detector_has_default_interval_and_threshold(property: &mut PropertyRunner<Script>) -> Verdict {
     let timeouts = [2, 3, 900].into_iter().chain(boundary_values(0..=1 << 40));
     property.every(
-        timeouts.map(|timeout| vec![new_detector(timeout)]).collect(),
+        timeouts.map(|timeout| vec![new_detector(timeout)]),
         |case: &Case<'_, Script>| {
             for (at, step, seen) in case.steps() {
                 let (Step::new_detector { timeout }, Response::new_detector(detector)) = (step, seen) else {
@@ -50,7 +50,7 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
     });
     verdict
         .and_then(|| check_limits(property, scripts, is_safe))
-        .and_then(|| property.once(vec![alive_ahead(1000)], is_safe))
+        .and_then(|| property.every(shrink::by_steps([vec![alive_ahead(1000)]]), is_safe))
 }
 
 /// R8: after the timeout, a node is alive until it has missed `suspicion_threshold` heartbeats.
@@ -59,7 +59,7 @@ pub fn node_is_alive_until_the_missed_heartbeat_threshold(property: &mut Propert
     let scripts = [(100_000, 4), (900_000, 1), (900_000, 257)].map(missed_beats);
     verdict
         .and_then(|| check_limits(property, scripts, is_safe))
-        .and_then(|| property.once(vec![alive_by(1, 1, 2, 0, 100)], is_safe))
+        .and_then(|| property.every(shrink::by_steps([vec![alive_by(1, 1, 2, 0, 100)]]), is_safe))
 }
 
 /// R8: a node that has missed `suspicion_threshold` heartbeats is alive until the timeout.
@@ -67,7 +67,7 @@ pub fn node_is_alive_until_the_timeout(property: &mut PropertyRunner<Script>) ->
     let verdict = property.cases(40).forall(vec(long_timeout_query(), 1..6), is_safe);
     // Earlier answers about the same node must not matter.
     let fixed = [0, 10, 8, 200, 200, 200, 0].map(|silence| alive_by(9, 1, 2, 0, silence));
-    verdict.and_then(|| property.once(fixed.into(), is_safe))
+    verdict.and_then(|| property.every(shrink::by_steps([fixed.into()]), is_safe))
 }
 
 /// Generates a liveness query for a detector with default settings.
@@ -121,7 +121,7 @@ pub fn node_is_dead_exactly_when_both_limits_are_reached(property: &mut Property
         .map(missed_beats);
     let queries = prop_oneof![new_detector_query(), short_timeout_query(), long_timeout_query()];
     property
-        .every(hours.into(), matches_reference)
+        .every(hours, matches_reference)
         .and_then(|| property.cases(32).forall(vec(queries, 1..6), matches_reference))
         .and_then(|| check_limits(property, timeouts.chain(intervals), dies_at_the_limit))
 }
@@ -132,7 +132,10 @@ pub fn extreme_times_do_not_overflow(property: &mut PropertyRunner<Script>) -> V
     let huge = boundary_values(1 << 58..=u64::MAX)
         .into_iter()
         .map(|timeout| alive_ms(timeout, 1000));
-    property.once(huge.chain([alive_ahead(1000)]).collect(), matches_reference)
+    property.every(
+        shrink::by_steps([huge.chain([alive_ahead(1000)]).collect()]),
+        matches_reference,
+    )
 }
 
 /// Runs `scripts` without shrinking, which would lead to margins too small to reproduce.
@@ -141,7 +144,7 @@ fn check_limits(
     scripts: impl IntoIterator<Item = [Step; 4]>,
     predicate: fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    property.fixed_cases(scripts, predicate)
+    property.every(shrink::never(scripts), predicate)
 }
 
 /// Returns heartbeat ages in milliseconds: two before `limit`, and two from it on.

@@ -3,7 +3,7 @@
 use crate::judge::{TICKS, check_frequency};
 use ex20_protocol::{Delivery, Response, Script, Step, Tally, steps::*};
 use judge::generators::{boundary_values, long_lengths};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -101,7 +101,7 @@ fn lossless(min: u64, max: u64) -> Step {
 
 /// R4, R5: `reliable()` and `unreliable()` have the rates and latencies of the statement.
 pub fn network_presets_have_the_stated_settings(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![reliable(), unreliable()], matches_reference)
+    property.every([vec![reliable(), unreliable()]], matches_reference)
 }
 
 fn follows_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -122,7 +122,7 @@ pub fn failure_rates_of_zero_and_one_are_exact(property: &mut PropertyRunner<Scr
             .map(|(loss, cut)| [network(loss, cut, latency, latency), traffic(300)])
             .concat()
     });
-    property.every(scripts.into(), follows_rates)
+    property.every(scripts, follows_rates)
 }
 
 /// R4: no message arrives if a loss or a partition is certain.
@@ -145,19 +145,19 @@ pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Scr
             _ => Ok(()),
         })
     });
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &[lossless(1, 20), traffic(20)],
         "no message arrives",
         |response| matches!(response, Response::traffic(tally) if tally.arrived > 0),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R4: new simulators do not repeat each other's random draws.
 pub fn new_networks_draw_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     // Independent draws give three equal results once in 2^64 times.
     let script = [vec![network(0.5, 0.0, 0, 0)], vec![new_network_traffic(); 3]].concat();
-    property.fixed_case(&script, |case| {
+    property.every(shrink::never([&script]), |case| {
         let responses = Vec::from_iter(case.steps().skip(1).map(|(_, _, response)| response));
         if responses.windows(2).any(|pair| pair[0] != pair[1]) {
             return Ok(());
@@ -173,7 +173,7 @@ fn check_rate(property: &mut PropertyRunner<Script>, settings: fn(f64) -> Step) 
     let verdict = property.cases(2).forall(script, follows_rates);
     let fixed =
         [(0.5, DRAWS), (0.0049, 6000), (0.9951, 6000)].map(|(rate, times)| vec![settings(rate), traffic(times)]);
-    verdict.and_then(|| property.every(fixed.into(), follows_rates))
+    verdict.and_then(|| property.every(fixed, follows_rates))
 }
 
 /// R4: without partitions, each message is lost with probability `packet_loss_rate`.
@@ -190,7 +190,7 @@ pub fn partitions_match_the_configured_rate(property: &mut PropertyRunner<Script
 pub fn loss_and_partition_are_drawn_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     let rates = [(0.5, 0.5), (0.3, 0.6), (0.6, 0.3)];
     let scripts = rates.map(|(loss, cut)| vec![network(loss, cut, 0, 0), traffic(2 * DRAWS)]);
-    property.every(scripts.into(), follows_rates)
+    property.every(scripts, follows_rates)
 }
 
 /// The property that every latency is between the bounds.
@@ -249,16 +249,14 @@ pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>)
     let edges = boundary_values(0..=(1 << 32) + 100)
         .into_iter()
         .map(|ms| vec![lossless(ms, ms), latencies(2)]);
-    verdict.and_then(|| property.every(edges.collect(), within_bounds))
+    verdict.and_then(|| property.every(edges, within_bounds))
 }
 
 /// R5: swapping `min_latency_ms` and `max_latency_ms` does not change the latencies.
 pub fn latency_bounds_may_be_swapped(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [(11, 10, 100), (50, 20, 20), (1000, 0, 300), (3000, 1000, 300)]
         .map(|(min, max, times)| vec![lossless(min, max), latencies(times)]);
-    property.every(scripts.into(), |case| {
-        within_bounds(case).and_then(|()| is_uniform(case))
-    })
+    property.every(scripts, |case| within_bounds(case).and_then(|()| is_uniform(case)))
 }
 
 /// R5: the latency of the messages that arrive is uniform between the bounds, inclusive.
@@ -282,18 +280,15 @@ pub fn send_message_delivers_the_message_unchanged(property: &mut PropertyRunner
     property.cases(16).forall(vec(step, 1..4), matches_reference)
 }
 
-/// Fails a vacuous pass: at least one of loss, partitions and delay must affect a message.
-fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let script = [network(1.0, 1.0, 100, 300), latencies(20)];
-    verdict.and_then(|| {
-        property.fixed_case(&script, |case| {
-            check_each_step(case, |at, _, _, response| match response {
-                Response::latencies(all) if *all == [0; 20] => {
-                    Err(Violation::new(at, "lost or delayed messages", "all 20 arrive at once")
-                        .rule("The network applies its rates and latencies."))
-                }
-                _ => Ok(()),
-            })
+/// Returns the requirement that at least one of loss, partitions and delay affects a message.
+fn affects_a_message() -> Progress<'static, Script> {
+    Progress::checked_by(&[network(1.0, 1.0, 100, 300), latencies(20)], |case| {
+        check_each_step(case, |at, _, _, response| match response {
+            Response::latencies(all) if *all == [0; 20] => {
+                Err(Violation::new(at, "lost or delayed messages", "all 20 arrive at once")
+                    .rule("The network applies its rates and latencies."))
+            }
+            _ => Ok(()),
         })
     })
 }
@@ -330,15 +325,15 @@ fn arrive_concurrently(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn concurrent_sends_do_not_wait_for_each_other(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (10..500_u64).prop_map(|latency| vec![lossless(latency, latency), four_together()]);
     let verdict = property.cases(8).forall(script, arrive_concurrently);
-    require_progress(property, verdict)
+    property.require_progress(verdict, affects_a_message())
 }
 
 /// R6, R13: `send_message` can run in `tokio::spawn`, and tasks do not wait for each other.
 pub fn messages_can_be_sent_from_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
     let counts = [1, 2].into_iter().chain(long_lengths(1025));
     let scripts = counts.map(|count| vec![lossless(100, 100), tasks(count as u16)]);
-    let verdict = property.every(scripts.collect(), arrive_concurrently);
-    require_progress(property, verdict)
+    let verdict = property.every(scripts, arrive_concurrently);
+    property.require_progress(verdict, affects_a_message())
 }
 
 /// R6, R13: two messages that are sent on two threads both arrive.
@@ -353,7 +348,7 @@ pub fn messages_on_two_threads_both_arrive(property: &mut PropertyRunner<Script>
                 _ => Ok(()),
             })
         });
-    require_progress(property, verdict)
+    property.require_progress(verdict, affects_a_message())
 }
 
 /// The property that `send_with_timeout` ends with the message or the deadline, whichever is first.
@@ -408,12 +403,12 @@ pub fn send_with_timeout_times_out_at_the_deadline(property: &mut PropertyRunner
     let mut verdict = property
         .cases(16)
         .forall(vec(round, 1..4).prop_map(|rounds| rounds.concat()), meets_deadlines)
-        .and_then(|| property.every(edges.collect(), meets_deadlines));
+        .and_then(|| property.every(edges, meets_deadlines));
     // With the deadline halfway between the bounds, both outcomes must occur.
     for (min, max) in [(100, 900), (900, 100)] {
         let script = [vec![lossless(min, max)], vec![within(500); 70]].concat();
         verdict = verdict.and_then(|| {
-            property.fixed_case(&script, |case| {
+            property.every(shrink::never([&script]), |case| {
                 meets_deadlines(case)?;
                 let late = case
                     .steps()
@@ -432,6 +427,6 @@ pub fn send_with_timeout_returns_network_errors(property: &mut PropertyRunner<Sc
     let rates =
         [(0.5, 0.0), (0.0, 0.5)].map(|(loss, cut)| vec![network(loss, cut, 0, 0), traffic_with_timeout(DRAWS / 2)]);
     property
-        .every(scripts.into(), meets_deadlines)
-        .and_then(|| property.every(rates.into(), follows_rates))
+        .every(scripts, meets_deadlines)
+        .and_then(|| property.every(rates, follows_rates))
 }

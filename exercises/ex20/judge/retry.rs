@@ -3,7 +3,7 @@
 use crate::judge::{TICKS, check_frequency, network};
 use ex20_protocol::{Attempt, Response, RetryLog, Script, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::ops::RangeInclusive;
 
@@ -155,7 +155,7 @@ fn check_failing(
         .cases(12)
         .forall(vec(failing_retry(), 1..4), |case| check_each_retry(case, check))
         .and_then(|| property.every(fixed, |case| check_each_retry(case, check)));
-    require_progress(property, verdict)
+    property.require_progress(verdict, retries_once())
 }
 
 fn failure() -> impl Strategy<Value = Attempt> {
@@ -189,21 +189,19 @@ fn succeeding_retry() -> impl Strategy<Value = Step> {
     })
 }
 
-/// Fails a vacuous pass: the operation must be retried at least once.
-fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    verdict.and_then(|| {
-        property.fixed_case(&[retry(3, 10, failures(1, 0))], |case| {
-            check_each_retry(case, |plan, log| match log.calls.len() {
-                0 | 1 => check_calls(plan, log).map_err(|violation| violation.rule("A failed operation is retried.")),
-                _ => Ok(()),
-            })
+/// Returns the requirement that the operation is retried at least once.
+fn retries_once() -> Progress<'static, Script> {
+    Progress::checked_by(&[retry(3, 10, failures(1, 0))], |case| {
+        check_each_retry(case, |plan, log| match log.calls.len() {
+            0 | 1 => check_calls(plan, log).map_err(|violation| violation.rule("A failed operation is retried.")),
+            _ => Ok(()),
         })
     })
 }
 
 /// R9: `PartialFailureHandler::new` sets `retry_count` to 3 and `backoff_base_ms` to 100.
 pub fn new_handler_has_default_retry_settings(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![new_handler()], matches_reference)
+    property.every([vec![new_handler()]], matches_reference)
 }
 
 /// R9: the first success is returned at once, and nothing is called after it.
@@ -234,9 +232,7 @@ pub fn retry_returns_the_first_success(property: &mut PropertyRunner<Script>) ->
     let counts = [3, 256, 65_537, 1 << 31, u32::MAX]
         .map(|count| vec![retry(2, 10, failures(1, 0)), retry(count, 10, attempts.clone())]);
     let verdict = property.cases(16).forall(vec(succeeding_retry(), 1..4), predicate);
-    counts.iter().fold(verdict, |verdict, script| {
-        verdict.and_then(|| property.fixed_case(script, predicate))
-    })
+    verdict.and_then(|| property.every(shrink::never(counts), predicate))
 }
 
 /// Checks that `with_retry` returned the result of the last call.
@@ -287,7 +283,7 @@ pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunne
         .cases(32)
         .forall(scripts, |case| check_each_retry(case, check_termination))
         .and_then(|| property.every(fixed, |case| check_each_retry(case, check_termination)));
-    require_progress(property, verdict)
+    property.require_progress(verdict, retries_once())
 }
 
 /// Checks that a retry ends with its first success, or after about `retry_count` failures.
@@ -334,7 +330,7 @@ pub fn backoff_is_capped_at_one_minute(property: &mut PropertyRunner<Script>) ->
     let scripts = edges
         .chain(long)
         .map(|(count, base)| vec![retry(count, base, failures(1, 0))]);
-    property.every(scripts.collect(), |case| {
+    property.every(scripts, |case| {
         check_each_retry(case, |plan, log| {
             check_waits(plan, log, |base| base..=base * 3 / 2 + TICKS)?;
             // `retry_makes_retry_count_attempts` reports surplus calls.
@@ -349,14 +345,14 @@ pub fn backoff_is_capped_at_one_minute(property: &mut PropertyRunner<Script>) ->
 /// R9: with a `retry_count` of 0, the operation is called once and its result is returned at once.
 pub fn retry_count_of_zero_makes_one_attempt(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [Ok(7), Err(1)].map(|answer| vec![retry(0, 100, vec![Attempt { takes: 5, answer }])]);
-    let verdict = property.every(scripts.into(), |case| {
+    let verdict = property.every(scripts, |case| {
         check_each_retry(case, |plan, log| {
             check_calls(plan, log)?;
             check_result(plan, log)?;
             check_no_final_wait(plan, log)
         })
     });
-    require_progress(property, verdict)
+    property.require_progress(verdict, retries_once())
 }
 
 /// R6, R9: `with_retry` can run in `tokio::spawn` and returns the result of the last call.
@@ -368,18 +364,21 @@ pub fn a_retry_can_run_in_a_task(property: &mut PropertyRunner<Script>) -> Verdi
     let verdict = property
         .cases(16)
         .forall(script, |case| check_each_retry(case, check_result));
-    require_progress(property, verdict)
+    property.require_progress(verdict, retries_once())
 }
 
 /// R6, R9, R13: a retried message fails only if every attempt is lost.
 pub fn retried_message_fails_only_if_all_attempts_are_lost(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![network(0.65, 0.0, 0, 0), retry_messages(3000, 2)], |case| {
-        network::check_each_step(case, |at, network, step, seen| {
-            let (Step::retry_messages { times, count }, Response::retry_messages(tally)) = (step, seen) else {
-                return Ok(());
-            };
-            let rate = 1.0 - network.loss.powf(f64::from(*count));
-            check_frequency(at, "messages arrive", tally.arrived, u32::from(*times), rate)
-        })
-    })
+    property.every(
+        shrink::by_steps([vec![network(0.65, 0.0, 0, 0), retry_messages(3000, 2)]]),
+        |case| {
+            network::check_each_step(case, |at, network, step, seen| {
+                let (Step::retry_messages { times, count }, Response::retry_messages(tally)) = (step, seen) else {
+                    return Ok(());
+                };
+                let rate = 1.0 - network.loss.powf(f64::from(*count));
+                check_frequency(at, "messages arrive", tally.arrived, u32::from(*times), rate)
+            })
+        },
+    )
 }

@@ -3,7 +3,7 @@
 use crate::judge::network::{DRAWS, Network};
 use crate::judge::vocabulary::any_failure;
 use ex20_protocol::{Delivery, Failure, Node, Response, Script, State, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 const STATES: [State; 4] = [State::Healthy, State::Degraded, State::Failed, State::Partitioned];
@@ -207,11 +207,12 @@ pub fn stopped_nodes_neither_send_nor_receive(property: &mut PropertyRunner<Scri
     let verdict = property
         .cases(64)
         .forall(scripts.prop_map(with_latency), is_safe)
-        .and_then(|| property.every(fixed.into_iter().map(with_latency).collect(), is_safe));
+        .and_then(|| property.every(fixed.into_iter().map(with_latency), is_safe));
     let healthy = with_latency(vec![running(), message(0, 1, 7)]);
-    property.require_progress(verdict, &healthy, "the message does not arrive", |seen| {
+    let progress = Progress::new(&healthy, "the message does not arrive", |seen| {
         *seen == Response::message(Delivery::Arrived(7))
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R12: a message from or to a failed node, or one that does not exist, is `ConnectionRefused`.
@@ -250,7 +251,7 @@ pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) ->
             message(0, 257, 7),
         ],
     ];
-    verdict.and_then(|| property.every(related.chain(others).collect(), follows_states_and_network))
+    verdict.and_then(|| property.every(related.chain(others), follows_states_and_network))
 }
 
 /// R12: a message from or to a partitioned node fails with `Partitioned`.
@@ -291,7 +292,7 @@ pub fn delivery_depends_only_on_sender_and_receiver(property: &mut PropertyRunne
             ]
         })
     });
-    verdict.and_then(|| property.every(pairs.collect(), follows_states_and_network))
+    verdict.and_then(|| property.every(pairs, follows_states_and_network))
 }
 
 /// R12: messages between running nodes have the losses, partitions and latency of `network`.

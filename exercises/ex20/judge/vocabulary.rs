@@ -38,17 +38,17 @@ fn texts_differ(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R2: each of the eight fallacies is described by a different sentence.
 pub fn fallacies_have_distinct_descriptions(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![fallacies()], texts_differ)
+    property.every([vec![fallacies()]], texts_differ)
 }
 
 /// R1: each of the five reasons to distribute has a different description.
 pub fn distribution_reasons_have_distinct_descriptions(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![reasons()], texts_differ)
+    property.every([vec![reasons()]], texts_differ)
 }
 
 /// R1: `DistributedChallenge` has seven variants, and cloning preserves the variant.
 pub fn distributed_challenge_has_seven_variants(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![challenges()], matches_reference)
+    property.every([vec![challenges()]], matches_reference)
 }
 
 pub fn any_failure() -> impl Strategy<Value = Failure> {
@@ -68,5 +68,5 @@ pub fn failure_mode_clone_keeps_its_fields(property: &mut PropertyRunner<Script>
 
 /// R1, R3: a `NodeState` equals only itself, and `NetworkError` has four distinct variants.
 pub fn node_states_and_network_errors_are_distinct(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![states(), errors()], matches_reference)
+    property.every([vec![states(), errors()]], matches_reference)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex21_protocol::{Mode, Response, Script, Step, WriteResult, name};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::scripts::*;
@@ -34,8 +34,8 @@ pub fn nodes_lists_current_members_and_lags(property: &mut PropertyRunner<Script
     let beginning = vec![single_leader(Mode::Asynchronous, vec![25, 0, 75])];
     property
         .cases(32)
-        .generated(after(beginning, steps, 8), matches_reference)
-        .and_then(|| property.fixed(fixed.collect(), matches_reference))
+        .forall(numbered(after(beginning, steps, 8)), matches_reference)
+        .and_then(|| property.every(numbered_list(fixed.collect()), matches_reference))
 }
 
 /// Checks that the elected node exists, is the only leader, and accepts writes until it is removed.
@@ -128,8 +128,11 @@ pub fn write_and_read_fail_without_a_leader(property: &mut PropertyRunner<Script
     let ending = [remove_node(0), remove_node(1), put(0), get(0), elect(), put(0)];
     property
         .cases(64)
-        .generated_then(after(beginning, steps, 10), &ending, has_one_leader)
-        .and_then(|| property.fixed(fixed.collect(), has_one_leader))
+        .forall(
+            with_suffix(numbered(after(beginning, steps, 10)), &ending),
+            has_one_leader,
+        )
+        .and_then(|| property.every(numbered_list(fixed.collect()), has_one_leader))
 }
 
 /// R2, R22: after an election, only the elected node has `is_leader`.
@@ -172,6 +175,9 @@ fn check_elections(property: &mut PropertyRunner<Script>, predicate: Property) -
     let beginning = vec![empty_cluster(Mode::Asynchronous)];
     property
         .cases(64)
-        .generated_then(after(beginning, steps, 16), &[elect(), leaders()], predicate)
-        .and_then(|| property.fixed(fixed.collect(), predicate))
+        .forall(
+            with_suffix(numbered(after(beginning, steps, 16)), &[elect(), leaders()]),
+            predicate,
+        )
+        .and_then(|| property.every(numbered_list(fixed.collect()), predicate))
 }

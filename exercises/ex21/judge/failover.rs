@@ -1,7 +1,7 @@
 //! Failover and new followers.
 
 use ex21_protocol::{Mode, Script, Step};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::LONG;
@@ -57,8 +57,11 @@ pub fn an_election_keeps_confirmed_writes(property: &mut PropertyRunner<Script>)
     });
     property
         .cases(64)
-        .generated_then(script, &[elect(), get(0), get(1)], keeps_confirmed_writes)
-        .and_then(|| property.fixed(fixed, keeps_confirmed_writes))
+        .forall(
+            with_suffix(numbered(script), &[elect(), get(0), get(1)]),
+            keeps_confirmed_writes,
+        )
+        .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_failover(property))
 }
 
@@ -78,8 +81,11 @@ pub fn new_leader_keeps_data_and_accepts_writes(property: &mut PropertyRunner<Sc
     });
     property
         .cases(64)
-        .generated_then(script, &[wait(LONG), copies(0), copies(1)], keeps_confirmed_writes)
-        .and_then(|| property.fixed(failovers(), keeps_confirmed_writes))
+        .forall(
+            with_suffix(numbered(script), &[wait(LONG), copies(0), copies(1)]),
+            keeps_confirmed_writes,
+        )
+        .and_then(|| property.every(numbered_list(failovers()), keeps_confirmed_writes))
         .and_then(|| require_failover(property))
 }
 
@@ -120,8 +126,11 @@ pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> 
     });
     property
         .cases(48)
-        .generated_then(script, &[wait(LONG), copies(0), copies(1)], keeps_confirmed_writes)
-        .and_then(|| property.fixed(fixed, keeps_confirmed_writes))
+        .forall(
+            with_suffix(numbered(script), &[wait(LONG), copies(0), copies(1)]),
+            keeps_confirmed_writes,
+        )
+        .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
 }
 

@@ -1,7 +1,7 @@
 //! Sloppy quorums and hinted handoff.
 
 use ex21_protocol::{Response, Script, Step};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::quorums::{matches_if_sloppy, quorums, some_of, with_outages};
@@ -28,7 +28,7 @@ pub fn sloppy_write_needs_only_one_available_node(property: &mut PropertyRunner<
     let steps = prop_oneof![Just(store(0)), some_of(3, 1, 3).prop_map(set_unavailable)];
     property
         .cases(48)
-        .generated(after(vec![ring(3, 2, 2, 3)], steps, 8), matches_reference)
+        .forall(numbered(after(vec![ring(3, 2, 2, 3)], steps, 8)), matches_reference)
 }
 
 /// R17: every available node stores a sloppy write.
@@ -37,8 +37,8 @@ pub fn sloppy_write_reaches_every_available_node(property: &mut PropertyRunner<S
     let steps = prop_oneof![writing(), (0..2_u16).prop_map(held)];
     property
         .cases(48)
-        .generated(below_quorum(steps.boxed()), matches_if_sloppy)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .forall(numbered(below_quorum(steps.boxed())), matches_if_sloppy)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// R18: a sloppy write leaves a hint for each unavailable node, which is kept until holder and
@@ -66,8 +66,8 @@ pub fn hints_are_kept_for_unavailable_nodes(property: &mut PropertyRunner<Script
         .prop_map(|(script, back)| [script, back.into_iter().map(recover).collect()].concat());
     property
         .cases(64)
-        .generated_then(script, &[hints()], matches_if_sloppy)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .forall(with_suffix(numbered(script), &[hints()]), matches_if_sloppy)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// R18: a hint is delivered as soon as its holder and target are both available.
@@ -75,8 +75,11 @@ pub fn hints_are_delivered_on_recovery(property: &mut PropertyRunner<Script>) ->
     let ending = [set_unavailable(Vec::new()), held(0), held(1)];
     property
         .cases(64)
-        .generated_then(below_quorum(writing()), &ending, matches_if_sloppy)
-        .and_then(|| property.fixed(handoffs(), matches_reference))
+        .forall(
+            with_suffix(numbered(below_quorum(writing())), &ending),
+            matches_if_sloppy,
+        )
+        .and_then(|| property.every(numbered_list(handoffs()), matches_reference))
 }
 
 /// R3, R18: a late hint does not overwrite a newer value, and once all nodes are back they have the
@@ -104,8 +107,11 @@ pub fn stale_hint_does_not_overwrite_a_newer_value(property: &mut PropertyRunner
     let ending = [set_unavailable(Vec::new()), load(0), held(0)];
     property
         .cases(80)
-        .generated_then(with_outages((3, 2, 2), 3, Just(store(0))), &ending, matches_reference)
-        .and_then(|| property.fixed(fixed, copies_match))
+        .forall(
+            with_suffix(numbered(with_outages((3, 2, 2), 3, Just(store(0)))), &ending),
+            matches_reference,
+        )
+        .and_then(|| property.every(numbered_list(fixed), copies_match))
 }
 
 /// Returns handoffs with one possible holder: in either order of recovery, repeated, and large.

@@ -1,7 +1,7 @@
 //! Long histories that mix writes, reads, faults and changes of membership.
 
 use ex21_protocol::{Mode, Script, Slot, Step};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::failover::failovers;
@@ -68,9 +68,9 @@ pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) 
     });
     property
         .cases(96)
-        .generated_then(with_failovers(), &ending, keeps_confirmed_writes)
-        .and_then(|| property.fixed(in_flight.into(), keeps_confirmed_writes))
-        .and_then(|| property.fixed(without_leader.into(), keeps_confirmed_writes))
+        .forall(with_suffix(numbered(with_failovers()), &ending), keeps_confirmed_writes)
+        .and_then(|| property.every(numbered_list(in_flight.into()), keeps_confirmed_writes))
+        .and_then(|| property.every(numbered_list(without_leader.into()), keeps_confirmed_writes))
         .and_then(|| require_failover(property))
 }
 
@@ -85,8 +85,8 @@ pub fn writes_succeed_with_a_leader_and_enough_followers(property: &mut Property
     // A submission may elect any node, for example by hash order, and fail only for some choices.
     property
         .cases(128)
-        .generated(with_failovers(), answers_exactly)
-        .and_then(|| property.fixed(fixed, answers_exactly))
+        .forall(numbered(with_failovers()), answers_exactly)
+        .and_then(|| property.every(numbered_list(fixed), answers_exactly))
 }
 
 /// Generates writes, reads and repairs between outages of any size. The last node may join late.
@@ -131,7 +131,10 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
     }
     property
         .cases(96)
-        .generated_then(with_any_outages(), &ending, keeps_accepted_writes)
-        .and_then(|| property.fixed(fixed, keeps_accepted_writes))
+        .forall(
+            with_suffix(numbered(with_any_outages()), &ending),
+            keeps_accepted_writes,
+        )
+        .and_then(|| property.every(numbered_list(fixed), keeps_accepted_writes))
         .and_then(|| require_reads(property))
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
 use ex21_protocol::{Response, Script, Slot, Step, WriteResult, name};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{Progress, PropertyRunner, Verdict, Violation};
 
 use crate::judge::Case;
 use crate::judge::scripts::*;
@@ -37,9 +37,10 @@ pub fn keeps_accepted_writes(case: &Case<'_>) -> Result<(), Violation> {
 /// Helper: checks that a healthy cluster stores a value and returns it.
 pub fn require_reads(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [ring(3, 2, 2, 3), with(store(0), "v1"), load(0)];
-    property.require_progress(Verdict::Passed, &script, "the value cannot be read", |response| {
+    let progress = Progress::new(&script, "the value cannot be read", |response| {
         matches!(response, Response::load(Some(_)))
-    })
+    });
+    property.require_progress(Verdict::Passed, progress)
 }
 
 #[derive(Default)]

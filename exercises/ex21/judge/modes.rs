@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex21_protocol::{Mode, Response, Script, Step, WriteResult, name};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
@@ -63,8 +63,8 @@ pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script
     let script = on_cluster(Just(Mode::Synchronous), some_lags(0..4), steps, 10);
     property
         .cases(64)
-        .generated(script, keeps_confirmed_writes)
-        .and_then(|| property.fixed(fixed, keeps_confirmed_writes))
+        .forall(numbered(script), keeps_confirmed_writes)
+        .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
 }
 
@@ -79,8 +79,8 @@ pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) ->
     let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), Just(put_timed(0)), 4);
     property
         .cases(16)
-        .generated(script, waits_only_for_required_acks)
-        .and_then(|| property.fixed(fixed, waits_only_for_required_acks))
+        .forall(numbered(script), waits_only_for_required_acks)
+        .and_then(|| property.every(numbered_list(fixed), waits_only_for_required_acks))
 }
 
 /// R6, R22: a semi-synchronous write returns when `min_acks` followers have it, not when all have.
@@ -98,8 +98,8 @@ pub fn semi_synchronous_write_waits_only_for_min_acks(property: &mut PropertyRun
     let script = on_cluster(mode, lags, Just(put_timed(0)), 3);
     property
         .cases(32)
-        .generated(script, waits_only_for_required_acks)
-        .and_then(|| property.fixed(fixed.into(), waits_only_for_required_acks))
+        .forall(numbered(script), waits_only_for_required_acks)
+        .and_then(|| property.every(numbered_list(fixed.into()), waits_only_for_required_acks))
 }
 
 /// Checks that a write returns before the lag of the first follower that it does not need.
@@ -153,8 +153,8 @@ pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut Property
     });
     property
         .cases(48)
-        .generated(script, keeps_confirmed_writes)
-        .and_then(|| property.fixed([fixed, shrinking].concat(), keeps_confirmed_writes))
+        .forall(numbered(script), keeps_confirmed_writes)
+        .and_then(|| property.every(numbered_list([fixed, shrinking].concat()), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
 }
 
@@ -180,8 +180,11 @@ pub fn write_fails_with_fewer_than_min_acks_followers(property: &mut PropertyRun
     let mode = (1..4_u16).prop_map(Mode::SemiSynchronous);
     property
         .cases(64)
-        .generated(on_cluster(mode, some_lags(0..4), steps, 10), matches_reference)
-        .and_then(|| property.fixed(fixed.into(), matches_reference))
+        .forall(
+            numbered(on_cluster(mode, some_lags(0..4), steps, 10)),
+            matches_reference,
+        )
+        .and_then(|| property.every(numbered_list(fixed.into()), matches_reference))
 }
 
 /// R7: a follower has no write before its lag is over.
@@ -214,8 +217,8 @@ pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunn
     let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), steps, 14);
     property
         .cases(64)
-        .generated(script, respects_lags)
-        .and_then(|| property.fixed(fixed, respects_lags))
+        .forall(numbered(script), respects_lags)
+        .and_then(|| property.every(numbered_list(fixed), respects_lags))
 }
 
 fn respects_lags(case: &Case<'_>) -> Result<(), Violation> {
@@ -297,8 +300,8 @@ pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = on_cluster(any_mode(), some_lags(2..4), steps, 8);
     property
         .cases(64)
-        .generated_then(script, &ending, keeps_confirmed_writes)
-        .and_then(|| property.fixed(fixed, keeps_confirmed_writes))
+        .forall(with_suffix(numbered(script), &ending), keeps_confirmed_writes)
+        .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
 }
 
@@ -329,6 +332,6 @@ pub fn lag_changes_apply_to_later_writes(property: &mut PropertyRunner<Script>) 
         .concat()
     });
     property
-        .fixed(early.into(), respects_lags)
-        .and_then(|| property.fixed(late.into(), matches_reference))
+        .every(numbered_list(early.into()), respects_lags)
+        .and_then(|| property.every(numbered_list(late.into()), matches_reference))
 }

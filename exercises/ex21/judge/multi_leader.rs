@@ -1,7 +1,7 @@
 //! Multi-leader writes and replication.
 
 use ex21_protocol::{Resolver, Response, Script, Step, WriteResult};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
@@ -55,12 +55,12 @@ fn require_replication(property: &mut PropertyRunner<Script>) -> Verdict {
         replicate(),
         views(0),
     ];
-    property.require_progress(
-        Verdict::Passed,
+    let progress = Progress::new(
         &script,
         "the write is not on both leaders",
         |response| matches!(response, Response::views(views) if views.len() == 2),
-    )
+    );
+    property.require_progress(Verdict::Passed, progress)
 }
 
 /// R10: the leaders are those that were added, each in its region.
@@ -69,7 +69,7 @@ pub fn leaders_are_listed_with_their_regions(property: &mut PropertyRunner<Scrip
     let beginning = vec![regions(Resolver::LastWrite, 1)];
     property
         .cases(16)
-        .generated(after(beginning, steps, 6), matches_reference)
+        .forall(numbered(after(beginning, steps, 6)), matches_reference)
 }
 
 /// R10: until `replicate`, only the named leader has a write, and an unknown leader gives
@@ -102,8 +102,8 @@ pub fn write_stays_on_its_leader_until_replicate(property: &mut PropertyRunner<S
     let beginning = vec![regions(Resolver::LastWrite, 3)];
     property
         .cases(64)
-        .generated(after(beginning, steps, 12), matches_reference)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .forall(numbered(after(beginning, steps, 12)), matches_reference)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// R11, R12: after `replicate`, all leaders, including new ones, hold the last write of every key.
@@ -141,12 +141,11 @@ pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) ->
     let beginning = vec![regions(Resolver::LastWrite, 3)];
     property
         .cases(64)
-        .generated_then(
-            after(beginning, steps, 12),
-            &replicate_and_read(),
+        .forall(
+            with_suffix(numbered(after(beginning, steps, 12)), &replicate_and_read()),
             replicates_like_reference,
         )
-        .and_then(|| property.fixed(fixed, replicates_like_reference))
+        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
         .and_then(|| require_replication(property))
 }
 
@@ -162,12 +161,11 @@ pub fn conflicting_writes_are_merged(property: &mut PropertyRunner<Script>) -> V
     let beginning = vec![regions(Resolver::Union, 3)];
     property
         .cases(64)
-        .generated_then(
-            after(beginning, writing(3), 8),
-            &replicate_and_read(),
+        .forall(
+            with_suffix(numbered(after(beginning, writing(3), 8)), &replicate_and_read()),
             replicates_like_reference,
         )
-        .and_then(|| property.fixed(fixed, replicates_like_reference))
+        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
         .and_then(|| require_replication(property))
 }
 
@@ -190,9 +188,17 @@ pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Scr
     });
     property
         .cases(48)
-        .generated_then(script, &replicate_and_read(), replicates_like_reference)
-        .and_then(|| property.generated_then(rounds, &replicate_and_read(), replicates_like_reference))
-        .and_then(|| property.fixed(fixed, replicates_like_reference))
+        .forall(
+            with_suffix(numbered(script), &replicate_and_read()),
+            replicates_like_reference,
+        )
+        .and_then(|| {
+            property.forall(
+                with_suffix(numbered(rounds), &replicate_and_read()),
+                replicates_like_reference,
+            )
+        })
+        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
         .and_then(|| require_replication(property))
 }
 

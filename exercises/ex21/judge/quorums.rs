@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex21_protocol::{Script, Step};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::scripts::*;
@@ -85,8 +85,8 @@ pub fn new_rejects_exactly_the_invalid_quorum_sizes(property: &mut PropertyRunne
     let numbers = || 0..=5_u16;
     let scripts = (0..=5).flat_map(|n| numbers().map(move |r| numbers().map(|w| possible(n, r, w)).collect()));
     property
-        .every(scripts.collect(), matches_reference)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .every(scripts, matches_reference)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// R15: a write reaches all available nodes, not only `W` of them.
@@ -104,8 +104,8 @@ pub fn quorum_write_reaches_every_available_node(property: &mut PropertyRunner<S
     });
     property
         .cases(64)
-        .generated(script, matches_reference)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .forall(numbered(script), matches_reference)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// R15: `nodes` shows the availability last set for each node.
@@ -128,8 +128,8 @@ pub fn nodes_lists_the_availability_of_each_node(property: &mut PropertyRunner<S
     let steps = prop_oneof![some_of(3, 0, 3).prop_map(set_unavailable), Just(present())];
     property
         .cases(16)
-        .generated(after(vec![ring(3, 2, 2, 3)], steps, 6), matches_reference)
-        .and_then(|| property.fixed(fixed.collect(), matches_reference))
+        .forall(numbered(after(vec![ring(3, 2, 2, 3)], steps, 6)), matches_reference)
+        .and_then(|| property.every(numbered_list(fixed.collect()), matches_reference))
 }
 
 /// R15: each write of a key has a greater version than all earlier ones, even those on unavailable
@@ -152,8 +152,8 @@ pub fn leaderless_write_increases_the_version(property: &mut PropertyRunner<Scri
     let script = with_outages((3, 2, 2), 2, steps);
     property
         .cases(64)
-        .generated_then(script, &[held_version(0)], versions_increase)
-        .and_then(|| property.fixed(fixed, versions_increase))
+        .forall(with_suffix(numbered(script), &[held_version(0)]), versions_increase)
+        .and_then(|| property.every(numbered_list(fixed), versions_increase))
 }
 
 /// Returns reads of unusual values, and reads that share only one node with the write.
@@ -179,8 +179,8 @@ pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<S
     });
     property
         .cases(80)
-        .generated(script, matches_if_strict)
-        .and_then(|| property.fixed(quorum_reads(), matches_reference))
+        .forall(numbered(script), matches_if_strict)
+        .and_then(|| property.every(numbered_list(quorum_reads()), matches_reference))
 }
 
 /// R16: `read` returns a value only if at least `R` nodes are available.
@@ -200,8 +200,8 @@ pub fn read_fails_with_fewer_than_r_nodes(property: &mut PropertyRunner<Script>)
     });
     property
         .cases(48)
-        .generated(script, matches_if_strict)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .forall(numbered(script), matches_if_strict)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// R14: `new` panics if `r + w <= n`, because a read could then miss a write.
@@ -211,8 +211,5 @@ pub fn disjoint_quorums_are_refused(property: &mut PropertyRunner<Script>) -> Ve
             .flat_map(|r| (0..=n - r).map(move |w| possible(n, r, w)))
             .collect()
     });
-    property.every(
-        small.chain([vec![possible(300, 150, 150)]]).collect(),
-        matches_reference,
-    )
+    property.every(small.chain([vec![possible(300, 150, 150)]]), matches_reference)
 }

@@ -1,7 +1,7 @@
 //! Read repair and anti-entropy.
 
 use ex21_protocol::{Response, Script, Step, name};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::leaderless_model::{keeps_accepted_writes, require_reads};
@@ -20,8 +20,8 @@ pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) ->
     let ending = [set_unavailable(Vec::new()), load(0), held(0), load(1), held(1)];
     property
         .cases(64)
-        .generated_then(script, &ending, matches_if_strict)
-        .and_then(|| property.fixed(fixed.concat(), read_is_repaired))
+        .forall(with_suffix(numbered(script), &ending), matches_if_strict)
+        .and_then(|| property.every(numbered_list(fixed.concat()), read_is_repaired))
 }
 
 /// R19: a read gives the value to nodes that never had the key, too.
@@ -41,8 +41,8 @@ pub fn read_repair_updates_nodes_without_the_key(property: &mut PropertyRunner<S
     let ending = [load(0), held(0), load(1), held(1)];
     property
         .cases(16)
-        .generated_then(script, &ending, matches_reference)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .forall(with_suffix(numbered(script), &ending), matches_reference)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// R20: after `anti_entropy`, every available node has the latest value that any of them held for
@@ -95,8 +95,8 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
     ];
     property
         .cases(64)
-        .generated_then(script, &ending, keeps_accepted_writes)
-        .and_then(|| property.fixed(fixed, keeps_accepted_writes))
+        .forall(with_suffix(numbered(script), &ending), keeps_accepted_writes)
+        .and_then(|| property.every(numbered_list(fixed), keeps_accepted_writes))
         .and_then(|| require_reads(property))
 }
 
@@ -130,8 +130,8 @@ pub fn unavailable_nodes_are_not_written_or_repaired(property: &mut PropertyRunn
     let beginning = vec![ring(3, 2, 2, 3), leave(2)];
     property
         .cases(32)
-        .generated(after(beginning, steps, 10), matches_reference)
-        .and_then(|| property.fixed(fixed, matches_reference))
+        .forall(numbered(after(beginning, steps, 10)), matches_reference)
+        .and_then(|| property.every(numbered_list(fixed), matches_reference))
 }
 
 /// Returns scripts in which one available node is stale and its hint is on an unavailable node,

@@ -1,9 +1,9 @@
-//! Step constructors, and runners that give each write of a script its own value.
+//! Step constructors, and functions that give each write of a script its own value.
 
 pub use ex21_protocol::RELATED;
 pub use ex21_protocol::steps::*;
-use ex21_protocol::{Script, Slot, Step, steps};
-use judge::{PropertyRunner, Verdict, Violation};
+use ex21_protocol::{Slot, Step, steps};
+use judge::{Listed, Violation, shrink};
 use proptest::prelude::*;
 
 use crate::judge::Case;
@@ -79,38 +79,13 @@ pub fn related_pairs() -> impl Iterator<Item = (Slot, Slot)> {
 /// A property of a script and its responses.
 pub type Property = fn(&Case<'_>) -> Result<(), Violation>;
 
-/// Runs scripts after numbering their values.
-pub trait RunScripts {
-    /// Like [`PropertyRunner::forall`].
-    fn generated(&mut self, scripts: impl Strategy<Value = Vec<Step>>, property: Property) -> Verdict {
-        self.generated_then(scripts, &[], property)
-    }
-
-    /// Like [`PropertyRunner::forall_then`].
-    fn generated_then(
-        &mut self,
-        scripts: impl Strategy<Value = Vec<Step>>,
-        suffix: &[Step],
-        property: Property,
-    ) -> Verdict;
-
-    /// Runs scripts without shrinking, which could remove a wait that they depend on.
-    fn fixed(&mut self, scripts: Vec<Vec<Step>>, property: Property) -> Verdict;
+/// Numbers the values of each generated script.
+pub fn numbered(scripts: impl Strategy<Value = Vec<Step>>) -> impl Strategy<Value = Vec<Step>> {
+    scripts.prop_map(number_values)
 }
 
-impl RunScripts for PropertyRunner<'_, Script> {
-    fn generated_then(
-        &mut self,
-        scripts: impl Strategy<Value = Vec<Step>>,
-        suffix: &[Step],
-        property: Property,
-    ) -> Verdict {
-        self.forall_then(scripts.prop_map(number_values), suffix, property)
-    }
-
-    fn fixed(&mut self, scripts: Vec<Vec<Step>>, property: Property) -> Verdict {
-        scripts.into_iter().fold(Verdict::Passed, |verdict, script| {
-            verdict.and_then(|| self.fixed_case(&number_values(script), property))
-        })
-    }
+/// Numbers the values of each listed script. The scripts are not shrunk, because that could remove
+/// a wait that they depend on.
+pub fn numbered_list(scripts: Vec<Vec<Step>>) -> Listed<Step> {
+    shrink::never(scripts.into_iter().map(number_values))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex21_protocol::{Mode, Response, Script, Slot, Step, WriteResult, name};
-use judge::{PropertyRunner, Verdict, Violation, ensure};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
 
 use crate::judge::scripts::*;
 use crate::judge::writes::{Write, Writes};
@@ -48,12 +48,12 @@ fn require_last_write(property: &mut PropertyRunner<Script>, steps: &[Step]) -> 
             &[with(put(0), "v2"), get(0)],
         ]
         .concat();
-        property.require_progress(
-            verdict,
+        let progress = Progress::new(
             &script,
             "the last write cannot be read",
             |response| matches!(response, Response::get(Some(value)) if value == "v2"),
-        )
+        );
+        property.require_progress(verdict, progress)
     })
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex21_protocol::{Mode, Response, Script, Step, WriteResult};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::modes::{any_mode, some_lags};
@@ -49,8 +49,8 @@ pub fn leader_write_increases_the_version(property: &mut PropertyRunner<Script>)
     let beginning = vec![single_leader(Mode::Synchronous, vec![25])];
     property
         .cases(48)
-        .generated(after(beginning, steps, 12), versions_increase)
-        .and_then(|| property.fixed(fixed, versions_increase))
+        .forall(numbered(after(beginning, steps, 12)), versions_increase)
+        .and_then(|| property.every(numbered_list(fixed), versions_increase))
 }
 
 /// R3: a delayed write does not replace a newer one.
@@ -71,12 +71,11 @@ pub fn delayed_write_does_not_overwrite_a_newer_value(property: &mut PropertyRun
     let beginning = vec![single_leader(Mode::Asynchronous, vec![525, 25]), put(0)];
     property
         .cases(64)
-        .generated_then(
-            after(beginning, steps, 10),
-            &[wait(LONG), copies(0)],
+        .forall(
+            with_suffix(numbered(after(beginning, steps, 10)), &[wait(LONG), copies(0)]),
             keeps_confirmed_writes,
         )
-        .and_then(|| property.fixed(fixed.into(), keeps_confirmed_writes))
+        .and_then(|| property.every(numbered_list(fixed.into()), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
 }
 
@@ -92,7 +91,7 @@ pub fn read_from_leader_returns_the_last_write(property: &mut PropertyRunner<Scr
     });
     property
         .cases(64)
-        .generated(script, keeps_confirmed_writes)
-        .and_then(|| property.fixed(fixed, keeps_confirmed_writes))
+        .forall(numbered(script), keeps_confirmed_writes)
+        .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
 }

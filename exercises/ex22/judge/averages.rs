@@ -2,7 +2,7 @@
 
 use crate::judge::fixed;
 use ex22_protocol::{AverageCall, Node, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -232,14 +232,14 @@ pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> V
     let starts = [(8.0, 0.0, 0.0), (-8.0, 5.0, 1.0), (6.0, 2.0, 3.0)];
     let verdict = property
         .cases(48)
-        .forall_then(among_three(step), &all_shares(), check_totals);
+        .forall(with_suffix(among_three(step), &all_shares()), check_totals);
     starts.into_iter().fold(verdict, |verdict, (own, other, weight)| {
         let script = [
             vec![value(0, own), weighted(1, other, weight)],
             vec![exchange(0, 1); 30],
             vec![shares(0), shares(1)],
         ];
-        verdict.and_then(|| property.fixed_case(&script.concat(), check_closeness))
+        verdict.and_then(|| property.every(shrink::never([script.concat()]), check_closeness))
     })
 }
 
@@ -269,9 +269,8 @@ pub fn set_local_value_adjusts_the_sum_of_estimates(property: &mut PropertyRunne
     ];
     property
         .cases(32)
-        .forall_then(
-            among_three(prop_oneof![exchange_of(3), changing]),
-            &all_shares(),
+        .forall(
+            with_suffix(among_three(prop_oneof![exchange_of(3), changing]), &all_shares()),
             check_totals,
         )
         .and_then(|| property.races(races, check_totals))
@@ -289,7 +288,7 @@ pub fn concurrent_exchanges_conserve_the_totals(property: &mut PropertyRunner<Sc
     let cycle = |pause| on_three_nodes(&[together(vec![(0, 1, pause), (1, 2, pause), (2, 0, pause)])]);
     let verdict = property
         .races(racing_exchanges(), check_totals)
-        .and_then(|| property.every((0..9).map(cycle).collect(), check_totals));
+        .and_then(|| property.every((0..9).map(cycle), check_totals));
     require_movement(property, verdict)
 }
 
@@ -303,5 +302,6 @@ pub fn exchanges_are_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
 fn require_movement(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let script = [value(0, 8.0), value(1, 0.0), exchange(0, 1), shares(1)];
     let has_moved = |response: &Response| matches!(response, Response::shares(shares) if shares.0 != 0.0);
-    property.require_progress(verdict, &script, "an exchange changes nothing", has_moved)
+    let progress = Progress::new(&script, "an exchange changes nothing", has_moved);
+    property.require_progress(verdict, progress)
 }

@@ -2,11 +2,11 @@
 
 use crate::judge::any_state;
 use crate::judge::fixed::MODES;
-use crate::judge::progress::{About, require_activity};
+use crate::judge::progress::About;
 use ex22_protocol::{
     INTERVAL, Mode, Node, Response, SETTLING_ROUNDS, Script, State, Step, Update, detection_rounds, rounds, steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
 /// Returns the size of the script's cluster, if R10 applies to it.
@@ -63,7 +63,10 @@ pub fn heartbeat_reaches_all_nodes_in_logarithmic_rounds(property: &mut Property
 
 /// R10: with `PushPull` and a fan-out of 1, a heartbeat reaches all within 4 log2 n + 4 rounds.
 pub fn push_pull_with_fanout_one_reaches_all_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![cluster(40, Mode::PushPull, 1), spread(17)], ends_within_bound)
+    property.every(
+        shrink::by_steps([vec![cluster(40, Mode::PushPull, 1), spread(17)]]),
+        ends_within_bound,
+    )
 }
 
 /// R10: nodes that at first know only one of them all know each other within 4 log2 n + 4 rounds.
@@ -99,7 +102,7 @@ pub fn live_nodes_are_not_suspected_without_message_loss(property: &mut Property
         }
         Ok(())
     });
-    require_activity(property, About::Cluster, verdict)
+    property.require_progress(verdict, About::Cluster.progress())
 }
 
 /// R9, R10: a stopped node becomes `Dead` for all other nodes.
@@ -165,9 +168,11 @@ pub fn member_tables_converge(property: &mut PropertyRunner<Script>) -> Verdict 
             .into_iter()
             .map(|mode| vec![cluster(16, mode, 2)]),
     );
-    let verdict = property.cases(16).forall_then(script, &[settle()], check_agreement);
+    let verdict = property
+        .cases(16)
+        .forall(with_suffix(script, &[settle()]), check_agreement);
     fixed.into_iter().fold(verdict, |verdict, script| {
-        verdict.and_then(|| property.fixed_case(&[script, vec![settle()]].concat(), check_agreement))
+        verdict.and_then(|| property.every(shrink::never([[script, vec![settle()]].concat()]), check_agreement))
     })
 }
 

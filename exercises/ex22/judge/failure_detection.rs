@@ -1,10 +1,10 @@
 //! `last_seen` and failure detection, in virtual time.
 
 use crate::judge::fixed;
-use crate::judge::progress::{About, require_activity};
+use crate::judge::progress::About;
 use crate::judge::{alive, other, some_updates};
 use ex22_protocol::{Node, Response, Script, State, Step, Update, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
@@ -21,8 +21,9 @@ pub fn last_seen_uses_the_local_clock(property: &mut PropertyRunner<Script>) -> 
     let step = prop_oneof![3 => hearing, 3 => (100..9000_u64).prop_map(advance), 2 => Just(last_seen())];
     let verdict = property
         .cases(64)
-        .forall_then(vec(step, 2..10), &[last_seen()], check_last_seen);
-    require_activity(property, About::Others, verdict)
+        .forall(with_suffix(vec(step, 2..10), &[last_seen()]), check_last_seen);
+    property
+        .require_progress(verdict, About::Others.progress())
         .and_then(|| property.every(fixed::long_uptime(), check_last_seen))
 }
 
@@ -97,14 +98,14 @@ pub fn silent_members_become_suspect_then_dead(property: &mut PropertyRunner<Scr
     });
     property
         .cases(64)
-        .forall_then(script, &[members()], matches_reference)
+        .forall(with_suffix(script, &[members()]), matches_reference)
         .and_then(|| property.every(fixed::timeouts(), matches_reference))
 }
 
 /// R9, R17: `detect_failures` leaves the node itself `Alive`.
 pub fn detect_failures_leaves_the_local_node_alive(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![announce(7000), advance(9000), detect(1000), own()];
-    let verdict = property.once(script, |case: &Case<'_, Script>| {
+    let verdict = property.every(shrink::by_steps([script]), |case: &Case<'_, Script>| {
         for (at, _, seen) in case.steps() {
             if let Response::own(Some(own)) = seen
                 && own.state != State::Alive
@@ -114,7 +115,7 @@ pub fn detect_failures_leaves_the_local_node_alive(property: &mut PropertyRunner
         }
         Ok(())
     });
-    require_activity(property, About::Oneself, verdict)
+    property.require_progress(verdict, About::Oneself.progress())
 }
 
 /// R3, R9, R17: only a higher heartbeat revives a member, and it restarts the timeout.
@@ -123,7 +124,7 @@ pub fn only_a_higher_heartbeat_revives_a_member(property: &mut PropertyRunner<Sc
     let step = prop_oneof![3 => beat, 4 => delays(), 3 => detections(), 2 => Just(members())];
     property
         .cases(64)
-        .forall_then(vec(step, 3..16), &[members()], matches_reference)
+        .forall(with_suffix(vec(step, 3..16), &[members()]), matches_reference)
         .and_then(|| property.every(fixed::revivals(), matches_reference))
 }
 
@@ -141,5 +142,7 @@ pub fn suspicion_does_not_restart_the_timeout(property: &mut PropertyRunner<Scri
                 look,
             ]
         });
-    property.cases(64).forall_then(script, &[members()], matches_reference)
+    property
+        .cases(64)
+        .forall(with_suffix(script, &[members()]), matches_reference)
 }

@@ -1,11 +1,11 @@
 //! Keys and versions. No node restarts, because the statement leaves that case open.
 
 use crate::judge::fixed;
-use crate::judge::progress::{About, require_activity};
+use crate::judge::progress::About;
 use ex22_protocol::{KeyCall, Replica, Response, Script, Step, steps::*};
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::prelude::*;
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -34,7 +34,9 @@ pub fn set_stores_the_latest_value_of_each_key(property: &mut PropertyRunner<Scr
 pub fn set_increases_the_node_version(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => writing(0..1), 1 => Just(versions(0))];
     let verdict = property.cases(32).forall(some(step), check_versions);
-    require_activity(property, About::Versions, verdict).and_then(|| property.every(fixed::rewrites(), check_versions))
+    property
+        .require_progress(verdict, About::Versions.progress())
+        .and_then(|| property.every(fixed::rewrites(), check_versions))
 }
 
 fn check_versions(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -70,7 +72,7 @@ pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Sc
     let ending = [0, 1, 2].map(keys);
     property
         .cases(32)
-        .forall_then(script, &ending, matches_reference)
+        .forall(with_suffix(script, &ending), matches_reference)
         .and_then(|| property.every(fixed::merges(), matches_reference))
 }
 
@@ -82,7 +84,7 @@ pub fn only_a_higher_version_replaces_all_keys(property: &mut PropertyRunner<Scr
 /// R16: merging is commutative, associative and idempotent.
 pub fn merge_is_commutative_associative_and_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(property.cases(12), &KEYS, some(KEYS.among(REPLICAS, writing(REPLICAS))));
-    require_activity(property, About::Keys, verdict)
+    property.require_progress(verdict, About::Keys.progress())
 }
 
 /// R16: nodes that have merged the same writes hold the same keys.
@@ -90,7 +92,7 @@ pub fn nodes_that_merge_the_same_writes_converge(property: &mut PropertyRunner<S
     let verdict = replicas::converges(property.cases(12), &KEYS, |count| {
         some(KEYS.among(0..count, writing(0..count)))
     });
-    require_activity(property, About::Keys, verdict)
+    property.require_progress(verdict, About::Keys.progress())
 }
 
 /// R16, R15: a node holds the keys of the latest state that it has written or merged for each node.
@@ -102,7 +104,7 @@ pub fn keys_are_never_lost_or_stale(property: &mut PropertyRunner<Script>) -> Ve
     let rewrites = rewrites.chain([keys(1)]).collect();
     property
         .cases(96)
-        .forall_then(script, &[0, 1, 2].map(keys), holds_the_latest_keys)
+        .forall(with_suffix(script, &[0, 1, 2].map(keys)), holds_the_latest_keys)
         .and_then(|| {
             property.every(
                 [fixed::writes(keys), fixed::merges(), vec![rewrites]].concat(),
@@ -158,5 +160,5 @@ pub fn concurrent_writes_lose_no_key(property: &mut PropertyRunner<Script>) -> V
         ]
     });
     let verdict = property.atomic(scripts.into());
-    require_activity(property, About::Keys, verdict)
+    property.require_progress(verdict, About::Keys.progress())
 }

@@ -3,7 +3,7 @@
 use crate::judge::{alive, any_state, fixed};
 use ex22_protocol::State::{self, Alive, Dead, Suspect};
 use ex22_protocol::{MemberCall, Mode, Node, Own, Response, SELF, Script, Step, Update, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -164,8 +164,11 @@ fn check_histories(
         (select(fixed::MODES.to_vec()), vec(step, 2..16)).prop_map(move |(mode, steps)| [start(mode), steps].concat());
     // The empty history comes first, so that a missing method is reported whatever the seed.
     property
-        .fixed_case(&[start(Mode::PushPull), suffix.to_vec()].concat(), check_table)
-        .and_then(|| property.forall_then(script, suffix, check_table))
+        .every(
+            shrink::never([[start(Mode::PushPull), suffix.to_vec()].concat()]),
+            check_table,
+        )
+        .and_then(|| property.forall(with_suffix(script, suffix), check_table))
 }
 
 /// Runs enough rounds for any refutation, and reads the whole table.
@@ -223,7 +226,7 @@ pub fn detect_failures_marks_only_timed_out_members(property: &mut PropertyRunne
     ]
     .concat();
     check_histories(property.cases(96), step, &[detect(1500), members(), own()])
-        .and_then(|| property.once(addressed, check_table))
+        .and_then(|| property.every(shrink::by_steps([addressed]), check_table))
         .and_then(|| require_detection(property))
         .and_then(|| property.races(vec![vec![receive(before), advance(500), race, members()]], check_table))
 }
@@ -234,7 +237,7 @@ fn require_detection(property: &mut PropertyRunner<Script>) -> Verdict {
         let second = [receive(vec![alive(1, heartbeat)]), advance(1000), detect(1500)];
         [vec![second; 12].concat(), vec![members()]].concat()
     };
-    property.fixed_case(&[silence(1), silence(2)].concat(), |case| {
+    property.every(shrink::never([[silence(1), silence(2)].concat()]), |case| {
         for (at, _, response) in case.steps() {
             if let Response::members(listed) = response
                 && !listed.iter().any(|member| member.state == Dead)

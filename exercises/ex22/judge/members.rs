@@ -1,16 +1,16 @@
 //! Announcements, precedence, replies and convergence.
 
 use crate::judge::fixed;
-use crate::judge::progress::{About, require_activity};
+use crate::judge::progress::About;
 use crate::judge::{alive, any_state, some_updates};
 use ex22_protocol::{Difference, Mode, Own, Response, SELF, Script, State, Step, Update, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 /// R1: a new node has no members, an interval of one second, a `fanout` of 3 and the given mode.
 pub fn new_node_has_default_settings(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(
-        [Mode::Push, Mode::Pull, Mode::PushPull].map(new_node).to_vec(),
+    property.every(
+        shrink::by_steps([[Mode::Push, Mode::Pull, Mode::PushPull].map(new_node).to_vec()]),
         matches_reference,
     )
 }
@@ -27,23 +27,24 @@ pub fn address_change_increases_the_heartbeat(property: &mut PropertyRunner<Scri
     });
     let verdict = property
         .cases(32)
-        .forall_then(script, &[round(), own()], check_address_changes);
-    require_activity(property, About::Oneself, verdict)
+        .forall(with_suffix(script, &[round(), own()]), check_address_changes);
+    property
+        .require_progress(verdict, About::Oneself.progress())
         .and_then(|| {
             let moves = [1, 2, 2, 1]
                 .into_iter()
                 .flat_map(|port| [announce(port), round(), round(), own()]);
-            property.fixed_case(&moves.collect::<Vec<_>>(), check_address_changes)
+            property.every(shrink::never([moves.collect::<Vec<_>>()]), check_address_changes)
         })
         .and_then(|| {
-            property.fixed_case(
-                &[
+            property.every(
+                shrink::never([[
                     announce(1),
                     receive(vec![alive(SELF, 900)]),
                     announce(2),
                     round(),
                     own(),
-                ],
+                ]]),
                 check_claims,
             )
         })
@@ -143,7 +144,7 @@ pub fn updates_do_not_change_own_state_or_address(property: &mut PropertyRunner<
     let moving = (1..9999_u16).prop_map(announce);
     property
         .cases(64)
-        .forall_then(claims(moving), &[own()], check_own_entry)
+        .forall(with_suffix(claims(moving), &[own()]), check_own_entry)
         .and_then(|| property.every(fixed::accusations(), check_own_entry))
 }
 
@@ -176,8 +177,9 @@ fn check_own_entry(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn own_heartbeat_exceeds_any_received_for_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .cases(64)
-        .forall_then(claims(Just(round())), &[round(), own()], check_claims);
-    require_activity(property, About::Oneself, verdict)
+        .forall(with_suffix(claims(Just(round())), &[round(), own()]), check_claims);
+    property
+        .require_progress(verdict, About::Oneself.progress())
         .and_then(|| {
             let scripts = [255, 65_535, 1 << 32, (1 << 53) + 1, 1 << 63]
                 .into_iter()
@@ -196,17 +198,17 @@ pub fn own_heartbeat_exceeds_any_received_for_itself(property: &mut PropertyRunn
                         ]
                     })
                 });
-            property.fixed_cases(scripts, check_claims)
+            property.every(shrink::never(scripts), check_claims)
         })
         .and_then(|| {
-            property.fixed_case(
-                &[
+            property.every(
+                shrink::never([[
                     node(Mode::Pull, 3),
                     announce(1),
                     push_pull(vec![alive(1, 1), alive(SELF, 900)]),
                     round(),
                     own(),
-                ],
+                ]]),
                 check_claims,
             )
         })
@@ -272,6 +274,6 @@ pub fn check_convergence_compares_all_but_last_seen(property: &mut PropertyRunne
         .into_iter()
         .flat_map(|more| differences.map(|difference| vec![agree(more, difference)]));
     property
-        .every(scripts.collect(), matches_reference)
+        .every(scripts, matches_reference)
         .and_then(|| property.every(fixed::comparisons(), matches_reference))
 }

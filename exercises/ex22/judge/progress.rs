@@ -1,7 +1,7 @@
 //! Guards against vacuous passes by nodes that report no members or keys.
 
 use ex22_protocol::{Mode, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::Progress;
 
 use crate::judge::alive;
 
@@ -21,6 +21,12 @@ pub enum About {
 }
 
 impl About {
+    /// Returns the requirement that this kind of progress happens.
+    pub fn progress(self) -> Progress<'static, Script> {
+        let (script, text) = self.script();
+        Progress::new(&script, text, shows_progress)
+    }
+
     /// Returns a script that shows such progress, and the failure message. The script uses only
     /// methods that the guarded properties need.
     fn script(self) -> (Vec<Step>, &'static str) {
@@ -45,12 +51,6 @@ impl About {
             ),
         }
     }
-}
-
-/// Returns `verdict`, or a failure if the property passed vacuously.
-pub fn require_activity(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
-    let (script, text) = about.script();
-    property.require_progress(verdict, &script, text, shows_progress)
 }
 
 fn shows_progress(seen: &Response) -> bool {

@@ -163,7 +163,7 @@ pub fn a_round_can_run_in_a_task(property: &mut PropertyRunner<Script>) -> Verdi
     property
         .cases(16)
         .forall(rounds(0..6_u16, round_in_a_task), matches_reference)
-        .and_then(|| property.once(vec![futures_are_send()], matches_reference))
+        .and_then(|| property.every([vec![futures_are_send()]], matches_reference))
 }
 
 /// Checks that `run_round` increases the heartbeat in every mode, with and without peers.
@@ -182,7 +182,7 @@ fn check_heartbeats(property: &mut PropertyRunner<Script>, run_round: fn() -> St
             own(),
         ]
     });
-    property.every(scripts.into(), |case| {
+    property.every(scripts, |case| {
         let (mut latest, mut before_round) = (None, None);
         for (at, step, seen) in case.steps() {
             if *step == run_round() {

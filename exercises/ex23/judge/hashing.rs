@@ -2,7 +2,7 @@
 
 use crate::judge::Mismatch;
 use ex23_protocol::{Keys, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,7 +38,7 @@ pub fn require_spread(property: &mut PropertyRunner<Script>, verdict: Verdict, s
     if verdict != Verdict::Passed {
         return verdict;
     }
-    property.fixed_case(script, |case| {
+    property.every(shrink::never([script]), |case| {
         let places = case.steps().filter_map(|(_, _, seen)| match seen {
             Response::range_of(place) | Response::hash(place) | Response::ring(place) => Some(*place),
             _ => None,

@@ -148,7 +148,7 @@ pub fn hot_spot_mean_includes_idle_partitions(property: &mut PropertyRunner<Scri
     property
         .cases(64)
         .forall(script, exceed_the_mean)
-        .and_then(|| property.every(fixed.into(), exceed_the_mean))
+        .and_then(|| property.every(fixed, exceed_the_mean))
 }
 
 /// R6: `get_node` returns the node last assigned to a partition below `num_partitions`, and
@@ -172,7 +172,7 @@ pub fn get_node_returns_the_assigned_node_or_none(property: &mut PropertyRunner<
     property
         .cases(64)
         .forall(script, matches_reference)
-        .and_then(|| property.every(sizes.into(), matches_reference))
+        .and_then(|| property.every(sizes, matches_reference))
 }
 
 /// R6: a partition below `num_partitions` is on the node that it was last assigned to.

@@ -88,7 +88,7 @@ fn check_columns(
     property
         .cases(32)
         .forall(script, predicate)
-        .and_then(|| property.every(fixed.map(|step| vec![step]).into(), predicate))
+        .and_then(|| property.every(fixed.map(|step| vec![step]), predicate))
 }
 
 /// R2: a boundary is the first key of the next partition, for negative numbers as for others.
@@ -105,7 +105,7 @@ pub fn boundary_key_belongs_to_the_next_partition(property: &mut PropertyRunner<
         .flat_map(|value| [value as i64, -(value as i64)])
         .map(|edge| (edge - 1..=edge + 1).map(|key| range(vec![edge], key)).collect());
     verdict
-        .and_then(|| property.every(edges.collect(), matches_reference))
+        .and_then(|| property.every(edges, matches_reference))
         .and_then(|| property.every(vec![many.into(), ends.into()], matches_reference))
 }
 

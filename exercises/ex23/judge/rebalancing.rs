@@ -256,14 +256,12 @@ pub fn plan_moves_all_partitions_off_removed_nodes(property: &mut PropertyRunner
     let verdict = property.cases(160).forall(script, predicate);
     let related =
         RELATED_NODES.map(|(gone, stays)| vec![plan(PlanStrategy::MinimumMovement, vec![gone, stays], vec![stays, 0])]);
-    verdict
-        .and_then(|| property.every(related.into(), predicate))
-        .and_then(|| {
-            property.every(
-                vec![vec![plan(PlanStrategy::MinimumMovement, vec![2; 1_025], vec![0, 1])]],
-                predicate,
-            )
-        })
+    verdict.and_then(|| property.every(related, predicate)).and_then(|| {
+        property.every(
+            vec![vec![plan(PlanStrategy::MinimumMovement, vec![2; 1_025], vec![0, 1])]],
+            predicate,
+        )
+    })
 }
 
 /// R9, R13: each node gets a share proportional to its capacity (1 by default), rounded up or down.
@@ -291,7 +289,7 @@ pub fn plan_assigns_partitions_in_proportion_to_capacity(property: &mut Property
     property
         .cases(96)
         .forall(script, shares_are_proportional)
-        .and_then(|| property.every(fixed.into(), shares_are_proportional))
+        .and_then(|| property.every(fixed, shares_are_proportional))
 }
 
 fn shares_are_proportional(case: &Case<'_, Script>) -> Result<(), Violation> {

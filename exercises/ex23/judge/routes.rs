@@ -97,7 +97,7 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
             routing_scripts((-5..=5_i64).prop_map(|key| lookup(2 * key))).prop_map(with_partition_queries),
             follows_routes,
         )
-        .and_then(|| property.every(fixed.into_iter().map(with_partition_queries).collect(), follows_routes))
+        .and_then(|| property.every(fixed.into_iter().map(with_partition_queries), follows_routes))
 }
 
 /// R10: `all_nodes` lists each node that has a partition exactly once.
@@ -125,7 +125,7 @@ pub fn all_nodes_lists_each_routed_node_once(property: &mut PropertyRunner<Scrip
         ]
     });
     verdict
-        .and_then(|| property.every(related.into(), matches_if_specified))
+        .and_then(|| property.every(related, matches_if_specified))
         .and_then(|| property.every(vec![moved, large_router(&[all_nodes()])], matches_if_specified))
 }
 

@@ -47,7 +47,7 @@ pub fn scatter_queries_all_partitions_concurrently(property: &mut PropertyRunner
     };
     let verdict = property.cases(48).forall(script, predicate);
     let wide = long_lengths(257).map(|count| vec![wide_query(count)]);
-    verdict.and_then(|| property.every(wide.collect(), predicate))
+    verdict.and_then(|| property.every(wide, predicate))
 }
 
 /// R12: `gather` returns the responses in the order in which the partitions were given, over all
@@ -88,5 +88,5 @@ fn check_responses(property: &mut PropertyRunner<Script>, view: fn(&[u32]) -> Ve
     };
     let verdict = property.cases(48).forall(script, predicate);
     let wide = long_lengths(257).map(|count| vec![wide_query(count), gather()]);
-    verdict.and_then(|| property.every(wide.collect(), predicate))
+    verdict.and_then(|| property.every(wide, predicate))
 }

@@ -4,7 +4,7 @@ use ex24_protocol::{Name, ReplicaId, ReplicaSet, RequestId, Script, Step, Traito
 use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::group::{ALL, agree, final_logs};
-use crate::judge::progress::{About, require_progress};
+use crate::judge::progress::About;
 
 /// R9: honest replicas agree even if the primary sends them different requests for one sequence
 /// number.
@@ -17,8 +17,8 @@ pub fn replicas_agree_despite_an_equivocating_primary(property: &mut PropertyRun
         ];
         with_traitor_votes(&halves, faults, &[Name::Own], &[1, 2])
     });
-    let verdict = property.every(scripts.collect(), agree);
-    require_progress(property, About::Agreement, verdict)
+    let verdict = property.every(scripts, agree);
+    property.require_progress(verdict, About::Agreement.progress())
 }
 
 /// R4, R9: honest replicas agree even if the primary sends different requests with the same digest.
@@ -31,8 +31,8 @@ pub fn replicas_agree_despite_a_reused_digest(property: &mut PropertyRunner<Scri
         ];
         with_traitor_votes(&halves, faults, &[Name::Own], &[1])
     });
-    let verdict = property.every(scripts.collect(), agree);
-    require_progress(property, About::Agreement, verdict)
+    let verdict = property.every(scripts, agree);
+    property.require_progress(verdict, About::Agreement.progress())
 }
 
 /// R8, R9: `receive` ignores a vote whose `replica_id` is not its sender.
@@ -46,8 +46,8 @@ pub fn votes_with_a_forged_sender_are_ignored(property: &mut PropertyRunner<Scri
         let names: Vec<Name> = (0..=3 * faults).map(Name::Of).collect();
         with_traitor_votes(&halves, faults, &names, &[1, 2])
     });
-    let verdict = property.every(scripts.collect(), agree);
-    require_progress(property, About::Agreement, verdict)
+    let verdict = property.every(scripts, agree);
+    property.require_progress(verdict, About::Agreement.progress())
 }
 
 /// R8, R9: `receive` ignores a `PrePrepare` that does not come from the primary.
@@ -58,7 +58,7 @@ pub fn pre_prepare_from_a_backup_is_ignored(property: &mut PropertyRunner<Script
         script.extend([propose(0, 1), deliver_all()]);
         script
     });
-    let verdict = property.every(scripts.collect(), |case| {
+    let verdict = property.every(scripts, |case| {
         agree(case)?;
         let executor = final_logs(case)
             .into_iter()
@@ -72,7 +72,7 @@ pub fn pre_prepare_from_a_backup_is_ignored(property: &mut PropertyRunner<Script
             None => Ok(()),
         }
     });
-    require_progress(property, About::Agreement, verdict)
+    property.require_progress(verdict, About::Agreement.progress())
 }
 
 /// Returns numbers of traitors, each with a subset of the honest replicas: every proper subset of

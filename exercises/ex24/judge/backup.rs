@@ -8,7 +8,7 @@ use ex24_protocol::{BackupResponse, RequestId, Response, Script, Step, Vote, ste
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::progress::{About, require_progress};
+use crate::judge::progress::About;
 use crate::judge::votes::{after_pre_prepare, ballot};
 
 /// Voters by sequence number and request.
@@ -159,7 +159,7 @@ pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRu
     let verdict = property.cases(64).forall(vec(step, 2..8), |case| {
         follow(case, |model, step, seen| refuses(model, step, seen, Refusal::Taken))
     });
-    require_progress(property, About::Answers, verdict)
+    property.require_progress(verdict, About::Answers.progress())
 }
 
 /// R4: a `PrePrepare` whose digest does not match its request is not answered.
@@ -171,7 +171,7 @@ pub fn pre_prepare_with_a_wrong_digest_is_ignored(property: &mut PropertyRunner<
             refuses(model, step, seen, Refusal::WrongDigest)
         })
     });
-    require_progress(property, About::Answers, verdict)
+    property.require_progress(verdict, About::Answers.progress())
 }
 
 /// R4, R5: messages of other views are not answered and do not count as votes.
@@ -188,7 +188,7 @@ pub fn messages_of_other_views_are_ignored(property: &mut PropertyRunner<Script>
             refuses(model, step, seen, Refusal::OtherView).and_then(|()| commit_has_quorum(model, step, seen))
         })
     });
-    require_progress(property, About::Answers, verdict)
+    property.require_progress(verdict, About::Answers.progress())
 }
 
 /// R5: a `Commit` needs the votes of `2f + 1` distinct replicas.
@@ -201,7 +201,7 @@ pub fn duplicate_prepares_count_once(property: &mut PropertyRunner<Script>) -> V
     let verdict = property
         .cases(128)
         .forall(script, |case| follow(case, commit_has_quorum));
-    require_progress(property, About::Commits, verdict)
+    property.require_progress(verdict, About::Commits.progress())
 }
 
 /// R5: votes for another digest do not count.
@@ -219,7 +219,7 @@ pub fn prepares_for_another_digest_do_not_count(property: &mut PropertyRunner<Sc
     let verdict = property
         .cases(128)
         .forall(script, |case| follow(case, commit_has_quorum));
-    require_progress(property, About::Commits, verdict)
+    property.require_progress(verdict, About::Commits.progress())
 }
 
 /// R5: votes from outside the group do not count.
@@ -231,7 +231,7 @@ pub fn prepares_from_non_members_do_not_count(property: &mut PropertyRunner<Scri
     let verdict = property
         .cases(64)
         .forall(script, |case| follow(case, commit_has_quorum));
-    require_progress(property, About::Commits, verdict)
+    property.require_progress(verdict, About::Commits.progress())
 }
 
 /// R5: a request is not prepared without its `PrePrepare`.
@@ -253,7 +253,7 @@ pub fn nothing_is_prepared_without_a_pre_prepare(property: &mut PropertyRunner<S
             _ => Ok(()),
         })
     });
-    require_progress(property, About::Commits, verdict)
+    property.require_progress(verdict, About::Commits.progress())
 }
 
 fn option_of_pre_prepare() -> impl Strategy<Value = Option<Step>> {
@@ -309,7 +309,7 @@ pub fn a_commit_is_sent_once(property: &mut PropertyRunner<Script>) -> Verdict {
             _ => Ok(()),
         })
     });
-    require_progress(property, About::Commits, verdict)
+    property.require_progress(verdict, About::Commits.progress())
 }
 
 impl Model {

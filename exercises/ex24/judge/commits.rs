@@ -1,12 +1,12 @@
 //! Checks of one backup in the commit phase: which requests it executes, and when.
 
 use ex24_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::backup::follow;
 use crate::judge::hotstuff::matches_on_steps;
-use crate::judge::progress::{About, require_progress};
+use crate::judge::progress::About;
 use crate::judge::votes::{after_pre_prepare, ballot};
 
 /// R6: `on_commit` returns `true` once, when `2f + 1` replicas including this one have committed a
@@ -50,11 +50,11 @@ pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<S
         ]
     });
     let verdict = verdict.and_then(|| {
-        property.fixed_case(&rounds.collect::<Vec<_>>(), |case| {
+        property.every(shrink::never([rounds.collect::<Vec<_>>()]), |case| {
             matches_on_steps(case, |_, step| matches!(step, Step::commit { .. }))
         })
     });
-    require_progress(property, About::Executions, verdict)
+    property.require_progress(verdict, About::Executions.progress())
 }
 
 /// R6, R18: execution needs `Commit` messages from `2f + 1` distinct group members for the same
@@ -62,7 +62,7 @@ pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<S
 pub fn execution_needs_a_quorum_of_commits(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = mixed_commits().prop_map(|steps| [steps, vec![executed()]].concat());
     let verdict = property.cases(192).forall(scripts, executes_only_committed);
-    require_progress(property, About::Logs, verdict)
+    property.require_progress(verdict, About::Logs.progress())
 }
 
 /// Generates commits for a prepared request, many of which do not count.
@@ -105,7 +105,7 @@ pub fn on_commit_returns_false_below_the_quorum(property: &mut PropertyRunner<Sc
             Ok(())
         })
     });
-    require_progress(property, About::Executions, verdict)
+    property.require_progress(verdict, About::Executions.progress())
 }
 
 /// R6, R18: a request that is not prepared is never executed.
@@ -120,7 +120,7 @@ pub fn unprepared_request_is_never_executed(property: &mut PropertyRunner<Script
         [first, committing(&from), vec![executed()]].concat()
     });
     let verdict = property.cases(64).forall(script, executes_only_committed);
-    require_progress(property, About::Logs, verdict)
+    property.require_progress(verdict, About::Logs.progress())
 }
 
 /// The property that `executed` returns a prefix of the requests that are prepared and committed.
@@ -139,7 +139,7 @@ fn executes_only_committed(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R6, R18: requests are executed in the order of their numbers, without gaps, once each.
 pub fn requests_are_executed_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = commit_out_of_order(property, executes_only_committed);
-    require_progress(property, About::Logs, verdict)
+    property.require_progress(verdict, About::Logs.progress())
 }
 
 /// R6, R18: committing a request also executes the later ones that were waiting for it.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex24_protocol::{Certificate, Phase, RequestId, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 /// The number of ways in which [`spoil`] invalidates a certificate.
@@ -27,7 +27,7 @@ pub fn hotstuff_votes_on_a_valid_certificate(property: &mut PropertyRunner<Scrip
         ];
         let scripts = groups.map(|(faults, signers)| [vec![voter(faults)], phases(1, 1, None, 3, &signers)].concat());
         let zeros = [0, 1, 1 << 32].map(|view| phases(view, 0, None, 3, &[0, 1, 2]));
-        property.fixed_cases(scripts.into_iter().chain(zeros), matches_reference)
+        property.every(shrink::never(scripts.into_iter().chain(zeros)), matches_reference)
     })
 }
 
@@ -58,7 +58,7 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
     };
     let each_flaw = (0..FLAWS).map(|flaw| script(vec![vec![flaw]; 3]));
     property
-        .every(each_flaw.collect(), matches_if_specified)
+        .every(each_flaw, matches_if_specified)
         .and_then(|| property.cases(96).forall(flaws.prop_map(script), matches_if_specified))
         .and_then(|| {
             let too_few = [2, 3, 33].map(|faults| {
@@ -69,7 +69,7 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
                 ]
                 .concat()
             });
-            property.fixed_cases(too_few, matches_reference)
+            property.every(shrink::never(too_few), matches_reference)
         })
 }
 
@@ -125,8 +125,8 @@ pub fn hotstuff_votes_for_one_proposal_per_view(property: &mut PropertyRunner<Sc
             2,
             Some(certificate(Phase::Prepare, 1, 2, &[0, 2, 3])),
         );
-        property.fixed_cases(
-            scripts.into_iter().chain([vec![proposal(2, 1), justified]]),
+        property.every(
+            shrink::never(scripts.into_iter().chain([vec![proposal(2, 1), justified]])),
             // Refusing the first proposal, such as that of view 0, is safe.
             |case| match case.steps().next() {
                 Some((_, _, Response::process(None))) => Ok(()),
@@ -143,12 +143,12 @@ pub fn hotstuff_lock_holds_until_a_later_certificate(property: &mut PropertyRunn
         .cases(192)
         .forall(views(|_| Vec::new()), matches_if_specified)
         .and_then(|| {
-            property.fixed_case(
-                &[
+            property.every(
+                shrink::never([[
                     phases(1, 1, None, 3, &[0, 1, 2]),
                     vec![proposal(2, 2), proposal(1 << 40, 2)],
                 ]
-                .concat(),
+                .concat()]),
                 matches_reference,
             )
         })
@@ -174,7 +174,7 @@ pub fn hotstuff_lock_ignores_invalid_certificates(property: &mut PropertyRunner<
         let first = phases(lock_view, 1, None, 2, &[0, 1, 2]);
         [first, vec![process(Phase::Prepare, 4, 2, Some(flaw))]].concat()
     });
-    property.every(scripts.into(), matches_if_specified)
+    property.every(scripts, matches_if_specified)
 }
 
 /// R14, R15: the certificate in `PreCommit` becomes `prepare_qc`, and the one in `Commit` becomes
@@ -190,8 +190,8 @@ pub fn hotstuff_updates_prepare_qc_and_locked_qc(property: &mut PropertyRunner<S
             let rounds = [1, 1 << 32]
                 .into_iter()
                 .flat_map(|view| phases(view, 1, None, 3, &[0, 1, 2]));
-            property.fixed_case(
-                &rounds.flat_map(|step| [step, lock(), prepared()]).collect::<Vec<_>>(),
+            property.every(
+                shrink::never([rounds.flat_map(|step| [step, lock(), prepared()]).collect::<Vec<_>>()]),
                 matches_reference,
             )
         })
@@ -211,7 +211,7 @@ pub fn hotstuff_ignores_messages_of_earlier_views(property: &mut PropertyRunner<
         let votes = phases(1 << 32, 1, None, 2, &[0, 2, 3]).into_iter();
         let scripts =
             votes.map(|vote| [vec![vote], phases(2, 1, None, 2, &[0, 2, 3]), vec![lock(), prepared()]].concat());
-        property.fixed_cases(scripts, matches_reference)
+        property.every(shrink::never(scripts), matches_reference)
     })
 }
 
@@ -341,5 +341,5 @@ pub fn hotstuff_state_changes_only_on_accepted_messages(property: &mut PropertyR
             .flat_map(|step| [step, lock(), prepared(), decision()])
             .collect::<Vec<_>>()
     };
-    property.fixed_cases(scripts.into_iter().map(observe), matches_reference)
+    property.every(shrink::never(scripts.into_iter().map(observe)), matches_reference)
 }

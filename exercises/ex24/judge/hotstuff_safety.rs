@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex24_protocol::{Certificate, Phase, RequestId, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 
 use crate::judge::hotstuff::{FLAWS, certificate, phases, proposal, spoil};
@@ -18,12 +18,12 @@ pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> V
         .cases(256)
         .forall(histories(), is_safe)
         .and_then(|| property.every(flawed_certificates(), is_safe));
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &phases(1, 1, None, 2, EVERYONE),
         "no vote in the Commit phase",
         |seen| matches!(seen, Response::process(Some((Phase::Commit | Phase::Decide, ..)))),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R14, R18: a node is decided only by a `Decide` with a valid certificate, in a group of any size.
@@ -33,14 +33,15 @@ pub fn hotstuff_decides_only_with_a_certificate(property: &mut PropertyRunner<Sc
         [vec![voter(faults)], phases(1, 1, None, 3, &signers)].concat()
     });
     let observe = |script: Vec<Step>| Vec::from_iter(script.into_iter().flat_map(|step| [step, decision()]));
-    let scripts = flawed_certificates().into_iter().chain(too_few).map(observe).collect();
+    let scripts: Vec<_> = flawed_certificates().into_iter().chain(too_few).map(observe).collect();
     let verdict = property
         .every(scripts, is_safe)
         .and_then(|| property.cases(64).forall(histories().prop_map(observe), is_safe));
     let unanimous = observe(phases(1, 1, None, 3, EVERYONE));
-    property.require_progress(verdict, &unanimous, "nothing is decided", |seen| {
+    let progress = Progress::new(&unanimous, "nothing is decided", |seen| {
         matches!(seen, Response::decision(Some(_)))
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// Generates messages of six views, roughly in order. A view certifies one node, and only node 1 is

@@ -1,7 +1,7 @@
 //! Liveness: the requests of an honest primary are executed.
 
 use ex24_protocol::{Name, Script, Step, TraitorMessage, Traitors, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::group::{ALL, follow_the_primary};
@@ -17,24 +17,24 @@ pub fn requests_execute_despite_f_silent_replicas(property: &mut PropertyRunner<
     });
     property
         .cases(24)
-        .forall_then(script, &[deliver_all()], follow_the_primary)
+        .forall(with_suffix(script, &[deliver_all()]), follow_the_primary)
 }
 
 /// R8, R10: requests are executed even if votes arrive before the `PrePrepare`.
 pub fn requests_execute_despite_reordered_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let traffic = (0..3_u8, 0..3_u8).prop_map(|(from, to)| deliver(from, to));
-    property
-        .cases(128)
-        .forall_then(among_requests(traffic), &[deliver_all()], follow_the_primary)
+    property.cases(128).forall(
+        with_suffix(among_requests(traffic), &[deliver_all()]),
+        follow_the_primary,
+    )
 }
 
 /// R6, R10: each request is executed once even if messages are duplicated.
 pub fn requests_execute_once_despite_duplicate_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let again = (0..3_u8, 0..3_u8).prop_map(|(from, to)| replay(from, to));
     let traffic = prop_oneof![3 => again, 1 => Just(deliver_all())];
-    property.cases(64).forall_then(
-        among_requests(traffic),
-        &[replay(0, 1), replay(1, 2), deliver_all()],
+    property.cases(64).forall(
+        with_suffix(among_requests(traffic), &[replay(0, 1), replay(1, 2), deliver_all()]),
         follow_the_primary,
     )
 }
@@ -48,9 +48,10 @@ pub fn requests_execute_despite_byzantine_votes(property: &mut PropertyRunner<Sc
         false => TraitorMessage::Prepare(name, 0, seq, request_id),
     });
     let traffic = prop_oneof![5 => vote.prop_map(|vote| lie(0, ALL, vote)), 1 => Just(deliver_all())];
-    property
-        .cases(96)
-        .forall_then(among_requests(traffic), &[deliver_all()], follow_the_primary)
+    property.cases(96).forall(
+        with_suffix(among_requests(traffic), &[deliver_all()]),
+        follow_the_primary,
+    )
 }
 
 /// Generates one to three requests in a group of four, each followed by steps from `traffic`.

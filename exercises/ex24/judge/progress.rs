@@ -1,7 +1,7 @@
 //! Guards against vacuous passes by replicas that never reply, execute or change views.
 
 use ex24_protocol::{Message, Name, Response, Script, Step, TraitorMessage, Traitors, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::Progress;
 
 use crate::judge::group::ALL;
 use crate::judge::votes::{after_pre_prepare, ballot};
@@ -28,6 +28,12 @@ pub enum About {
 }
 
 impl About {
+    /// Returns the requirement that this kind of progress happens.
+    pub fn progress(self) -> Progress<'static, Script> {
+        let (script, text) = self.script();
+        Progress::new(&script, text, move |seen| self.happens(seen))
+    }
+
     /// Returns a fault-free script and the message for a lack of progress. Every replica votes, so
     /// the script also succeeds if the quorum is too large.
     fn script(self) -> (Vec<Step>, &'static str) {
@@ -96,10 +102,4 @@ fn agreement() -> Vec<Step> {
     .map(|said| lie(0, ALL, said));
     let first = [group(1, Traitors::First), lie(0, ALL, proposal)];
     [first.as_slice(), &support, &[deliver_all()], &support, &[deliver_all()]].concat()
-}
-
-/// Returns `verdict`, or a failure if the property passed vacuously.
-pub fn require_progress(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
-    let (script, text) = about.script();
-    property.require_progress(verdict, &script, text, |seen| about.happens(seen))
 }

@@ -2,7 +2,7 @@
 
 use ex24_protocol::{Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 /// Returns numbers of faults up to the largest for which `3f + 1` fits in `u32`.
 fn fault_counts() -> impl Iterator<Item = u32> {
@@ -52,7 +52,7 @@ pub fn fault_tolerance_is_never_overstated(property: &mut PropertyRunner<Script>
 
 /// R2: an empty group tolerates no fault, and a group of four tolerates one.
 pub fn an_empty_group_tolerates_no_fault(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_case(&[max_faults(0), max_faults(4)], matches_reference)
+    property.every(shrink::never([[max_faults(0), max_faults(4)]]), matches_reference)
 }
 
 /// R3: the quorum of `3f + 1` replicas is `2f + 1`.
@@ -60,7 +60,7 @@ pub fn quorum_size_is_2f_plus_1(property: &mut PropertyRunner<Script>) -> Verdic
     let groups = fault_counts()
         .filter(|faults| (1..100_000).contains(faults))
         .map(|faults| quorum(3 * faults + 1));
-    property.fixed_cases(one_script_each(groups), matches_reference)
+    property.every(shrink::never(one_script_each(groups)), matches_reference)
 }
 
 /// R3: replica 0 is the only primary of view 0.
@@ -68,7 +68,10 @@ pub fn replica_zero_is_the_only_primary_of_view_zero(property: &mut PropertyRunn
     let all = [1, 4, 7, 10]
         .into_iter()
         .flat_map(|total| (0..u64::from(total)).map(move |id| is_primary(id, total)));
-    property.fixed_cases(one_script_each(all.chain([is_primary(256, 301)])), matches_reference)
+    property.every(
+        shrink::never(one_script_each(all.chain([is_primary(256, 301)]))),
+        matches_reference,
+    )
 }
 
 /// R7: `message_complexity` contains `O(n^2)` and the square of the group size.

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use ex24_protocol::{EMPTY, Message, Response, Script, Step};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 
-use crate::judge::progress::{About, require_progress};
+use crate::judge::progress::About;
 use crate::judge::scenarios;
 
 /// Checks a dossier. It may have more proofs than the reference's, and may omit the replica's own
@@ -103,7 +103,9 @@ pub fn check_safety(property: &mut PropertyRunner<Script>, mut scripts: Vec<Vec<
     for script in &mut scripts {
         script.retain(|step| !matches!(step, Step::status {}));
     }
-    property.fixed_cases(scripts, |case| never_equivocates(case).and_then(|()| is_safe(case)))
+    property.every(shrink::never(scripts), |case| {
+        never_equivocates(case).and_then(|()| is_safe(case))
+    })
 }
 
 /// Checks that a primary gives each sequence number one request per view.
@@ -173,17 +175,19 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// sent by its signer for the same view, sequence number and digest.
 pub fn only_valid_votes_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_safety(property, scenarios::normal_case());
-    let verdict = require_progress(property, About::Proposals, verdict);
-    require_progress(property, About::Agreement, verdict)
+    let verdict = property.require_progress(verdict, About::Proposals.progress());
+    property.require_progress(verdict, About::Agreement.progress())
 }
 
 /// R8, R4, R10: a replica proposes, prepares, commits and executes exactly when the messages that
 /// it has received allow it.
 pub fn replica_completes_pre_prepare_prepare_and_commit(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_cases(
-        scenarios::normal_case()
-            .into_iter()
-            .chain([scenarios::sliding_window()]),
+    property.every(
+        shrink::never(
+            scenarios::normal_case()
+                .into_iter()
+                .chain([scenarios::sliding_window()]),
+        ),
         is_exact,
     )
 }
@@ -192,7 +196,7 @@ pub fn replica_completes_pre_prepare_prepare_and_commit(property: &mut PropertyR
 /// ones, votes on them again and gives their numbers to no other request.
 pub fn a_view_change_preserves_prepared_requests(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_safety(property, scenarios::view_changes());
-    require_progress(property, About::Followers, verdict)
+    property.require_progress(verdict, About::Followers.progress())
 }
 
 /// R13, R12: a replica requests successive views, enters one exactly when it has a valid quorum of
@@ -204,5 +208,5 @@ pub fn a_view_change_completes(property: &mut PropertyRunner<Script>) -> Verdict
         scenarios::rejected_dossiers(),
         scenarios::rejected_new_views(),
     ];
-    property.fixed_cases(scripts.concat(), is_exact)
+    property.every(shrink::never(scripts.concat()), is_exact)
 }

@@ -3,18 +3,21 @@
 //! Replicas 0 to 2 are honest. The traitor completes whichever quorum hides the most.
 
 use ex24_protocol::{Name, ReplicaId, ReplicaSet, RequestId, Script, Step, TraitorMessage, steps::*};
-use judge::{Case, PropertyRunner, Search, State, Verdict};
+use judge::{Case, PropertyRunner, Search, State, Verdict, shrink};
 
 use crate::judge::group::{ALL, agree};
-use crate::judge::progress::{About, require_progress};
+use crate::judge::progress::About;
 
 /// The request proposed after a view change.
 pub const AFTERWARDS: RequestId = 7;
 
 /// R13: a new view repeats the request that was prepared in the highest view.
 pub fn new_view_reproposes_the_latest_prepared_request(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.fixed_cases(all_conflicts().into_iter().map(|(script, _)| script), agree);
-    let verdict = require_progress(property, About::Agreement, verdict);
+    let verdict = property.every(
+        shrink::never(all_conflicts().into_iter().map(|(script, _)| script)),
+        agree,
+    );
+    let verdict = property.require_progress(verdict, About::Agreement.progress());
     let prefixes = vec![[vec![propose(0, 1)], prepare_at(0b1, 0, 1, 1)].concat()];
     verdict.and_then(|| {
         property.explore(

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex24_protocol::{EMPTY, LONG, RequestId, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::hotstuff::matches_on_steps;
@@ -29,7 +29,7 @@ pub fn tendermint_advances_rounds_and_heights(property: &mut PropertyRunner<Scri
                 vec![decide(1); 1100],
                 vec![position(), decisions()],
             ];
-            property.fixed_case(&long.concat(), matches_reference)
+            property.every(shrink::never([long.concat()]), matches_reference)
         })
 }
 
@@ -51,12 +51,12 @@ pub fn tendermint_round_goes_from_propose_to_precommit(property: &mut PropertyRu
                 prevote(3, None),
                 polka(3),
             ];
-            property.once(
-                steps
+            property.every(
+                shrink::by_steps([steps
                     .into_iter()
                     .flat_map(|step| [stage(), step])
                     .chain([stage()])
-                    .collect(),
+                    .collect()]),
                 |case| matches_if_specified(case, |_, step| matches!(step, Step::stage {})),
             )
         })
@@ -94,7 +94,7 @@ pub fn tendermint_prevote_respects_the_lock(property: &mut PropertyRunner<Script
                 ]
                 .concat()
             });
-            property.fixed_cases(scripts, matches_reference)
+            property.every(shrink::never(scripts), matches_reference)
         })
 }
 
@@ -190,7 +190,7 @@ pub fn tendermint_prevotes_if_valid_round_equals_lock_round(property: &mut Prope
         ]
         .concat()
     });
-    property.fixed_cases(scripts, matches_reference)
+    property.every(shrink::never(scripts), matches_reference)
 }
 
 /// R17, R16: a locked replica never prevotes for another value without a quorum that is at least as
@@ -227,12 +227,10 @@ pub fn tendermint_keeps_locks_and_decisions(property: &mut PropertyRunner<Script
         .cases(128)
         .forall(heights, is_safe)
         .and_then(|| property.every(scripts, is_safe));
-    property.require_progress(
-        verdict,
-        &[prevote(1, None)],
-        "an unlocked replica does not prevote",
-        |seen| matches!(seen, Response::prevote(Some(_))),
-    )
+    let progress = Progress::new(&[prevote(1, None)], "an unlocked replica does not prevote", |seen| {
+        matches!(seen, Response::prevote(Some(_)))
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// The property that prevotes respect the lock. Nil, and the locked value, are always safe.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex24_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// R11: a view counts as requested when `quorum` distinct replicas have requested it.
@@ -42,9 +42,10 @@ pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut Pr
 pub fn complete_view_change_rejects_old_or_unsupported_views(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = complete_views(property, |case| compare_with_model(case, true));
     let unanimous = [votes(3), vote(1, 0), vote(1, 1), vote(1, 2), vote(1, 3), complete(1)];
-    property.require_progress(verdict, &unanimous, "view 1 never begins", |seen| {
+    let progress = Progress::new(&unanimous, "view 1 never begins", |seen| {
         *seen == Response::complete(true)
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// Checks `predicate` on requests for several views, mixed with attempts to enter them.
@@ -63,7 +64,10 @@ fn complete_views(
             .iter()
             .flat_map(|view| [vote(*view, 0), complete(*view), vote(*view, 1)]);
         let moves = [0, 2, 1, 2, 3, 69, 1 << 32, 5, 1 << 63, 6].map(complete);
-        property.once([votes(2)].into_iter().chain(requests).chain(moves).collect(), predicate)
+        property.every(
+            shrink::by_steps([[votes(2)].into_iter().chain(requests).chain(moves).collect()]),
+            predicate,
+        )
     })
 }
 

@@ -3,11 +3,11 @@
 use ex24_protocol::{
     ForgedView, Name, ReplicaId, RequestId, Response, Script, Step, TraitorMessage, Traitors, steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::group::{ALL, agree, all_have, change_view, change_view_with_a_traitor, final_logs};
-use crate::judge::progress::{About, require_progress};
+use crate::judge::progress::About;
 use crate::judge::replica::check_safety;
 use crate::judge::reproposals::{AFTERWARDS, all_conflicts};
 use crate::judge::scenarios;
@@ -29,7 +29,7 @@ pub fn a_new_primary_takes_over(property: &mut PropertyRunner<Script>) -> Verdic
         vec![propose(2, AFTERWARDS), deliver_all(), view(2), view(6)],
     ];
     for (reached, script) in [(1, one.concat()), (2, two.concat())] {
-        let verdict = property.fixed_case(&script, |case| {
+        let verdict = property.every(shrink::never([&script]), |case| {
             all_have(case, &[AFTERWARDS])?;
             let mut steps = case.steps();
             match steps.find(|(_, _, seen)| matches!(seen, Response::view(view) if *view != reached)) {
@@ -47,7 +47,7 @@ pub fn a_new_primary_takes_over(property: &mut PropertyRunner<Script>) -> Verdic
 /// R13: a request that an honest replica has executed keeps its sequence number in the new view.
 pub fn executed_requests_survive_a_view_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = interrupt_requests(property, 32, agree);
-    require_progress(property, About::Agreement, verdict)
+    property.require_progress(verdict, About::Agreement.progress())
 }
 
 /// Checks `predicate` after a view change that interrupts two requests.
@@ -64,7 +64,7 @@ fn interrupt_requests(
         ];
         let verdict = property
             .cases(cases)
-            .forall_then(partly_delivered_requests(), &ending.concat(), &predicate);
+            .forall(with_suffix(partly_delivered_requests(), &ending.concat()), &predicate);
         if verdict != Verdict::Passed {
             return verdict;
         }
@@ -89,10 +89,11 @@ pub fn requests_complete_after_a_view_change(property: &mut PropertyRunner<Scrip
         vec![deliver_all()],
     ];
     let completes = |case: &Case<'_, Script>| all_have(case, &[AFTERWARDS]);
-    let mut verdict =
-        interrupt_requests(property, 24, completes).and_then(|| property.fixed_case(&again.concat(), completes));
+    let mut verdict = interrupt_requests(property, 24, completes)
+        .and_then(|| property.every(shrink::never([again.concat()]), completes));
     for (script, executed) in all_conflicts() {
-        verdict = verdict.and_then(|| property.fixed_case(&script, |case| all_have(case, &[executed, AFTERWARDS])));
+        verdict = verdict
+            .and_then(|| property.every(shrink::never([&script]), |case| all_have(case, &[executed, AFTERWARDS])));
     }
     // A long history that replica 2 misses entirely must be repeated in full.
     let requests: Vec<u8> = (10..27).collect();
@@ -101,7 +102,7 @@ pub fn requests_complete_after_a_view_change(property: &mut PropertyRunner<Scrip
         vec![deliver(0, 1), lie(0, 0b11, TraitorMessage::Agree), deliver(1, 0)],
         change_view_with_a_traitor(&[2, 1, 0], 1),
     ];
-    verdict.and_then(|| property.fixed_case(&script.concat(), |case| all_have(case, &requests)))
+    verdict.and_then(|| property.every(shrink::never([script.concat()]), |case| all_have(case, &requests)))
 }
 
 /// Generates two requests in a group of four, whose messages are only partly delivered.
@@ -126,7 +127,9 @@ pub fn new_view_fills_gaps_with_empty_requests(property: &mut PropertyRunner<Scr
         change_view(&[1, 2, 3]),
         vec![propose(1, AFTERWARDS), deliver_all()],
     ];
-    property.fixed_case(&script.concat(), |case| all_have(case, &[1, AFTERWARDS]))
+    property.every(shrink::never([script.concat()]), |case| {
+        all_have(case, &[1, AFTERWARDS])
+    })
 }
 
 /// R12, R13: a dossier with an unproven claim does not count.
@@ -145,14 +148,14 @@ pub fn view_change_with_an_unproven_claim_is_ignored(property: &mut PropertyRunn
             change_view(&[1, 2, 3]),
             vec![propose(1, AFTERWARDS), deliver_all()],
         ];
-        let verdict = property.fixed_case(&script.concat(), |case| {
+        let verdict = property.every(shrink::never([script.concat()]), |case| {
             is_never_executed(case, 2, "it was never prepared")
         });
         if verdict != Verdict::Passed {
             return verdict;
         }
     }
-    require_progress(property, About::NewViews, Verdict::Passed)
+    property.require_progress(Verdict::Passed, About::NewViews.progress())
 }
 
 /// R9, R13: honest replicas never execute different requests for one sequence number, across
@@ -174,8 +177,8 @@ pub fn replicas_agree_across_several_view_changes(property: &mut PropertyRunner<
         ]
         .concat()
     });
-    let verdict = property.cases(128).forall_then(script, &[deliver_all()], agree);
-    require_progress(property, About::Agreement, verdict)
+    let verdict = property.cases(128).forall(with_suffix(script, &[deliver_all()]), agree);
+    property.require_progress(verdict, About::Agreement.progress())
 }
 
 /// Generates deliveries on single links, and votes of the traitor for some replicas.
@@ -207,7 +210,8 @@ pub fn new_view_needs_a_quorum_of_view_changes(property: &mut PropertyRunner<Scr
     let verdict = property.cases(48).forall(script, |case| {
         is_never_executed(case, AFTERWARDS, "view 1 lacks a quorum")
     });
-    require_progress(property, About::NewViews, verdict)
+    property
+        .require_progress(verdict, About::NewViews.progress())
         .and_then(|| check_safety(property, scenarios::rejected_dossiers()))
 }
 
@@ -250,21 +254,22 @@ pub fn invalid_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Ver
             change_view(&[0, 2, 3]),
             vec![forge_new_view(led, how), lie(0, ALL, next), deliver_all()],
         ];
-        let verdict = property.fixed_case(&script.concat(), |case| {
+        let verdict = property.every(shrink::never([script.concat()]), |case| {
             is_never_executed(case, 3, "its view began with an invalid NewView")
         });
         if verdict != Verdict::Passed {
             return verdict;
         }
     }
-    require_progress(property, About::Followers, Verdict::Passed)
+    property
+        .require_progress(Verdict::Passed, About::Followers.progress())
         .and_then(|| check_safety(property, scenarios::proposals_after_invalid_new_views()))
 }
 
 /// R12, R13: a replica does not enter a view twice, or after it has requested a higher one.
 pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_safety(property, scenarios::late_views());
-    require_progress(property, About::Followers, verdict)
+    property.require_progress(verdict, About::Followers.progress())
 }
 
 /// R12: after `request_view_change`, a replica sends no `Prepare` or `Commit` for the old view.
@@ -291,5 +296,5 @@ pub fn replica_stops_voting_after_requesting_a_view_change(property: &mut Proper
         }
         Ok(())
     });
-    require_progress(property, About::Answers, verdict)
+    property.require_progress(verdict, About::Answers.progress())
 }

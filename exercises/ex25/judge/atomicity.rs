@@ -8,7 +8,7 @@ use ex25_protocol::{
     Crash, CrashPoint, EXECUTED, Message, Phase, Progress, Received, Recovery, Response, Scenario, Script, Step,
     TIMEOUT, ThreePhase, UNDECIDED, name, steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::check_steps;
 use crate::judge::recovery::{
@@ -48,9 +48,11 @@ fn scenarios() -> Vec<Scenario> {
 
 fn require_commit(property: &mut PropertyRunner<Script>, step: fn(Scenario) -> Step) -> Verdict {
     let script = [step(scenario(TIMEOUT, vec![vec![Yes, Yes]]))];
-    property.require_progress(Verdict::Passed, &script, "the transaction aborts", |response| {
-        matches!(response, Response::two_phases(runs) | Response::three_phases(runs) if runs[0].result.is_ok())
-    })
+    let progress = judge::Progress::new(&script, "the transaction aborts", |response| {
+        matches!(response, Response::two_phases(runs) | Response::three_phases(runs)
+            if runs[0].result.is_ok())
+    });
+    property.require_progress(Verdict::Passed, progress)
 }
 
 /// Returns the time that a participant takes to vote for a commit, or `None` if it never does.
@@ -132,8 +134,8 @@ pub fn coordinator_crash_leaves_one_decision(property: &mut PropertyRunner<Scrip
     let sends = [CrashPoint::Prepare, CrashPoint::Decision(Yes)].map(crash_on_send);
     let turns = [Yes, No, Yes, Yes, Silent, Yes].map(|turn| vec![Yes, turn]);
     check_crashes(property, has_one_decision)
-        .and_then(|| property.fixed_case(&sends, is_logged_first))
-        .and_then(|| property.fixed_case(&[log_of(turns.into())], logs_commits))
+        .and_then(|| property.every(shrink::never([&sends]), is_logged_first))
+        .and_then(|| property.every(shrink::never([[log_of(turns.into())]]), logs_commits))
 }
 
 fn has_one_decision(at: usize, behaviors: &[Behavior], crash: &Crash) -> Result<(), Violation> {
@@ -290,12 +292,13 @@ pub fn termination_never_contradicts_the_decision(property: &mut PropertyRunner<
         .into_iter()
         .fold(verdict, |verdict, step| {
             let script = [step(vec![Ready, Committed]), step(vec![Ready, Aborted])];
-            property.require_progress(verdict, &script, "the survivors never decide", |response| {
+            let progress = judge::Progress::new(&script, "the survivors never decide", |response| {
                 matches!(
                     response,
                     Response::terminate_two(Some(Phase::Commit | Phase::Abort))
                         | Response::terminate_three(ThreePhase::DoCommit | ThreePhase::Abort)
                 )
-            })
+            });
+            property.require_progress(verdict, progress)
         })
 }

@@ -7,7 +7,7 @@ use ex25_protocol::{
     Crash, CrashPoint, EXECUTED, Id, Message, Phase, Progress, Recovery, Response, Script, Step, TIMEOUT, UNDECIDED,
     name, steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 use crate::judge::check_steps;
 use crate::judge::scenarios::{COMMON, REFUSING, SLOW, groups, large_groups};
@@ -72,12 +72,7 @@ pub fn decisions_are_logged_before_they_are_sent(property: &mut PropertyRunner<S
         .chain(REFUSING)
         .map(CrashPoint::Decision)
         .chain([CrashPoint::Recovery]);
-    verdict.and_then(|| {
-        property.every(
-            points.map(|point| vec![crash_on_send(point)]).collect(),
-            is_logged_first,
-        )
-    })
+    verdict.and_then(|| property.every(points.map(|point| vec![crash_on_send(point)]), is_logged_first))
 }
 
 /// R7: `recover` returns a logged decision and repeats it to all participants.
@@ -115,7 +110,7 @@ pub fn recovery_aborts_undecided_transactions(property: &mut PropertyRunner<Scri
             _ => Ok(()),
         }
     });
-    verdict.and_then(|| property.fixed_case(&[crash_on_send(CrashPoint::Prepare)], is_logged_first))
+    verdict.and_then(|| property.every(shrink::never([[crash_on_send(CrashPoint::Prepare)]]), is_logged_first))
 }
 
 /// R7: each `recover` returns, logs and announces to all the decision of every logged transaction.
@@ -361,7 +356,7 @@ pub fn check_crashes(
         let moments = (0..=2 * group.len() as u8).chain([u8::MAX]);
         moments.map(|messages| recover(group.clone(), messages)).collect()
     });
-    property.every(scripts.collect(), |case| {
+    property.every(scripts, |case| {
         for (at, step, response) in case.steps() {
             if let (Step::recover { behaviors, messages }, Response::recover(crash)) = (step, response)
                 && !behaviors.is_empty()

@@ -1,7 +1,7 @@
 //! Checks of skew, drift and NTP. All times are in nanoseconds.
 
 use ex26_protocol::{Moment, Response, Sample, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 const SECOND: i128 = 1_000_000_000;
@@ -145,9 +145,8 @@ pub fn signed_skew_is_antisymmetric(property: &mut PropertyRunner<Script>) -> Ve
             _ => Ok(()),
         });
     let text = "a skew of 0 between clocks that are a year apart";
-    property.require_progress(verdict, &[skew(0, YEAR)], text, |response| {
-        *response != Response::skew(0)
-    })
+    let progress = Progress::new(&[skew(0, YEAR)], text, |response| *response != Response::skew(0));
+    property.require_progress(verdict, progress)
 }
 
 /// Checks rates up to 1000 ppm, also after another rate, over durations up to a century.
@@ -250,7 +249,10 @@ pub fn synchronized_time_is_local_time_plus_offset(property: &mut PropertyRunner
     )
     .and_then(|| {
         let samples = [3600 * SECOND, -SECOND / 2].map(|offset| exchange(YEAR, offset, [0; 3]));
-        property.fixed_case(&[synchronized_time(samples.to_vec())], matches_reference)
+        property.every(
+            shrink::never([[synchronized_time(samples.to_vec())]]),
+            matches_reference,
+        )
     })
 }
 
@@ -334,5 +336,5 @@ pub fn sync_replaces_the_offset(property: &mut PropertyRunner<Script>) -> Verdic
         (30 * YEAR, -SECOND / 11),
     ];
     let samples = samples.map(|(start, offset)| exchange(start, offset, [7200 * SECOND, 0, 7200 * SECOND]));
-    property.fixed_case(&[resync(samples.to_vec())], matches_reference)
+    property.every(shrink::never([[resync(samples.to_vec())]]), matches_reference)
 }

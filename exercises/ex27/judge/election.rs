@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ex27_protocol::{Response, Role, Script, Slot, Step, steps::*};
 use judge::generators::{boundary_values, long_lengths};
-use judge::{Case, PropertyRunner, Verdict, Violation, assuming};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, assuming, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{agree, mismatch};
@@ -97,12 +97,12 @@ fn no_extra_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Helper: fails a node that never votes.
 fn require_a_vote(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.require_progress(
-        Verdict::Passed,
+    let progress = Progress::new(
         &[node(N, 5), request_vote(N, 2, 1, 0, 0)],
         "a new node refuses the first candidate",
         |seen| granted(seen) == Some(true),
-    )
+    );
+    property.require_progress(Verdict::Passed, progress)
 }
 
 /// R2: `start_election` makes the node a candidate that requests votes for the next term.
@@ -141,15 +141,15 @@ pub fn vote_request_carries_the_last_log_index_and_term(property: &mut PropertyR
             .into_iter()
             .chain(rounds)
             .collect();
-        property.fixed_case(&script, agree(role_and_term))
+        property.every(shrink::never([&script]), agree(role_and_term))
     })
 }
 
 /// R2: the only node of a cluster becomes leader as soon as it starts an election.
 pub fn a_node_alone_elects_itself(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = agree_if_possible(role_and_term);
-    property.once(
-        vec![node(N, 1), state(N), start_election(N), state(N), term(N)],
+    property.every(
+        shrink::by_steps([vec![node(N, 1), state(N), start_election(N), state(N), term(N)]]),
         predicate,
     )
 }
@@ -177,7 +177,7 @@ pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Ver
     property
         .cases(128)
         .forall(script, &predicate)
-        .and_then(|| property.every(rivals.into_iter().chain(own_votes).collect(), &predicate))
+        .and_then(|| property.every(rivals.into_iter().chain(own_votes), &predicate))
         .and_then(|| require_a_vote(property))
 }
 
@@ -203,7 +203,7 @@ pub fn vote_is_not_reset_within_its_term(property: &mut PropertyRunner<Script>) 
         })
     });
     property
-        .fixed_cases(scripts, no_extra_vote)
+        .every(shrink::never(scripts), no_extra_vote)
         .and_then(|| require_a_vote(property))
 }
 
@@ -272,7 +272,7 @@ pub fn candidate_wins_exactly_with_a_majority(property: &mut PropertyRunner<Scri
             .chain(votes)
             .collect()
     });
-    verdict.and_then(|| property.every(large.collect(), &predicate))
+    verdict.and_then(|| property.every(large, &predicate))
 }
 
 /// R4: only votes from nodes 1 to `cluster_size` count.
@@ -288,7 +288,7 @@ pub fn votes_from_non_members_do_not_count(property: &mut PropertyRunner<Script>
         // The candidate's own vote, from node 1, is already counted.
         let scripts = [0, 1, 4, 66, 258, (1 << 32) + 2, u64::MAX]
             .map(|from| vec![node(N, 3), start_election(N), vote_response(N, from, 1, true), state(N)]);
-        property.fixed_cases(scripts, agree(role_of))
+        property.every(shrink::never(scripts), agree(role_of))
     })
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex27_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, matches_reference};
+use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Tracks enough of a history to exclude impossible calls and those with an unspecified result.
@@ -121,8 +121,8 @@ pub fn votes_are_granted_and_counted_in_every_term(property: &mut PropertyRunner
         .cases(96)
         .forall(histories(false), assuming(is_valid, matches_reference))
         .and_then(|| {
-            property.fixed_case(
-                &[&[node(0, 5), start_election(0)][..], &responses].concat(),
+            property.every(
+                shrink::never([[&[node(0, 5), start_election(0)][..], &responses].concat()]),
                 matches_reference,
             )
         })

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex27_protocol::{Response, Role, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::election::{extreme_logs, repeated_candidacies, started};
@@ -181,9 +181,10 @@ fn unanimous(size: u16) -> Vec<Step> {
 /// Fails a passing `verdict` if the node cannot be elected.
 fn require_a_leader(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let text = "the node does not lead, although every node has voted for it";
-    property.require_progress(verdict, &unanimous(3), text, |response| {
+    let progress = Progress::new(&unanimous(3), text, |response| {
         *response == Response::state(Role::Leader)
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R3, R4: a node votes at most once per term and never in a stale one, and leads only with the

@@ -2,7 +2,7 @@
 
 use ex27_protocol::{Entry, History, LONG, Response, Script, Slot, Step, TERMS, steps::*};
 use judge::generators::long_lengths;
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::log_cases::{self, conflicts};
@@ -53,7 +53,7 @@ pub fn append_stores_the_entry_at_the_next_index(property: &mut PropertyRunner<S
             entries(0),
             commit(0),
         ];
-        property.fixed_cases([unusual, long], agree(log_cases::outcome))
+        property.every(shrink::never([unusual, long]), agree(log_cases::outcome))
     })
 }
 
@@ -68,7 +68,7 @@ pub fn follower_truncates_only_from_the_first_conflict(property: &mut PropertyRu
     let verdict = property.forall(requests_with_query(0, entries), &predicate);
     verdict
         .and_then(|| property.every(long_appends(false, entries), &predicate))
-        .and_then(|| property.fixed_cases(conflicts(entries).map(without_commits), &predicate))
+        .and_then(|| property.every(shrink::never(conflicts(entries).map(without_commits)), &predicate))
 }
 
 /// R8: a response carries the greater of `current_term` and the request's term.
@@ -81,7 +81,7 @@ pub fn append_response_carries_the_higher_term(property: &mut PropertyRunner<Scr
     property
         .cases(64)
         .forall(requests_with_query(9, entries), &predicate)
-        .and_then(|| property.fixed_cases(conflicts(entries), &predicate))
+        .and_then(|| property.every(shrink::never(conflicts(entries)), &predicate))
 }
 
 /// R8: after a success, `match_index` is `prev_log_index` plus the number of entries.
@@ -102,14 +102,15 @@ pub fn successful_append_returns_the_match_index(property: &mut PropertyRunner<S
     ];
     let succeeds = |seen: &Response| matches!(seen, Response::replicate(stored) if stored.success);
     let text = "a new log rejects requests that start at index 0";
-    property.require_progress(verdict, &plain, text, succeeds)
+    let progress = Progress::new(&plain, text, succeeds);
+    property.require_progress(verdict, progress)
 }
 
 /// R9: after a mismatch, `match_index` is an index below `prev_log_index`.
 pub fn rejected_append_returns_a_lower_match_index(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .forall(requests_with_query(0, entries), hints_go_back)
-        .and_then(|| property.fixed_cases(conflicts(entries), hints_go_back))
+        .and_then(|| property.every(shrink::never(conflicts(entries)), hints_go_back))
 }
 
 /// R10: after a success, `commit_index` rises to the smaller of `leader_commit` and the last index
@@ -123,7 +124,7 @@ pub fn follower_commits_only_up_to_the_last_new_entry(property: &mut PropertyRun
     let verdict = property.forall(requests_with_query(9, commit), &predicate);
     verdict
         .and_then(|| property.every(long_appends(true, commit), &predicate))
-        .and_then(|| property.fixed_cases(conflicts(commit), &predicate))
+        .and_then(|| property.every(shrink::never(conflicts(commit)), &predicate))
 }
 
 /// R10, R19: `apply_committed` returns each committed entry once, in order.
@@ -132,7 +133,7 @@ pub fn entries_are_applied_once(property: &mut PropertyRunner<Script>) -> Verdic
     let verdict = property.forall(requests_with_query(9, apply), &predicate);
     verdict
         .and_then(|| property.every(long_appends(true, apply), &predicate))
-        .and_then(|| property.fixed_cases(conflicts(apply), &predicate))
+        .and_then(|| property.every(shrink::never(conflicts(apply)), &predicate))
 }
 
 /// Selects the applied entries.
@@ -168,7 +169,7 @@ pub fn append_that_overwrites_committed_entries_is_rejected(property: &mut Prope
     property
         .cases(96)
         .forall(script, agree(forgery_outcome))
-        .and_then(|| property.fixed_cases(log_cases::overwrites(), agree(forgery_outcome)))
+        .and_then(|| property.every(shrink::never(log_cases::overwrites()), agree(forgery_outcome)))
 }
 
 /// R11: a request whose entries do not follow `prev_log_index` one by one is refused, and changes
@@ -178,12 +179,13 @@ pub fn append_with_non_consecutive_indices_is_rejected(property: &mut PropertyRu
     let scripts = indices
         .iter()
         .map(|indices| vec![forge(0, (0, 0), indices.to_vec()), entries(0)]);
-    let verdict = property.every(scripts.collect(), agree(forgery_outcome));
-    let verdict = verdict.and_then(|| property.fixed_cases(log_cases::gaps(), agree(forgery_outcome)));
+    let verdict = property.every(scripts, agree(forgery_outcome));
+    let verdict = verdict.and_then(|| property.every(shrink::never(log_cases::gaps()), agree(forgery_outcome)));
     let succeeds = |seen: &Response| matches!(seen, Response::forge(stored) if stored.success);
     let text = "a valid request is rejected too";
     let plain = [forge(0, (0, 0), vec![1]), forge(0, (0, 0), vec![1])];
-    property.require_progress(verdict, &plain, text, succeeds)
+    let progress = Progress::new(&plain, text, succeeds);
+    property.require_progress(verdict, progress)
 }
 
 /// Sets every `leader_commit` to 0, so that a mistake in committing cannot affect the entries.

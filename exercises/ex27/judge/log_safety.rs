@@ -1,7 +1,7 @@
 //! Critical checks of a single log and of its snapshots.
 
 use ex27_protocol::{AppendRequest, History, LONG, Response, Script, Step, TERMS, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{Progress, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::log::long_appends;
@@ -33,7 +33,8 @@ fn observed(script: Vec<Step>) -> Vec<Step> {
 fn require_a_commit(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let script = observed((0..3).map(|prev| replicate(LONG, 2, prev, 3 - prev, 3)).collect());
     let commits = |response: &Response| matches!(response, Response::commit(1..));
-    property.require_progress(verdict, &script, "a new log commits nothing", commits)
+    let progress = Progress::new(&script, "a new log commits nothing", commits);
+    property.require_progress(verdict, progress)
 }
 
 /// R8, R10: a log removes only conflicting, uncommitted entries, accepts only valid requests that
@@ -62,7 +63,7 @@ pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> 
     ];
     let verdict = property
         .forall(script, log_is_safe)
-        .and_then(|| property.fixed_cases(scripts.concat().into_iter().map(observed), log_is_safe));
+        .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe));
     require_a_commit(property, verdict)
 }
 
@@ -87,7 +88,7 @@ pub fn snapshots_lose_and_repeat_no_entry(property: &mut PropertyRunner<Script>)
     ];
     let verdict = property
         .forall(script, log_is_safe)
-        .and_then(|| property.fixed_cases(scripts.concat().into_iter().map(observed), log_is_safe));
+        .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe));
     require_a_commit(property, verdict)
 }
 

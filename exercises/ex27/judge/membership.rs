@@ -1,7 +1,7 @@
 //! Checks of membership changes and of quorums before, during and after them.
 
 use ex27_protocol::{Change, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, matches_reference};
+use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
 use proptest::{
     collection::vec,
     prelude::*,
@@ -132,8 +132,8 @@ pub fn membership_changes_apply_one_at_a_time(property: &mut PropertyRunner<Scri
     property
         .forall(changes(|_| vec![joint(), config()]), &predicate)
         .and_then(|| {
-            property.once(
-                [new_members(vec![1, 2, 3])].into_iter().chain(growth).collect(),
+            property.every(
+                shrink::by_steps([[new_members(vec![1, 2, 3])].into_iter().chain(growth).collect()]),
                 &predicate,
             )
         })
@@ -141,7 +141,7 @@ pub fn membership_changes_apply_one_at_a_time(property: &mut PropertyRunner<Scri
 
 /// R14: a change that would leave no server is refused and has no effect.
 pub fn removing_the_last_server_is_rejected(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_case(&last_server_removals(), matches_reference)
+    property.every(shrink::never([last_server_removals()]), matches_reference)
 }
 
 /// Returns a script that tries to remove the only server, before and after other changes.

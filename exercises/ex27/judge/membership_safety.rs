@@ -2,7 +2,7 @@
 //! any change or quorum.
 
 use ex27_protocol::{Change, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 
 use crate::judge::membership::{changes, last_server_removals, near_majority, small_and_large_quorums, toggle};
 
@@ -54,11 +54,12 @@ pub fn changes_never_overlap_or_empty_the_cluster(property: &mut PropertyRunner<
     let verdict = property
         .cases(128)
         .forall(changes(|_| Vec::new()), is_safe)
-        .and_then(|| property.fixed_case(&removals, is_safe));
+        .and_then(|| property.every(shrink::never([&removals]), is_safe));
     let script = [new_members(vec![1, 2, 3]), change(Change::Add(4))];
-    property.require_progress(verdict, &script, "the first change is refused", |response| {
+    let progress = Progress::new(&script, "the first change is refused", |response| {
         *response == Response::change(true)
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R15: a quorum always includes a majority of the current servers and, during a change, of the
@@ -72,7 +73,8 @@ pub fn quorum_is_never_less_than_both_majorities(property: &mut PropertyRunner<S
         change(Change::Add(4)),
         quorum(vec![1, 2, 3, 4]),
     ];
-    property.require_progress(verdict, &script, "all servers together are no quorum", |response| {
+    let progress = Progress::new(&script, "all servers together are no quorum", |response| {
         *response == Response::quorum(true)
-    })
+    });
+    property.require_progress(verdict, progress)
 }

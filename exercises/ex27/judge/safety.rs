@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use ex27_protocol::{Entry, NodeIndex, NodeSet, NodeState, Response, Role, Script, Step, steps::*};
 use judge::invariants::{ElectionSafety, log_matching, never_decreases};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::cluster::{Transition, follow, name, schedule};
@@ -26,6 +26,31 @@ enum About {
     Commits,
 }
 
+impl About {
+    /// Returns the progress that three connected nodes must make, by R17.
+    fn progress(self) -> Progress<'static, Script> {
+        let idle = match self {
+            Self::Terms => "no term begins",
+            Self::Leaders => "nobody is elected",
+            Self::Logs => "no entry reaches another node",
+            Self::Commits => "nothing is committed",
+        };
+        let text = format!("{idle}, although all nodes are connected");
+        let seen_to_happen =
+            move |seen: &Response| matches!(seen, Response::stabilize(touched) if self.happens(&touched.0));
+        Progress::new(&[cluster(3), stabilize(0b111)], &text, seen_to_happen)
+    }
+
+    fn happens(self, views: &[NodeState]) -> bool {
+        match self {
+            Self::Terms => views.iter().any(|view| view.term > 0),
+            Self::Leaders => views.iter().any(|view| view.role == Role::Leader),
+            Self::Logs => views.iter().filter(|view| !view.entries.is_empty()).count() > 1,
+            Self::Commits => views.iter().any(|view| view.commit > 0),
+        }
+    }
+}
+
 /// Runs schedules on clusters of three and five.
 fn always(
     property: &mut PropertyRunner<Script>,
@@ -36,27 +61,7 @@ fn always(
     let verdict = property
         .cases(schedules)
         .forall(schedule(prop_oneof![Just(3), Just(5)]), predicate);
-    require_progress(property, about, verdict)
-}
-
-/// Fails a vacuous pass: by R17, three connected nodes must make progress.
-fn require_progress(property: &mut PropertyRunner<Script>, about: About, verdict: Verdict) -> Verdict {
-    let happens = |views: &[NodeState]| match about {
-        About::Terms => views.iter().any(|view| view.term > 0),
-        About::Leaders => views.iter().any(|view| view.role == Role::Leader),
-        About::Logs => views.iter().filter(|view| !view.entries.is_empty()).count() > 1,
-        About::Commits => views.iter().any(|view| view.commit > 0),
-    };
-    let idle = match about {
-        About::Terms => "no term begins",
-        About::Leaders => "nobody is elected",
-        About::Logs => "no entry reaches another node",
-        About::Commits => "nothing is committed",
-    };
-    let text = format!("{idle}, although all nodes are connected");
-    let seen_to_happen =
-        |seen: &Response| matches!(seen, Response::stabilize(touched_states) if happens(&touched_states.0));
-    property.require_progress(verdict, &[cluster(3), stabilize(0b111)], &text, seen_to_happen)
+    property.require_progress(verdict, about.progress())
 }
 
 fn one_leader(transition: &Transition<'_>, elections: &mut ElectionSafety) -> Result<(), Violation> {
@@ -226,7 +231,7 @@ pub fn safety_holds_on_all_short_schedules(property: &mut PropertyRunner<Script>
             states_agree(transition, &mut longest)
         })
     });
-    require_progress(property, About::Leaders, verdict)
+    property.require_progress(verdict, About::Leaders.progress())
 }
 
 /// R17: after any schedule, three nodes that can all talk elect a leader, repair their logs and
@@ -234,7 +239,9 @@ pub fn safety_holds_on_all_short_schedules(property: &mut PropertyRunner<Script>
 pub fn a_majority_makes_progress(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(96)
-        .forall_then(schedule(Just(3)), &[stabilize(0b111)], |case| follow(case, settled))
+        .forall(with_suffix(schedule(Just(3)), &[stabilize(0b111)]), |case| {
+            follow(case, settled)
+        })
 }
 
 /// R17: after any schedule, three nodes of five that can all talk elect a leader, repair their logs
@@ -242,7 +249,9 @@ pub fn a_majority_makes_progress(property: &mut PropertyRunner<Script>) -> Verdi
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(96)
-        .forall_then(schedule(Just(5)), &[stabilize(0b1_0110)], |case| follow(case, settled))
+        .forall(with_suffix(schedule(Just(5)), &[stabilize(0b1_0110)]), |case| {
+            follow(case, settled)
+        })
 }
 
 /// R17: once all faults have ended, the nodes elect a leader and all apply a new command.
@@ -264,7 +273,7 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
             verdict.and_then(|| {
                 property
                     .cases(48)
-                    .forall_then(schedule(Just(nodes)), &vec![stabilize(all); 3], predicate)
+                    .forall(with_suffix(schedule(Just(nodes)), &vec![stabilize(all); 3]), predicate)
             })
         })
 }

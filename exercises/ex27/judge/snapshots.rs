@@ -2,7 +2,7 @@
 
 use ex27_protocol::{History, LONG, Response, Script, Slot, Step, TERMS, steps::*};
 use judge::generators::swarm;
-use judge::{PropertyRunner, Verdict, assuming};
+use judge::{PropertyRunner, Verdict, assuming, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::log::{applied, hints_go_back};
@@ -27,8 +27,8 @@ pub fn a_snapshot_covers_the_whole_log(property: &mut PropertyRunner<Script>) ->
         [(300, 299), (300, 300), (2, 1100), (2000, 1999)].map(|(limit, entries)| vec![threshold(limit, entries)]);
     let repeated = repeated_snapshots(|n| vec![kept_snapshot(n), entries(n), commit(n)]);
     property
-        .every(all.chain(large).collect(), predicate)
-        .and_then(|| property.fixed_case(&repeated, agree(outcome)))
+        .every(all.chain(large), predicate)
+        .and_then(|| property.every(shrink::never([&repeated]), agree(outcome)))
 }
 
 /// R12: the first command after a snapshot has the index that comes next.
@@ -46,7 +46,7 @@ pub fn log_indices_continue_after_a_snapshot(property: &mut PropertyRunner<Scrip
     property
         .cases(64)
         .forall(script, predicate)
-        .and_then(|| property.fixed_case(&repeated_snapshots(|_| Vec::new()), agree(outcome)))
+        .and_then(|| property.every(shrink::never([repeated_snapshots(|_| Vec::new())]), agree(outcome)))
 }
 
 /// R8, R12: after a snapshot, a log handles requests as if no entry had been removed.
@@ -66,7 +66,7 @@ pub fn append_entries_works_after_a_snapshot(property: &mut PropertyRunner<Scrip
     let predicate = agree(pick);
     property
         .forall(script, predicate)
-        .and_then(|| property.fixed_case(&after_compaction(|n| vec![entries(n)]), agree(outcome)))
+        .and_then(|| property.every(shrink::never([after_compaction(|n| vec![entries(n)])]), agree(outcome)))
 }
 
 /// R13: `install_snapshot` keeps the snapshot with the greatest index.
@@ -93,7 +93,10 @@ pub fn an_older_snapshot_is_ignored(property: &mut PropertyRunner<Script>) -> Ve
         ];
         let installs =
             received.map(|(index, term, len)| [install_snapshot(0, sized(index, term, len)), kept_snapshot(0)]);
-        property.fixed_case(&[vec![new_manager(0, 100)], installs.concat()].concat(), agree(outcome))
+        property.every(
+            shrink::never([[vec![new_manager(0, 100)], installs.concat()].concat()]),
+            agree(outcome),
+        )
     })
 }
 
@@ -150,7 +153,7 @@ pub fn restore_commits_and_removes_the_covered_entries(property: &mut PropertyRu
     property
         .forall(with_snapshots(question), &predicate)
         .and_then(|| property.every(every_restore(question), &predicate))
-        .and_then(|| property.fixed_cases(after_restore(question), agree(outcome)))
+        .and_then(|| property.every(shrink::never(after_restore(question)), agree(outcome)))
 }
 
 /// R12, R13, R19: `apply_committed` returns each committed entry that no snapshot covers, once.
@@ -161,10 +164,12 @@ pub fn entries_in_a_snapshot_are_not_applied_again(property: &mut PropertyRunner
         .forall(with_snapshots(question), &predicate)
         .and_then(|| property.every(every_restore(question), &predicate))
         .and_then(|| {
-            property.fixed_cases(
-                after_restore(question)
-                    .into_iter()
-                    .chain([repeated_snapshots(question)]),
+            property.every(
+                shrink::never(
+                    after_restore(question)
+                        .into_iter()
+                        .chain([repeated_snapshots(question)]),
+                ),
                 &predicate,
             )
         })
@@ -172,5 +177,5 @@ pub fn entries_in_a_snapshot_are_not_applied_again(property: &mut PropertyRunner
 
 /// R12, R9: after a snapshot, a mismatch still yields a `match_index` below `prev_log_index`.
 pub fn rejected_append_gives_a_hint_after_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.fixed_case(&after_compaction(|_| Vec::new()), hints_go_back)
+    property.every(shrink::never([after_compaction(|_| Vec::new())]), hints_go_back)
 }

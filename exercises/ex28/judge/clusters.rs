@@ -2,7 +2,7 @@
 
 use crate::judge::similar_names;
 use ex28_protocol::{Cluster, Container, Defect, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -148,7 +148,7 @@ fn variable<'a>(container: &'a Container, name: &str) -> Option<&'a str> {
 /// R10: `three_node_raft` is a valid cluster of three nodes with one image, ports and distinct
 /// `NODE_ID`s.
 pub fn three_node_raft_has_distinct_node_ids(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![raft()], |case| {
+    property.every([vec![raft()]], |case| {
         for (at, _, seen) in case.steps() {
             let Response::raft(cluster) = seen else { continue };
             let violation =
@@ -183,7 +183,7 @@ fn lacks_zookeeper_mode(image: &str) -> bool {
 /// R10: `kafka_cluster` is a valid cluster whose brokers can use ZooKeeper and connect to a port
 /// that it exposes.
 pub fn kafka_cluster_connects_brokers_to_zookeeper(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![kafka()], |case| {
+    property.every([vec![kafka()]], |case| {
         for (at, _, seen) in case.steps() {
             let Response::kafka(cluster) = seen else { continue };
             let violation =
@@ -380,8 +380,6 @@ fn check_steps(
     predicate: impl Fn(&judge::Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     let (short, long): (Vec<_>, Vec<_>) = steps.into_iter().partition(|step| step.to_string().len() < 1000);
-    let verdict = property.every(short.chunks(8).map(<[Step]>::to_vec).collect(), &predicate);
-    long.into_iter().fold(verdict, |verdict, step| {
-        verdict.and_then(|| property.fixed_case(&[step], &predicate))
-    })
+    let verdict = property.every(short.chunks(8).map(<[Step]>::to_vec), &predicate);
+    verdict.and_then(|| property.every(shrink::never(long.chunks(1)), &predicate))
 }

@@ -3,7 +3,7 @@
 use ex28_protocol::{NODES, Response, Script, Slot, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 /// Checks random increments, merges and clones of three counters, observed with `query`.
@@ -16,9 +16,8 @@ fn check_random(property: &mut PropertyRunner<Script>, query: fn(Slot) -> Vec<St
         2 => slot().prop_map(query),
     ];
     let queries: Vec<Step> = (0..3).flat_map(query).collect();
-    property.cases(64).forall_then(
-        vec(step, 4..20).prop_map(|steps| steps.concat()),
-        &queries,
+    property.cases(64).forall(
+        with_suffix(vec(step, 4..20).prop_map(|steps| steps.concat()), &queries),
         matches_reference,
     )
 }
@@ -59,8 +58,7 @@ pub fn counter_equality_compares_every_node_count(property: &mut PropertyRunner<
         .map(compare)
         .concat()
     });
-    check_random(property, |c| vec![equal(c, (c + 1) % 3)])
-        .and_then(|| property.every(fixed.collect(), matches_reference))
+    check_random(property, |c| vec![equal(c, (c + 1) % 3)]).and_then(|| property.every(fixed, matches_reference))
 }
 
 /// Returns merges in both directions of counters with equal, overlapping and large states.
@@ -103,7 +101,7 @@ pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) ->
         [&[count(0, node)][..], &others].concat()
     });
     let fixed = fixed_merges(merge, value).into_iter().chain(neighbours);
-    check_random(property, |c| vec![value(c)]).and_then(|| property.every(fixed.collect(), matches_reference))
+    check_random(property, |c| vec![value(c)]).and_then(|| property.every(fixed, matches_reference))
 }
 
 /// R3: after a merge, `count` returns the larger count of each node.
@@ -128,5 +126,6 @@ pub fn merge_is_commutative_associative_and_idempotent(property: &mut PropertyRu
     let verdict = replicas::laws(property.cases(16), &replicas, growth);
     let counts_something = |seen: &Response| matches!(seen, Response::value(1..));
     let text = "the value is still 0 after an increment";
-    property.require_progress(verdict, &[count(0, 1), value(0)], text, counts_something)
+    let progress = Progress::new(&[count(0, 1), value(0)], text, counts_something);
+    property.require_progress(verdict, progress)
 }

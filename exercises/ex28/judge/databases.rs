@@ -2,7 +2,7 @@
 
 use crate::judge::similar_names;
 use ex28_protocol::{DatabaseOp, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -111,12 +111,12 @@ fn follows_successful_writes(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Fails a vacuous pass: a new database must return a value that was written to it.
 fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &[put("a", "one"), get("a")],
         "the value cannot be read",
         |response| matches!(response, Response::read(Ok(value)) if value == "one"),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// A property of a script and its responses.
@@ -171,7 +171,7 @@ fn check_point(property: &mut PropertyRunner<Script>, point: &str, predicate: Pr
     property
         .cases(48)
         .forall(vec(step, 2..14), predicate)
-        .and_then(|| property.once(vec![round; 3].concat(), predicate))
+        .and_then(|| property.every(shrink::by_steps([vec![round; 3].concat()]), predicate))
 }
 
 /// R8: while `db_write_fail` is enabled, `write` fails and changes nothing, and `read` works.

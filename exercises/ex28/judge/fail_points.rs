@@ -2,7 +2,7 @@
 
 use crate::judge::similar_names;
 use ex28_protocol::{PointOp, Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -55,7 +55,7 @@ pub fn get_returns_none_for_an_unknown_fail_point(property: &mut PropertyRunner<
     property
         .cases(32)
         .forall(script, matches_reference)
-        .and_then(|| property.once(similar_name_script(enabled), matches_reference))
+        .and_then(|| property.every(shrink::by_steps([similar_name_script(enabled)]), matches_reference))
 }
 
 /// R5: a handle sees later changes to its point.
@@ -78,12 +78,12 @@ pub fn fail_point_handles_see_later_changes(property: &mut PropertyRunner<Script
     property
         .cases(48)
         .forall(vec(step, 4..20), matches_reference)
-        .and_then(|| property.once(script, matches_reference))
+        .and_then(|| property.every(shrink::by_steps([script]), matches_reference))
 }
 
 /// R5: a handle sees what another thread configures.
 pub fn fail_point_handles_work_across_threads(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![across("p".to_owned())], matches_reference)
+    property.every(shrink::by_steps([vec![across("p".to_owned())]]), matches_reference)
 }
 
 /// R6: after `cfg_times(name, n)`, the point fires exactly `n` times.
@@ -119,7 +119,7 @@ pub fn cfg_times_fires_exactly_n_times(property: &mut PropertyRunner<Script>) ->
     property
         .cases(48)
         .forall(vec(step, 1..20), matches_reference)
-        .and_then(|| property.every(fixed.into(), matches_reference))
+        .and_then(|| property.every(fixed, matches_reference))
 }
 
 /// R6: threads that share a point share its count.
@@ -137,7 +137,10 @@ pub fn cfg_times_count_is_shared_between_threads(property: &mut PropertyRunner<S
     ];
     // A point that ignores its count is atomic too.
     property
-        .fixed_case(&[setup(2), vec![firings(0, 3)]].concat(), matches_reference)
+        .every(
+            shrink::never([[setup(2), vec![firings(0, 3)]].concat()]),
+            matches_reference,
+        )
         .and_then(|| property.atomic(cases.map(script).into()))
 }
 
@@ -173,12 +176,13 @@ pub fn fail_points_never_fire_more_than_configured(property: &mut PropertyRunner
         .cases(96)
         .forall(vec(step, 6..24), respects_settings)
         .and_then(|| property.every(changed.concat(), respects_settings))
-        .and_then(|| property.once(similar_name_script(fires), respects_settings))
+        .and_then(|| property.every(shrink::by_steps([similar_name_script(fires)]), respects_settings))
         .and_then(|| property.races([1, 2, 0].map(racing).into(), respects_settings));
     let script = [times("a".to_owned(), 2), fires("a".to_owned())];
-    property.require_progress(verdict, &script, "the point does not fire", |response| {
+    let progress = Progress::new(&script, "the point does not fire", |response| {
         *response == Response::fires(Some(true))
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// Checks that no point fires more often than it may. Firing less often passes.
@@ -228,7 +232,7 @@ pub fn cfg_chance_fires_with_the_given_probability(property: &mut PropertyRunner
             double_firings(name(), 500),
         ];
         verdict.and_then(|| {
-            property.fixed_case(&script, |case| {
+            property.every(shrink::never([&script]), |case| {
                 let p = probability.clamp(0.0, 1.0);
                 case.steps().try_for_each(|(at, _, response)| match response {
                     Response::firings(count) => check_frequency(at, *count, calls, p),

@@ -1,7 +1,7 @@
 //! `broken_laws`, run on merges whose violations are known.
 
 use ex28_protocol::{Law, Merge, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use std::collections::BTreeSet;
 
 /// The number of cases in which the statement requires a frequent violation to be found.
@@ -9,7 +9,7 @@ const CASES: u32 = 200;
 
 /// R1: `challenges` and `strategies` contain the terms that the statement lists.
 pub fn challenges_and_strategies_contain_the_listed_terms(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![words()], |case| {
+    property.every([vec![words()]], |case| {
         for (at, _, seen) in case.steps() {
             let Response::words((challenges, strategies)) = seen else {
                 continue;
@@ -78,11 +78,13 @@ fn check(
     kinds.iter().fold(Verdict::Passed, |verdict, kind| {
         let broken = if cases == 0 { &[] } else { broken_by(*kind) };
         verdict.and_then(|| {
-            property.fixed_case(&[laws(*kind, cases)], |case| match case.steps().next() {
-                Some((at, _, Response::laws(found))) if !accepts(found, broken) => {
-                    Err(Violation::wrong_value(at, broken, found))
+            property.every(shrink::never([[laws(*kind, cases)]]), |case| {
+                match case.steps().next() {
+                    Some((at, _, Response::laws(found))) if !accepts(found, broken) => {
+                        Err(Violation::wrong_value(at, broken, found))
+                    }
+                    _ => Ok(()),
                 }
-                _ => Ok(()),
             })
         })
     })
@@ -96,16 +98,14 @@ fn finds_no_other(found: &[Law], broken: &[Law]) -> bool {
     found.iter().all(|law| broken.contains(law))
 }
 
-/// Fails a vacuous pass: some law must be reported for a merge that breaks all four.
-fn require_progress(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    verdict.and_then(|| {
-        property.fixed_case(&[laws(Merge::Difference, CASES)], |case| match case.steps().next() {
-            Some((at, _, Response::laws(found))) if found.is_empty() => {
-                Err(Violation::wrong_value(at, broken_by(Merge::Difference), found)
-                    .rule("`broken_laws` reports the violated laws."))
-            }
-            _ => Ok(()),
-        })
+/// Returns the requirement that some law is reported for a merge that breaks all four.
+fn reports_some_law() -> Progress<'static, Script> {
+    Progress::checked_by(&[laws(Merge::Difference, CASES)], |case| match case.steps().next() {
+        Some((at, _, Response::laws(found))) if found.is_empty() => {
+            Err(Violation::wrong_value(at, broken_by(Merge::Difference), found)
+                .rule("`broken_laws` reports the violated laws."))
+        }
+        _ => Ok(()),
     })
 }
 
@@ -117,8 +117,8 @@ pub fn broken_laws_reports_no_law_that_holds(property: &mut PropertyRunner<Scrip
     ]
     .concat();
     let verdict = check(property, &kinds, CASES / 2, finds_no_other)
-        .and_then(|| property.fixed_case(&[laws_of_counters(CASES / 2)], judge::matches_reference));
-    require_progress(property, verdict)
+        .and_then(|| property.every(shrink::never([[laws_of_counters(CASES / 2)]]), judge::matches_reference));
+    property.require_progress(verdict, reports_some_law())
 }
 
 /// R4: `broken_laws` reports every law that fails in many of the cases, but does not report all
@@ -128,12 +128,12 @@ pub fn broken_laws_reports_every_violated_law(property: &mut PropertyRunner<Scri
     let verdict = check(property, &FAULTY, CASES, finds_all)
         .and_then(|| check(property, &[Merge::Noted, Merge::RockPaperScissors], 256, finds_all));
     let text = "all four laws are reported for a correct merge";
-    property.require_progress(
-        verdict,
+    let progress = Progress::new(
         &[laws(Merge::Maximum, 20)],
         text,
         |response| matches!(response, Response::laws(found) if BTreeSet::from_iter(found).len() < 4),
-    )
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R4: `broken_laws` compares whole states with `==`.
@@ -147,7 +147,7 @@ pub fn broken_laws_reports_each_law_once(property: &mut PropertyRunner<Script>) 
     let verdict = check(property, &[Merge::Difference, Merge::Step], CASES, |found, _| {
         found.is_sorted_by(|a, b| a < b)
     });
-    require_progress(property, verdict)
+    property.require_progress(verdict, reports_some_law())
 }
 
 /// R4: `broken_laws` draws three states `cases` times and checks the laws on them.
@@ -161,5 +161,5 @@ pub fn broken_laws_runs_the_requested_number_of_cases(property: &mut PropertyRun
     // A sum breaks its laws in every case.
     check(property, &[Merge::Sum], 0, finds_no_other)
         .and_then(|| check(property, &[Merge::Sum], 1, finds_all))
-        .and_then(|| property.fixed_case(&[states_drawn(1100)], draws_enough))
+        .and_then(|| property.every(shrink::never([[states_drawn(1100)]]), draws_enough))
 }

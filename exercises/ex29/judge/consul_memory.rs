@@ -2,7 +2,7 @@
 
 use crate::judge::{etcd_memory::reads_match, scenarios};
 use ex29_protocol::{Health, Instance, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::BTreeMap;
 
@@ -89,7 +89,7 @@ pub fn deregister_service_removes_only_that_instance(property: &mut PropertyRunn
     property
         .cases(48)
         .forall(once, matches_reference)
-        .and_then(|| property.fixed_case(&scenarios::removals(), matches_reference))
+        .and_then(|| property.every(shrink::never([scenarios::removals()]), matches_reference))
 }
 
 /// R7: `kv_get` returns the bytes last written to the key.

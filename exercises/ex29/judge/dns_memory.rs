@@ -1,7 +1,7 @@
 //! DNS in memory.
 
 use ex29_protocol::{Record, Records, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::net::IpAddr;
 
@@ -73,7 +73,8 @@ pub fn srv_endpoints_are_sorted_by_priority_then_weight(property: &mut PropertyR
     let ending = [self::srv(plain, "web".to_owned())];
     let finds = |seen: &Response| matches!(seen, Response::srv(Ok(places)) if !places.is_empty());
     let text = "no endpoint is found";
-    property.require_progress(verdict, &ending, text, finds)
+    let progress = Progress::new(&ending, text, finds);
+    property.require_progress(verdict, progress)
 }
 
 /// R8, R14: `discover_srv` returns an endpoint for each address of each SRV target.

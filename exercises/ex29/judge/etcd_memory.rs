@@ -199,7 +199,7 @@ pub fn watch_reports_the_end_of_a_lease(property: &mut PropertyRunner<Script>) -
     ];
     let scripts = ends.into_iter().map(|end| [begin.clone(), end].concat());
     property
-        .every(scripts.collect(), reads_match)
+        .every(scripts, reads_match)
         .and_then(|| property.every(scenarios::watched_leases(), reads_match))
 }
 

@@ -8,7 +8,7 @@ use ex29_protocol::{
     Answer, ConsulCall, EtcdCall, Failure, HttpRequest, Lookup, Outcome, Record, Response, Script, ServerMode, Step,
     steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use runner::Protocol;
 use serde_json::{Value, json};
 
@@ -155,7 +155,7 @@ pub fn clients_never_report_false_success(property: &mut PropertyRunner<Script>)
         for calls in calls().into_iter().map(|(call, _)| vec![call]).chain([lookups]) {
             // Calls that hang are slow. An empty probe keeps the numbering of parts for `replay`.
             let script = if failures < 2 { calls } else { Vec::new() };
-            match property.fixed_case(&script, returns) {
+            match property.every(shrink::never([&script]), returns) {
                 Verdict::Passed => scripts.push(script),
                 Verdict::NotCompiled(_) => {}
                 _ => failures += 1,

@@ -2,7 +2,7 @@
 
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex29_protocol::{Answer, HttpRequest, Outcome, Response, Script, Step};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, shrink};
 use serde_json::{Value, json};
 
 /// Returns a response with status 200 and this JSON body.
@@ -82,7 +82,7 @@ pub fn check_calls(
 ) -> Verdict {
     calls.into_iter().fold(Verdict::Passed, |verdict, (step, expected)| {
         verdict.and_then(|| {
-            property.fixed_case(&[step], |case| {
+            property.every(shrink::never([[step]]), |case| {
                 for (at, step, response) in case.steps() {
                     if let Response::etcd_http((sent, actual)) | Response::consul_http((sent, actual)) = response {
                         let checked = check_requests(step, sent).and_then(|()| compare(&expected, actual));

@@ -69,7 +69,7 @@ fn outcome(case: &Case<'_, Script>, right: &Outcome) -> Result<(), Violation> {
 
 /// R12: a closed port gives `ConnectionFailed`.
 pub fn closed_port_returns_connection_failed(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.once(vec![no_agent()], |case| {
+    property.every([vec![no_agent()]], |case| {
         outcome(case, &Outcome::Failed(Failure::ConnectionFailed))
     })
 }

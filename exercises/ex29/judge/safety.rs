@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use ex29_protocol::{Action, Health, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -119,7 +119,7 @@ fn check(
     examples: Vec<Vec<Step>>,
 ) -> Verdict {
     property
-        .fixed_case(simple, |case| compare(case, false))
+        .every(shrink::never([simple]), |case| compare(case, false))
         .and_then(|| property.cases(CASES).forall(scripts, |case| compare(case, true)))
         .and_then(|| property.every(examples, |case| compare(case, true)))
 }
@@ -352,7 +352,9 @@ pub fn concurrent_calls_lose_no_update(property: &mut PropertyRunner<Script>) ->
             .collect()
     };
     property
-        .fixed_case(&[&leased[..], &after].concat(), |case| compare(case, false))
+        .every(shrink::never([[&leased[..], &after].concat()]), |case| {
+            compare(case, false)
+        })
         .and_then(|| property.atomic_by(scripts, reads))
 }
 
@@ -375,5 +377,5 @@ pub fn ended_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verdic
         ]
         .concat()
     });
-    property.every(scripts.into(), |case| compare(case, false))
+    property.every(scripts, |case| compare(case, false))
 }

@@ -100,7 +100,7 @@ pub fn discover_removes_duplicate_addresses(property: &mut PropertyRunner<Script
     property
         .cases(64)
         .forall(script, matches_reference)
-        .and_then(|| property.every(fixed.into(), matches_reference))
+        .and_then(|| property.every(fixed, matches_reference))
 }
 
 /// R9, R14: addresses have the form `host:port`, with IPv6 hosts in brackets.

@@ -34,9 +34,9 @@
 //! ```
 //!
 //! - [`PropertyRunner::forall`] checks a property on generated scripts. The property receives a
-//!   [`Case`] and may return a [`Violation`]. [`PropertyRunner::once`],
-//!   [`PropertyRunner::every`] and [`PropertyRunner::examples`] take explicit scripts.
-//!   [`PropertyRunner::fixed_cases`] never shrinks them.
+//!   [`Case`] and may return a [`Violation`]. [`with_suffix`] gives the scripts a fixed ending.
+//! - [`PropertyRunner::every`] checks it on listed scripts. The options in [`shrink`] limit how they
+//!   are shrunk.
 //! - [`PropertyRunner::explore`] searches breadth first from given or generated states.
 //! - [`PropertyRunner::atomic`] and [`PropertyRunner::races`] search the thread schedules of two
 //!   concurrent operations.
@@ -82,7 +82,8 @@ pub use process::monitor;
 pub use process::remote::Remote;
 pub use program::{Check, main, test};
 pub use property::{
-    Case, PropertyRunner, Search, State, Verdict, Violation, assuming, matches_reference, pairs,
+    Case, Generated, Listed, Progress, PropertyRunner, Search, State, Verdict, Violation, assuming,
+    matches_reference, pairs, shrink, with_suffix,
 };
 pub use replay::{ReplayedCall, StoredScript};
 pub use subject::{Subject, Termination, Traced, Transcript};

@@ -11,8 +11,8 @@ const MAX_BYTES: usize = 64 << 10;
 /// A failing script. It can be run again without the seed that generated it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredScript {
-    /// The zero-based index of the property within its check: each `forall`, `once`, `every` and
-    /// fixed case counts as one.
+    /// The zero-based index of the property within its check: each `forall` and `every` counts as
+    /// one, except that each script under an option of [`crate::shrink`] counts on its own.
     pub part: u32,
     /// The steps, as a JSON array.
     pub steps: String,

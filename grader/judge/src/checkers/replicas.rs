@@ -12,7 +12,7 @@ use proptest::strategy::Strategy;
 use runner::Protocol;
 
 use crate::property::{Case, Violation};
-use crate::property::{PropertyRunner, Verdict};
+use crate::property::{PropertyRunner, Verdict, with_suffix};
 
 mod diagram;
 pub mod histories;
@@ -204,7 +204,7 @@ fn alike<L: Protocol>(
         suffix.extend((replicas.look)(*slot));
         reads.push(start..suffix.len());
     }
-    runner.forall_then(growth, &suffix, |case| {
+    runner.forall(with_suffix(growth, &suffix), |case| {
         compare_reads(case, suffix.len(), &reads, message)
             .map_err(|violation| replicas.illustrate(case, violation))
     })

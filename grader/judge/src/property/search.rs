@@ -3,7 +3,6 @@
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use runner::Protocol;
 use runner::wire::Answer;
@@ -11,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::case::Case;
 use super::failure::{Failure, Fault};
-use super::shrink;
+use super::shrinker;
 use super::violation::Violation;
 use crate::counterexample::{Counterexample, Expectation};
 use crate::subject::{Subject, Termination, Transcript};
@@ -124,7 +123,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         }
     }
 
-    /// Sets the number of scripts that later calls of [`Self::forall`] and [`Self::forall_then`]
+    /// Sets the number of scripts that later calls of [`Self::forall`]
     /// generate. The default is 256.
     pub fn cases(&mut self, cases: u32) -> &mut Self {
         self.cases = cases;
@@ -144,30 +143,16 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     }
 
     /// Runs generated scripts until one violates the property.
-    pub fn forall(
+    pub fn forall<'s>(
         &mut self,
-        scripts: impl Strategy<Value = Vec<L::Step>>,
+        scripts: impl Into<super::Generated<'s, L::Step>>,
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
-    ) -> Verdict {
-        self.forall_then(scripts, &[], property)
-    }
-
-    /// Like [`Self::forall`], but appends `suffix` to each script and keeps it during shrinking.
-    /// Liveness properties need this.
-    pub fn forall_then(
-        &mut self,
-        scripts: impl Strategy<Value = Vec<L::Step>>,
-        suffix: &[L::Step],
-        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
-    ) -> Verdict {
-        // Keep the generic part small: it is compiled once per check.
-        let make = |runner: &mut TestRunner| {
-            let tree = scripts
-                .new_tree(runner)
-                .expect("a strategy of scripts rejects few values");
-            tree.current()
-        };
-        self.generate(self.cases, &make, suffix, &property)
+    ) -> Verdict
+    where
+        L::Step: 's,
+    {
+        let scripts = scripts.into();
+        self.generate(self.cases, &scripts.draw, scripts.suffix, &property)
     }
 
     /// Returns a new random generator, seeded for this check.
@@ -193,32 +178,6 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             (0..DOMAIN_SAMPLES).map(|_| make(&mut runner)).collect()
         };
         self.search(cases, &mut next, suffix, property, &samples)
-    }
-
-    /// Runs each of `scripts`, for exhaustive checks.
-    pub fn every(
-        &mut self,
-        scripts: Vec<Vec<L::Step>>,
-        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
-    ) -> Verdict {
-        let mut next = scripts.iter().cloned();
-        let samples = || scripts.clone();
-        self.search(
-            scripts.len() as u32,
-            &mut || next.next(),
-            &[],
-            &property,
-            &samples,
-        )
-    }
-
-    /// Runs one script.
-    pub fn once(
-        &mut self,
-        script: Vec<L::Step>,
-        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
-    ) -> Verdict {
-        self.generate(1, &|_| script.clone(), &[], &property)
     }
 
     /// Runs up to `cases` scripts in batches. `None` from `next` ends a batch, and an empty batch
@@ -385,7 +344,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             compared: found.compared,
         };
         self.subject.begin();
-        let shrunk = shrink::shrink(
+        let shrunk = shrinker::shrink(
             &mut |script| self.attempt(script, property),
             found,
             suffix,
@@ -402,7 +361,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             let failure = self.attempt(script, property);
             failure.filter(|failure| !self.fails_reference_too(failure, property))
         };
-        shrink::shrink(&mut attempt, original, suffix, cases, samples)
+        shrinker::shrink(&mut attempt, original, suffix, cases, samples)
     }
 
     fn fails_reference_too(&mut self, found: &Failure<L>, property: Property<'_, L>) -> bool {

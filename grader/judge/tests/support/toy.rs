@@ -4,7 +4,10 @@ use std::hint::black_box;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use judge::{Case, Check, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{
+    Case, Check, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink,
+    with_suffix,
+};
 use nix::time::{ClockId, clock_gettime};
 use proptest::{collection::vec, prelude::*};
 
@@ -110,9 +113,11 @@ fn careless_sums(property: &mut PropertyRunner<'_, Script>) -> Verdict {
 /// R1: a property that does not use the reference.
 fn no_sum_stays(property: &mut PropertyRunner<'_, Script>) -> Verdict {
     let ending = [steps::add_carelessly(1), steps::add_carelessly(1)];
-    property.forall_then(
-        vec((any::<u8>()).prop_map(steps::add_carelessly), 0..16),
-        &ending,
+    property.forall(
+        with_suffix(
+            vec((any::<u8>()).prop_map(steps::add_carelessly), 0..16),
+            &ending,
+        ),
         |case: &Case<'_, Script>| {
             let sums: Vec<_> = case
                 .steps()
@@ -162,7 +167,7 @@ fn a_property_that_is_wrong(property: &mut PropertyRunner<'_, Script>) -> Verdic
 
 /// R1: a property that cannot be evaluated.
 fn gives_up(property: &mut PropertyRunner<'_, Script>) -> Verdict {
-    property.once(vec![steps::add_carelessly(1)], |_| {
+    property.every(shrink::by_steps([vec![steps::add_carelessly(1)]]), |_| {
         Err(Violation::undecided(0, "too many orders"))
     })
 }
@@ -171,27 +176,30 @@ fn gives_up(property: &mut PropertyRunner<'_, Script>) -> Verdict {
 fn sums_after_examples(property: &mut PropertyRunner<'_, Script>) -> Verdict {
     let script = vec![steps::add_carelessly(1)];
     property
-        .once(script.clone(), matches_reference)
-        .and_then(|| property.fixed_case(&script, matches_reference))
+        .every(shrink::by_steps([script.clone()]), matches_reference)
+        .and_then(|| property.every(shrink::never([&script]), matches_reference))
         .and_then(|| property.every(vec![script.clone(); 2], matches_reference))
         .and_then(|| sums(property))
 }
 
 /// R1: uses a missing method.
 fn needs_forgotten(property: &mut PropertyRunner<'_, Script>) -> Verdict {
-    property.once(
-        vec![steps::add_carelessly(1), steps::forgotten()],
+    property.every(
+        shrink::by_steps([vec![steps::add_carelessly(1), steps::forgotten()]]),
         matches_reference,
     )
 }
 
 /// R1: a vacuous property with a progress guard. The submission stops adding at 100.
 fn sums_never_fall(property: &mut PropertyRunner<'_, Script>) -> Verdict {
-    let verdict = property.once(vec![steps::add_carelessly(1)], |_| Ok(()));
+    let verdict = property.every(shrink::by_steps([vec![steps::add_carelessly(1)]]), |_| {
+        Ok(())
+    });
     let script = [steps::add_carelessly(100), steps::add_carelessly(1)];
-    property.require_progress(verdict, &script, "no sum is above 100", |response| {
+    let progress = Progress::new(&script, "no sum is above 100", |response| {
         matches!(response, Response::add_carelessly(101..))
-    })
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R1: a panic under a property that has no expected values.
@@ -219,7 +227,12 @@ faults! {
 const CHECKS: &[Check<Script>] = &[
     Check {
         name: "wakes_late",
-        run: |property| property.once(vec![steps::spoil(Fault::LateWakeUp)], matches_reference),
+        run: |property| {
+            property.every(
+                shrink::by_steps([vec![steps::spoil(Fault::LateWakeUp)]]),
+                matches_reference,
+            )
+        },
     },
     Check {
         name: "sums",

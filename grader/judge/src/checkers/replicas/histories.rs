@@ -92,10 +92,7 @@ impl Histories {
         let predicate = illustrated(replicas, predicate);
         property
             .every(
-                fixed(self.similar.clone())
-                    .into_iter()
-                    .map(script)
-                    .collect(),
+                fixed(self.similar.clone()).into_iter().map(script),
                 &predicate,
             )
             .and_then(|| {

@@ -1,0 +1,180 @@
+//! Checks a property on scripts that the check lists.
+
+use std::fmt::Display;
+
+use runner::Protocol;
+
+use super::case::Case;
+use super::search::{Property, PropertyRunner, Verdict};
+use super::violation::Violation;
+
+/// A script with more steps takes too long to shrink.
+const MAX_SHRUNK_STEPS: usize = 40;
+/// So does one with a step whose text has this many bytes.
+const LONG_STEP_BYTES: usize = 500;
+
+/// The scripts of [`PropertyRunner::every`]: any collection or iterator of scripts, or the result
+/// of a function in [`shrink`](crate::shrink).
+pub struct Listed<S> {
+    scripts: Vec<Vec<S>>,
+    shrinking: Shrinking,
+}
+
+/// The way in which a listed script is shrunk. [`crate::shrink`] describes each.
+pub(super) enum Shrinking {
+    StepsAndArguments,
+    BySteps,
+    IfShort,
+    Never,
+}
+
+impl<S> Listed<S> {
+    pub(super) fn new(scripts: impl IntoIterator<Item = Vec<S>>, shrinking: Shrinking) -> Self {
+        Self {
+            scripts: scripts.into_iter().collect(),
+            shrinking,
+        }
+    }
+}
+
+impl<S, I: IntoIterator<Item = Vec<S>>> From<I> for Listed<S> {
+    fn from(scripts: I) -> Self {
+        Self::new(scripts, Shrinking::StepsAndArguments)
+    }
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Runs listed scripts in order until one violates the property, and shrinks that one.
+    ///
+    /// Use this for examples, boundary values and enumerations, which no seed may miss. The options
+    /// in [`shrink`](crate::shrink) limit the shrinking.
+    ///
+    /// ```ignore
+    /// property.every([vec![push(1), pop()], vec![pop()]], matches_reference)
+    /// property.every(shrink::never([&script]), matches_reference)
+    /// ```
+    pub fn every(
+        &mut self,
+        scripts: impl Into<Listed<L::Step>>,
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.run_listed(scripts.into(), &property)
+    }
+
+    fn run_listed(&mut self, listed: Listed<L::Step>, property: Property<'_, L>) -> Verdict {
+        if matches!(listed.shrinking, Shrinking::StepsAndArguments) {
+            let scripts = listed.scripts;
+            let mut next = scripts.iter().cloned();
+            let samples = || scripts.clone();
+            let cases = scripts.len() as u32;
+            return self.search(cases, &mut || next.next(), &[], property, &samples);
+        }
+        for script in &listed.scripts {
+            let shrinks = match listed.shrinking {
+                Shrinking::Never => false,
+                Shrinking::IfShort => is_short(script),
+                _ => true,
+            };
+            let verdict = if shrinks {
+                self.generate(1, &|_| script.clone(), &[], property)
+            } else {
+                self.generate(1, &|_| Vec::new(), script, property)
+            };
+            if verdict != Verdict::Passed {
+                return verdict;
+            }
+        }
+        Verdict::Passed
+    }
+}
+
+fn is_short(script: &[impl Display]) -> bool {
+    script.len() <= MAX_SHRUNK_STEPS
+        && script
+            .iter()
+            .all(|step| step.to_string().len() < LONG_STEP_BYTES)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::in_process::InProcess;
+    use crate::property::{assuming, matches_reference, shrink};
+
+    runner::protocol! {
+        /// An echo.
+        pub trait Echo {
+            /// Returns its argument.
+            fn echo(number: u8) -> u8 => "echo({number})";
+        }
+    }
+
+    /// Returns numbers up to a limit correctly.
+    struct Driver(u8);
+
+    impl Echo for Driver {
+        fn echo(&mut self, number: u8) -> u8 {
+            number.min(self.0)
+        }
+    }
+
+    /// Runs a check on an echo that fails above 1. Returns the verdict and the number of scripts run.
+    fn run(check: impl FnOnce(&mut PropertyRunner<'_, Script>) -> Verdict) -> (Verdict, u32) {
+        let mut subject = InProcess::<Script>::new(|| Box::new(Driver(1)));
+        let mut reference = InProcess::<Script>::new(|| Box::new(Driver(u8::MAX)));
+        let mut runner = PropertyRunner::new(&mut subject, &mut reference, 0, "echo");
+        (check(&mut runner), runner.runs())
+    }
+
+    /// Returns a script whose last step fails.
+    fn failing(length: usize) -> Vec<Step> {
+        [vec![steps::echo(0); length - 1], vec![steps::echo(2)]].concat()
+    }
+
+    fn shown_steps(check: impl FnOnce(&mut PropertyRunner<'_, Script>) -> Verdict) -> usize {
+        match run(check).0 {
+            Verdict::Failed(counterexample) => counterexample.lines.len(),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn only_short_examples_are_shrunk() {
+        let examples = |length| {
+            shown_steps(|it| {
+                it.every(
+                    shrink::if_short([vec![], failing(length)]),
+                    matches_reference,
+                )
+            })
+        };
+        assert_eq!(examples(MAX_SHRUNK_STEPS), 1);
+        assert!(examples(MAX_SHRUNK_STEPS + 1) > 1);
+        assert_eq!(
+            shown_steps(|it| it.every(shrink::never([vec![], failing(2)]), matches_reference)),
+            2
+        );
+    }
+
+    #[test]
+    fn shrinking_keeps_an_assumption() {
+        let property = assuming::<Script>(|steps| steps.len() >= 2, matches_reference);
+        assert_eq!(
+            shown_steps(|it| it.every(shrink::by_steps([failing(5)]), property)),
+            2
+        );
+    }
+
+    #[test]
+    fn explicit_scripts_leave_the_number_of_cases_alone() {
+        let script = || vec![steps::echo(0)];
+        let ran = run(|it| {
+            it.cases(10)
+                .every(shrink::by_steps([script()]), matches_reference)
+                .and_then(|| it.every(vec![script(); 2], matches_reference))
+                .and_then(|| it.every(shrink::never([script()]), matches_reference))
+                .and_then(|| it.forall(proptest::strategy::Just(script()), matches_reference))
+        });
+        assert_eq!(ran, (Verdict::Passed, 14));
+    }
+}
