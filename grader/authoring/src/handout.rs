@@ -22,7 +22,7 @@ use moulinette_course::catalog::Package;
 use moulinette_course::handout::{
     Handout, MANIFEST, MANIFEST_DIGEST, Manifest, Options, PublishedExercise,
 };
-use moulinette_course::manifest::{self, Manifest as CrateManifest};
+use moulinette_course::portable_manifest::{self as manifest, Manifest as CrateManifest};
 use moulinette_course::{Course, catalog, statement, translation};
 use moulinette_host::toolchain::{Toolchain, pinned};
 use moulinette_model::ids::CheckKind;

@@ -2,7 +2,7 @@
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_course::catalog::Package;
-use moulinette_course::{Course, manifest, statement};
+use moulinette_course::{Course, portable_manifest as manifest, statement};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
 use moulinette_model::exercise::{Exercise, Module};

@@ -7,8 +7,8 @@ use moulinette_course::catalog::Package;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Sources;
-use moulinette_submission::manifest;
 use moulinette_submission::policy::{self, Admission, Admitted};
+use moulinette_submission::student_manifest as manifest;
 
 /// Returns the reference solution as a submission. It has no files if the course omits references.
 pub fn sources(course: &Course, package: &Package) -> Sources {

@@ -15,8 +15,8 @@ use moulinette_model::ids::CheckKind;
 use moulinette_model::run_results::{CheckRecord, StoredScript};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
-use moulinette_submission::manifest::Manifest;
 use moulinette_submission::sources::Sources;
+use moulinette_submission::student_manifest::Manifest;
 
 mod backtrace;
 mod manifest;

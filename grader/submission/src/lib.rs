@@ -6,11 +6,11 @@ pub mod cfg;
 mod fixtures;
 pub mod load;
 mod locate;
-pub mod manifest;
 pub mod modules;
 pub mod policy;
 pub mod rewrite;
 pub mod sources;
+pub mod student_manifest;
 pub mod tokens;
 
 /// Returns whether a read failed because of the host, and not because of the upload's contents.

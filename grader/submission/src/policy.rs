@@ -7,8 +7,8 @@
 //! has listed the files that are part of the library.
 
 use super::cfg::Cfg;
-use super::manifest::{self, Manifest};
 use super::sources::{Sources, note};
+use super::student_manifest::{self, Manifest};
 use super::tokens::{Tokens, with_lexer};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
@@ -86,7 +86,7 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     if manifest.is_proc_macro() {
         let line = manifest.line(&["lib", "proc-macro"]);
         sources.findings.push(rules::PROC_MACRO.finding(
-            manifest::FILE,
+            student_manifest::FILE,
             (line, 0),
             "`proc-macro = true`".into(),
         ));

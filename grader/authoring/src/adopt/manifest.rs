@@ -7,7 +7,7 @@ use toml::{Table, Value};
 
 use super::AdoptError;
 use super::crates::Crate;
-use moulinette_course::manifest::{self, dependencies, move_path};
+use moulinette_course::portable_manifest::{self as manifest, dependencies, move_path};
 
 /// A manifest that inherits nothing. The paths of its dependencies are absolute.
 pub(super) struct Manifest {

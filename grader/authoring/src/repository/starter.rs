@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::workspace;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::manifest::Manifest;
+use moulinette_course::portable_manifest::Manifest;
 use moulinette_course::translation::Translation;
 use moulinette_course::{Course, statement};
 use moulinette_model::ids::ExerciseId;

@@ -6,7 +6,7 @@ use std::path::Path;
 use toml::Table;
 
 use moulinette_course::Course;
-use moulinette_course::manifest::Manifest;
+use moulinette_course::portable_manifest::Manifest;
 use moulinette_model::ids::ExerciseId;
 
 /// The folder for the course's path crates. It is hidden, so none is mistaken for an exercise.

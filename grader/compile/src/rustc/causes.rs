@@ -6,9 +6,9 @@ use crate::diagnostics::Message;
 use crate::kit::Library;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
-use moulinette_submission::manifest::{ActiveDependency, FILE};
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::words;
+use moulinette_submission::student_manifest::{ActiveDependency, FILE};
 
 /// Maximum number of skipped files, and of dependencies, that are reported.
 const MAX_CAUSES: usize = 5;

@@ -15,10 +15,10 @@ use moulinette_model::locale::msg;
 use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::verdict::Finding;
 use moulinette_submission::cfg::Cfg;
-use moulinette_submission::manifest::{self, Manifest};
 use moulinette_submission::policy::{Admitted, rules};
 use moulinette_submission::rewrite;
 use moulinette_submission::sources::{Sources, normalize, words};
+use moulinette_submission::student_manifest::{self as manifest, Manifest};
 
 /// The forbidden lints. The second one covers `extern` blocks in editions before 2024.
 pub(super) const UNSAFE_LINTS: [&str; 2] = ["unsafe_code", "missing_unsafe_on_extern"];

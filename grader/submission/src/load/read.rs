@@ -15,8 +15,8 @@ use nix::fcntl::OFlag;
 
 use crate::is_host_fault;
 use crate::locate::LoadError;
-use crate::manifest::{self, Manifest};
 use crate::sources::{Sources, note, words};
+use crate::student_manifest::{self, Manifest};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -149,18 +149,20 @@ impl Reader<'_> {
 
     fn load_manifests(&mut self) {
         let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-        let read =
-            |folder: &Path| read_inside(folder, manifest::FILE, self.limits.file_bytes).map(text);
-        match self.observe(manifest::FILE, read(&self.folder)) {
+        let read = |folder: &Path| {
+            read_inside(folder, student_manifest::FILE, self.limits.file_bytes).map(text)
+        };
+        match self.observe(student_manifest::FILE, read(&self.folder)) {
             Ok(own) => {
                 let parents = self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS);
                 let mut manifests = parents.filter_map(|parent| {
                     Some((self.folder.strip_prefix(parent).ok()?, read(parent).ok()?))
                 });
                 self.sources.workspace = manifests
-                    .find(|(_, text)| manifest::is_workspace(text))
+                    .find(|(_, text)| student_manifest::is_workspace(text))
                     .filter(|(member, text)| {
-                        manifest::inherits(&own) || manifest::sets_profile_of(text, member)
+                        student_manifest::inherits(&own)
+                            || student_manifest::sets_profile_of(text, member)
                     })
                     .map(|(_, text)| text);
                 self.sources.manifest = Some(own);
@@ -170,7 +172,7 @@ impl Reader<'_> {
                 let message = msg!("files-ignored-manifest", reason = describe(error));
                 self.sources
                     .findings
-                    .push(note("unreadable", manifest::FILE, message));
+                    .push(note("unreadable", student_manifest::FILE, message));
             }
         }
     }
