@@ -31,39 +31,46 @@ fn factor() -> usize {
 
 /// Compares two maps of `size` names.
 fn compare(size: usize) -> runner::Work {
-    let map = || {
-        (0..size as u64)
-            .map(|n| (format!("node-{n}"), n))
-            .collect::<BTreeMap<_, _>>()
-    };
-    let (left, right, factor) = (map(), map(), factor());
+    let left = numbered_names(size);
+    let right = numbered_names(size);
+    let factor = factor();
+
     runner::work(move || {
-        let unequal = |_| {
-            let (left, right) = (black_box(&left), black_box(&right));
-            left.iter()
-                .filter(|(node, count)| right.get(*node) != Some(count))
-                .count() as u64
-        };
-        (0..factor).map(unequal).fold(0, |_, count| count)
+        let mut differences = 0;
+        for _ in 0..factor {
+            differences = count_differences(black_box(&left), black_box(&right));
+        }
+        differences
     })
+}
+
+fn numbered_names(size: usize) -> BTreeMap<String, u64> {
+    (0..size as u64)
+        .map(|number| (format!("node-{number}"), number))
+        .collect()
+}
+
+fn count_differences(left: &BTreeMap<String, u64>, right: &BTreeMap<String, u64>) -> u64 {
+    left.iter()
+        .filter(|(node, count)| right.get(*node) != Some(count))
+        .count() as u64
 }
 
 /// Looks up points on a ring of `size` points. Sensitive to cache misses.
 fn lookup(size: usize) -> runner::Work {
+    // Multiplying by a large odd number scatters consecutive numbers over the ring.
     let ring: BTreeMap<u64, u64> = (0..size as u64)
-        .map(|n| (n.wrapping_mul(0x9E37_79B9_7F4A_7C15), n))
+        .map(|number| (number.wrapping_mul(0x9E37_79B9_7F4A_7C15), number))
         .collect();
-    let (factor, mut calls) = (factor() as u64, 0_u64);
+    let factor = factor() as u64;
+    let mut calls = 0_u64;
+
     runner::work(move || {
         calls += 1;
         for lookup in 0..factor {
             let wanted = (calls * factor + lookup).wrapping_mul(0xD134_2543_DE82_EF95);
-            black_box(
-                black_box(&ring)
-                    .range(wanted..)
-                    .next()
-                    .or_else(|| ring.iter().next()),
-            );
+            let successor = black_box(&ring).range(wanted..).next();
+            black_box(successor.or_else(|| ring.iter().next()));
         }
         calls
     })
@@ -71,6 +78,54 @@ fn lookup(size: usize) -> runner::Work {
 
 runner::workloads! { compare, lookup }
 
+/// The command-line arguments.
+struct Arguments(Vec<String>);
+
+impl Arguments {
+    fn has(&self, flag: &str) -> bool {
+        self.0.iter().any(|argument| argument == flag)
+    }
+
+    /// Returns the number that follows `flag`.
+    fn number(&self, flag: &str) -> Option<u32> {
+        let position = self.0.iter().position(|argument| argument == flag)?;
+        self.0.get(position + 1)?.parse().ok()
+    }
+
+    /// Returns the default settings, with the precautions weakened as the flags ask.
+    fn settings(&self) -> Settings {
+        let mut settings = Settings {
+            one_core: !self.has("--two-cores"),
+            ..Settings::default()
+        };
+        if let Some(micros) = self.number("--batch-us") {
+            settings.batch = Duration::from_micros(micros.into());
+        }
+        if let Some(runs) = self.number("--calibrations") {
+            settings.calibration_runs = runs as usize;
+        }
+        if let Some(percent) = self.number("--warm-up-percent") {
+            settings.warm_up = f64::from(percent) / 100.0;
+        }
+        if let Some(retries) = self.number("--warmings") {
+            settings.cold_retries = retries;
+        }
+        settings
+    }
+
+    /// Returns how many of the host's `cores` to keep busy.
+    fn busy_cores(&self, cores: usize) -> usize {
+        if self.has("--load-all") {
+            cores
+        } else if self.has("--load") {
+            cores.saturating_sub(1)
+        } else {
+            0
+        }
+    }
+}
+
+/// The results of the runs of one workload and factor.
 #[derive(Default)]
 struct Tally {
     passed: u32,
@@ -81,39 +136,33 @@ struct Tally {
 }
 
 fn main() -> ExitCode {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    if arguments == ["work"] {
+    let arguments = Arguments(std::env::args().skip(1).collect());
+    // The bench starts this program again as its runner.
+    if arguments.0 == ["work"] {
         return runner::run(&runner::Runner {
             scripts: None,
             works: WORKLOADS,
         });
     }
-    let number = |name: &str| {
-        let at = arguments.iter().position(|argument| argument == name)?;
-        arguments.get(at + 1)?.parse::<u32>().ok()
-    };
-    let has = |name: &str| arguments.iter().any(|argument| argument == name);
-    let runs = number("--runs").unwrap_or(20);
-    let mut settings = Settings {
-        one_core: !has("--two-cores"),
-        ..Settings::default()
-    };
-    settings.batch =
-        number("--batch-us").map_or(settings.batch, |us| Duration::from_micros(us.into()));
-    settings.calibration_runs = number("--calibrations")
-        .map_or(settings.calibration_runs, |calibration_runs| {
-            calibration_runs as usize
-        });
-    settings.warm_up =
-        number("--warm-up-percent").map_or(settings.warm_up, |percent| f64::from(percent) / 100.0);
-    settings.cold_retries = number("--warmings").unwrap_or(settings.cold_retries);
+
+    match run_experiment(&arguments) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("{error:?}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+/// Grades each workload repeatedly at each factor, and prints a table of the results.
+fn run_experiment(arguments: &Arguments) -> Result<(), BenchError> {
+    let runs = arguments.number("--runs").unwrap_or(20);
+    let settings = arguments.settings();
+
     let cores = thread::available_parallelism().map_or(1, usize::from);
-    let busy = if has("--load-all") {
-        cores
-    } else {
-        cores.saturating_sub(1) * usize::from(has("--load"))
-    };
-    let _load = Load::new(busy, has("--wipe"));
+    let busy = arguments.busy_cores(cores);
+    let _load = Load::new(busy, arguments.has("--wipe"));
+
     println!("{runs} runs each, {busy} of {cores} cores busy, {settings:?}");
     println!(
         "workload  factor  passed failed open   ratio p1 / p50 / p99      wall ms p50 / p99 / most"
@@ -122,18 +171,16 @@ fn main() -> ExitCode {
         for factor in [1, 3] {
             let mut tally = Tally::default();
             for _ in 0..runs {
-                if let Err(error) = grade(workload, size, factor, settings, &mut tally) {
-                    eprintln!("{error:?}");
-                    return ExitCode::FAILURE;
-                }
+                grade(workload, size, factor, settings, &mut tally)?;
             }
             tally.print(workload, factor);
         }
     }
-    ExitCode::SUCCESS
+    Ok(())
 }
 
-/// Measures once, with processes of its own.
+/// Measures a workload that is `factor` times slower than the reference against a limit of 2, with
+/// processes of its own, and adds the result to `tally`.
 fn grade(
     workload: &str,
     size: u64,
@@ -154,6 +201,7 @@ fn grade(
         workload: workload.to_owned(),
         bound,
     })?;
+
     tally.walls.push(started.elapsed());
     tally.ratios.extend(figures.map(|figures| figures.value));
     match verdict {
@@ -164,6 +212,7 @@ fn grade(
     Ok(())
 }
 
+/// Returns the command that starts this program as a runner that is `factor` times slower.
 fn launcher(factor: u32) -> Vec<String> {
     let myself = std::env::current_exe()
         .map(|path| path.display().to_string())
@@ -173,20 +222,13 @@ fn launcher(factor: u32) -> Vec<String> {
 }
 
 impl Tally {
+    /// Prints one row of the table.
     fn print(&mut self, workload: &str, factor: u32) {
         self.ratios.sort_by(f64::total_cmp);
         self.walls.sort();
-        let ratio = |share: f64| {
-            self.ratios
-                .get((self.ratios.len() as f64 * share) as usize)
-                .copied()
-                .unwrap_or(f64::NAN)
-        };
-        let wall = |share: f64| {
-            self.walls
-                .get((self.walls.len() as f64 * share) as usize)
-                .map_or(0, Duration::as_millis)
-        };
+
+        let ratio = |share| quantile(&self.ratios, share).unwrap_or(f64::NAN);
+        let wall = |share| quantile(&self.walls, share).unwrap_or_default().as_millis();
         println!(
             "{workload:9} {factor:6}  {:6} {:6} {:4}   {:.2} / {:.2} / {:.2}      {} / {} / {}",
             self.passed,
@@ -200,6 +242,12 @@ impl Tally {
             self.walls.last().map_or(0, Duration::as_millis),
         );
     }
+}
+
+/// Returns the value below which `share` of the `sorted` values lie.
+fn quantile<T: Copy>(sorted: &[T], share: f64) -> Option<T> {
+    let index = (sorted.len() as f64 * share) as usize;
+    sorted.get(index).copied()
 }
 
 /// Threads that keep cores busy. They are started before this process settles on one core.
@@ -216,10 +264,10 @@ impl Load {
                 let mut memory = vec![0_u64; if wipes { 16 << 20 } else { 0 }];
                 while !stop.load(Ordering::Relaxed) {
                     black_box((0..1000_u64).sum::<u64>());
-                    black_box(&mut memory)
-                        .iter_mut()
-                        .step_by(8)
-                        .for_each(|word| *word += 1);
+                    // Touch one word in each cache line.
+                    for word in black_box(&mut memory).iter_mut().step_by(8) {
+                        *word += 1;
+                    }
                 }
             });
         }

@@ -9,13 +9,12 @@ use serde::{Deserialize, Serialize};
 use crate::diagram::Diagram;
 use crate::property::Violation;
 use crate::replay::StoredScript;
+pub(crate) use crate::sanitize::sanitize;
 use crate::subject::Transcript;
 
+mod call;
 mod loops;
 mod shorten;
-
-/// Longer texts are truncated.
-const MAX_CHARS: usize = 400;
 
 /// The shortest failing script that was found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,6 +44,17 @@ pub struct Line {
     pub expected: Option<String>,
 }
 
+impl Line {
+    /// Creates a line that shows no response, such as a comment or a part of the set-up.
+    fn without_response(call: String) -> Self {
+        Self {
+            call,
+            actual: String::new(),
+            expected: None,
+        }
+    }
+}
+
 /// The reference's answers, and the first step at which differences are shown.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Expectation<'a, V> {
@@ -53,7 +63,10 @@ pub(crate) struct Expectation<'a, V> {
 }
 
 impl Counterexample {
-    /// Renders a script and its transcript. The calls are escaped and cut by [`Self::shorten`].
+    /// Renders a script up to the step at which its run ended. Each line has the submission's
+    /// response, and the reference's if `expectation` shows it and it differs.
+    ///
+    /// The calls are escaped and cut later, by [`Self::shorten`].
     pub(crate) fn render<L: Protocol>(
         script: &[L::Step],
         transcript: &Transcript<L::Response>,
@@ -61,54 +74,55 @@ impl Counterexample {
         violation: &str,
         found_after: u32,
     ) -> Self {
-        let mut lines: Vec<Line> = Vec::new();
-        for (at, step) in script.iter().enumerate() {
-            let actual = match transcript.answers.get(at) {
-                Some(answer) => show::<L>(answer),
-                None if at == transcript.answers.len() => transcript
-                    .termination
-                    .map(|termination| termination.to_string())
-                    .unwrap_or_default(),
-                None => break,
+        // The first step without an answer is the one in which the process ended.
+        let started_steps = transcript.answers.len() + 1;
+
+        let mut lines = Vec::new();
+        for (index, step) in script.iter().enumerate().take(started_steps) {
+            let actual = match (transcript.answers.get(index), transcript.termination) {
+                (Some(answer), _) => show::<L>(answer),
+                (None, Some(termination)) => termination.to_string(),
+                (None, None) => String::new(),
             };
-            let expected = expectation
-                .answers
-                .get(at)
-                .filter(|_| expectation.from <= at)
-                .map(show::<L>);
-            let expected = expected
-                .filter(|expected| *expected != actual)
-                .map(|expected| sanitize(&expected));
+
+            let mut expected = None;
+            if index >= expectation.from
+                && let Some(answer) = expectation.answers.get(index)
+            {
+                let reference = show::<L>(answer);
+                if reference != actual {
+                    expected = Some(sanitize(&reference));
+                }
+            }
+
             lines.push(Line {
                 call: step.to_string(),
                 actual: sanitize(&actual),
                 expected,
             });
         }
+
         Self {
             lines,
-            violation: sanitize(violation),
             found_after,
-            diagram: None,
-            script: None,
-            test: None,
+            ..Self::without_steps(violation)
         }
     }
 
     /// Sets the message for a violation, and the expected value of its step if there is one.
     pub(crate) fn describe<L: Protocol>(&mut self, script: &[L::Step], violation: &Violation) {
-        let step = violation.step.min(script.len().saturating_sub(1));
-        self.violation = violation.message(
-            &script
-                .get(step)
-                .map(ToString::to_string)
-                .unwrap_or_default(),
-        );
-        let line = self
-            .lines
-            .get_mut(step)
-            .filter(|line| !line.actual.is_empty());
-        if let (Some(line), Some(expected)) = (line, violation.expected_value()) {
+        let last_step = script.len().saturating_sub(1);
+        let step = violation.step.min(last_step);
+        let call = script
+            .get(step)
+            .map(ToString::to_string)
+            .unwrap_or_default();
+        self.violation = violation.message(&call);
+
+        if let Some(expected) = violation.expected_value()
+            && let Some(line) = self.lines.get_mut(step)
+            && !line.actual.is_empty()
+        {
             line.expected = Some(sanitize(expected));
         }
     }
@@ -116,13 +130,12 @@ impl Counterexample {
     /// Puts `setup` first, folds runs of like calls into loops, cuts long calls and omits the middle
     /// of a long script.
     pub(crate) fn shorten(&mut self, setup: Vec<String>) {
-        let setup = setup.into_iter().map(|call| Line {
-            call,
-            actual: String::new(),
-            expected: None,
-        });
-        self.lines.splice(..0, setup);
-        self.lines = shorten::cut_calls(shorten::omit_middle(loops::fold(&self.lines)));
+        let mut lines: Vec<Line> = setup.into_iter().map(Line::without_response).collect();
+        lines.append(&mut self.lines);
+
+        let folded = loops::fold(&lines);
+        let bounded = shorten::omit_middle(folded);
+        self.lines = shorten::cut_calls(bounded);
     }
 
     /// Creates a counterexample that has only a message.
@@ -138,34 +151,13 @@ impl Counterexample {
     }
 }
 
+/// Formats an answer for a report. The text is not escaped.
 pub(crate) fn show<L: Protocol>(answer: &Answer<L::Response>) -> String {
     match answer {
         Answer::Returned(response) => L::show(response),
         Answer::Panicked(message) => format!("panicked: {message}"),
         Answer::Unavailable(message) => format!("unavailable: {message}"),
     }
-}
-
-/// Truncates untrusted text and escapes its control and invisible characters.
-pub(crate) fn sanitize(text: &str) -> String {
-    let mut shown = String::new();
-    for (at, c) in text.chars().enumerate() {
-        if at >= MAX_CHARS {
-            shown.push_str("...");
-            break;
-        }
-        if c.is_control() || is_invisible(c) {
-            shown.extend(c.escape_default())
-        } else {
-            shown.push(c)
-        }
-    }
-    shown
-}
-
-/// Matches bidirectional marks, joiners and other characters that can disguise text.
-fn is_invisible(c: char) -> bool {
-    matches!(c, '\u{ad}' | '\u{61c}' | '\u{180e}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
 }
 
 impl fmt::Display for Counterexample {
@@ -182,19 +174,5 @@ impl fmt::Display for Counterexample {
             }
         }
         write!(f, "{}", self.violation)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn control_characters_are_escaped() {
-        assert_eq!(
-            sanitize("a\u{1b}[31m\n\u{202e}é\0"),
-            "a\\u{1b}[31m\\n\\u{202e}é\\u{0}"
-        );
-        assert_eq!(sanitize(&"é".repeat(1000)).chars().count(), MAX_CHARS + 3);
     }
 }

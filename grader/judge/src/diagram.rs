@@ -6,11 +6,11 @@
 use serde::{Deserialize, Serialize};
 
 mod space_time;
+mod truncate;
 
 pub(crate) use space_time::{from_trace, record};
 
-/// The events that a driver recorded, one list per step. Untrusted.
-pub type Trace = Vec<Vec<runner::trace::Event>>;
+pub use crate::subject::Trace;
 
 /// The picture of a counterexample.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -30,13 +30,20 @@ pub fn related_names(name: &str) -> Vec<String> {
 /// Returns, in ascending order, the values in `range` that are within one of its ends, of the limit
 /// of an integer type or of `f64`'s precision, or of a second or a minute in milliseconds.
 pub fn boundary_values(range: RangeInclusive<u64>) -> Vec<u64> {
-    let limits = [8, 16, 31, 32, 53, 63].map(|bits| 1_u64 << bits);
-    let mut values: Vec<u64> = [*range.start(), *range.end(), 1000, 60_000]
-        .into_iter()
-        .chain(limits)
-        .flat_map(|value| [value.saturating_sub(1), value, value.saturating_add(1)])
-        .filter(|value| range.contains(value))
-        .collect();
+    let mut boundaries = vec![*range.start(), *range.end(), 1000, 60_000];
+    for bits in [8, 16, 31, 32, 53, 63] {
+        boundaries.push(1 << bits);
+    }
+
+    let mut values = Vec::new();
+    for boundary in boundaries {
+        values.extend([
+            boundary.saturating_sub(1),
+            boundary,
+            boundary.saturating_add(1),
+        ]);
+    }
+    values.retain(|value| range.contains(value));
     values.sort_unstable();
     values.dedup();
     values

@@ -22,19 +22,19 @@ impl<L: Protocol> InProcess<L> {
 
     /// Runs `script` up to the step with index `step`, and returns the cost of that step.
     pub(crate) fn time_step(&self, script: &[L::Step], step: usize) -> Cost {
-        let cpu = || {
-            clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID)
-                .map(Duration::from)
-                .unwrap_or_default()
-        };
         let prefix = script.iter().take(step + 1).cloned().collect();
-        let (mut cost, mut start) = (Cost::default(), (cpu(), Instant::now()));
-        runner::perform::<L>(self.make, prefix, |_| {
+
+        // Each answer ends the measurement of one step, and the last measurement is kept.
+        let mut cost = Cost::default();
+        let mut cpu_at_start = process_cpu();
+        let mut started = Instant::now();
+        runner::perform::<L>(self.make, prefix, |_answer| {
             cost = Cost {
-                cpu: cpu().saturating_sub(start.0),
-                wall: start.1.elapsed(),
+                cpu: process_cpu().saturating_sub(cpu_at_start),
+                wall: started.elapsed(),
             };
-            start = (cpu(), Instant::now());
+            cpu_at_start = process_cpu();
+            started = Instant::now();
         });
         cost
     }
@@ -42,26 +42,34 @@ impl<L: Protocol> InProcess<L> {
 
 impl<L: Protocol> Subject<L> for InProcess<L> {
     fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
-        let run = |script: &Vec<L::Step>| {
+        let mut transcripts = Vec::with_capacity(scripts.len());
+        for script in scripts {
             let mut answers: Vec<Answer<L::Response>> = Vec::new();
             let gave_up =
                 runner::perform::<L>(self.make, script.clone(), |answer| answers.push(answer));
-            Transcript {
-                answers,
-                termination: None,
-                gave_up,
-            }
-        };
-        scripts.iter().map(run).collect()
+            transcripts.push(Transcript::completed(answers, gave_up));
+        }
+        transcripts
     }
 
     fn trace(&mut self, script: &[L::Step]) -> Option<Traced<L>> {
-        let mut steps = Vec::new();
+        let mut answers = Vec::new();
+        let mut events = Vec::new();
+
         trace::start();
         runner::perform::<L>(self.make, script.to_vec(), |answer| {
-            steps.push((answer, trace::take()))
+            answers.push(answer);
+            events.push(trace::take());
         });
         trace::stop();
-        Some(steps.into_iter().unzip())
+
+        Some((answers, events))
     }
+}
+
+/// Returns the CPU time that this process has used.
+fn process_cpu() -> Duration {
+    clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID)
+        .map(Duration::from)
+        .unwrap_or_default()
 }

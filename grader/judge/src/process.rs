@@ -3,7 +3,9 @@
 pub(crate) mod child;
 mod children;
 mod deadlock;
+pub(crate) mod error;
 mod frames;
 pub mod monitor;
+mod pipes;
 pub(crate) mod remote;
 mod tracing;

@@ -1,22 +1,28 @@
 //! The judge program, and the same checks under `cargo test`.
 
-use std::fs::File;
 use std::io::{self, Write};
-use std::os::fd::AsFd;
 use std::panic;
 use std::process::ExitCode;
 use std::time::Instant;
 
 use runner::{Driver, Protocol};
 
-use crate::counterexample::{Counterexample, sanitize};
 use crate::in_process::InProcess;
 use crate::process::remote::Remote;
 use crate::property::{PropertyRunner, UNCONTROLLED, Verdict};
 use crate::replay::StoredScript;
 use crate::subject::Subject;
-use crate::timeouts::Hangs;
-use crate::wire::{self, Event, Request};
+use crate::timeouts::{Hangs, Timeouts};
+use crate::timing::Bench;
+use crate::wire::{Budget, Event, Request, Status};
+
+mod check_result;
+mod error;
+mod streams;
+
+use check_result::CheckResult;
+use error::JudgeError;
+use streams::{Events, read_request};
 
 /// One hidden check, as [`main!`](crate::main!) finds it.
 pub struct Check<L: Protocol> {
@@ -30,7 +36,8 @@ pub struct Check<L: Protocol> {
 pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
     // Panics in checks are caught and reported as errors.
     panic::set_hook(Box::new(runner::os_error::report_panic));
-    match answer(checks, reference) {
+
+    match answer_request(checks, reference) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             // The grader includes this in its error message.
@@ -40,9 +47,19 @@ pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode 
     }
 }
 
-fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<()> {
-    let mut events = Events::take_standard_output()?;
-    match request()? {
+/// Reads the grader's request and carries it out. The events end with [`Event::Done`] only if
+/// nothing went wrong.
+fn answer_request<L: Protocol>(
+    checks: &[Check<L>],
+    reference: Driver<L>,
+) -> Result<(), JudgeError> {
+    let mut judge = Judge {
+        checks,
+        reference,
+        events: Events::take_standard_output()?,
+    };
+
+    match read_request()? {
         Request::Check {
             launcher,
             checks: names,
@@ -51,49 +68,21 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
             timeouts,
             hangs,
         } => {
-            let mut remote =
+            let mut submission =
                 Remote::new(launcher, timeouts, hangs, Some(InProcess::new(reference)));
             for name in &names {
-                judge(
-                    checks,
-                    &mut InProcess::new(reference),
-                    name,
-                    Task::Search { seed, shrinks },
-                    &mut remote,
-                    &mut events,
-                )?;
+                let task = Task::Search { seed, shrinks };
+                judge.run_check(name, task, &mut submission, &mut InProcess::new(reference))?;
             }
         }
         Request::Replay {
             launcher,
-            reference: confined,
+            reference: reference_launcher,
             cases,
             timeouts,
             detailed,
         } => {
-            let mut confined =
-                confined.map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
-            let calibration = confined.is_none().then(|| InProcess::new(reference));
-            let mut remote = Remote::new(launcher, timeouts, Hangs::default(), calibration);
-            let mut in_process = InProcess::new(reference);
-            if detailed {
-                remote.capture_output();
-            }
-            for (name, script) in cases {
-                judge(
-                    checks,
-                    confined
-                        .as_mut()
-                        .map_or::<&mut dyn Subject<L>, _>(&mut in_process, |confined| confined),
-                    &name,
-                    Task::Replay { script, detailed },
-                    &mut remote,
-                    &mut events,
-                )?;
-                if let Some(error) = confined.as_mut().and_then(Remote::fault) {
-                    return Err(error);
-                }
-            }
+            judge.replay(launcher, reference_launcher, cases, timeouts, detailed)?;
         }
         Request::Measure {
             candidate,
@@ -101,125 +90,160 @@ fn answer<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> io::Result<
             budgets,
             timeouts,
             hangs,
-        } => crate::timing::measure(
-            &candidate,
-            &baseline,
-            &budgets,
-            timeouts,
-            hangs,
-            &mut |event| events.emit(event),
-        )?,
+        } => {
+            let bench = Bench::for_grading(&candidate, &baseline, timeouts, hangs);
+            measure_budgets(bench, &budgets, &mut judge.events)?;
+        }
     }
-    events.emit(&Event::Done)
+
+    judge.events.emit(&Event::Done)
 }
 
-/// Reads the request. Not generic, so that it is compiled once for all judges.
-fn request() -> io::Result<Request> {
-    serde_json::from_reader(io::stdin().lock()).map_err(io::Error::other)
+/// Measures the budgets in order and emits an event for each.
+fn measure_budgets(
+    mut bench: Bench,
+    budgets: &[Budget],
+    events: &mut Events,
+) -> Result<(), JudgeError> {
+    for budget in budgets {
+        let event = bench.grade(budget)?;
+        events.emit(&event)?;
+    }
+    Ok(())
 }
 
 /// The source of a check's scripts.
 enum Task {
-    Search {
-        seed: u64,
-        shrinks: bool,
-    },
+    /// Generate scripts from a seed.
+    Search { seed: u64, shrinks: bool },
+    /// Run one stored script.
     Replay {
         script: StoredScript,
         detailed: bool,
     },
 }
 
-fn judge<L: Protocol>(
-    checks: &[Check<L>],
-    reference: &mut dyn Subject<L>,
-    name: &str,
-    task: Task,
-    remote: &mut Remote<L>,
-    events: &mut Events,
-) -> io::Result<()> {
-    let check = checks.iter().find(|check| check.name == name);
-    let check = check.ok_or_else(|| io::Error::other(format!("there is no check `{name}`")))?;
-    let (started, cpu, starts) = (Instant::now(), remote.cpu(), remote.starts());
-    let seed = if let Task::Search { seed, .. } = task {
-        seed
-    } else {
-        0
-    };
-    let mut runner = PropertyRunner::new(&mut *remote, reference, seed, name);
-    match task {
-        Task::Search { shrinks, .. } => runner.shrinks(shrinks),
-        Task::Replay { script, detailed } => runner.start_replay(script, detailed),
-    }
-    let verdict = runner.run_check(check.run);
-    let ((verdict, calls), runs) = (runner.finish_replay(verdict), runner.runs());
-    if let Some(error) = remote.fault() {
-        return Err(error);
-    }
-    let wall_ms = started.elapsed().as_secs_f64() * 1e3;
-    let cpu_ms = (remote.cpu() - cpu).as_secs_f64() * 1e3;
-    let restarts = (remote.starts() - starts).saturating_sub(u32::from(starts == 0));
-    let (verdict, detail, counterexample) = flatten(name, verdict)?;
-    if !calls.is_empty() {
-        events.emit(&Event::Calls(calls))?;
-    }
-    events.emit(&Event::Check {
-        name: name.to_owned(),
-        verdict,
-        detail,
-        counterexample,
-        runs,
-        restarts,
-        cpu_ms,
-        wall_ms,
-    })
+/// Runs the checks of one exercise and reports their results.
+struct Judge<'a, L: Protocol> {
+    checks: &'a [Check<L>],
+    reference: Driver<L>,
+    events: Events,
 }
 
-/// Splits the verdict of the check `name` into the fields of its event. Fails for a faulty check.
-fn flatten(
-    name: &str,
-    verdict: Verdict,
-) -> io::Result<(wire::Status, String, Option<Counterexample>)> {
-    let told = |verdict, counterexample: Counterexample| {
-        (
-            verdict,
-            counterexample.violation.clone(),
-            Some(counterexample),
-        )
-    };
-    Ok(match verdict {
-        Verdict::Passed => (wire::Status::Passed, String::new(), None),
-        Verdict::Failed(counterexample) => told(wire::Status::Failed, counterexample),
-        Verdict::Crashed(counterexample) => told(wire::Status::Crashed, counterexample),
-        Verdict::TimedOut(counterexample) => told(wire::Status::TimedOut, counterexample),
-        Verdict::OutOfMemory(counterexample) => told(wire::Status::OutOfMemory, counterexample),
-        Verdict::NotCompiled(message) => (wire::Status::NotCompiled, sanitize(&message), None),
-        Verdict::Inconclusive(message) => (wire::Status::Inconclusive, sanitize(&message), None),
-        Verdict::Error(message) => {
-            return Err(io::Error::other(format!(
-                "bug in the check `{name}`: {}; report it to the author of the course",
-                sanitize(&message)
-            )));
+impl<L: Protocol> Judge<'_, L> {
+    /// Runs each stored script in `cases` under the check that it names. The arguments are the
+    /// fields of [`Request::Replay`].
+    ///
+    /// With a `reference_launcher`, the scripts are not trusted, so the reference runs them in a
+    /// runner of its own and never in this process.
+    fn replay(
+        &mut self,
+        launcher: Vec<String>,
+        reference_launcher: Option<Vec<String>>,
+        cases: Vec<(String, StoredScript)>,
+        timeouts: Timeouts,
+        detailed: bool,
+    ) -> Result<(), JudgeError> {
+        let mut confined_reference = reference_launcher
+            .map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
+
+        // Calibrating timeouts runs the script in this process.
+        let calibration = match confined_reference {
+            Some(_) => None,
+            None => Some(InProcess::new(self.reference)),
+        };
+        let mut submission = Remote::new(launcher, timeouts, Hangs::default(), calibration);
+        if detailed {
+            submission.capture_output();
         }
-    })
-}
 
-/// The event stream to the grader.
-struct Events(File);
-
-impl Events {
-    /// Reserves standard output for events. The reference runs in this process and may print, so
-    /// its output is redirected to `/dev/null`.
-    fn take_standard_output() -> io::Result<Self> {
-        let events = io::stdout().as_fd().try_clone_to_owned()?;
-        nix::unistd::dup2_stdout(File::options().write(true).open("/dev/null")?)?;
-        Ok(Self(File::from(events)))
+        for (name, script) in cases {
+            let task = Task::Replay { script, detailed };
+            if let Some(reference) = &mut confined_reference {
+                self.run_check(&name, task, &mut submission, reference)?;
+                if let Some(error) = reference.fault() {
+                    return Err(error.into());
+                }
+            } else {
+                let mut reference = InProcess::new(self.reference);
+                self.run_check(&name, task, &mut submission, &mut reference)?;
+            }
+        }
+        Ok(())
     }
 
-    fn emit(&mut self, event: &Event) -> io::Result<()> {
-        let mut line = serde_json::to_vec(event).map_err(io::Error::other)?;
-        line.push(b'\n');
-        self.0.write_all(&line)
+    /// Runs the check `name` on `submission` and emits its result, after the calls of a detailed
+    /// replay.
+    ///
+    /// # Errors
+    ///
+    /// Fails without a result if the check is unknown or faulty, or the host cannot start a runner.
+    fn run_check(
+        &mut self,
+        name: &str,
+        task: Task,
+        submission: &mut Remote<L>,
+        reference: &mut dyn Subject<L>,
+    ) -> Result<(), JudgeError> {
+        let Some(check) = self.checks.iter().find(|check| check.name == name) else {
+            return Err(JudgeError::UnknownCheck(name.to_owned()));
+        };
+
+        // The submission's counters also cover earlier checks.
+        let started = Instant::now();
+        let cpu_before = submission.cpu();
+        let starts_before = submission.starts();
+
+        let mut runner = task.into_runner(name, &mut *submission, reference);
+        let raw_verdict = runner.run_check(check.run);
+        let (verdict, calls) = runner.finish_replay(raw_verdict);
+        let runs = runner.runs();
+        if let Some(error) = submission.fault() {
+            return Err(error.into());
+        }
+
+        let wall_ms = started.elapsed().as_secs_f64() * 1e3;
+        let cpu_ms = (submission.cpu() - cpu_before).as_secs_f64() * 1e3;
+        // The very first start is not a restart.
+        let restarts = submission.starts().saturating_sub(starts_before.max(1));
+
+        let result = CheckResult::new(name, verdict)?;
+        if !calls.is_empty() {
+            self.events.emit(&Event::Calls(calls))?;
+        }
+        self.events.emit(&Event::Check {
+            name: name.to_owned(),
+            verdict: result.status,
+            detail: result.detail,
+            counterexample: result.counterexample,
+            runs,
+            restarts,
+            cpu_ms,
+            wall_ms,
+        })
+    }
+}
+
+impl Task {
+    /// Creates the property runner that carries out this task for the check `name`.
+    fn into_runner<'a, L: Protocol>(
+        self,
+        name: &str,
+        submission: &'a mut dyn Subject<L>,
+        reference: &'a mut dyn Subject<L>,
+    ) -> PropertyRunner<'a, L> {
+        match self {
+            Self::Search { seed, shrinks } => {
+                let mut runner = PropertyRunner::new(submission, reference, seed, name);
+                runner.shrinks(shrinks);
+                runner
+            }
+            Self::Replay { script, detailed } => {
+                let mut runner = PropertyRunner::new(submission, reference, 0, name);
+                runner.start_replay(script, detailed);
+                runner
+            }
+        }
     }
 }
 
@@ -231,21 +255,25 @@ impl Events {
 /// Panics with the counterexample if a check fails.
 pub fn test<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) {
     for check in checks {
-        let (mut subject, mut reference) = (
-            InProcess::<L>::new(reference),
-            InProcess::<L>::new(reference),
-        );
+        let mut subject = InProcess::<L>::new(reference);
+        let mut oracle = InProcess::<L>::new(reference);
         let verdict =
-            PropertyRunner::new(&mut subject, &mut reference, 0, check.name).run_check(check.run);
-        let (verdict, detail, counterexample) =
-            flatten(check.name, verdict).unwrap_or_else(|error| panic!("{error}"));
-        assert!(
-            verdict == wire::Status::Passed || detail == UNCONTROLLED,
-            "{} {verdict:?}: {detail}\n{}",
-            check.name,
-            counterexample
-                .map(|counterexample| counterexample.to_string())
-                .unwrap_or_default()
+            PropertyRunner::new(&mut subject, &mut oracle, 0, check.name).run_check(check.run);
+
+        let result =
+            CheckResult::new(check.name, verdict).unwrap_or_else(|error| panic!("{error}"));
+        if result.status == Status::Passed || result.detail == UNCONTROLLED {
+            continue;
+        }
+
+        let counterexample = result
+            .counterexample
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default();
+        panic!(
+            "{} {:?}: {}\n{counterexample}",
+            check.name, result.status, result.detail
         );
     }
 }

@@ -30,7 +30,9 @@ impl StoredScript {
             part,
             steps: Value::Array(steps).to_string(),
         };
-        (stored.steps.len() <= MAX_BYTES && stored.decode::<L>()? == script).then_some(stored)
+        // Decoding also fails if the script is too large.
+        let is_lossless = stored.decode::<L>()? == script;
+        is_lossless.then_some(stored)
     }
 
     /// Returns `None` if the steps are not those of this protocol.
@@ -42,10 +44,12 @@ impl StoredScript {
         Some(script)
     }
 
+    /// Parses the steps as JSON values, unless they are too large.
     fn values(&self) -> Option<Vec<Value>> {
-        serde_json::from_str(&self.steps)
-            .ok()
-            .filter(|_| self.steps.len() <= MAX_BYTES)
+        if self.steps.len() > MAX_BYTES {
+            return None;
+        }
+        serde_json::from_str(&self.steps).ok()
     }
 }
 
@@ -61,30 +65,47 @@ pub struct ReplayedCall {
 }
 
 /// Distributes the tail of a runner's output over the calls during which it was written.
+///
+/// Before each step, the runner prints a line with [`STEP_MARKER`] and the step's index.
 pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
     let output = String::from_utf8_lossy(output);
     // After a crash, the script is run a second time to locate the step.
-    let last_run = output.rfind(&format!("{STEP_MARKER}0\n")).unwrap_or(0);
-    let mut sections = output[last_run..].split(STEP_MARKER);
+    let last_run_start = output.rfind(&format!("{STEP_MARKER}0\n")).unwrap_or(0);
+
+    let mut sections = output[last_run_start..].split(STEP_MARKER);
     let unmarked = sections.next().unwrap_or_default();
-    let mut marked = sections
-        .filter_map(|section| {
-            let (index, text) = section.split_once('\n')?;
-            Some((index.parse::<usize>().ok()?, text))
-        })
-        .peekable();
-    let mut append = |index: usize, text: &str| {
-        if let Some(call) = calls.iter_mut().take(index.saturating_add(1)).next_back() {
-            call.output.push_str(text);
-        }
-    };
+    let marked: Vec<(usize, &str)> = sections.filter_map(parse_section).collect();
+
+    // Text before the first marker belongs to a step whose own marker was cut off.
     if !unmarked.is_empty() {
-        let index = marked
-            .peek()
-            .map_or(usize::MAX, |(next, _)| next.saturating_sub(1));
-        append(index, &format!("(earlier output omitted)\n{unmarked}"));
+        let step = match marked.first() {
+            Some((next_step, _)) => next_step.saturating_sub(1),
+            None => calls.len().saturating_sub(1),
+        };
+        append_output(
+            calls,
+            step,
+            &format!("(earlier output omitted)\n{unmarked}"),
+        );
     }
-    marked.for_each(|(index, text)| append(index, text));
+
+    for (step, text) in marked {
+        append_output(calls, step, text);
+    }
+}
+
+/// Splits the text after a marker into the step's index and its output.
+fn parse_section(section: &str) -> Option<(usize, &str)> {
+    let (index, text) = section.split_once('\n')?;
+    Some((index.parse().ok()?, text))
+}
+
+/// Appends `text` to the call with index `step`, or to the last call if there are fewer.
+fn append_output(calls: &mut [ReplayedCall], step: usize, text: &str) {
+    let last_step = calls.len().saturating_sub(1);
+    if let Some(call) = calls.get_mut(step.min(last_step)) {
+        call.output.push_str(text);
+    }
 }
 
 #[cfg(test)]

@@ -3,8 +3,10 @@
 use runner::Protocol;
 use runner::wire::Answer;
 
-use crate::diagram::Trace;
 use crate::timeouts::Hang;
+
+/// The events that a driver recorded, one list per step. Untrusted.
+pub type Trace = Vec<Vec<runner::trace::Event>>;
 
 /// The answers to a script, and the events that its driver recorded.
 pub type Traced<L> = (Vec<Answer<<L as Protocol>::Response>>, Trace);
@@ -16,13 +18,8 @@ pub trait Subject<L: Protocol> {
 
     /// Runs one script.
     fn run(&mut self, script: &[L::Step]) -> Transcript<L::Response> {
-        self.run_all(&[script.to_vec()])
-            .pop()
-            .unwrap_or(Transcript {
-                answers: Vec::new(),
-                termination: Some(Termination::InvalidReply),
-                gave_up: false,
-            })
+        let mut transcripts = self.run_all(&[script.to_vec()]);
+        transcripts.pop().unwrap_or_else(Transcript::invalid)
     }
 
     /// Runs one script with [`runner::trace`] on. Returns `None` if that is not possible.
@@ -50,6 +47,31 @@ pub struct Transcript<V> {
     pub gave_up: bool,
 }
 
+impl<V> Transcript<V> {
+    /// Creates the transcript of a script that its process survived.
+    pub(crate) fn completed(answers: Vec<Answer<V>>, gave_up: bool) -> Self {
+        Self {
+            answers,
+            termination: None,
+            gave_up,
+        }
+    }
+
+    /// Creates the transcript of a script whose process ended after giving `answers`.
+    pub(crate) fn terminated(answers: Vec<Answer<V>>, termination: Termination) -> Self {
+        Self {
+            answers,
+            termination: Some(termination),
+            gave_up: false,
+        }
+    }
+
+    /// Creates the transcript of a script that got no valid reply.
+    pub(crate) fn invalid() -> Self {
+        Self::terminated(Vec::new(), Termination::InvalidReply)
+    }
+}
+
 /// How a runner ended in the middle of a script.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Termination {
@@ -75,7 +97,10 @@ impl std::fmt::Display for Termination {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Exited(status) => write!(f, "the process exited with status {status}"),
-            Self::Killed(signal) => write!(f, "the process was killed by signal {signal}{}", name(*signal)),
+            Self::Killed(signal) => {
+                let explanation = explain_signal(*signal);
+                write!(f, "the process was killed by signal {signal}{explanation}")
+            }
             Self::StackOverflow => f.write_str("stack overflow (look for endless or very deep recursion)"),
             Self::OutOfMemory => f.write_str("the process ran out of memory"),
             Self::Unstartable => f.write_str(
@@ -88,7 +113,8 @@ impl std::fmt::Display for Termination {
     }
 }
 
-fn name(signal: i32) -> &'static str {
+/// Returns the meaning of a common signal, to be appended to its number.
+fn explain_signal(signal: i32) -> &'static str {
     match signal {
         4 => " (illegal instruction)",
         6 => " (abort)",

@@ -5,7 +5,7 @@
 
 use runner::Protocol;
 
-use crate::counterexample::sanitize;
+use crate::sanitize::sanitize;
 
 mod literal;
 
@@ -25,7 +25,17 @@ pub(crate) enum Assertion<'a> {
 
 /// Returns a response as a Rust expression.
 pub(crate) fn expression<L: Protocol>(response: &L::Response) -> Option<String> {
-    literal::variant(response)?.1.pop()
+    // A response is a variant whose only field is the returned value.
+    let (_step_name, mut fields) = literal::variant(response)?;
+    fields.pop()
+}
+
+/// Two ways to write a step.
+struct Call {
+    /// The call of the student's API, as counterexamples show it.
+    api: String,
+    /// The call of the driver, which the test executes.
+    driver: String,
 }
 
 /// Returns the statements of the test, or `None` if it is too long or an argument has no literal.
@@ -37,17 +47,45 @@ pub(crate) fn write<L: Protocol>(
     let mut calls = Vec::new();
     for step in script {
         let (name, arguments) = literal::variant(step)?;
-        calls.push((
-            step.to_string(),
-            format!("driver.{name}({})", arguments.join(", ")),
-        ));
+        calls.push(Call {
+            api: step.to_string(),
+            driver: format!("driver.{name}({})", arguments.join(", ")),
+        });
     }
-    Some(statements(&calls, assertion, message)).filter(|body| body.len() <= MAX_BYTES)
+
+    let body = write_body(&calls, assertion, message);
+    (body.len() <= MAX_BYTES).then_some(body)
 }
 
-/// `calls` holds the API call and the driver call of each step.
-fn statements(calls: &[(String, String)], assertion: &Assertion<'_>, message: &str) -> String {
-    let mut lines = vec![match assertion {
+/// Returns statements that make `calls` and check `assertion`. Each driver call follows a comment
+/// with the API call that it stands for. `message` describes the failure.
+fn write_body(calls: &[Call], assertion: &Assertion<'_>, message: &str) -> String {
+    let mut lines = vec![write_preamble(assertion, message), String::new()];
+
+    for (index, Call { api, driver }) in calls.iter().enumerate() {
+        let is_last = index + 1 == calls.len();
+        let statement = match assertion {
+            Assertion::Equals(value) if is_last => {
+                format!("assert_returns({driver}, {value}, message);")
+            }
+            Assertion::Differs(results) if !results[index].is_empty() => {
+                format!("is_faulty &= shows({driver}, {});", quote(&results[index]))
+            }
+            _ => format!("{driver};"),
+        };
+        lines.push(format!("// {}", sanitize(api.trim_start_matches("// "))));
+        lines.push(statement);
+    }
+
+    if let Assertion::Differs(_) = assertion {
+        lines.push("assert!(!is_faulty, \"{}\", message);".to_owned());
+    }
+    lines.join("\n")
+}
+
+/// Returns the lines before the calls: the failure's message, and the variables of `assertion`.
+fn write_preamble(assertion: &Assertion<'_>, message: &str) -> String {
+    match assertion {
         Assertion::Returns => format!(
             "// Every call must return. In the counterexample: {}",
             sanitize(message)
@@ -59,24 +97,7 @@ fn statements(calls: &[(String, String)], assertion: &Assertion<'_>, message: &s
              let mut is_faulty = true;",
             quote(message)
         ),
-    }];
-    lines.push(String::new());
-    for (index, (api, call)) in calls.iter().enumerate() {
-        lines.push(format!("// {}", sanitize(api.trim_start_matches("// "))));
-        lines.push(match assertion {
-            Assertion::Equals(value) if index + 1 == calls.len() => {
-                format!("assert_returns({call}, {value}, message);")
-            }
-            Assertion::Differs(results) if !results[index].is_empty() => {
-                format!("is_faulty &= shows({call}, {});", quote(&results[index]))
-            }
-            _ => format!("{call};"),
-        });
     }
-    if let Assertion::Differs(_) = assertion {
-        lines.push("assert!(!is_faulty, \"{}\", message);".to_owned());
-    }
-    lines.join("\n")
 }
 
 /// Removes the lines of a violation's message that `assert_returns` prints itself.

@@ -88,7 +88,10 @@ impl Hangs {
     pub fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
         match hang {
             Hang::Deadlock => {}
-            Hang::Busy => self.busy |= millis(reference.cpu * CPU_FACTOR) <= full.cpu_ms / 4,
+            Hang::Busy => {
+                let is_cheap = millis(reference.cpu * CPU_FACTOR) <= full.cpu_ms / 4;
+                self.busy |= is_cheap;
+            }
             Hang::Idle => self.idle = true,
         }
     }
@@ -98,9 +101,8 @@ impl Hangs {
         let mut limits = full;
         if self.busy {
             let floor = (full.cpu_ms / CPU_DIVISOR).max(MIN_CPU_MS);
-            limits.cpu_ms = millis(reference.cpu * CPU_FACTOR)
-                .max(floor)
-                .min(full.cpu_ms);
+            let needed = millis(reference.cpu * CPU_FACTOR);
+            limits.cpu_ms = needed.max(floor).min(full.cpu_ms);
         }
         if self.idle {
             // Running time counts as waiting time too, so leave room for it.
@@ -126,7 +128,8 @@ mod tests {
 
     #[test]
     fn an_endless_loop_reduces_only_the_cpu_limit_of_cheap_work() {
-        let (mut hangs, full) = (Hangs::default(), Timeouts::default());
+        let mut hangs = Hangs::default();
+        let full = Timeouts::default();
         hangs.record(Hang::Busy, full, cost(0));
         assert_eq!(
             hangs.timeouts(full, cost(0)),
@@ -138,7 +141,8 @@ mod tests {
 
     #[test]
     fn slow_code_and_deadlocks_reduce_no_limit() {
-        let (mut hangs, full) = (Hangs::default(), Timeouts::default());
+        let mut hangs = Hangs::default();
+        let full = Timeouts::default();
         hangs.record(Hang::Busy, full, cost(30));
         hangs.record(Hang::Deadlock, full, cost(0));
         assert_eq!(hangs.timeouts(full, cost(0)), full);

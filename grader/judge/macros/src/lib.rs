@@ -6,32 +6,53 @@
 //! Every kit waits for this crate, so it has no dependencies.
 
 use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::{env, fmt, fs, io};
 
-use proc_macro::{Delimiter, TokenStream, TokenTree};
+use proc_macro::{Delimiter, LexError, TokenStream, TokenTree};
 
 /// Expands to an array of `Check { name, run }`, with an element for each function of `judge.rs` and
 /// of its direct modules whose doc comment starts with a requirement's ID.
 #[proc_macro]
 pub fn list_checks(_: TokenStream) -> TokenStream {
-    let code = match elements() {
+    let code = match write_all_elements() {
         Ok(elements) => format!("[{elements}]"),
-        Err(message) => format!("compile_error!({message:?})"),
+        Err(error) => format!("compile_error!({:?})", error.to_string()),
     };
     code.parse()
         .expect("names of functions and modules are tokens")
 }
 
-fn elements() -> Result<String, String> {
-    let package =
-        PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").ok_or("build the judge with cargo")?);
+/// The reason why the checks cannot be listed.
+enum ListError {
+    OutsideCargo,
+    Read(PathBuf, io::Error),
+    Lex(PathBuf, LexError),
+}
+
+impl fmt::Display for ListError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::OutsideCargo => f.write_str("build the judge with cargo"),
+            Self::Read(file, error) => write!(f, "cannot read `{}`: {error}", file.display()),
+            Self::Lex(file, error) => write!(f, "cannot read `{}`: {error}", file.display()),
+        }
+    }
+}
+
+/// Returns the code of the array's elements: the checks of `judge.rs`, then those of its modules.
+fn write_all_elements() -> Result<String, ListError> {
+    let manifest_dir = env::var_os("CARGO_MANIFEST_DIR").ok_or(ListError::OutsideCargo)?;
+    let package = PathBuf::from(manifest_dir);
+
     // The compiler reads these files too, so cargo expands the macro again when they change.
     let root = Items::read(&package.join("judge.rs"))?;
-    let mut elements = root.elements("self");
+    let mut elements = root.write_elements("self");
+
     for module in &root.modules {
         let file = package.join(format!("judge/{}.rs", module.trim_start_matches("r#")));
         if file.is_file() {
-            elements += &Items::read(&file)?.elements(&format!("self::{module}"));
+            let items = Items::read(&file)?;
+            elements += &items.write_elements(&format!("self::{module}"));
         }
     }
     Ok(elements)
@@ -45,26 +66,37 @@ struct Items {
 }
 
 impl Items {
-    fn read(file: &Path) -> Result<Self, String> {
-        let unreadable =
-            |error: &dyn std::error::Error| format!("cannot read `{}`: {error}", file.display());
-        let text = fs::read_to_string(file).map_err(|error| unreadable(&error))?;
-        let tokens: TokenStream = text.parse().map_err(|error| unreadable(&error))?;
-        let tokens: Vec<TokenTree> = tokens.into_iter().collect();
+    /// Finds the checks and the modules at the top level of `file`.
+    fn read(file: &Path) -> Result<Self, ListError> {
+        let text = fs::read_to_string(file).map_err(|error| ListError::Read(file.into(), error))?;
+        let stream: TokenStream = text
+            .parse()
+            .map_err(|error| ListError::Lex(file.into(), error))?;
+        let tokens: Vec<TokenTree> = stream.into_iter().collect();
+
         let mut items = Self::default();
         for item in tokens.split(ends_item) {
+            if let Some(module) = name_after("mod", item) {
+                items.modules.push(module);
+            }
+
             let first_doc = item.windows(2).find_map(outer_doc).unwrap_or_default();
-            items.modules.extend(name_after("mod", item));
-            if starts_with_requirement(&first_doc) {
-                items.checks.extend(name_after("fn", item));
+            if starts_with_requirement(&first_doc)
+                && let Some(function) = name_after("fn", item)
+            {
+                items.checks.push(function);
             }
         }
         Ok(items)
     }
 
-    fn elements(&self, module: &str) -> String {
-        let element = |name| format!("Check {{ name: {name:?}, run: {module}::{name} }},");
-        self.checks.iter().map(element).collect()
+    /// Returns the code of an array element for each check, given the path of their module.
+    fn write_elements(&self, module: &str) -> String {
+        let mut code = String::new();
+        for name in &self.checks {
+            code += &format!("Check {{ name: {name:?}, run: {module}::{name} }},");
+        }
+        code
     }
 }
 
@@ -81,6 +113,7 @@ fn outer_doc(tokens: &[TokenTree]) -> Option<String> {
     let [TokenTree::Punct(mark), TokenTree::Group(attribute)] = tokens else {
         return None;
     };
+    // A macro sees the comment as `#[doc = "text"]`.
     let words: Vec<String> = attribute
         .stream()
         .into_iter()
@@ -92,17 +125,25 @@ fn outer_doc(tokens: &[TokenTree]) -> Option<String> {
     }
 }
 
+/// Returns whether the text of a string literal starts with an ID such as `R2`.
 fn starts_with_requirement(literal: &str) -> bool {
-    let text = literal.split_once('"').map_or("", |(_, text)| text);
-    let rest = text.trim_start().strip_prefix('R');
-    rest.is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
+    let Some((_, text)) = literal.split_once('"') else {
+        return false;
+    };
+    let Some(number) = text.trim_start().strip_prefix('R') else {
+        return false;
+    };
+    number.starts_with(|first: char| first.is_ascii_digit())
 }
 
+/// Returns the identifier that follows `keyword`, such as `sums` in `pub fn sums()`.
 fn name_after(keyword: &str, item: &[TokenTree]) -> Option<String> {
-    item.windows(2).find_map(|pair| match pair {
-        [TokenTree::Ident(word), TokenTree::Ident(name)] if word.to_string() == keyword => {
-            Some(name.to_string())
+    for pair in item.windows(2) {
+        if let [TokenTree::Ident(word), TokenTree::Ident(name)] = pair
+            && word.to_string() == keyword
+        {
+            return Some(name.to_string());
         }
-        _ => None,
-    })
+    }
+    None
 }

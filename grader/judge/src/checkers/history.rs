@@ -4,9 +4,9 @@
 use std::fmt::Debug;
 use std::hash::Hash;
 
-use crate::counterexample::sanitize;
 use crate::diagram::{Diagram, Operation, Placement};
 use crate::property::Violation;
+use crate::sanitize::sanitize;
 
 mod search;
 #[cfg(test)]
@@ -58,57 +58,85 @@ pub fn check<S>(
 where
     S: Sequential<Operation: Debug, Returned: Debug> + Debug,
 {
-    let order = match search::linearize(initial.clone(), history, MAX_STEPS) {
-        Outcome::Linearizable => return Ok(()),
-        Outcome::NotLinearizable(order) => order,
+    match search::linearize(initial.clone(), history, MAX_STEPS) {
+        Outcome::Linearizable => Ok(()),
+        Outcome::NotLinearizable(order) => Err(explain(step, initial, history, &order)),
         Outcome::GaveUp => {
             let reason = format!(
                 "a history of {} operations has too many possible orders to check",
                 history.len()
             );
-            return Err(Violation::undecided(step, reason));
+            Err(Violation::undecided(step, reason))
         }
-    };
-    let mut operations: Vec<Operation> = history.iter().map(describe).collect();
+    }
+}
+
+/// Builds the violation, with a timeline, for a history that is not linearizable. `order` is the
+/// longest valid order of its operations, as indices into `history`.
+fn explain<S>(
+    step: usize,
+    initial: S,
+    history: &[Recorded<S::Operation, S::Returned>],
+    order: &[usize],
+) -> Violation
+where
+    S: Sequential<Operation: Debug, Returned: Debug> + Debug,
+{
+    let mut timeline: Vec<Operation> = history.iter().map(describe).collect();
+
+    // Replay the valid order, to show the state after each of its operations.
     let mut state = initial;
-    for (position, &at) in (1..).zip(&order) {
-        state = state
-            .step(&history[at].operation, &history[at].returned)
-            .unwrap_or(state);
-        let state = sanitize(&format!("{state:?}"));
-        operations[at].placement = Placement::Ordered { position, state };
+    for (position, &index) in (1..).zip(order) {
+        let recorded = &history[index];
+        if let Some(next) = state.step(&recorded.operation, &recorded.returned) {
+            state = next;
+        }
+        timeline[index].placement = Placement::Ordered {
+            position,
+            state: sanitize(&format!("{state:?}")),
+        };
     }
-    let open = || (0..history.len()).filter(|at| !order.contains(at));
-    let first = open()
-        .min_by_key(|at| history[*at].returned_at)
+
+    // Only an operation that was called before any other remaining one returned could come next.
+    let remaining: Vec<usize> = (0..history.len())
+        .filter(|index| !order.contains(index))
+        .collect();
+    let first_to_return = remaining
+        .iter()
+        .copied()
+        .min_by_key(|index| history[*index].returned_at)
         .unwrap_or_default();
-    for at in open().filter(|at| history[*at].called_at <= history[first].returned_at) {
-        if state
-            .step(&history[at].operation, &history[at].returned)
-            .is_none()
+    for index in remaining {
+        let recorded = &history[index];
+        let could_be_next = recorded.called_at <= history[first_to_return].returned_at;
+        if could_be_next
+            && state
+                .step(&recorded.operation, &recorded.returned)
+                .is_none()
         {
-            operations[at].placement = Placement::Impossible;
+            timeline[index].placement = Placement::Impossible;
         }
     }
-    let Operation {
-        client,
-        call,
-        result,
-        ..
-    } = &operations[first];
+
+    let stuck = &timeline[first_to_return];
     let expected = format!(
         "an order of the {} operations that explains every result",
         history.len()
     );
     let actual = format!(
-        "the longest valid order has {} and ends in {state:?}, where client {client}'s {call} cannot return {result}",
-        order.len()
+        "the longest valid order has {} and ends in {state:?}, where client {}'s {} cannot return {}",
+        order.len(),
+        stuck.client,
+        stuck.call,
+        stuck.result,
     );
-    Err(Violation::new(step, expected, actual)
-        .rule("Each operation takes effect at one instant between its call and its return (linearizability).")
-        .diagram(Some(Diagram::History(operations))))
+    let rule = "Each operation takes effect at one instant between its call and its return (linearizability).";
+    Violation::new(step, expected, actual)
+        .rule(rule)
+        .diagram(Some(Diagram::History(timeline)))
 }
 
+/// Converts an operation to an entry of the timeline that has no place in the order yet.
 fn describe<O: Debug, R: Debug>(recorded: &Recorded<O, R>) -> Operation {
     Operation {
         client: recorded.client,

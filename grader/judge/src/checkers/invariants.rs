@@ -77,22 +77,32 @@ pub fn log_matching<E: PartialEq + Debug>(
     (right, right_log): (&str, &[E]),
     position: impl Fn(&E) -> (u64, u64),
 ) -> Result<(), Violation> {
-    let counterpart = |entry: &E| {
-        right_log
-            .iter()
-            .find(|other| position(other).0 == position(entry).0)
-    };
-    let is_shared =
-        |entry: &&E| counterpart(entry).is_some_and(|other| position(other) == position(entry));
-    let Some((index, term)) = left_log.iter().rfind(is_shared).map(&position) else {
+    // Pair the entries that have the same index, and find the last pair with the same term too.
+    let mut pairs = Vec::new();
+    let mut last_shared = None;
+    for left_entry in left_log {
+        let (index, term) = position(left_entry);
+        let Some(right_entry) = right_log.iter().find(|entry| position(entry).0 == index) else {
+            continue;
+        };
+        if position(right_entry) == (index, term) {
+            last_shared = Some((index, term));
+        }
+        pairs.push((left_entry, right_entry));
+    }
+    let Some((shared_index, shared_term)) = last_shared else {
         return Ok(());
     };
-    for entry in left_log.iter().filter(|entry| position(entry).0 <= index) {
-        if let Some(other) = counterpart(entry).filter(|other| *other != entry) {
+
+    for (left_entry, right_entry) in pairs {
+        let (index, _) = position(left_entry);
+        if index <= shared_index && right_entry != left_entry {
             return Err(Violation::new(
                 step,
-                format!("equal logs up to index {index}, where both have term {term}"),
-                format!("{left} has {entry:?}, but {right} has {other:?}"),
+                format!(
+                    "equal logs up to index {shared_index}, where both have term {shared_term}"
+                ),
+                format!("{left} has {left_entry:?}, but {right} has {right_entry:?}"),
             ));
         }
     }

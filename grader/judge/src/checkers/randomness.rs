@@ -9,14 +9,17 @@ pub const SAMPLE: u16 = 512;
 /// (Hoeffding's inequality).
 pub fn balanced_bits(numbers: &[u128], width: usize) -> usize {
     let quarter = usize::from(SAMPLE) / 4;
-    let ones = |bit: usize| {
-        numbers
-            .iter()
-            .filter(|number| *number >> bit & 1 == 1)
-            .count()
-    };
+    let balanced_range = quarter..=3 * quarter;
     (0..width)
-        .filter(|bit| (quarter..=3 * quarter).contains(&ones(*bit)))
+        .filter(|bit| balanced_range.contains(&count_ones(numbers, *bit)))
+        .count()
+}
+
+/// Counts the numbers in which `bit` is 1.
+fn count_ones(numbers: &[u128], bit: usize) -> usize {
+    numbers
+        .iter()
+        .filter(|number| (*number >> bit) & 1 == 1)
         .count()
 }
 

@@ -1,237 +1,178 @@
 //! Writes a run of like calls as a `for` loop.
 //!
-//! Calls are alike if they differ only in numbers, each of which grows by a constant step.
+//! Calls are alike if they differ only in numbers, each of which grows by a constant increment.
 
 use super::Line;
+use super::call::Call;
 
 /// Shorter runs read better as they are.
 const MIN_ROUNDS: usize = 4;
 /// The most calls in the body of a loop.
 const MAX_BODY: usize = 4;
 
-/// A call, split at its numbers. `texts` has one more element than `numbers`.
-struct Call<'a> {
-    texts: Vec<&'a str>,
-    numbers: Vec<i128>,
+/// The shape of a run of like calls.
+#[derive(Clone, Copy)]
+struct Run {
+    /// The number of calls that repeat.
+    body: usize,
+    rounds: usize,
 }
 
-impl<'a> Call<'a> {
-    /// Digits stay text if they are part of a name, a float or an escape, or have a leading zero.
-    fn parse(call: &'a str) -> Self {
-        let (mut texts, mut numbers) = (Vec::new(), Vec::new());
-        let (mut done, mut at, mut in_string) = (0, 0, false);
-        let bytes = call.as_bytes();
-        let joins = |byte: &u8| byte.is_ascii_alphanumeric() || b"_.".contains(byte);
-        while at < bytes.len() {
-            let length = bytes[at..]
-                .iter()
-                .take_while(|byte| byte.is_ascii_digit())
-                .count();
-            if length == 0 {
-                in_string ^= bytes[at] == b'"';
-                at += if bytes[at] == b'\\' { 2 } else { 1 };
-                continue;
-            }
-            let digits = &call[at..at + length];
-            let is_free = in_string
-                || !(bytes[..at].last().is_some_and(joins)
-                    || bytes.get(at + length).is_some_and(joins));
-            if let Ok(number) = digits.parse::<u64>()
-                && is_free
-                && (length == 1 || !digits.starts_with('0'))
-            {
-                texts.push(&call[done..at]);
-                numbers.push(number.into());
-                done = at + length;
-            }
-            at += length;
-        }
-        texts.push(&call[done..]);
-        Self { texts, numbers }
-    }
-
-    /// Returns how much each number grows from this call to `next`, if nothing else differs.
-    fn steps_to(&self, next: &Self) -> Option<Vec<i128>> {
-        let steps = self
-            .numbers
-            .iter()
-            .zip(&next.numbers)
-            .map(|(now, next)| next - now);
-        (self.texts == next.texts).then(|| steps.collect())
-    }
-
-    /// Writes the call for a loop whose variable `i` starts at `start`.
-    fn write(&self, steps: &[i128], start: i128) -> String {
-        let mut text = self.texts[0].to_owned();
-        // The open string literal that needs `format!`: its start, and the arguments so far.
-        let mut formatted: Option<(usize, String)> = None;
-        for ((&number, &step), &after) in self.numbers.iter().zip(steps).zip(&self.texts[1..]) {
-            let value = write_value(number - step * start, step);
-            match open_string(&text) {
-                Some(quote) if step != 0 => {
-                    let (_, arguments) = formatted.get_or_insert((quote, String::new()));
-                    if value == "i" {
-                        text += "{i}";
-                    } else {
-                        text += "{}";
-                        *arguments += &format!(", {value}");
-                    }
-                }
-                _ => text += &value,
-            }
-            match find_quotes(after)
-                .next()
-                .and_then(|end| Some((end, formatted.take()?)))
-            {
-                Some((end, (quote, arguments))) => {
-                    text.insert_str(quote, "&format!(");
-                    text += &format!("{}{arguments}){}", &after[..=end], &after[end + 1..]);
-                }
-                None => text += after,
-            }
-        }
-        if !text.ends_with([';', '}']) {
-            text.push(';');
-        }
-        text
-    }
-}
-
-/// Iterates over the positions of the quotes that are not escaped.
-fn find_quotes(text: &str) -> impl Iterator<Item = usize> {
-    let mut is_escaped = false;
-    text.bytes().enumerate().filter_map(move |(at, byte)| {
-        let is_quote = byte == b'"' && !is_escaped;
-        is_escaped = byte == b'\\' && !is_escaped;
-        is_quote.then_some(at)
-    })
-}
-
-/// Returns the start of the string literal in which `text` ends.
-fn open_string(text: &str) -> Option<usize> {
-    find_quotes(text).fold(
-        None,
-        |open, at| if open.is_none() { Some(at) } else { None },
-    )
-}
-
-/// Writes `offset + step * i`.
-fn write_value(offset: i128, step: i128) -> String {
-    let term = match step.abs() {
-        0 => return offset.to_string(),
-        1 => "i".to_owned(),
-        factor => format!("{factor} * i"),
-    };
-    match offset {
-        _ if step < 0 => format!("{offset} - {term}"),
-        0 => term,
-        1.. => format!("{term} + {offset}"),
-        _ => format!("{term} - {}", -offset),
+impl Run {
+    fn line_count(self) -> usize {
+        self.body * self.rounds
     }
 }
 
 /// Returns the lines with each run of like calls as a loop. The last line, comments, declarations
 /// and lines with an expected value stay as they are.
 pub(super) fn fold(lines: &[Line]) -> Vec<Line> {
-    let may_fold = |(at, line): (usize, &Line)| {
-        let stays = at + 1 == lines.len() || line.expected.is_some();
-        !stays && !line.call.contains("//") && !line.call.starts_with("let ")
-    };
-    let calls = lines.iter().enumerate();
-    let calls: Vec<_> = calls
-        .map(|line| may_fold(line).then(|| Call::parse(&line.1.call)))
-        .collect();
-    let (mut folded, mut at) = (Vec::new(), 0);
-    while at < lines.len() {
-        let runs = (1..=MAX_BODY)
-            .rev()
-            .map(|body| (body, count_rounds(&calls[at..], body)));
-        match runs
-            .filter(|(_, rounds)| *rounds >= MIN_ROUNDS)
-            .max_by_key(|(body, rounds)| body * rounds)
-        {
-            Some((body, rounds)) => {
-                let run = at..at + body * rounds;
-                let calls: Vec<&Call<'_>> = calls[run.clone()].iter().flatten().collect();
-                folded.extend(write_loop(&lines[run.clone()], &calls, body));
-                at = run.end;
-            }
-            None => {
-                folded.push(lines[at].clone());
-                at += 1;
-            }
-        }
+    let calls = parse_foldable(lines);
+
+    let mut folded = Vec::new();
+    let mut start = 0;
+    while start < lines.len() {
+        let Some(run) = find_longest_run(&calls[start..]) else {
+            folded.push(lines[start].clone());
+            start += 1;
+            continue;
+        };
+
+        let end = start + run.line_count();
+        let run_calls: Vec<&Call<'_>> = calls[start..end].iter().flatten().collect();
+        folded.extend(write_loop(&lines[start..end], &run_calls, run));
+        start = end;
     }
     folded
 }
 
-/// Returns how often the first `body` calls are repeated, with the same steps each time.
-fn count_rounds(calls: &[Option<Call<'_>>], body: usize) -> usize {
-    let steps = |at: usize| {
-        calls
-            .get(at)?
-            .as_ref()?
-            .steps_to(calls.get(at + body)?.as_ref()?)
-    };
-    let repeats = |at: &usize| steps(*at).is_some_and(|now| Some(now) == steps(at % body));
-    1 + (0..).take_while(repeats).count() / body
+/// Returns the call of each line, or `None` for a line that must not be part of a loop.
+fn parse_foldable(lines: &[Line]) -> Vec<Option<Call<'_>>> {
+    let mut calls = Vec::new();
+    for (index, line) in lines.iter().enumerate() {
+        let is_last = index + 1 == lines.len();
+        let stays = is_last
+            || line.expected.is_some()
+            || line.call.contains("//")
+            || line.call.starts_with("let ");
+        calls.push(if stays {
+            None
+        } else {
+            Some(Call::parse(&line.call))
+        });
+    }
+    calls
 }
 
-fn write_loop(lines: &[Line], calls: &[&Call<'_>], body: usize) -> Vec<Line> {
-    let rounds = (lines.len() / body) as i128;
-    let steps: Vec<Vec<i128>> = (0..body)
-        .filter_map(|at| calls[at].steps_to(calls[at + body]))
-        .collect();
-    let mut numbers = calls
-        .iter()
-        .zip(&steps)
-        .flat_map(|(call, steps)| call.numbers.iter().zip(steps));
-    let start = numbers
-        .find(|(_, step)| **step == 1)
-        .map_or(0, |(number, _)| *number);
-    let varies = steps.iter().flatten().any(|step| *step != 0);
-    let head = format!(
-        "for {} in {start}..{} {{",
-        if varies { "i" } else { "_" },
-        start + rounds
-    );
-    let line = |call: String, actual: String| Line {
-        call,
-        actual,
-        expected: None,
-    };
-    let call = |at: usize| calls[at].write(&steps[at], start);
-    let answers = |at: usize| {
-        summarize(
-            lines[at..]
-                .iter()
-                .step_by(body)
-                .map(|line| line.actual.as_str())
-                .collect(),
-        )
-    };
-    if body == 1 {
-        return vec![line(format!("{head} {} }}", call(0)), answers(0))];
+/// Returns the run at the start of `calls` that covers the most lines. The shorter body wins a tie.
+fn find_longest_run(calls: &[Option<Call<'_>>]) -> Option<Run> {
+    let mut longest: Option<Run> = None;
+    for body in 1..=MAX_BODY {
+        let rounds = count_rounds(calls, body);
+        let run = Run { body, rounds };
+        let is_longer = longest.is_none_or(|longest| run.line_count() > longest.line_count());
+        if rounds >= MIN_ROUNDS && is_longer {
+            longest = Some(run);
+        }
     }
-    let inner = (0..body).map(|at| line(format!("    {}", call(at)), answers(at)));
-    let [head, end] = [head, "}".to_owned()].map(|call| line(call, String::new()));
-    [head].into_iter().chain(inner).chain([end]).collect()
+    longest
+}
+
+/// Returns how often the first `body` calls occur in a row, with the same increments each time.
+fn count_rounds(calls: &[Option<Call<'_>>], body: usize) -> usize {
+    // The number of calls that are repeated one round later.
+    let mut repeated = 0;
+    while let Some(increments) = increments_to_next_round(calls, repeated, body) {
+        let in_first_round = increments_to_next_round(calls, repeated % body, body);
+        if Some(increments) != in_first_round {
+            break;
+        }
+        repeated += 1;
+    }
+    1 + repeated / body
+}
+
+/// Returns how the numbers grow from the call at `index` to the one `body` lines later, if the two
+/// are alike.
+fn increments_to_next_round(
+    calls: &[Option<Call<'_>>],
+    index: usize,
+    body: usize,
+) -> Option<Vec<i128>> {
+    let call = calls.get(index)?.as_ref()?;
+    let repetition = calls.get(index + body)?.as_ref()?;
+    call.increments_to(repetition)
+}
+
+/// Writes the `lines` of a run, which were parsed to `calls`, as a loop. A loop with one call takes
+/// one line. Each call is shown with a summary of its answers in all rounds.
+fn write_loop(lines: &[Line], calls: &[&Call<'_>], run: Run) -> Vec<Line> {
+    let increments: Vec<Vec<i128>> = (0..run.body)
+        .filter_map(|index| calls[index].increments_to(calls[index + run.body]))
+        .collect();
+
+    let start = find_counter(calls, &increments).unwrap_or(0);
+    let end = start + run.rounds as i128;
+    let varies = increments.iter().flatten().any(|increment| *increment != 0);
+    let variable = if varies { "i" } else { "_" };
+    let header = format!("for {variable} in {start}..{end} {{");
+
+    let mut body = Vec::new();
+    for index in 0..run.body {
+        let rounds = lines[index..].iter().step_by(run.body);
+        let answers: Vec<&str> = rounds.map(|line| line.actual.as_str()).collect();
+        body.push(Line {
+            call: calls[index].write(&increments[index], start),
+            actual: summarize(&answers),
+            expected: None,
+        });
+    }
+
+    if let [only] = &mut body[..] {
+        only.call = format!("{header} {} }}", only.call);
+        return body;
+    }
+
+    let mut block = vec![Line::without_response(header)];
+    for mut line in body {
+        line.call.insert_str(0, "    ");
+        block.push(line);
+    }
+    block.push(Line::without_response("}".to_owned()));
+    block
+}
+
+/// Returns the initial value of the first number that grows by 1 per round. If the loop starts
+/// there, that number is written as a plain `i`.
+fn find_counter(calls: &[&Call<'_>], increments: &[Vec<i128>]) -> Option<i128> {
+    for (call, call_increments) in calls.iter().zip(increments) {
+        if let Some(index) = call_increments.iter().position(|increment| *increment == 1) {
+            return Some(call.numbers[index]);
+        }
+    }
+    None
 }
 
 /// Lists the answers of one call in all rounds. Equal neighbours are counted, and a long list keeps
-/// its ends.
-fn summarize(answers: Vec<&str>) -> String {
-    let runs: Vec<&[&str]> = answers.chunk_by(|one, next| one == next).collect();
-    let show = |run: &&[&str]| match run.len() {
-        1 => run[0].to_owned(),
-        count => format!("{} ({count} times)", run[0]),
-    };
-    match runs.as_slice() {
-        [only] => only[0].to_owned(),
-        [first, second, _, _, .., last] => {
-            format!("{}; {}; ...; {}", show(first), show(second), show(last))
-        }
-        few => few.iter().map(show).collect::<Vec<_>>().join("; "),
+/// its ends: `true (8 times); false` or `3; 4; ...; 8`.
+fn summarize(answers: &[&str]) -> String {
+    let groups: Vec<&[&str]> = answers.chunk_by(PartialEq::eq).collect();
+    if let [only] = groups[..] {
+        return only[0].to_owned();
+    }
+
+    let texts: Vec<String> = groups.into_iter().map(show_group).collect();
+    match &texts[..] {
+        [first, second, _, _, .., last] => format!("{first}; {second}; ...; {last}"),
+        few => few.join("; "),
+    }
+}
+
+/// Shows equal answers once, with their count.
+fn show_group(group: &[&str]) -> String {
+    match group.len() {
+        1 => group[0].to_owned(),
+        count => format!("{} ({count} times)", group[0]),
     }
 }
 
@@ -241,31 +182,26 @@ mod tests {
 
     /// Folds calls that are followed by a last one. `call => answer` gives a call an answer.
     fn folded(calls: impl IntoIterator<Item = String>) -> Vec<String> {
-        let line = |text: String| {
+        let mut lines = Vec::new();
+        for text in calls {
             let (call, actual) = text.split_once(" => ").unwrap_or((&text, ""));
-            Line {
+            lines.push(Line {
                 call: call.to_owned(),
                 actual: actual.to_owned(),
                 expected: None,
-            }
-        };
-        let lines: Vec<Line> = calls
-            .into_iter()
-            .chain(["end()".to_owned()])
-            .map(line)
-            .collect();
-        let show = |line: &Line| {
-            format!("{} {}", line.call, line.actual)
-                .trim_end()
-                .to_owned()
-        };
-        fold(&lines)
-            .split_last()
-            .expect("the last line stays")
-            .1
-            .iter()
-            .map(show)
-            .collect()
+            });
+        }
+        lines.push(Line::without_response("end()".to_owned()));
+
+        let mut folded_lines = fold(&lines);
+        folded_lines.pop().expect("the last line stays");
+
+        let mut shown = Vec::new();
+        for line in folded_lines {
+            let text = format!("{} {}", line.call, line.actual);
+            shown.push(text.trim_end().to_owned());
+        }
+        shown
     }
 
     #[test]

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{Line, MAX_CHARS, sanitize};
+use super::Line;
+use crate::sanitize::{MAX_CHARS, sanitize};
 
 /// Longer counterexamples lose lines in the middle.
 const MAX_LINES: usize = 60;
@@ -13,48 +14,54 @@ const END_CHARS: usize = 150;
 
 /// Replaces the lines after the set-up with a comment, until [`MAX_LINES`] remain.
 pub(super) fn omit_middle(mut lines: Vec<Line>) -> Vec<Line> {
-    if lines.len() > MAX_LINES {
-        let omitted = SETUP_LINES..lines.len() - (MAX_LINES - SETUP_LINES - 1);
-        let note = Line {
-            call: format!("// {} lines omitted", omitted.len()),
-            actual: String::new(),
-            expected: None,
-        };
-        lines.splice(omitted, [note]);
+    if lines.len() <= MAX_LINES {
+        return lines;
     }
+
+    // The comment takes one line.
+    let final_lines = MAX_LINES - SETUP_LINES - 1;
+    let omitted = SETUP_LINES..lines.len() - final_lines;
+    let comment = Line::without_response(format!("// {} lines omitted", omitted.len()));
+    lines.splice(omitted, [comment]);
     lines
 }
 
-/// Escapes the calls and cuts the middle out of long ones. Calls that differ only there are numbered.
+/// Escapes the calls and replaces the middle of each long one with a comment. Calls that differ only
+/// there are numbered, as in `put("aaa/* 700 characters, variant 2 */aaa");`.
 pub(super) fn cut_calls(mut lines: Vec<Line>) -> Vec<Line> {
+    // The distinct middles that were seen between each head and tail.
     let mut middles: BTreeMap<(String, String), Vec<String>> = BTreeMap::new();
+
     for line in &mut lines {
         let chars: Vec<char> = line.call.chars().collect();
         if chars.len() <= MAX_CHARS {
             line.call = sanitize(&line.call);
             continue;
         }
-        let end = chars.len() - END_CHARS;
-        let [head, middle, tail] = [0..END_CHARS, END_CHARS..end, end..chars.len()]
-            .map(|at| String::from_iter(&chars[at]));
-        let known = middles.entry((head.clone(), tail.clone())).or_default();
-        let number = known
-            .iter()
-            .position(|other| *other == middle)
-            .unwrap_or_else(|| {
-                known.push(middle);
-                known.len() - 1
-            });
-        let variant = match number {
+
+        let tail_start = chars.len() - END_CHARS;
+        let head = String::from_iter(&chars[..END_CHARS]);
+        let middle = String::from_iter(&chars[END_CHARS..tail_start]);
+        let tail = String::from_iter(&chars[tail_start..]);
+
+        let variants = middles.entry((head.clone(), tail.clone())).or_default();
+        let variant = match find_or_push(variants, middle) {
             0 => String::new(),
-            _ => format!(", variant {}", number + 1),
+            index => format!(", variant {}", index + 1),
         };
-        line.call = sanitize(&format!(
-            "{head}/* {} characters{variant} */{tail}",
-            end - END_CHARS
-        ));
+        let omitted = tail_start - END_CHARS;
+        line.call = sanitize(&format!("{head}/* {omitted} characters{variant} */{tail}"));
     }
     lines
+}
+
+/// Returns the index of `text` in `texts`, appending it if it is new.
+fn find_or_push(texts: &mut Vec<String>, text: String) -> usize {
+    if let Some(index) = texts.iter().position(|known| *known == text) {
+        return index;
+    }
+    texts.push(text);
+    texts.len() - 1
 }
 
 #[cfg(test)]
@@ -62,11 +69,7 @@ mod tests {
     use super::*;
 
     fn line(call: String) -> Line {
-        Line {
-            call,
-            actual: String::new(),
-            expected: None,
-        }
+        Line::without_response(call)
     }
 
     #[test]

@@ -5,14 +5,13 @@ use std::collections::{BTreeSet, HashSet};
 use runner::Protocol;
 use runner::trace::{self, Event as Traced};
 
+use super::truncate::truncate;
 use super::{Diagram, Event, SpaceTime, Step, Trace};
-use crate::counterexample::sanitize;
+use crate::sanitize::sanitize;
 use crate::subject::{Subject, Transcript};
 
 /// Runs with more nodes are not drawn.
 const MAX_NODES: usize = 32;
-/// Longer runs lose their start. Steps and events count alike.
-const MAX_ITEMS: usize = 300;
 
 /// Repeats a failing script with tracing on, and draws it up to the step with index `failed`.
 ///
@@ -25,18 +24,29 @@ pub(crate) fn record<L: Protocol>(
     transcript: &Transcript<L::Response>,
     failed: usize,
 ) -> Option<Diagram> {
+    if transcript.gave_up {
+        return None;
+    }
+
     // A step that crashed or hung has no answer and is not repeated.
-    let answers = &transcript.answers[..transcript.answers.len().min(failed + 1)];
-    let answered = script.get(..answers.len())?;
+    let answered_count = transcript.answers.len().min(failed + 1);
+    let answers = &transcript.answers[..answered_count];
+    let answered_steps = script.get(..answered_count)?;
+
     // Asking the reference first saves a process if the driver records nothing.
-    if transcript.gave_up || reference.trace(answered)?.1.iter().all(Vec::is_empty) {
+    let (_, reference_trace) = reference.trace(answered_steps)?;
+    if reference_trace.iter().all(Vec::is_empty) {
         return None;
     }
-    let (repeated, trace) = subject.trace(answered)?;
+
+    let (new_answers, trace) = subject.trace(answered_steps)?;
     // NaN differs from itself, so compare the encodings too.
-    if repeated != answers && postcard::to_stdvec(&repeated) != postcard::to_stdvec(answers) {
+    let is_same_run =
+        new_answers == answers || postcard::to_stdvec(&new_answers) == postcard::to_stdvec(answers);
+    if !is_same_run {
         return None;
     }
+
     let calls: Vec<String> = script
         .iter()
         .take(failed + 1)
@@ -48,40 +58,53 @@ pub(crate) fn record<L: Protocol>(
 /// Builds the diagram of `calls`, the last of which failed. Returns `None` if the trace is
 /// incomplete, or has too few or too many nodes to be worth drawing.
 pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
-    let traced = || trace.iter().take(calls.len()).flatten();
-    let names: BTreeSet<&String> = traced().flat_map(nodes_of).collect();
-    let is_static = traced().all(|event| matches!(event, Traced::State(..)));
-    if is_static || !(2..=MAX_NODES).contains(&names.len()) || traced().count() >= trace::MAX_EVENTS
-    {
+    let all_events: Vec<&Traced> = trace.iter().take(calls.len()).flatten().collect();
+    let names = list_nodes(&all_events);
+
+    let has_only_states = all_events
+        .iter()
+        .all(|event| matches!(event, Traced::State(..)));
+    let has_drawable_size = (2..=MAX_NODES).contains(&names.len());
+    let is_incomplete = all_events.len() >= trace::MAX_EVENTS;
+    if has_only_states || !has_drawable_size || is_incomplete {
         return None;
     }
-    let mut names: Vec<&String> = names.into_iter().collect();
-    // `n2` comes before `n10`.
-    names.sort_by_key(|&name| {
-        (
-            name.trim_end_matches(|c: char| c.is_ascii_digit()),
-            name.len(),
-        )
-    });
-    let mut sent = HashSet::new();
-    let steps = calls.iter().enumerate().map(|(at, call)| {
-        let events = trace.get(at).into_iter().flatten();
-        Step {
-            number: at + 1,
+
+    let mut sent_ids = HashSet::new();
+    let mut steps = Vec::new();
+    for (index, call) in calls.iter().enumerate() {
+        // The step that failed may have no trace.
+        let traced = trace.get(index).map(Vec::as_slice).unwrap_or_default();
+        let events = traced
+            .iter()
+            .filter_map(|event| convert(event, &names, &mut sent_ids))
+            .collect();
+        steps.push(Step {
+            number: index + 1,
             call: sanitize(call),
-            events: events
-                .filter_map(|event| validate(event, &names, &mut sent))
-                .collect(),
-        }
-    });
+            events,
+        });
+    }
+
     let mut diagram = SpaceTime {
         nodes: names.iter().map(|name| sanitize(name)).collect(),
         truncated: false,
         earlier: Vec::new(),
-        steps: steps.collect(),
+        steps,
     };
     truncate(&mut diagram);
     Some(Diagram::SpaceTime(diagram))
+}
+
+/// Returns the names of the nodes that `events` mention, sorted so that `n2` comes before `n10`.
+fn list_nodes<'a>(events: &[&'a Traced]) -> Vec<&'a String> {
+    let distinct: BTreeSet<&String> = events.iter().copied().flat_map(nodes_of).collect();
+    let mut names = Vec::from_iter(distinct);
+    names.sort_by_key(|&name| {
+        let stem = name.trim_end_matches(|character: char| character.is_ascii_digit());
+        (stem, name.len())
+    });
+    names
 }
 
 fn nodes_of(event: &Traced) -> Vec<&String> {
@@ -96,87 +119,77 @@ fn nodes_of(event: &Traced) -> Vec<&String> {
     }
 }
 
-/// Converts an event, unless it reuses a message ID or refers to one that is not in `sent`.
-fn validate(event: &Traced, names: &[&String], sent: &mut HashSet<u32>) -> Option<Event> {
-    let index = |name: &String| names.iter().position(|known| *known == name);
-    Some(match event {
+/// Converts an untrusted event: nodes become indices into `names`, and texts are escaped.
+///
+/// `sent_ids` collects the IDs of the messages sent. Returns `None` for an event that reuses an ID
+/// or refers to an unknown one.
+fn convert(event: &Traced, names: &[&String], sent_ids: &mut HashSet<u32>) -> Option<Event> {
+    let has_valid_id = match event {
+        Traced::Send(id, ..) => sent_ids.insert(id.0),
+        Traced::Deliver(id) | Traced::Lose(id) => sent_ids.contains(&id.0),
+        _ => true,
+    };
+    if !has_valid_id {
+        return None;
+    }
+
+    let converted = match event {
         Traced::Send(id, from, to, label) => Event::Send {
-            id: sent.insert(id.0).then_some(id.0)?,
-            from: index(from)?,
-            to: index(to)?,
+            id: id.0,
+            from: index_of(names, from)?,
+            to: index_of(names, to)?,
             label: sanitize(label),
         },
-        Traced::Deliver(id) => Event::Deliver {
-            id: *sent.get(&id.0)?,
-        },
-        Traced::Lose(id) => Event::Lose {
-            id: *sent.get(&id.0)?,
-        },
+        Traced::Deliver(id) => Event::Deliver { id: id.0 },
+        Traced::Lose(id) => Event::Lose { id: id.0 },
         Traced::Local(node, label) => Event::Local {
-            node: index(node)?,
+            node: index_of(names, node)?,
             label: sanitize(label),
         },
         Traced::State(node, text) => Event::State {
-            node: index(node)?,
+            node: index_of(names, node)?,
             text: sanitize(text),
         },
-        Traced::Crash(node) => Event::Crash { node: index(node)? },
-        Traced::Restart(node) => Event::Restart { node: index(node)? },
-        Traced::Partition(groups) => {
-            let mut listed = HashSet::new();
-            let members = |group: &Vec<String>| -> Vec<usize> {
-                group
-                    .iter()
-                    .filter_map(index)
-                    .filter(|node| listed.insert(*node))
-                    .collect()
-            };
-            Event::Partition {
-                groups: groups
-                    .iter()
-                    .map(members)
-                    .filter(|group| !group.is_empty())
-                    .collect(),
-            }
-        }
+        Traced::Crash(node) => Event::Crash {
+            node: index_of(names, node)?,
+        },
+        Traced::Restart(node) => Event::Restart {
+            node: index_of(names, node)?,
+        },
+        Traced::Partition(groups) => Event::Partition {
+            groups: convert_groups(groups, names),
+        },
         Traced::Heal => Event::Heal,
         Traced::Note(label) => Event::Note {
             label: sanitize(label),
         },
-    })
+    };
+    Some(converted)
 }
 
-/// Keeps the last [`MAX_ITEMS`] steps and events, and the earlier events that are still in effect.
-fn truncate(diagram: &mut SpaceTime) {
-    let items: usize = diagram.steps.iter().map(|step| 1 + step.events.len()).sum();
-    let mut surplus = items.saturating_sub(MAX_ITEMS);
-    diagram.truncated = surplus > 0;
-    let mut omitted = Vec::new();
-    diagram.steps.retain_mut(|step| {
-        let count = step.events.len();
-        omitted.extend(step.events.drain(..surplus.min(count)));
-        let is_kept = surplus <= count;
-        surplus = surplus.saturating_sub(1 + count);
-        is_kept
-    });
-    let kept = diagram.steps.iter().flat_map(|step| &step.events);
-    let in_flight: HashSet<u32> = kept
-        .filter_map(|event| match event {
-            Event::Deliver { id } | Event::Lose { id } => Some(*id),
-            _ => None,
-        })
-        .collect();
-    let (mut has_state, mut has_status, mut has_network) = (HashSet::new(), HashSet::new(), false);
-    omitted.reverse();
-    omitted.retain(|event| match event {
-        Event::Send { id, .. } => in_flight.contains(id),
-        Event::State { node, .. } => has_state.insert(*node),
-        Event::Crash { node } | Event::Restart { node } => has_status.insert(*node),
-        Event::Partition { .. } | Event::Heal => !std::mem::replace(&mut has_network, true),
-        _ => false,
-    });
-    omitted.reverse();
-    diagram.earlier = omitted;
+/// Converts the groups of a partition to indices into `names`. A node that is listed twice stays in
+/// its first group, and empty groups are dropped.
+fn convert_groups(groups: &[Vec<String>], names: &[&String]) -> Vec<Vec<usize>> {
+    let mut listed = HashSet::new();
+    let mut converted = Vec::new();
+    for group in groups {
+        let mut members = Vec::new();
+        for name in group {
+            if let Some(node) = index_of(names, name)
+                && listed.insert(node)
+            {
+                members.push(node);
+            }
+        }
+        if !members.is_empty() {
+            converted.push(members);
+        }
+    }
+    converted
+}
+
+fn index_of(names: &[&String], name: &str) -> Option<usize> {
+    names.iter().position(|known| *known == name)
 }
 
 #[cfg(test)]
@@ -184,6 +197,7 @@ mod tests {
     use runner::trace::MessageId;
 
     use super::*;
+    use crate::diagram::truncate::MAX_ITEMS;
 
     fn send(id: u32, to: &str) -> Traced {
         Traced::Send(MessageId(id), "n10".into(), to.into(), "a\nb".into())

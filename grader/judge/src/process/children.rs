@@ -35,39 +35,81 @@ impl Children {
 
     /// Searches again, unless a recent search found nothing.
     pub fn update(&mut self) {
-        if self
+        let were_just_absent = self
             .absent_at
-            .is_none_or(|time| time.elapsed() >= SEARCH_INTERVAL)
-        {
+            .is_some_and(|time| time.elapsed() < SEARCH_INTERVAL);
+        if !were_just_absent {
             self.search();
         }
     }
 
     /// Searches again, and returns whether the members are still the same.
     pub fn search(&mut self) -> bool {
-        let id = |pid: u32| Pid::from_raw(pid.cast_signed());
-        let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
-        let pids: Vec<u32> = entries
-            .filter_map(|entry| entry.file_name().to_str()?.parse().ok())
-            .filter(|pid| *pid != self.leader && getpgid(Some(id(*pid))) == Ok(id(self.leader)))
-            .collect();
+        let pids = list_other_members(self.leader);
+
         // Parents are read first, so that a child that is reaped meanwhile does not count twice.
-        let mut total = ticks(self.leader).map_or(0, |(_, reaped)| reaped);
-        for (own, reaped) in pids.iter().filter_map(|pid| ticks(*pid)) {
-            total += own + reaped;
+        let mut total_ticks = Ticks::read(self.leader).map_or(0, |ticks| ticks.reaped);
+        for &pid in &pids {
+            if let Some(ticks) = Ticks::read(pid) {
+                total_ticks += ticks.own + ticks.reaped;
+            }
         }
-        let per_second = sysconf(SysconfVar::CLK_TCK).ok().flatten().unwrap_or(100);
-        self.cpu = Duration::from_secs(total) / per_second as u32;
-        self.absent_at = (pids.is_empty() && total == 0).then(Instant::now);
-        std::mem::replace(&mut self.pids, pids) == self.pids
+        let ticks_per_second = sysconf(SysconfVar::CLK_TCK).ok().flatten().unwrap_or(100);
+        self.cpu = Duration::from_secs(total_ticks) / ticks_per_second as u32;
+
+        let are_absent = pids.is_empty() && total_ticks == 0;
+        self.absent_at = are_absent.then(Instant::now);
+
+        let are_unchanged = pids == self.pids;
+        self.pids = pids;
+        are_unchanged
     }
 }
 
-/// Returns the CPU time of a process and of its reaped children, in ticks (`proc_pid_stat(5)`).
-fn ticks(pid: u32) -> Option<(u64, u64)> {
-    let stat = fs::read(format!("/proc/{pid}/stat")).ok()?;
-    let stat = String::from_utf8_lossy(&stat);
-    let mut fields = stat.rsplit(')').next()?.split_whitespace().skip(11);
-    let mut next = || fields.next()?.parse::<u64>().ok();
-    Some((next()? + next()?, next()? + next()?))
+/// Returns the IDs of the processes in the group of `leader`, apart from the leader itself.
+fn list_other_members(leader: u32) -> Vec<u32> {
+    let Ok(entries) = fs::read_dir("/proc") else {
+        return Vec::new();
+    };
+    let group = Pid::from_raw(leader.cast_signed());
+
+    let mut members = Vec::new();
+    for entry in entries.flatten() {
+        let Ok(pid) = entry.file_name().to_string_lossy().parse::<u32>() else {
+            continue;
+        };
+        let process = Pid::from_raw(pid.cast_signed());
+        if pid != leader && getpgid(Some(process)) == Ok(group) {
+            members.push(pid);
+        }
+    }
+    members
+}
+
+/// The CPU time of a process, in clock ticks.
+struct Ticks {
+    own: u64,
+    /// The time of the children that it has waited for.
+    reaped: u64,
+}
+
+impl Ticks {
+    /// Reads the fields `utime`, `stime`, `cutime` and `cstime` of `proc_pid_stat(5)`.
+    fn read(pid: u32) -> Option<Self> {
+        let bytes = fs::read(format!("/proc/{pid}/stat")).ok()?;
+        let stat = String::from_utf8_lossy(&bytes);
+
+        // The name may itself contain spaces and parentheses. `utime` is the 12th field after it.
+        let after_name = stat.rsplit(')').next()?;
+        let mut fields = after_name.split_whitespace().skip(11);
+        let user: u64 = fields.next()?.parse().ok()?;
+        let system: u64 = fields.next()?.parse().ok()?;
+        let reaped_user: u64 = fields.next()?.parse().ok()?;
+        let reaped_system: u64 = fields.next()?.parse().ok()?;
+
+        Some(Self {
+            own: user + system,
+            reaped: reaped_user + reaped_system,
+        })
+    }
 }

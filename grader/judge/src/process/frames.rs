@@ -1,12 +1,24 @@
 //! An incremental decoder for length-prefixed frames from an untrusted process.
 
-use std::io;
-
 use serde::de::DeserializeOwned;
 
 /// Frame size limit. Decoding multiplies the size: an empty string takes 1 byte on the wire and 24
 /// in memory.
 pub(crate) const MAX_FRAME_BYTES: u32 = 1 << 20;
+
+/// The size of the length that precedes a frame's body.
+const PREFIX_BYTES: usize = 4;
+
+/// The reason why received bytes are not a frame.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum FrameError {
+    #[error("a frame is too long")]
+    TooLong,
+    #[error("a frame cannot be decoded")]
+    Undecodable,
+    #[error("a frame has trailing bytes")]
+    TrailingBytes,
+}
 
 /// A buffer of received bytes.
 #[derive(Debug, Default)]
@@ -15,7 +27,7 @@ pub(crate) struct Frames {
     /// Offset of the first undecoded frame.
     start: usize,
     /// Total size of the decoded frames.
-    taken: u64,
+    decoded_bytes: u64,
 }
 
 impl Frames {
@@ -29,36 +41,34 @@ impl Frames {
     }
 
     /// Decodes the next message, or returns `None` if it is incomplete. Fails on an invalid frame.
-    pub(crate) fn next<T: DeserializeOwned>(&mut self) -> io::Result<Option<T>> {
-        let rest = &self.bytes[self.start..];
-        let Some((length, rest)) = rest.split_first_chunk::<4>() else {
+    pub(crate) fn next<T: DeserializeOwned>(&mut self) -> Result<Option<T>, FrameError> {
+        let unread = &self.bytes[self.start..];
+        let Some((prefix, after_prefix)) = unread.split_first_chunk::<PREFIX_BYTES>() else {
             return Ok(None);
         };
-        let length = u32::from_le_bytes(*length);
+        let length = u32::from_le_bytes(*prefix);
         if length > MAX_FRAME_BYTES {
-            return Err(invalid_data("a frame is too long"));
+            return Err(FrameError::TooLong);
         }
-        let Some(body) = rest.get(..length as usize) else {
+
+        let Some(body) = after_prefix.get(..length as usize) else {
             return Ok(None);
         };
-        let (message, surplus) = postcard::take_from_bytes(body)
-            .map_err(|_| invalid_data("a frame cannot be decoded"))?;
+        let (message, surplus) =
+            postcard::take_from_bytes(body).map_err(|_| FrameError::Undecodable)?;
         if !surplus.is_empty() {
-            return Err(invalid_data("a frame has trailing bytes"));
+            return Err(FrameError::TrailingBytes);
         }
-        self.start += 4 + length as usize;
-        self.taken += u64::from(length);
+
+        self.start += PREFIX_BYTES + body.len();
+        self.decoded_bytes += u64::from(length);
         Ok(Some(message))
     }
 
     /// Returns the total size in bytes of the decoded messages.
-    pub(crate) fn taken(&self) -> u64 {
-        self.taken
+    pub(crate) fn decoded_bytes(&self) -> u64 {
+        self.decoded_bytes
     }
-}
-
-fn invalid_data(message: &str) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, message)
 }
 
 #[cfg(test)]
@@ -72,7 +82,9 @@ mod tests {
         let mut sent = Vec::new();
         wire::send(&mut sent, &7_u32).unwrap();
         wire::send(&mut sent, &"text").unwrap();
-        let (mut frames, mut numbers, mut texts) = (Frames::default(), Vec::new(), Vec::new());
+        let mut frames = Frames::default();
+        let mut numbers = Vec::new();
+        let mut texts = Vec::new();
         for byte in &sent {
             frames.push(&[*byte]);
             if numbers.is_empty() {
@@ -113,10 +125,15 @@ mod tests {
                     Err(_) => return false,
                 }
             };
-            let (mut whole, mut once) = (Frames::default(), Vec::new());
+            let mut whole = Frames::default();
+            let mut once = Vec::new();
             whole.push(&bytes);
             let valid = drain(&mut whole, &mut once);
-            let (mut frames, mut got, mut rest, mut going) = (Frames::default(), Vec::new(), bytes.as_slice(), true);
+
+            let mut frames = Frames::default();
+            let mut got = Vec::new();
+            let mut rest = bytes.as_slice();
+            let mut going = true;
             for piece in pieces.into_iter().cycle() {
                 if rest.is_empty() || !going {
                     break;

@@ -60,7 +60,7 @@ impl Monitor {
             horizon: Duration::from_millis(full.idle_ms),
             children: Children::new(self.pid),
             detector: Detector::default(),
-            start: None,
+            initial_cpu: None,
             waited: Duration::ZERO,
             polled: Instant::now(),
             cpu: Duration::ZERO,
@@ -73,13 +73,16 @@ fn is_awake(pid: u32) -> bool {
     let Ok(tasks) = fs::read_dir(format!("/proc/{pid}/task")) else {
         return false;
     };
-    tasks.filter_map(Result::ok).any(|task| {
+
+    for task in tasks.flatten() {
         let stat = fs::read_to_string(task.path().join("stat")).unwrap_or_default();
         // The state follows the thread name, which may itself contain parentheses.
-        stat.rsplit(')')
-            .next()
-            .is_some_and(|rest| rest.trim_start().starts_with(['R', 'D', 'T', 't']))
-    })
+        let after_name = stat.rsplit(')').next().unwrap_or_default();
+        if after_name.trim_start().starts_with(['R', 'D', 'T', 't']) {
+            return true;
+        }
+    }
+    false
 }
 
 /// The state of a wait for one reply.
@@ -87,13 +90,16 @@ fn is_awake(pid: u32) -> bool {
 pub struct Wait {
     monitor: Monitor,
     timeouts: Timeouts,
+    /// A timer that expires within this time rules out a deadlock.
     horizon: Duration,
     children: Children,
     detector: Detector,
     /// The CPU time at the first poll. Prompt replies need no poll at all.
-    start: Option<Duration>,
+    initial_cpu: Option<Duration>,
     waited: Duration,
+    /// The time of the last poll.
     polled: Instant,
+    /// The CPU time at the last poll.
     cpu: Duration,
 }
 
@@ -118,32 +124,40 @@ impl Wait {
 
     /// Inspects the process and returns how it hangs, if it does.
     pub fn poll(&mut self) -> Option<Hang> {
-        let own = self.monitor.cpu();
+        // Measure the CPU time and the real time since the last poll.
+        let own_cpu = self.monitor.cpu();
         self.children.update();
-        let cpu = own + self.children.cpu;
+        let cpu = own_cpu + self.children.cpu;
         let ran = cpu.saturating_sub(self.cpu);
         let passed = self.polled.elapsed().min(MAX_POLL_GAP);
-        (self.cpu, self.polled) = (cpu, Instant::now());
-        let Some(start) = self.start else {
-            self.start = Some(cpu);
+        self.cpu = cpu;
+        self.polled = Instant::now();
+
+        let Some(initial_cpu) = self.initial_cpu else {
+            self.initial_cpu = Some(cpu);
             return None;
         };
+
+        // An awake process may have been waiting for the host, so only its running time counts.
         let pids = [&[self.monitor.pid], self.children.pids.as_slice()].concat();
-        let awake = pids.iter().copied().any(is_awake);
-        self.waited += if awake { ran.min(passed) } else { passed };
-        if !awake
-            && ran.is_zero()
-            && self
-                .detector
-                .is_deadlocked(&pids, self.horizon, self.monitor.spawned.elapsed())
-            && self.children.search()
-        {
+        let is_asleep = !pids.iter().copied().any(is_awake);
+        self.waited += if is_asleep { passed } else { ran.min(passed) };
+
+        if is_asleep && ran.is_zero() && self.is_deadlocked(&pids) {
             Some(Hang::Deadlock)
-        } else if cpu.saturating_sub(start) > Duration::from_millis(self.timeouts.cpu_ms) {
+        } else if cpu.saturating_sub(initial_cpu) > Duration::from_millis(self.timeouts.cpu_ms) {
             Some(Hang::Busy)
+        } else if self.waited > Duration::from_millis(self.timeouts.idle_ms) {
+            Some(Hang::Idle)
         } else {
-            (self.waited > Duration::from_millis(self.timeouts.idle_ms)).then_some(Hang::Idle)
+            None
         }
+    }
+
+    /// Returns whether `pids` are deadlocked and still are the whole process group.
+    fn is_deadlocked(&mut self, pids: &[u32]) -> bool {
+        let age = self.monitor.spawned.elapsed();
+        self.detector.is_deadlocked(pids, self.horizon, age) && self.children.search()
     }
 }
 
@@ -156,23 +170,20 @@ mod tests {
 
     /// Runs a shell script until it exits or hangs.
     fn monitor(script: &str, idle_ms: u64) -> Option<Hang> {
-        let (timeouts, spawned) = (
-            Timeouts {
-                cpu_ms: 100,
-                idle_ms,
-            },
-            Instant::now(),
-        );
+        let timeouts = Timeouts {
+            cpu_ms: 100,
+            idle_ms,
+        };
+        let spawned = Instant::now();
         let mut child = Command::new("sh")
             .args(["-c", script])
             .stdin(Stdio::piped())
             .process_group(0)
             .spawn()
             .unwrap();
-        let (mut wait, mut hang) = (
-            Monitor::new(child.id(), spawned).wait(timeouts, timeouts),
-            None,
-        );
+
+        let mut wait = Monitor::new(child.id(), spawned).wait(timeouts, timeouts);
+        let mut hang = None;
         while hang.is_none() && child.try_wait().unwrap().is_none() {
             std::thread::sleep(POLL_INTERVAL);
             hang = wait.poll();

@@ -25,37 +25,45 @@ pub(super) fn run<L: Protocol>(
         stepwise: true,
         scripts: vec![script.to_vec()],
     });
-    let (mut answers, mut trace, mut allowance) = (Vec::new(), Vec::new(), MAX_EVENTS);
+
+    // For each step, the runner sends its events and then its answer.
+    let mut answers = Vec::new();
+    let mut trace = Vec::new();
+    let mut events_left = MAX_EVENTS;
     for _ in script {
-        trace.push(receive_events(&mut process, timeouts, &mut allowance)?);
+        trace.push(receive_events(&mut process, timeouts, &mut events_left)?);
+
         let mut reply: Reply<Answer<L::Response>> = process.receive(timeouts).ok()?;
-        answers.push(
-            reply
-                .answers
-                .pop()
-                .filter(|_| reply.nonce == process.nonce())?,
-        );
+        if reply.nonce != process.nonce() {
+            return None;
+        }
+        answers.push(reply.answers.pop()?);
     }
     Some((answers, trace))
 }
 
-/// Reads the events of one step, and deducts their number from `allowance`.
+/// Reads the events of one step, which end with an empty frame, and deducts their number from
+/// `events_left`. Returns `None` if the process fails or exceeds a limit.
 fn receive_events(
     process: &mut Process,
     timeouts: Timeouts,
-    allowance: &mut usize,
+    events_left: &mut usize,
 ) -> Option<Vec<Event>> {
     let mut events = Vec::new();
-    while process.taken() < MAX_BYTES
-        && process.cpu() < Duration::from_millis(timeouts.cpu_ms)
-        && process.waited() < Duration::from_millis(timeouts.idle_ms)
-    {
+    while is_within_limits(process, timeouts) {
         let frame: Vec<Event> = process.receive(timeouts).ok()?;
         if frame.is_empty() {
             return Some(events);
         }
-        *allowance = allowance.checked_sub(frame.len())?;
+        *events_left = events_left.checked_sub(frame.len())?;
         events.extend(frame);
     }
     None
+}
+
+/// Returns whether the whole run so far is within [`MAX_BYTES`] and `timeouts`.
+fn is_within_limits(process: &Process, timeouts: Timeouts) -> bool {
+    process.received_bytes() < MAX_BYTES
+        && process.cpu() < Duration::from_millis(timeouts.cpu_ms)
+        && process.waited() < Duration::from_millis(timeouts.idle_ms)
 }

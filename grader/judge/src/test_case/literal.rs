@@ -10,39 +10,57 @@ use serde::ser::{self, Serialize};
 
 type Result<T = Expression> = std::result::Result<T, Error>;
 
+/// The modules of the standard library whose types can be written.
+const STD_MODULES: [&str; 6] = ["option", "result", "string", "vec", "collections", "net"];
+
 /// Returns the name and the field values of an enum variant, such as a step and its arguments.
 pub(super) fn variant(value: &impl Serialize) -> Option<(&'static str, Vec<String>)> {
-    let expression = value.serialize(Writer("")).ok()?;
+    let expression = value.serialize(Writer { type_name: "" }).ok()?;
     Some((expression.variant, expression.values))
 }
 
+/// Returns the code of `value`. Fails if a test could not construct its type.
 fn write<T: Serialize + ?Sized>(value: &T) -> Result<String> {
-    let (inner, boxed) = unbox(type_name::<T>())?;
-    Ok(value.serialize(Writer(inner))?.finish(boxed))
+    let (type_name, is_boxed) = unbox(type_name::<T>());
+    if !has_literal(type_name) {
+        return Err(Error);
+    }
+
+    let code = value.serialize(Writer { type_name })?.finish();
+    Ok(if is_boxed {
+        format!("Box::new({code})")
+    } else {
+        code
+    })
 }
 
-/// Returns the name of a type without an outer `Box`, and whether there was one.
-fn unbox(name: &str) -> Result<(&str, bool)> {
-    let name = name.trim_start_matches('&');
-    let content = name.strip_prefix("alloc::boxed::Box<");
-    let inner = content.unwrap_or(name);
-    let path = inner.split(['<', '(', '[']).next().unwrap_or_default();
-    let is_known = match path.split_once("::") {
+/// Returns the name of a type without references and an outer `Box`, and whether it had a `Box`.
+fn unbox(type_name: &str) -> (&str, bool) {
+    let referent = type_name.trim_start_matches('&');
+    match referent.strip_prefix("alloc::boxed::Box<") {
+        Some(content) => (content, true),
+        None => (referent, false),
+    }
+}
+
+/// Returns whether the outermost type of a name such as `alloc::vec::Vec<u8>` can be written.
+fn has_literal(type_name: &str) -> bool {
+    let path = type_name.split(['<', '(', '[']).next().unwrap_or_default();
+    match path.split_once("::") {
         Some(("core" | "alloc" | "std", rest)) => {
-            ["option", "result", "string", "vec", "collections", "net"]
-                .iter()
-                .any(|module| rest.starts_with(module))
+            STD_MODULES.iter().any(|module| rest.starts_with(module))
         }
         // Tests import only the protocol's own types.
         Some((library, _)) => library != "runner",
+        // A primitive, a tuple or an array.
         None => true,
-    };
-    is_known.then_some((inner, content.is_some())).ok_or(Error)
+    }
 }
 
 /// A comma-separated list of values between two delimiters.
 #[derive(Default)]
 struct Expression {
+    /// The name of the enum variant; empty for other values.
     variant: &'static str,
     open: String,
     /// The field names of `values`; empty if they are positional.
@@ -60,7 +78,9 @@ impl Expression {
         }
     }
 
+    /// Starts a variant of the enum `name`, whose fields go between `open` and `close`.
     fn of_variant(name: &str, variant: &'static str, open: &str, close: &'static str) -> Self {
+        // `Ok` and `Err` are in the prelude.
         let path = if name == "Result" {
             String::new()
         } else {
@@ -81,21 +101,19 @@ impl Expression {
         self
     }
 
-    fn finish(mut self, boxed: bool) -> String {
+    /// Returns the code of the expression.
+    fn finish(mut self) -> String {
         for (value, name) in self.values.iter_mut().zip(self.names) {
             *value = format!("{name}: {value}");
         }
-        let code = format!("{}{}{}", self.open, self.values.join(", "), self.close);
-        if boxed {
-            format!("Box::new({code})")
-        } else {
-            code
-        }
+        format!("{}{}{}", self.open, self.values.join(", "), self.close)
     }
 }
 
-/// Serializes a value of the type with this name.
-struct Writer(&'static str);
+/// Serializes a value to an [`Expression`].
+struct Writer {
+    type_name: &'static str,
+}
 
 macro_rules! scalars {
     ($($method:ident $type:ty),*) => {
@@ -123,14 +141,14 @@ impl ser::Serializer for Writer {
     }
 
     fn serialize_f64(self, value: f64) -> Result {
-        value
-            .is_finite()
-            .then(|| Expression::scalar(&value, ""))
-            .ok_or(Error)
+        if !value.is_finite() {
+            return Err(Error);
+        }
+        Ok(Expression::scalar(&value, ""))
     }
 
     fn serialize_str(self, value: &str) -> Result {
-        let conversion = if self.0.starts_with("core::net") {
+        let conversion = if self.type_name.starts_with("core::net") {
             ".parse().unwrap()"
         } else {
             ".into()"
@@ -177,20 +195,22 @@ impl ser::Serializer for Writer {
         variant: &'static str,
         value: &T,
     ) -> Result {
-        write(value).map(|value| Expression::of_variant(name, variant, "(", ")").with(value))
+        let field = write(value)?;
+        Ok(Expression::of_variant(name, variant, "(", ")").with(field))
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result {
-        if self.0.starts_with("alloc::vec") {
+        if self.type_name.starts_with("alloc::vec") {
             Ok(Expression::between("vec![", "]"))
         } else {
+            // Other collections are converted from an array, like maps.
             self.serialize_map(length)
         }
     }
 
     fn serialize_tuple(self, length: usize) -> Result {
         Ok(match length {
-            _ if self.0.starts_with('[') => Expression::between("[", "]"),
+            _ if self.type_name.starts_with('[') => Expression::between("[", "]"),
             1 => Expression::between("(", ",)"),
             _ => Expression::between("(", ")"),
         })
@@ -229,6 +249,7 @@ impl ser::Serializer for Writer {
     }
 }
 
+/// Implements one of serde's traits for compound values by appending to the expression's list.
 macro_rules! compound {
     ($Trait:ident, $method:ident $(, $name:ident)?) => {
         impl ser::$Trait for Expression {
@@ -264,6 +285,7 @@ impl ser::SerializeMap for Expression {
     }
 
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<()> {
+        // The last element is the key, which becomes a pair.
         let entry = self.values.last_mut().ok_or(Error)?;
         *entry = format!("({entry}, {})", write(value)?);
         Ok(())

@@ -8,8 +8,13 @@ use nix::unistd::Pid;
 ///
 /// Failure is ignored: measurements are then noisier and need more samples.
 pub(crate) fn stay_on_one_core() {
-    let mut one = CpuSet::new();
-    if sched_getcpu().is_ok_and(|core| one.set(core).is_ok()) {
-        let _ = sched_setaffinity(Pid::from_raw(0), &one);
+    let Ok(core) = sched_getcpu() else {
+        return;
+    };
+
+    let mut cores = CpuSet::new();
+    if cores.set(core).is_ok() {
+        let this_thread = Pid::from_raw(0);
+        let _ = sched_setaffinity(this_thread, &cores);
     }
 }

@@ -1,54 +1,15 @@
 //! A process that runs batches of a workload, timed by its CPU clock.
 
-use std::io;
 use std::time::Duration;
 
 use runner::wire::{WorkOutcome, WorkReply, WorkRequest};
 
-use crate::counterexample::sanitize;
-use crate::process::child::{Process, ReceiveError};
+use super::error::BenchError;
+use crate::process::child::Process;
+use crate::sanitize::sanitize;
 use crate::subject::Termination;
 use crate::timeouts::{Cost, Hang, Hangs, Timeouts};
 use crate::wire::Status;
-
-/// The reason why a budget could not be measured.
-#[derive(Debug)]
-pub enum BenchError {
-    /// The baseline or the host failed.
-    Internal(io::Error),
-    /// The submission failed, with this status and message.
-    Submission(Status, String),
-    /// The submission exceeded the CPU limit of one request.
-    CpuLimit {
-        /// The CPU time used.
-        cpu: Duration,
-        /// The iterations requested; 0 during setup.
-        iterations: u64,
-    },
-}
-
-impl BenchError {
-    /// Records the iteration count of a CPU timeout.
-    fn at(self, iterations: u64) -> Self {
-        match self {
-            Self::CpuLimit { cpu, .. } => Self::CpuLimit { cpu, iterations },
-            other => other,
-        }
-    }
-
-    /// Converts a failure of the baseline to an internal error.
-    pub(crate) fn internal(self) -> Self {
-        match self {
-            Self::Submission(verdict, detail) => Self::Internal(io::Error::other(format!(
-                "the reference's workload did not run: {verdict:?}, {detail}"
-            ))),
-            Self::CpuLimit { .. } => Self::Internal(io::Error::other(
-                "the reference's workload exceeded the CPU time limit",
-            )),
-            internal @ Self::Internal(_) => internal,
-        }
-    }
-}
 
 /// The measurements of one batch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -61,6 +22,13 @@ pub(crate) struct Batch {
     pub last: u64,
     /// Allocations, as reported by the process itself.
     pub allocations: u64,
+}
+
+impl Batch {
+    /// Returns the CPU nanoseconds per iteration, for a batch of `iterations`.
+    pub(crate) fn nanos_each(&self, iterations: u64) -> f64 {
+        self.cpu.as_secs_f64() * 1e9 / iterations as f64
+    }
 }
 
 /// A process that runs workloads, started when it is needed.
@@ -122,12 +90,15 @@ impl BenchProcess {
     /// how long it was sampled.
     pub(crate) fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
         self.spent = self.cpu();
-        (self.process, self.peak, self.age) = (None, Cost::default(), 0);
+        self.process = None;
+        self.peak = Cost::default();
+        self.age = 0;
+
         self.request(&WorkRequest::Prepare {
             workload: workload.to_owned(),
             size,
-        })
-        .map(drop)
+        })?;
+        Ok(())
     }
 
     /// Runs `iterations * warm_up` untimed iterations, then a timed batch.
@@ -141,79 +112,97 @@ impl BenchProcess {
 
     /// Runs a timed batch.
     pub(crate) fn run(&mut self, iterations: u64) -> Result<Batch, BenchError> {
-        let before = self.cpu();
+        let cpu_before = self.cpu();
         self.age += iterations;
-        let answer = self.request(&WorkRequest::Run { iterations });
-        match answer.map_err(|error| error.at(iterations))? {
-            WorkOutcome::Done {
-                checksum,
-                last,
-                allocations,
-                ..
-            } => Ok(Batch {
-                cpu: self.cpu().saturating_sub(before),
-                checksum,
-                last,
-                allocations,
-            }),
-            _ => Err(BenchError::Submission(
-                Status::Crashed,
-                Termination::InvalidReply.to_string(),
-            )),
-        }
+
+        let outcome = self.request(&WorkRequest::Run { iterations })?;
+        let WorkOutcome::Done {
+            checksum,
+            last,
+            allocations,
+            ..
+        } = outcome
+        else {
+            let message = Termination::InvalidReply.to_string();
+            return Err(BenchError::Submission(Status::Crashed, message));
+        };
+
+        Ok(Batch {
+            cpu: self.cpu().saturating_sub(cpu_before),
+            checksum,
+            last,
+            allocations,
+        })
     }
 
+    /// Sends `request`, starting a process if necessary, and returns the outcome if the workload
+    /// ran. Updates `peak`. A process that gives no valid reply is killed.
     fn request(&mut self, request: &WorkRequest) -> Result<WorkOutcome, BenchError> {
         let mut process = match self.process.take() {
             Some(process) => process,
-            None => Process::start(&self.launcher, "work", self.timeouts)
-                .map_err(BenchError::Internal)?,
+            None => Process::start(&self.launcher, "work", self.timeouts)?,
         };
+
         // Startup is not part of the cost of a request.
-        let ready = process.handshake();
-        let (before, waited) = (process.cpu(), process.waited());
+        let handshake = process.handshake();
+        let cpu_before = process.cpu();
+        let waited_before = process.waited();
+
         let limits = self.hangs.timeouts(self.timeouts, self.reference);
         process.send(request);
-        let answer = match ready.and_then(|()| process.receive::<WorkReply>(limits)) {
+        let received = handshake.and_then(|()| process.receive::<WorkReply>(limits));
+        let answer = match received {
             Ok(reply) if reply.nonce == process.nonce() => Ok(reply.outcome),
-            Ok(_) | Err(ReceiveError::Invalid) => Err(Termination::InvalidReply),
-            Err(ReceiveError::Unstarted) => Err(process
-                .classify_startup_failure()
-                .map_err(BenchError::Internal)?),
-            Err(ReceiveError::Hung(hang)) => Err(Termination::Hung(hang)),
-            Err(ReceiveError::Ended) => Err(process.termination()),
+            Ok(_) => Err(Termination::InvalidReply),
+            Err(error) => Err(process.diagnose(error)?),
         };
-        let cpu = process.cpu().saturating_sub(before);
-        self.peak = Cost {
-            cpu: self.peak.cpu.max(cpu),
-            wall: self.peak.wall.max(process.waited().saturating_sub(waited)),
-        };
-        let termination = match answer {
+
+        let cpu = process.cpu().saturating_sub(cpu_before);
+        let waited = process.waited().saturating_sub(waited_before);
+        self.peak.cpu = self.peak.cpu.max(cpu);
+        self.peak.wall = self.peak.wall.max(waited);
+
+        match answer {
             Ok(outcome) => {
                 self.process = Some(process);
-                return match outcome {
-                    WorkOutcome::Panicked(message) => Err(BenchError::Submission(
-                        Status::Failed,
-                        sanitize(&format!("panicked: {message}")),
-                    )),
-                    WorkOutcome::Unavailable(message) => Err(BenchError::Submission(
-                        Status::NotCompiled,
-                        sanitize(&message),
-                    )),
-                    outcome => Ok(outcome),
-                };
+                check_outcome(outcome)
             }
-            Err(termination) => termination,
-        };
-        self.spent += process.cpu();
-        if termination == Termination::Hung(Hang::Busy) {
-            return Err(BenchError::CpuLimit { cpu, iterations: 0 });
+            Err(termination) => {
+                self.spent += process.cpu();
+                Err(termination_error(termination, request, cpu))
+            }
         }
-        let verdict = match termination {
-            Termination::Hung(_) => Status::TimedOut,
-            Termination::OutOfMemory => Status::OutOfMemory,
-            _ => Status::Crashed,
-        };
-        Err(BenchError::Submission(verdict, termination.to_string()))
     }
+}
+
+/// Converts a workload that panicked or does not compile to an error.
+fn check_outcome(outcome: WorkOutcome) -> Result<WorkOutcome, BenchError> {
+    match outcome {
+        WorkOutcome::Panicked(message) => {
+            let detail = sanitize(&format!("panicked: {message}"));
+            Err(BenchError::Submission(Status::Failed, detail))
+        }
+        WorkOutcome::Unavailable(message) => Err(BenchError::Submission(
+            Status::NotCompiled,
+            sanitize(&message),
+        )),
+        WorkOutcome::Ready | WorkOutcome::Done { .. } => Ok(outcome),
+    }
+}
+
+/// Returns the error for a process that ended after spending `cpu` on `request`.
+fn termination_error(termination: Termination, request: &WorkRequest, cpu: Duration) -> BenchError {
+    let status = match termination {
+        Termination::Hung(Hang::Busy) => {
+            let iterations = match request {
+                WorkRequest::Prepare { .. } => 0,
+                WorkRequest::Run { iterations } => *iterations,
+            };
+            return BenchError::CpuLimit { cpu, iterations };
+        }
+        Termination::Hung(_) => Status::TimedOut,
+        Termination::OutOfMemory => Status::OutOfMemory,
+        _ => Status::Crashed,
+    };
+    BenchError::Submission(status, termination.to_string())
 }

@@ -17,22 +17,36 @@ const MAX_READINGS: usize = 5_000_000;
 
 /// Returns whether this host's CPU clock is missing or too coarse to time a batch.
 pub(super) fn is_coarse() -> bool {
-    let clock = clock_getcpuclockid(Pid::this()).ok();
-    has_long_ticks(std::iter::from_fn(|| {
-        clock_gettime(clock?).ok().map(Duration::from)
-    }))
-}
-
-fn has_long_ticks(mut readings: impl Iterator<Item = Duration>) -> bool {
-    let Some(mut last) = readings.next() else {
+    let Ok(clock) = clock_getcpuclockid(Pid::this()) else {
         return true;
     };
-    readings
-        .take(MAX_READINGS)
-        .map(|now| now.saturating_sub(std::mem::replace(&mut last, now)))
-        .filter(|step| !step.is_zero())
-        .take(LONG_STEPS)
-        .all(|step| step > MAX_TICK)
+    let readings = std::iter::from_fn(|| clock_gettime(clock).ok().map(Duration::from));
+    has_long_ticks(readings)
+}
+
+/// Returns `false` if any of the clock's first [`LONG_STEPS`] advances is at most [`MAX_TICK`].
+fn has_long_ticks(mut readings: impl Iterator<Item = Duration>) -> bool {
+    let Some(mut previous) = readings.next() else {
+        return true;
+    };
+
+    let mut long_steps = 0;
+    for reading in readings.take(MAX_READINGS) {
+        let step = reading.saturating_sub(previous);
+        previous = reading;
+        if step.is_zero() {
+            continue;
+        }
+        if step <= MAX_TICK {
+            return false;
+        }
+
+        long_steps += 1;
+        if long_steps == LONG_STEPS {
+            break;
+        }
+    }
+    true
 }
 
 #[cfg(test)]

@@ -6,9 +6,11 @@
 
 use std::time::Duration;
 
+use super::Order;
+
 /// Batches of one process.
 #[derive(Default)]
-struct Rows {
+struct Batches {
     /// Batches that followed the other process.
     first: Vec<Duration>,
     /// Batches that followed the same process.
@@ -18,8 +20,8 @@ struct Rows {
 /// Batches of both processes.
 #[derive(Default)]
 pub(crate) struct ColdCacheDetector {
-    baseline: Rows,
-    candidate: Rows,
+    baseline: Batches,
+    candidate: Batches,
 }
 
 impl ColdCacheDetector {
@@ -27,13 +29,16 @@ impl ColdCacheDetector {
     const GAIN: f64 = 0.1;
 
     /// Records a pair. The order alternates, so the process that ran first also ran last before.
-    pub(crate) fn add(&mut self, baseline_first: bool, baseline: Duration, candidate: Duration) {
-        if baseline_first {
-            self.baseline.second.push(baseline);
-            self.candidate.first.push(candidate);
-        } else {
-            self.candidate.second.push(candidate);
-            self.baseline.first.push(baseline);
+    pub(super) fn add(&mut self, order: Order, baseline: Duration, candidate: Duration) {
+        match order {
+            Order::BaselineFirst => {
+                self.baseline.second.push(baseline);
+                self.candidate.first.push(candidate);
+            }
+            Order::CandidateFirst => {
+                self.candidate.second.push(candidate);
+                self.baseline.first.push(baseline);
+            }
         }
     }
 
@@ -43,7 +48,7 @@ impl ColdCacheDetector {
     }
 }
 
-impl Rows {
+impl Batches {
     fn is_cold(&self) -> bool {
         match (median(&self.first), median(&self.second)) {
             (Some(first), Some(second)) => second < first.mul_f64(1.0 - ColdCacheDetector::GAIN),
@@ -67,8 +72,8 @@ mod tests {
         let mut caches = ColdCacheDetector::default();
         let ms = Duration::from_millis;
         for [baseline_first, baseline_second, first, second] in pairs {
-            caches.add(true, ms(*baseline_second), ms(*first));
-            caches.add(false, ms(*baseline_first), ms(*second));
+            caches.add(Order::BaselineFirst, ms(*baseline_second), ms(*first));
+            caches.add(Order::CandidateFirst, ms(*baseline_first), ms(*second));
         }
         caches.is_cold()
     }

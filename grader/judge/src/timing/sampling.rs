@@ -2,12 +2,10 @@
 
 use std::time::Duration;
 
+use super::outcome::{Outcome, measured};
 use super::settings::Settings;
 use super::stats::{self, Interval, Z};
-use crate::wire::{Figures, Status};
-
-/// A budget's status, message and measurement, if any.
-pub type Outcome = (Status, String, Option<Figures>);
+use crate::wire::Status;
 
 /// Number of samples that suffices if they are long, hence less noisy, and far from the limit.
 const MIN_LONG_SAMPLES: usize = 5;
@@ -59,17 +57,14 @@ impl Sampling {
     /// Returns whether the time or sample allowance is used up. Time alone never ends the sampling,
     /// or the slowest code would be left undecided.
     pub(crate) fn is_spent(&self) -> bool {
-        let Settings {
-            min_samples,
-            max_samples,
-            effort,
-            max_effort,
-            ..
-        } = self.settings;
         let count = self.samples.len();
-        count >= max_samples
-            || (count >= min_samples && self.effort >= max_effort)
-            || (self.effort >= effort && self.decide_by_range().is_some())
+        if count >= self.settings.max_samples {
+            return true;
+        }
+        if count >= self.settings.min_samples && self.effort >= self.settings.max_effort {
+            return true;
+        }
+        self.effort >= self.settings.effort && self.decide_by_range().is_some()
     }
 
     /// Returns whether more samples are needed.
@@ -77,56 +72,61 @@ impl Sampling {
         !self.is_spent() && self.decided().is_none()
     }
 
-    /// The interval, if there are enough samples for one.
+    /// Returns the confidence interval of the median, if there are enough samples for one.
     fn interval(&self) -> Option<Interval> {
-        (self.samples.len() >= self.settings.min_samples)
-            .then(|| stats::median_interval(&self.samples, Z))
-            .flatten()
+        if self.samples.len() < self.settings.min_samples {
+            return None;
+        }
+        stats::median_interval(&self.samples, Z)
     }
 
+    /// Returns the verdict and its interval if the samples so far settle it.
     fn decided(&self) -> Option<(Status, Interval)> {
-        let Some(interval) = self.interval() else {
-            let long = self.settings.long * u32::try_from(self.samples.len()).unwrap_or(u32::MAX);
-            return (self.samples.len() >= MIN_LONG_SAMPLES && self.effort >= long)
-                .then(|| self.decide_by_range())
-                .flatten();
-        };
-        Some((decide(interval, self.limit)?, interval))
+        if let Some(interval) = self.interval() {
+            let verdict = decide(interval, self.limit)?;
+            return Some((verdict, interval));
+        }
+
+        let count = self.samples.len();
+        let effort_if_long = self.settings.long * u32::try_from(count).unwrap_or(u32::MAX);
+        let has_enough_long_samples = count >= MIN_LONG_SAMPLES && self.effort >= effort_if_long;
+        if has_enough_long_samples {
+            self.decide_by_range()
+        } else {
+            None
+        }
     }
 
     /// Decides from the range of the samples if it is at least `margin` from the limit.
     fn decide_by_range(&self) -> Option<(Status, Interval)> {
-        let interval = stats::range(&self.samples).filter(|_| self.samples.len() >= MIN_SAMPLES)?;
+        if self.samples.len() < MIN_SAMPLES {
+            return None;
+        }
+
+        let range = stats::range(&self.samples)?;
         let widened = Interval {
-            low: interval.low - self.margin,
-            high: interval.high + self.margin,
-            ..interval
+            low: range.low - self.margin,
+            high: range.high + self.margin,
+            ..range
         };
-        Some((decide(widened, self.limit)?, interval))
+        let verdict = decide(widened, self.limit)?;
+        Some((verdict, range))
     }
 
     /// Returns the result for the samples so far.
     pub(crate) fn outcome(&self) -> Outcome {
-        let undecided = || {
-            Some((
-                Status::Inconclusive,
-                self.interval().or_else(|| stats::range(&self.samples))?,
-            ))
-        };
-        match self
-            .decided()
-            .or_else(|| self.decide_by_range())
-            .or_else(undecided)
-        {
-            Some((verdict, interval)) => {
-                measured(verdict, interval, self.limit, self.samples.len(), self.unit)
-            }
-            None => (
-                Status::Inconclusive,
-                "not measured: the CPU clock did not advance".to_owned(),
-                None,
-            ),
+        let count = self.samples.len();
+        if let Some((verdict, interval)) = self.decided().or_else(|| self.decide_by_range()) {
+            return measured(verdict, interval, self.limit, count, self.unit);
         }
+
+        if let Some(interval) = self.interval().or_else(|| stats::range(&self.samples)) {
+            return measured(Status::Inconclusive, interval, self.limit, count, self.unit);
+        }
+
+        // No sample is a finite number.
+        let detail = "not measured: the CPU clock did not advance".to_owned();
+        (Status::Inconclusive, detail, None)
     }
 }
 
@@ -139,34 +139,6 @@ fn decide(interval: Interval, limit: f64) -> Option<Status> {
     } else {
         None
     }
-}
-
-/// Returns the failure message. It omits the measured value so that it is deterministic.
-pub(crate) fn over_limit_message(limit: f64, unit: &str) -> String {
-    format!("over the limit: at most {limit} {unit}")
-}
-
-/// Builds the outcome of a completed measurement.
-pub(crate) fn measured(
-    verdict: Status,
-    interval: Interval,
-    limit: f64,
-    samples: usize,
-    unit: &str,
-) -> Outcome {
-    let detail = match verdict {
-        Status::Passed => String::new(),
-        Status::Failed => over_limit_message(limit, unit),
-        _ => format!("too close to the limit to tell: at most {limit} {unit}"),
-    };
-    let figures = Figures {
-        value: interval.median,
-        low: interval.low,
-        high: interval.high,
-        samples: samples as u32,
-        points: Vec::new(),
-    };
-    (verdict, detail, Some(figures))
 }
 
 #[cfg(test)]

@@ -67,8 +67,10 @@ impl Settings {
         iterations + (iterations as f64 * self.warm_up) as u64
     }
 
-    /// Returns the baseline's time or the submission's scaled time, whichever is greater.
+    /// Returns the length of a pair of batches, for comparison with [`Self::batch`]. It is the
+    /// baseline's time, unless the submission is so slow that it reaches [`Self::longest`] first.
     pub(super) fn length(&self, baseline: Duration, candidate: Duration) -> Duration {
-        baseline.max(candidate.mul_f64(self.batch.as_secs_f64() / self.longest.as_secs_f64()))
+        let scale = self.batch.as_secs_f64() / self.longest.as_secs_f64();
+        baseline.max(candidate.mul_f64(scale))
     }
 }

@@ -17,25 +17,23 @@ pub struct Interval {
 /// Returns the median with a distribution-free confidence interval from order statistics, or `None`
 /// for fewer than `z * z` samples.
 pub fn median_interval(samples: &[f64], z: f64) -> Option<Interval> {
-    let mut sorted: Vec<f64> = samples
-        .iter()
-        .copied()
-        .filter(|sample| sample.is_finite())
-        .collect();
-    sorted.sort_by(f64::total_cmp);
-    let n = sorted.len();
-    let half = n as f64 / 2.0;
-    let reach = z * (n as f64).sqrt() / 2.0;
-    // Ranks count from 1; the interval is from the low-th smallest to the low-th largest sample.
-    let low = (half - reach).floor();
-    if n == 0 || low < 0.0 {
+    let sorted = sort_finite(samples);
+    let count = sorted.len();
+
+    // The number of samples below the true median is binomial, with deviation `sqrt(count) / 2`.
+    let middle = count as f64 / 2.0;
+    let reach = z * (count as f64).sqrt() / 2.0;
+    let low_position = (middle - reach).floor();
+    if count == 0 || low_position < 0.0 {
         return None;
     }
-    let low = (low as usize).min(n - 1);
+
+    // The interval leaves out the same number of samples at each end.
+    let excluded = (low_position as usize).min(count - 1);
     Some(Interval {
         median: median(&sorted),
-        low: sorted[low],
-        high: sorted[n - 1 - low],
+        low: sorted[excluded],
+        high: sorted[count - 1 - excluded],
     })
 }
 
@@ -44,20 +42,25 @@ pub const OUTLIER_RATIO: usize = 7;
 
 /// Returns the median and the trimmed range, or `None` if there are no finite samples.
 pub fn range(samples: &[f64]) -> Option<Interval> {
-    let mut sorted: Vec<f64> = samples
-        .iter()
-        .copied()
-        .filter(|sample| sample.is_finite())
-        .collect();
-    sorted.sort_by(f64::total_cmp);
+    let sorted = sort_finite(samples);
     let outliers = sorted.len() / OUTLIER_RATIO;
-    let usual = &sorted[outliers..sorted.len() - outliers];
-    let (low, high) = (*usual.first()?, *usual.last()?);
+    let trimmed = &sorted[outliers..sorted.len() - outliers];
+
+    let low = *trimmed.first()?;
+    let high = *trimmed.last()?;
     Some(Interval {
         median: median(&sorted),
         low,
         high,
     })
+}
+
+/// Returns the finite samples in ascending order.
+fn sort_finite(samples: &[f64]) -> Vec<f64> {
+    let mut sorted = samples.to_vec();
+    sorted.retain(|sample| sample.is_finite());
+    sorted.sort_by(f64::total_cmp);
+    sorted
 }
 
 /// The median of sorted samples.
@@ -72,15 +75,19 @@ fn median(sorted: &[f64]) -> f64 {
 
 /// The slope of the least-squares line through `(ln x, ln y)`: the exponent k of `y ~ x^k`.
 pub fn log_log_slope(points: &[(f64, f64)]) -> f64 {
-    let n = points.len() as f64;
+    let count = points.len() as f64;
     let logs: Vec<(f64, f64)> = points.iter().map(|(x, y)| (x.ln(), y.ln())).collect();
-    let (mean_x, mean_y) = (
-        logs.iter().map(|(x, _)| x).sum::<f64>() / n,
-        logs.iter().map(|(_, y)| y).sum::<f64>() / n,
-    );
-    let across: f64 = logs.iter().map(|(x, y)| (x - mean_x) * (y - mean_y)).sum();
-    let along: f64 = logs.iter().map(|(x, _)| (x - mean_x).powi(2)).sum();
-    across / along
+    let mean_x = logs.iter().map(|(x, _)| x).sum::<f64>() / count;
+    let mean_y = logs.iter().map(|(_, y)| y).sum::<f64>() / count;
+
+    // Both sums lack the same factor, which cancels out.
+    let mut covariance = 0.0;
+    let mut variance = 0.0;
+    for (x, y) in logs {
+        covariance += (x - mean_x) * (y - mean_y);
+        variance += (x - mean_x).powi(2);
+    }
+    covariance / variance
 }
 
 #[cfg(test)]
@@ -97,12 +104,11 @@ mod tests {
     fn the_interval_holds_the_median_and_narrows() {
         let few: Vec<f64> = (0..20).map(f64::from).collect();
         let many: Vec<f64> = (0..2000).map(|i| f64::from(i) / 100.0).collect();
-        let (few, many) = (
-            median_interval(&few, Z).expect("enough"),
-            median_interval(&many, Z).expect("enough"),
-        );
-        assert!(few.low <= few.median && few.median <= few.high);
-        assert!(many.high - many.low < few.high - few.low);
+        let wide = median_interval(&few, Z).expect("enough");
+        let narrow = median_interval(&many, Z).expect("enough");
+
+        assert!(wide.low <= wide.median && wide.median <= wide.high);
+        assert!(narrow.high - narrow.low < wide.high - wide.low);
     }
 
     #[test]

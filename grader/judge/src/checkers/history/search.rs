@@ -49,104 +49,209 @@ pub(super) fn linearize<S: Sequential>(
     history: &[Recorded<S::Operation, S::Returned>],
     max_steps: usize,
 ) -> Outcome {
+    // Sets of operations are the bits of a `u64`.
     if history.len() > u64::BITS as usize {
         return Outcome::GaveUp;
     }
-    // Return order is a good first guess for the linearization order.
-    let mut by_return: Vec<usize> = (0..history.len()).collect();
-    by_return.sort_by_key(|at| history[*at].returned_at);
-    let known = bits((0..history.len()).filter(|at| history[*at].returned_at != UNKNOWN));
-    let earlier: Vec<u64> = (0..history.len())
-        .map(|at| earlier_equals(history, at))
-        .collect();
 
-    let mut states = States::new(initial);
-    let mut visited: HashMap<(u64, usize), Vec<u64>> = HashMap::new();
-    let mut expanded: Vec<Prefix> = Vec::new();
-    let (mut best, mut steps) = (0, 0);
-    // The prefixes of `next_level` have one more unknown operation than those of `level`.
-    let (mut level, mut next_level) = (
-        vec![Prefix {
+    let mut search = Search::new(initial, history);
+    while let Some(prefix) = search.pop() {
+        let explains_every_result = prefix.done & search.known == search.known;
+        if explains_every_result {
+            return Outcome::Linearizable;
+        }
+        if search.steps > max_steps {
+            return Outcome::GaveUp;
+        }
+
+        let is_new = search.visit(prefix);
+        if is_new {
+            search.expand(prefix);
+        }
+    }
+    Outcome::NotLinearizable(search.best_order())
+}
+
+/// A search in progress. Bit `i` of a set stands for the operation `history[i]`.
+struct Search<'a, S: Sequential> {
+    history: &'a [Recorded<S::Operation, S::Returned>],
+    /// The indices of the operations, in the order of their returns.
+    by_return: Vec<usize>,
+    /// The set of operations whose outcome is known.
+    known: u64,
+    /// For each operation, the set of operations that must take effect before it.
+    prerequisites: Vec<u64>,
+    states: States<S>,
+    /// The `done` sets of the expanded prefixes, by their known operations and their state.
+    visited: HashMap<(u64, usize), Vec<u64>>,
+    expanded: Vec<Prefix>,
+    /// The index of the expanded prefix with the most known operations.
+    best: usize,
+    /// The prefixes to try next. They have the same number of unknown operations.
+    level: Vec<Prefix>,
+    /// The prefixes with one more unknown operation than those of `level`.
+    next_level: Vec<Prefix>,
+    steps: usize,
+}
+
+impl<'a, S: Sequential> Search<'a, S> {
+    /// Creates a search that starts from the empty prefix.
+    fn new(initial: S, history: &'a [Recorded<S::Operation, S::Returned>]) -> Self {
+        // Return order is a good first guess for the linearization order.
+        let mut by_return: Vec<usize> = (0..history.len()).collect();
+        by_return.sort_by_key(|index| history[*index].returned_at);
+
+        let mut known = 0;
+        let mut prerequisites = Vec::new();
+        for (index, recorded) in history.iter().enumerate() {
+            if recorded.returned_at != UNKNOWN {
+                known |= bit(index);
+            }
+            prerequisites.push(earlier_equals(history, index));
+        }
+
+        let empty = Prefix {
             done: 0,
             state: 0,
             parent: 0,
-        }],
-        Vec::new(),
-    );
-    while let Some(prefix) = level.pop().or_else(|| {
-        std::mem::swap(&mut level, &mut next_level);
-        level.pop()
-    }) {
-        let Prefix { done, state, .. } = prefix;
-        if done & known == known {
-            return Outcome::Linearizable;
+        };
+        Self {
+            history,
+            by_return,
+            known,
+            prerequisites,
+            states: States::new(initial),
+            visited: HashMap::new(),
+            expanded: Vec::new(),
+            best: 0,
+            level: vec![empty],
+            next_level: Vec::new(),
+            steps: 0,
         }
-        if steps > max_steps {
-            return Outcome::GaveUp;
+    }
+
+    /// Removes the next prefix to try: the newest of those with the fewest unknown operations.
+    fn pop(&mut self) -> Option<Prefix> {
+        if self.level.is_empty() {
+            std::mem::swap(&mut self.level, &mut self.next_level);
         }
-        let rivals = visited.entry((done & known, state)).or_default();
-        steps += rivals.len() / TESTS_PER_STEP;
-        if rivals.iter().any(|rival| rival & !done == 0) {
-            continue;
+        self.level.pop()
+    }
+
+    /// Marks `prefix` as visited. Returns `false` if it is redundant, because an earlier prefix
+    /// reached the same state and known operations with a subset of its unknown ones.
+    fn visit(&mut self, prefix: Prefix) -> bool {
+        let key = (prefix.done & self.known, prefix.state);
+        let rivals = self.visited.entry(key).or_default();
+        self.steps += rivals.len() / TESTS_PER_STEP;
+
+        let is_redundant = rivals.iter().any(|rival| is_subset(*rival, prefix.done));
+        if !is_redundant {
+            rivals.push(prefix.done);
         }
-        rivals.push(done);
-        let parent = expanded.len();
-        expanded.push(prefix);
-        if (done & known).count_ones() > (expanded[best].done & known).count_ones() {
-            best = parent;
+        !is_redundant
+    }
+
+    /// Queues every valid prefix that is `prefix` followed by one more operation.
+    fn expand(&mut self, prefix: Prefix) {
+        let parent = self.expanded.len();
+        self.expanded.push(prefix);
+        if self.count_known(prefix) > self.count_known(self.expanded[self.best]) {
+            self.best = parent;
         }
-        let pending = by_return.iter().copied().filter(|at| done & (1 << at) == 0);
-        let deadline = pending
-            .clone()
-            .next()
-            .map_or(UNKNOWN, |at| history[at].returned_at);
-        for at in pending
-            .rev()
-            .filter(|at| history[*at].called_at <= deadline && earlier[*at] & !done == 0)
-        {
-            steps += 1;
-            if let Some(state) = states.step(state, at, &history[at]) {
-                let level = if known & (1 << at) == 0 {
-                    &mut next_level
-                } else {
-                    &mut level
-                };
-                level.push(Prefix {
-                    done: done | (1 << at),
-                    state,
-                    parent,
-                });
+
+        let deadline = self.first_pending_return(prefix);
+        // The levels are stacks, so the operation that returned first is queued last.
+        for &index in self.by_return.iter().rev() {
+            let recorded = &self.history[index];
+            let may_be_next = !contains(prefix.done, index)
+                && recorded.called_at <= deadline
+                && is_subset(self.prerequisites[index], prefix.done);
+            if !may_be_next {
+                continue;
+            }
+
+            self.steps += 1;
+            let Some(state) = self.states.step(prefix.state, index, recorded) else {
+                continue;
+            };
+            let longer = Prefix {
+                done: prefix.done | bit(index),
+                state,
+                parent,
+            };
+            if contains(self.known, index) {
+                self.level.push(longer);
+            } else {
+                self.next_level.push(longer);
             }
         }
     }
-    Outcome::NotLinearizable(order(&expanded, best))
-}
 
-fn bits(indices: impl Iterator<Item = usize>) -> u64 {
-    indices.fold(0, |set, at| set | (1 << at))
-}
-
-/// Returns the equal operations that were called before the one at `at`, if all are unknown.
-fn earlier_equals<O: PartialEq, R: PartialEq>(history: &[Recorded<O, R>], at: usize) -> u64 {
-    let this = &history[at];
-    bits((0..history.len()).filter(|index| {
-        let other = &history[*index];
-        (this.returned_at, other.returned_at) == (UNKNOWN, UNKNOWN)
-            && (other.called_at, *index) < (this.called_at, at)
-            && (&other.operation, &other.returned) == (&this.operation, &this.returned)
-    }))
-}
-
-/// Returns the operations of the expanded prefix `last`, in order.
-fn order(expanded: &[Prefix], mut last: usize) -> Vec<usize> {
-    let mut order = Vec::new();
-    while last != 0 {
-        let Prefix { done, parent, .. } = expanded[last];
-        order.push((done ^ expanded[parent].done).trailing_zeros() as usize);
-        last = parent;
+    fn count_known(&self, prefix: Prefix) -> u32 {
+        (prefix.done & self.known).count_ones()
     }
-    order.reverse();
-    order
+
+    /// Returns the earliest return time of the operations that are not in `prefix`.
+    fn first_pending_return(&self, prefix: Prefix) -> u64 {
+        for &index in &self.by_return {
+            if !contains(prefix.done, index) {
+                return self.history[index].returned_at;
+            }
+        }
+        UNKNOWN
+    }
+
+    /// Returns the operations of the prefix that explains the most results, in order.
+    fn best_order(&self) -> Vec<usize> {
+        let mut order = Vec::new();
+        let mut current = self.best;
+        // The empty prefix was expanded first.
+        while current != 0 {
+            let prefix = self.expanded[current];
+            let last_operation = prefix.done ^ self.expanded[prefix.parent].done;
+            order.push(last_operation.trailing_zeros() as usize);
+            current = prefix.parent;
+        }
+        order.reverse();
+        order
+    }
+}
+
+fn bit(index: usize) -> u64 {
+    1 << index
+}
+
+fn contains(set: u64, index: usize) -> bool {
+    set & bit(index) != 0
+}
+
+fn is_subset(part: u64, whole: u64) -> bool {
+    part & !whole == 0
+}
+
+/// Returns the set of unknown operations that equal the one at `index` and were called before it.
+/// The set is empty if that operation's outcome is known.
+fn earlier_equals<O: PartialEq, R: PartialEq>(history: &[Recorded<O, R>], index: usize) -> u64 {
+    let this = &history[index];
+    if this.returned_at != UNKNOWN {
+        return 0;
+    }
+
+    let mut set = 0;
+    for (other_index, other) in history.iter().enumerate() {
+        let is_unknown = other.returned_at == UNKNOWN;
+        // The index breaks ties between simultaneous calls.
+        let is_earlier = (other.called_at, other_index) < (this.called_at, index);
+        if is_unknown
+            && is_earlier
+            && other.operation == this.operation
+            && other.returned == this.returned
+        {
+            set |= bit(other_index);
+        }
+    }
+    set
 }
 
 /// Numbers the states of the model and caches its transitions.
@@ -165,19 +270,29 @@ impl<S: Sequential> States<S> {
         }
     }
 
-    /// Applies the operation with index `at` to the state with index `from`.
+    /// Applies `recorded`, the operation with index `operation`, to the state with index `from`.
+    /// Returns the index of the next state, or `None` if the recorded result is impossible there.
     fn step(
         &mut self,
         from: usize,
-        at: usize,
+        operation: usize,
         recorded: &Recorded<S::Operation, S::Returned>,
     ) -> Option<usize> {
-        *self.transitions.entry((from, at)).or_insert_with(|| {
-            let after = self.all[from].step(&recorded.operation, &recorded.returned)?;
-            Some(*self.indices.entry(after).or_insert_with_key(|after| {
-                self.all.push(after.clone());
-                self.all.len() - 1
-            }))
+        if let Some(&cached) = self.transitions.get(&(from, operation)) {
+            return cached;
+        }
+
+        let next_state = self.all[from].step(&recorded.operation, &recorded.returned);
+        let next_index = next_state.map(|state| self.intern(state));
+        self.transitions.insert((from, operation), next_index);
+        next_index
+    }
+
+    /// Returns the index of `state`, adding the state if it is new.
+    fn intern(&mut self, state: S) -> usize {
+        *self.indices.entry(state).or_insert_with_key(|state| {
+            self.all.push(state.clone());
+            self.all.len() - 1
         })
     }
 }

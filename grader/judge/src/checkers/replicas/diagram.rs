@@ -6,7 +6,7 @@ use runner::Protocol;
 use runner::trace::{Event, MessageId};
 
 use super::{COPIES, Replicas, Slot};
-use crate::diagram::{self, Diagram};
+use crate::diagram::{self, Diagram, Trace};
 use crate::property::{Case, Violation};
 
 /// The effect of a step.
@@ -25,8 +25,10 @@ impl<L: Protocol> Replicas<L> {
         violation.diagram(diagram)
     }
 
+    /// Draws `case` up to the step with index `failed`.
     fn diagram(&self, case: &Case<'_, L>, failed: usize) -> Option<Diagram> {
-        let (mut calls, mut actions) = (Vec::new(), Vec::new());
+        let mut calls = Vec::new();
+        let mut actions = Vec::new();
         for (_, step, response) in case.steps().take(failed + 1) {
             calls.push(step.to_string());
             actions.push(self.classify(step, response)?);
@@ -34,56 +36,79 @@ impl<L: Protocol> Replicas<L> {
         draw(&calls, &actions)
     }
 
+    /// Finds the effect of `step` by comparing it with the steps that the constructors build from
+    /// its arguments. Returns `None` if it has no first argument.
     fn classify(&self, step: &L::Step, response: &L::Response) -> Option<Action> {
         // A step is encoded as its variant's index, followed by its arguments.
         let bytes = postcard::to_stdvec(step).ok()?;
-        let ((_, first), rest) = postcard::take_from_bytes::<(u32, Slot)>(&bytes).ok()?;
-        Some(match *rest {
-            [to] if *step == (self.copy)(first, to) => Action::Copy { from: first, to },
-            [from] if *step == (self.merge)(first, from) => Action::Merge { into: first, from },
-            _ if (self.look)(first).contains(step) => Action::Read(first, L::show(response)),
-            _ => Action::Write(first),
-        })
+        let (_variant, arguments) = postcard::take_from_bytes::<u32>(&bytes).ok()?;
+        let (slot, other_arguments) = postcard::take_from_bytes::<Slot>(arguments).ok()?;
+
+        let action = match *other_arguments {
+            [to] if *step == (self.copy)(slot, to) => Action::Copy { from: slot, to },
+            [from] if *step == (self.merge)(slot, from) => Action::Merge { into: slot, from },
+            _ if (self.look)(slot).contains(step) => Action::Read(slot, L::show(response)),
+            _ => Action::Write(slot),
+        };
+        Some(action)
     }
 }
 
+/// Draws a script, given the text and the effect of each step.
 fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
-    let mut trace = vec![Vec::new(); actions.len()];
-    let mut values: Vec<&str> = Vec::new();
-    for (at, action) in actions.iter().enumerate() {
-        let mut transfer = |from: Slot, to: Slot, label: &str| {
-            let (id, (sender, sent_at)) = (MessageId(at as u32), origin(actions, from, at));
-            trace[sent_at].push(Event::Send(id, name(sender), name(to), label.to_owned()));
-            trace[at].push(Event::Deliver(id));
-        };
+    let mut trace: Trace = vec![Vec::new(); actions.len()];
+    // Consecutive reads of one slot together show its state.
+    let mut read_values: Vec<&str> = Vec::new();
+
+    for (step, action) in actions.iter().enumerate() {
         match action {
+            // The message is drawn when it is delivered.
             Action::Copy { to, .. } if is_message(actions, *to) => {}
-            Action::Copy { from, to } => transfer(*from, *to, "copy"),
-            Action::Merge { into, from } => transfer(*from, *into, "merge"),
+            Action::Copy { from, to } => add_message(&mut trace, actions, step, *from, *to, "copy"),
+            Action::Merge { into, from } => {
+                add_message(&mut trace, actions, step, *from, *into, "merge")
+            }
             Action::Read(slot, value) => {
-                if !matches!(actions[..at].last(), Some(Action::Read(previous, _)) if previous == slot)
-                {
-                    values.clear();
+                let previous = actions[..step].last();
+                let continues_read =
+                    matches!(previous, Some(Action::Read(other, _)) if other == slot);
+                if !continues_read {
+                    read_values.clear();
                 }
-                values.push(value);
-                trace[at].push(Event::Local(name(*slot), format!("read {value}")));
-                trace[at].push(Event::State(
-                    name(*slot),
-                    format!("last read: {}", values.join(", ")),
-                ));
+                read_values.push(value);
+
+                let state = format!("last read: {}", read_values.join(", "));
+                trace[step].push(Event::Local(name(*slot), format!("read {value}")));
+                trace[step].push(Event::State(name(*slot), state));
             }
             Action::Write(slot) => {
-                let method = calls[at]
-                    .split_once('.')
-                    .map_or(&*calls[at], |(_, method)| method);
-                trace[at].push(Event::Local(
-                    name(*slot),
-                    method.trim_end_matches(';').to_owned(),
-                ));
+                let label = without_receiver(&calls[step]).to_owned();
+                trace[step].push(Event::Local(name(*slot), label));
             }
         }
     }
     diagram::from_trace(calls, &trace)
+}
+
+/// Adds a message that carries the content of the slot `from` and arrives at `to` in `step`.
+fn add_message(
+    trace: &mut Trace,
+    actions: &[Action],
+    step: usize,
+    from: Slot,
+    to: Slot,
+    label: &str,
+) {
+    let id = MessageId(step as u32);
+    let (sender, sent_at) = origin(actions, from, step);
+    trace[sent_at].push(Event::Send(id, name(sender), name(to), label.to_owned()));
+    trace[step].push(Event::Deliver(id));
+}
+
+/// Shortens `c0.put(1);` to `put(1)`.
+fn without_receiver(call: &str) -> &str {
+    let method = call.split_once('.').map_or(call, |(_, method)| method);
+    method.trim_end_matches(';')
 }
 
 /// Returns whether `slot` is never changed or read, so that a copy in it is a message in flight.
@@ -96,19 +121,21 @@ fn is_message(actions: &[Action], slot: Slot) -> bool {
     })
 }
 
-/// Returns the replica and the step from which the content of `slot` at step `at` was sent.
-fn origin(actions: &[Action], slot: Slot, at: usize) -> (Slot, usize) {
-    let copied = actions[..at]
-        .iter()
-        .enumerate()
-        .rev()
-        .find_map(|(at, action)| match action {
-            Action::Copy { from, to } if *to == slot && is_message(actions, slot) => {
-                Some(origin(actions, *from, at))
-            }
-            _ => None,
-        });
-    copied.unwrap_or((slot, at))
+/// Returns the replica and the step from which the content of `slot` at `step` was sent. A message
+/// is followed back through the copies that made it.
+fn origin(actions: &[Action], slot: Slot, step: usize) -> (Slot, usize) {
+    if !is_message(actions, slot) {
+        return (slot, step);
+    }
+
+    for (earlier_step, action) in actions[..step].iter().enumerate().rev() {
+        if let Action::Copy { from, to } = action
+            && *to == slot
+        {
+            return origin(actions, *from, earlier_step);
+        }
+    }
+    (slot, step)
 }
 
 fn name(slot: Slot) -> String {

@@ -31,6 +31,12 @@ pub const OLD: Slot = MESSAGES.start;
 /// Two distinct keys. As elements of generic collections, they have the same hash.
 pub const KEYS: [&str; 2] = ["x", "X"];
 
+/// The number of random histories in a check.
+const RANDOM_CASES: u32 = 16;
+
+/// The replicas 1 to this number write concurrently in [`many_writers`].
+const LAST_WRITER: Slot = 34;
+
 /// Builds a step from a replica, a key index and a number that is unique within the script.
 pub type Writer<L> = fn(Slot, usize, u32) -> <L as Protocol>::Step;
 
@@ -73,33 +79,53 @@ impl Histories {
         [write, remove]: [Writer<L>; 2],
         predicate: Property<L>,
     ) -> Verdict {
-        let Replicas { copy, merge, look } = replicas;
-        let script = |ops: Vec<Op>| {
-            let mut script = Vec::new();
-            // Falling numbers expose merges that prefer the larger value.
-            for (op, number) in ops.iter().zip((1..=ops.len() as u32).rev()) {
-                let (step, changed) = match *op {
-                    Write(c, key) => (write(c, key, number), c),
-                    Remove(c, key) => (remove(c, key, number), c),
-                    Merge(c, other) => (merge(c, other), c),
-                    Save(c, message) => (copy(c, message), message),
-                };
-                script.push(step);
-                script.extend(look(changed));
-            }
-            script
+        let steps = Steps::<L> {
+            write,
+            remove,
+            copy: replicas.copy,
+            merge: replicas.merge,
+            look: replicas.look,
         };
         let predicate = illustrated(replicas, predicate);
-        property
-            .every(
-                fixed(self.similar.clone()).into_iter().map(script),
-                &predicate,
-            )
-            .and_then(|| {
-                property
-                    .cases(16)
-                    .forall(random().prop_map(script), &predicate)
-            })
+
+        let fixed_scripts = fixed(self.similar.clone())
+            .into_iter()
+            .map(|history| steps.script(&history));
+        property.every(fixed_scripts, &predicate).and_then(|| {
+            let random_scripts = random().prop_map(|history| steps.script(&history));
+            property
+                .cases(RANDOM_CASES)
+                .forall(random_scripts, &predicate)
+        })
+    }
+}
+
+/// The constructors of an exercise's steps.
+struct Steps<L: Protocol> {
+    write: Writer<L>,
+    remove: Writer<L>,
+    copy: fn(Slot, Slot) -> L::Step,
+    merge: fn(Slot, Slot) -> L::Step,
+    look: fn(Slot) -> Vec<L::Step>,
+}
+
+impl<L: Protocol> Steps<L> {
+    /// Translates `history` to a script that reads the changed slot after each operation.
+    fn script(&self, history: &[Op]) -> Vec<L::Step> {
+        let mut script = Vec::new();
+        for (index, op) in history.iter().enumerate() {
+            // Falling numbers expose merges that prefer the larger value.
+            let number = (history.len() - index) as u32;
+            let (step, changed_slot) = match *op {
+                Write(replica, key) => ((self.write)(replica, key, number), replica),
+                Remove(replica, key) => ((self.remove)(replica, key, number), replica),
+                Merge(into, from) => ((self.merge)(into, from), into),
+                Save(from, message) => ((self.copy)(from, message), message),
+            };
+            script.push(step);
+            script.extend((self.look)(changed_slot));
+        }
+        script
     }
 }
 
@@ -111,49 +137,66 @@ pub fn illustrated<L: Protocol>(
     move |case| predicate(case).map_err(|violation| replicas.illustrate(case, violation))
 }
 
+/// Returns the histories that every check runs: [`FIXED`], conflicts within each pair of `similar`
+/// slots, and conflicts among many replicas.
 fn fixed(similar: Range<Slot>) -> Vec<Vec<Op>> {
     let mut histories: Vec<_> = FIXED.iter().map(|ops| ops.to_vec()).collect();
-    for a in similar.step_by(2) {
-        let b = a + 1;
-        let exchange = [Save(a, OLD), Merge(a, b), Merge(b, OLD)];
+
+    for first in similar.step_by(2) {
+        let second = first + 1;
+        let exchange = [Save(first, OLD), Merge(first, second), Merge(second, OLD)];
+
+        let mut same_key = vec![Write(first, 0), Write(second, 0)];
+        same_key.extend(exchange);
         // Repeated, because the wall clock may advance between the writes and avoid the tie.
-        histories.push(
-            [&[Write(a, 0), Write(b, 0)][..], &exchange]
-                .concat()
-                .repeat(4),
-        );
-        histories.push([&[Write(a, 0), Write(b, 1), Remove(a, 0)][..], &exchange].concat());
+        histories.push(same_key.repeat(4));
+
+        let mut different_keys = vec![Write(first, 0), Write(second, 1), Remove(first, 0)];
+        different_keys.extend(exchange);
+        histories.push(different_keys);
     }
-    // Many replicas write concurrently. All but one then remove their own write.
-    for survivor in [1, 34] {
-        let writes = (1..35).flat_map(|c| [Write(c, 0), Merge(0, c)]);
-        let removals = (1..35)
-            .filter(|c| *c != survivor)
-            .flat_map(|c| [Remove(c, 0), Merge(0, c)]);
-        histories.push(
-            writes
-                .chain([Save(0, OLD)])
-                .chain(removals)
-                .chain([Remove(0, 0), Merge(0, OLD)])
-                .collect(),
-        );
-    }
+
+    histories.push(many_writers(1));
+    histories.push(many_writers(LAST_WRITER));
     histories
 }
 
+/// Returns a history in which many replicas write concurrently, and all but `survivor` then remove
+/// their own write. Replica 0 receives everything, removes the key, and merges an old state.
+fn many_writers(survivor: Slot) -> Vec<Op> {
+    let mut history = Vec::new();
+    for replica in 1..=LAST_WRITER {
+        history.extend([Write(replica, 0), Merge(0, replica)]);
+    }
+    history.push(Save(0, OLD));
+
+    for replica in 1..=LAST_WRITER {
+        if replica != survivor {
+            history.extend([Remove(replica, 0), Merge(0, replica)]);
+        }
+    }
+    history.extend([Remove(0, 0), Merge(0, OLD)]);
+    history
+}
+
+/// Generates a history of four replicas in eight phases.
 fn random() -> impl Strategy<Value = Vec<Op>> {
-    let (replica, key) = (|| 0..4_u8, || 0..2_usize);
-    let write = (replica(), key()).prop_map(|(c, key)| Write(c, key));
-    let remove = (replica(), key()).prop_map(|(c, key)| Remove(c, key));
-    let merge = (replica(), replica()).prop_map(|(c, other)| Merge(c, other));
-    let save = (replica(), MESSAGES).prop_map(|(c, message)| Save(c, message));
-    let deliver = (replica(), MESSAGES).prop_map(|(c, message)| Merge(c, message));
-    let operations = vec![
+    const REPLICA: Range<Slot> = 0..4;
+    const KEY: Range<usize> = 0..2;
+
+    let write = (REPLICA, KEY).prop_map(|(replica, key)| Write(replica, key));
+    let remove = (REPLICA, KEY).prop_map(|(replica, key)| Remove(replica, key));
+    let merge = (REPLICA, REPLICA).prop_map(|(into, from)| Merge(into, from));
+    let save = (REPLICA, MESSAGES).prop_map(|(from, message)| Save(from, message));
+    let deliver = (REPLICA, MESSAGES).prop_map(|(into, message)| Merge(into, message));
+    let weighted_operations = vec![
         (3, write.boxed()),
         (2, remove.boxed()),
         (3, merge.boxed()),
         (3, prop_oneof![save, deliver].boxed()),
     ];
+
     // Each phase enables its own subset of the operations.
-    prop::collection::vec(swarm(operations, 4..12), 8).prop_map(|phases| phases.concat())
+    let phase = swarm(weighted_operations, 4..12);
+    prop::collection::vec(phase, 8).prop_map(|phases| phases.concat())
 }

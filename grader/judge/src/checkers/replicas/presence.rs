@@ -14,16 +14,16 @@ pub struct Presence {
 }
 
 impl Presence {
-    /// Records an insertion by replica `c` at step `at`.
-    pub fn insert(&mut self, at: usize, c: Slot, value: &str) {
-        self.knowledge.write(c, at);
-        self.insertions.insert(at, value.to_owned());
+    /// Records an insertion by `replica` at the index `step`.
+    pub fn insert(&mut self, step: usize, replica: Slot, value: &str) {
+        self.knowledge.write(replica, step);
+        self.insertions.insert(step, value.to_owned());
     }
 
-    /// Records a removal of the insertions of `value` known to replica `c`.
-    pub fn remove(&mut self, at: usize, c: Slot, value: &str) {
-        self.knowledge.write(c, at);
-        self.removals.insert(at, value.to_owned());
+    /// Records a removal of the insertions of `value` known to `replica`.
+    pub fn remove(&mut self, step: usize, replica: Slot, value: &str) {
+        self.knowledge.write(replica, step);
+        self.removals.insert(step, value.to_owned());
     }
 
     /// Records a merge.
@@ -36,51 +36,61 @@ impl Presence {
         self.knowledge.copy(from, to);
     }
 
-    /// Returns the values that replica `c` must contain.
-    pub fn values(&self, c: Slot) -> BTreeSet<&str> {
-        let heard = self.knowledge.heard_by(c);
-        let is_removed = |insertion: usize, value: &str| {
-            heard.iter().any(|removal| {
-                self.removals
-                    .get(removal)
-                    .is_some_and(|removed| removed == value)
-                    && self.knowledge.precedes(insertion, *removal)
-            })
+    /// Returns the values that `replica` must contain.
+    pub fn values(&self, replica: Slot) -> BTreeSet<&str> {
+        let heard = self.knowledge.heard_by(replica);
+        let mut values = BTreeSet::new();
+        for &write in &heard {
+            let Some(value) = self.insertions.get(&write) else {
+                continue;
+            };
+            let is_removed = heard.iter().any(|other| self.undoes(*other, write, value));
+            if !is_removed {
+                values.insert(value.as_str());
+            }
+        }
+        values
+    }
+
+    /// Returns whether `write` is a removal of `value` that has seen `insertion`.
+    fn undoes(&self, write: usize, insertion: usize, value: &str) -> bool {
+        let Some(removed) = self.removals.get(&write) else {
+            return false;
         };
-        let insertions = heard
-            .iter()
-            .filter_map(|at| Some((*at, self.insertions.get(at)?.as_str())));
-        insertions
-            .filter(|(at, value)| !is_removed(*at, value))
-            .map(|(_, value)| value)
-            .collect()
+        removed == value && self.knowledge.precedes(insertion, write)
     }
 
     /// Checks the answer to a membership query.
-    pub fn contains(&self, at: usize, c: Slot, value: &str, answer: bool) -> Result<(), Violation> {
-        let is_there = self.values(c).contains(value);
-        if is_there == answer {
+    pub fn contains(
+        &self,
+        step: usize,
+        replica: Slot,
+        value: &str,
+        answer: bool,
+    ) -> Result<(), Violation> {
+        let is_present = self.values(replica).contains(value);
+        if is_present == answer {
             return Ok(());
         }
         let rule = "A set contains a value exactly if it has received an insertion that no removal has seen.";
-        Err(Violation::wrong_value(at, is_there, answer).rule(rule))
+        Err(Violation::wrong_value(step, is_present, answer).rule(rule))
     }
 
     /// Checks a query of the whole set. `is_right` receives the expected values.
     pub fn all(
         &self,
-        at: usize,
-        c: Slot,
+        step: usize,
+        replica: Slot,
         answer: impl std::fmt::Debug,
         is_right: impl FnOnce(&BTreeSet<&str>) -> bool,
     ) -> Result<(), Violation> {
-        let there = self.values(c);
-        if is_right(&there) {
+        let expected = self.values(replica);
+        if is_right(&expected) {
             return Ok(());
         }
         Err(Violation::new(
-            at,
-            format!("a result that matches the elements {there:?}"),
+            step,
+            format!("a result that matches the elements {expected:?}"),
             format!("{answer:?}"),
         ))
     }

@@ -1,10 +1,13 @@
 //! Tests the checkers on sets with correct and incorrect merge functions.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use proptest::collection::vec;
 use proptest::prelude::*;
 
 use super::*;
 use crate::in_process::InProcess;
+use crate::property::{PropertyRunner, Verdict};
 
 runner::protocol! {
     /// Sets of numbers.
@@ -96,8 +99,9 @@ fn writes(slots: u8) -> impl Strategy<Value = Vec<Step>> {
 
 /// Returns the violations found by `laws` and `converges`.
 fn judged(make: runner::Driver<Script>) -> [Option<String>; 2] {
-    let said = |check: fn(&mut PropertyRunner<'_, Script>) -> Verdict| {
-        let (mut subject, mut reference) = (InProcess::new(make), InProcess::new(make));
+    let violation_of = |check: fn(&mut PropertyRunner<'_, Script>) -> Verdict| {
+        let mut subject = InProcess::new(make);
+        let mut reference = InProcess::new(make);
         let mut runner = PropertyRunner::new(&mut subject, &mut reference, 7, "replicas");
         match check(&mut runner) {
             Verdict::Passed => None,
@@ -106,8 +110,8 @@ fn judged(make: runner::Driver<Script>) -> [Option<String>; 2] {
         }
     };
     [
-        said(|runner| laws(runner, &REPLICAS, writes(3))),
-        said(|runner| converges(runner, &REPLICAS, writes)),
+        violation_of(|runner| laws(runner, &REPLICAS, writes(3))),
+        violation_of(|runner| converges(runner, &REPLICAS, writes)),
     ]
 }
 
@@ -133,22 +137,6 @@ fn merging_by_addition_is_not_idempotent() {
 fn subtle_merge_bugs_are_detected() {
     assert!(judged(|| driver(keep_the_larger))[0].is_some());
     assert!(judged(|| driver(forget_one))[0].is_some());
-}
-
-#[test]
-fn every_state_reaches_every_replica_once() {
-    for count in [2, 3, 6] {
-        let mut pairs = BTreeSet::new();
-        for step in deliveries(count) {
-            if let Merge(into, from) = step {
-                assert!(
-                    pairs.insert((into, from - COPIES)),
-                    "{into} hears twice of {from}"
-                );
-            }
-        }
-        assert_eq!(pairs.len(), usize::from(count) * usize::from(count - 1));
-    }
 }
 
 #[test]

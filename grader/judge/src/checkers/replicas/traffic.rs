@@ -24,15 +24,15 @@ where
     /// Generates a merge of one replica into another.
     pub fn merging(self, replicas: Range<Slot>) -> impl Strategy<Value = L::Step> {
         let merge = self.merge;
-        pairs(replicas).prop_map(move |(c, other)| merge(c, other))
+        pairs(replicas).prop_map(move |(replica, other)| merge(replica, other))
     }
 
     /// Generates the sending or the (possibly repeated) delivery of a message.
     pub fn messages(self, replicas: Range<Slot>) -> impl Strategy<Value = L::Step> {
-        let (copy, merge) = (self.copy, self.merge);
-        (replicas, MESSAGES, any::<bool>()).prop_map(move |(c, message, is_sent)| {
+        let Self { copy, merge, .. } = self;
+        (replicas, MESSAGES, any::<bool>()).prop_map(move |(replica, message, is_sent)| {
             let send_or_receive = if is_sent { copy } else { merge };
-            send_or_receive(c, message)
+            send_or_receive(replica, message)
         })
     }
 
@@ -42,7 +42,7 @@ where
         replicas: Range<Slot>,
         writes: impl Strategy<Value = L::Step>,
     ) -> impl Strategy<Value = L::Step> {
-        let (copy, merge, look) = (self.copy, self.merge, self.look);
+        let Self { copy, merge, look } = self;
         let merging = Self { copy, merge, look }.merging(replicas.clone());
         prop_oneof![4 => writes, 3 => merging, 2 => self.messages(replicas)]
     }
@@ -54,16 +54,26 @@ where
         look: impl Fn(Slot) -> L::Step,
     ) -> impl Strategy<Value = Vec<L::Step>> {
         let merge = self.merge;
-        pairs(replicas).prop_map(move |(c, other)| {
-            vec![merge(c, other), merge(other, c), look(c), look(other)]
+        pairs(replicas).prop_map(move |(replica, other)| {
+            vec![
+                merge(replica, other),
+                merge(other, replica),
+                look(replica),
+                look(other),
+            ]
         })
     }
 }
 
 /// Generates two distinct slots.
 pub fn pairs(slots: Range<Slot>) -> impl Strategy<Value = (Slot, Slot)> {
-    let (count, first) = (slots.end - slots.start, slots.start);
-    (slots, 1..count).prop_map(move |(c, further)| (c, first + (c - first + further) % count))
+    let start = slots.start;
+    let count = slots.end - start;
+    // The second slot is a non-zero distance after the first, wrapping around within `slots`.
+    (slots, 1..count).prop_map(move |(first, distance)| {
+        let second = start + (first - start + distance) % count;
+        (first, second)
+    })
 }
 
 /// Generates 1 to 23 steps.
@@ -82,11 +92,9 @@ pub fn some_meetings<S: Strategy>(
 where
     S::Value: Clone,
 {
-    vec(
-        prop_oneof![5 => step.prop_map(|step| vec![step]), 1 => meeting],
-        1..24,
-    )
-    .prop_map(|steps| steps.concat())
+    let single_step = step.prop_map(|step| vec![step]);
+    let group = prop_oneof![5 => single_step, 1 => meeting];
+    vec(group, 1..24).prop_map(|groups| groups.concat())
 }
 
 /// Returns whether copies target only message slots and writes target only replicas, which
@@ -98,7 +106,10 @@ pub fn plays_by_the_rules<'s, T: 's>(
     steps
         .into_iter()
         .filter_map(written)
-        .all(|(slot, is_copied)| (slot >= MESSAGES.start) == is_copied)
+        .all(|(target, is_copy)| {
+            let is_message = target >= MESSAGES.start;
+            is_message == is_copy
+        })
 }
 
 #[cfg(test)]
@@ -111,16 +122,16 @@ mod tests {
     #[test]
     fn pairs_are_distinct() {
         let mut runner = TestRunner::deterministic();
-        let mut response = std::collections::BTreeSet::new();
+        let mut seen = std::collections::BTreeSet::new();
         for _ in 0..200 {
             let pair = pairs(2..5).new_tree(&mut runner).unwrap().current();
             assert!(
                 pair.0 != pair.1 && (2..5).contains(&pair.0) && (2..5).contains(&pair.1),
                 "{pair:?}"
             );
-            response.insert(pair);
+            seen.insert(pair);
         }
-        assert_eq!(response.len(), 6);
+        assert_eq!(seen.len(), 6);
     }
 
     #[test]

@@ -17,42 +17,50 @@ enum Write {
     PerhapsRemoval,
 }
 
+/// A write with the key that it changes.
+#[derive(Debug)]
+struct KeyedWrite {
+    key: String,
+    kind: Write,
+}
+
 /// The writes of a script by step, and the order that reads have revealed so far.
 #[derive(Debug, Default)]
 pub struct Writes {
     knowledge: Knowledge,
-    writes: BTreeMap<usize, (String, Write)>,
+    writes: BTreeMap<usize, KeyedWrite>,
     /// For each write, its causal predecessors and the writes that it was observed to override.
     after: BTreeMap<usize, BTreeSet<usize>>,
 }
 
 impl Writes {
     /// Records a write. Returns `false` if `value` was used before, which makes reads ambiguous.
-    pub fn value(&mut self, at: usize, c: Slot, key: &str, value: u32) -> bool {
+    pub fn value(&mut self, step: usize, replica: Slot, key: &str, value: u32) -> bool {
         let is_new = self
             .writes
             .values()
-            .all(|(_, write)| *write != Write::Value(value));
-        self.write(at, c, key, Write::Value(value));
+            .all(|write| write.kind != Write::Value(value));
+        self.write(step, replica, key, Write::Value(value));
         is_new
     }
 
     /// Records a removal.
-    pub fn removal(&mut self, at: usize, c: Slot, key: &str) {
-        let latest = self.knowledge.latest(&self.heard(c, key));
-        let has_value = !latest.is_empty() && latest.iter().all(|write| self.is_value(write));
+    pub fn removal(&mut self, step: usize, replica: Slot, key: &str) {
+        let latest = self.knowledge.latest(&self.heard(replica, key));
+        let has_value = !latest.is_empty() && self.are_all_values(&latest);
         let write = if has_value {
             Write::Removal
         } else {
             Write::PerhapsRemoval
         };
-        self.write(at, c, key, write);
+        self.write(step, replica, key, write);
     }
 
-    fn write(&mut self, at: usize, c: Slot, key: &str, write: Write) {
-        self.after.insert(at, self.heard(c, key));
-        self.knowledge.write(c, at);
-        self.writes.insert(at, (key.to_owned(), write));
+    fn write(&mut self, step: usize, replica: Slot, key: &str, kind: Write) {
+        self.after.insert(step, self.heard(replica, key));
+        self.knowledge.write(replica, step);
+        let key = key.to_owned();
+        self.writes.insert(step, KeyedWrite { key, kind });
     }
 
     /// Records a merge.
@@ -68,89 +76,131 @@ impl Writes {
     /// Checks that a read returns a causally maximal write, consistent with earlier reads.
     pub fn read(
         &mut self,
-        at: usize,
-        c: Slot,
+        step: usize,
+        replica: Slot,
         key: &str,
         shown: Option<u32>,
     ) -> Result<(), Violation> {
-        let heard = self.heard(c, key);
-        let latest = self.knowledge.latest(&heard);
-        let winner = match shown {
-            Some(value) => {
-                let writer = heard
-                    .iter()
-                    .find(|write| self.writes[*write].1 == Write::Value(value));
-                let Some(&writer) = writer else {
-                    return Err(Violation::new(
-                        at,
-                        "a value that was written here and has reached this replica",
-                        value,
-                    ));
-                };
-                if !latest.contains(&writer) {
-                    return Err(Violation::new(
-                        at,
-                        "the latest write that this replica has received",
-                        format!("{value}, which a later write replaced"),
-                    ));
-                }
-                writer
-            }
-            None if heard.is_empty() => return Ok(()),
-            None if latest.iter().all(|write| self.is_value(write)) => {
-                return Err(Violation::new(
-                    at,
-                    "a value, because this replica has received a write that no removal overrides",
-                    "no value",
-                ));
-            }
-            None => {
-                let mut removals = heard.iter().filter(|write| !self.is_value(write));
-                match (removals.next(), removals.next()) {
-                    (Some(&only), None) if self.writes[&only].1 == Write::Removal => only,
-                    // The read does not reveal which removal won.
-                    _ => return Ok(()),
-                }
-            }
+        let heard = self.heard(replica, key);
+        let revealed = match shown {
+            Some(value) => Some(self.find_winning_value(step, &heard, value)?),
+            None => self.find_winning_removal(step, &heard)?,
         };
-        let losers = heard
-            .into_iter()
-            .filter(|write| *write != winner && self.writes[write].1 != Write::PerhapsRemoval);
-        for loser in losers {
+        let Some(winner) = revealed else {
+            return Ok(());
+        };
+
+        // The winner overrides the other writes that the replica knows. No read may disagree.
+        for loser in heard {
+            if loser == winner || self.kind(loser) == Write::PerhapsRemoval {
+                continue;
+            }
             if self.comes_after(loser, winner) {
-                return Err(Violation::new(
-                    at,
-                    "the write that won in an earlier read",
-                    shown.map_or("no value".to_owned(), |value| value.to_string()),
-                )
-                .rule("Replicas that have received the same concurrent writes choose the same winner."));
+                let actual = match shown {
+                    Some(value) => value.to_string(),
+                    None => "no value".to_owned(),
+                };
+                let rule = "Replicas that have received the same concurrent writes choose the same winner.";
+                return Err(
+                    Violation::new(step, "the write that won in an earlier read", actual)
+                        .rule(rule),
+                );
             }
             self.after.entry(winner).or_default().insert(loser);
         }
         Ok(())
     }
 
-    fn is_value(&self, write: &usize) -> bool {
-        matches!(self.writes[write].1, Write::Value(_))
+    /// Returns the write of `value`, which a replica that knows the writes `heard` has shown in
+    /// `step`. Fails if the replica does not know that write, or knows a later one.
+    fn find_winning_value(
+        &self,
+        step: usize,
+        heard: &BTreeSet<usize>,
+        value: u32,
+    ) -> Result<usize, Violation> {
+        let Some(&winner) = heard
+            .iter()
+            .find(|write| self.kind(**write) == Write::Value(value))
+        else {
+            return Err(Violation::new(
+                step,
+                "a value that was written here and has reached this replica",
+                value,
+            ));
+        };
+
+        if !self.knowledge.latest(heard).contains(&winner) {
+            return Err(Violation::new(
+                step,
+                "the latest write that this replica has received",
+                format!("{value}, which a later write replaced"),
+            ));
+        }
+        Ok(winner)
     }
 
-    /// Returns the writes of `key` known to replica `c`.
-    fn heard(&self, c: Slot, key: &str) -> BTreeSet<usize> {
-        let mut heard = self.knowledge.heard_by(c);
-        heard.retain(|write| self.writes[write].0 == key);
+    /// Returns the removal that explains why a replica that knows the writes `heard` has shown no
+    /// value in `step`, if the read identifies one. Fails if the replica must show a value.
+    fn find_winning_removal(
+        &self,
+        step: usize,
+        heard: &BTreeSet<usize>,
+    ) -> Result<Option<usize>, Violation> {
+        if heard.is_empty() {
+            return Ok(None);
+        }
+        if self.are_all_values(&self.knowledge.latest(heard)) {
+            return Err(Violation::new(
+                step,
+                "a value, because this replica has received a write that no removal overrides",
+                "no value",
+            ));
+        }
+
+        let removals: Vec<usize> = heard
+            .iter()
+            .copied()
+            .filter(|write| !self.is_value(*write))
+            .collect();
+        match removals[..] {
+            [only] if self.kind(only) == Write::Removal => Ok(Some(only)),
+            // The read does not reveal which removal won.
+            _ => Ok(None),
+        }
+    }
+
+    fn kind(&self, write: usize) -> Write {
+        self.writes[&write].kind
+    }
+
+    fn is_value(&self, write: usize) -> bool {
+        matches!(self.kind(write), Write::Value(_))
+    }
+
+    fn are_all_values(&self, writes: &BTreeSet<usize>) -> bool {
+        writes.iter().all(|write| self.is_value(*write))
+    }
+
+    /// Returns the writes of `key` known to `replica`.
+    fn heard(&self, replica: Slot, key: &str) -> BTreeSet<usize> {
+        let mut heard = self.knowledge.heard_by(replica);
+        heard.retain(|write| self.writes[write].key == key);
         heard
     }
 
-    /// Whether one write is known to come after another.
+    /// Returns whether the write `later` is known to come after `earlier`, directly or not.
     fn comes_after(&self, later: usize, earlier: usize) -> bool {
-        let mut open = vec![later];
+        let mut stack = vec![later];
         let mut visited = BTreeSet::new();
-        while let Some(write) = open.pop() {
+        while let Some(write) = stack.pop() {
             if write == earlier {
                 return true;
             }
-            if visited.insert(write) {
-                open.extend(self.after.get(&write).into_iter().flatten());
+            if visited.insert(write)
+                && let Some(predecessors) = self.after.get(&write)
+            {
+                stack.extend(predecessors);
             }
         }
         false
@@ -193,12 +243,12 @@ mod tests {
     #[test]
     fn cyclic_write_orders_are_rejected() {
         let mut writes = Writes::default();
-        for c in 0..3 {
-            writes.value(usize::from(c), c, "x", u32::from(c));
-            writes.copy(c, 50 + c);
+        for replica in 0..3 {
+            writes.value(usize::from(replica), replica, "x", u32::from(replica));
+            writes.copy(replica, 50 + replica);
         }
-        for (c, other) in [(50, 1), (51, 2), (52, 0)] {
-            writes.merge(c, other);
+        for (replica, other) in [(50, 1), (51, 2), (52, 0)] {
+            writes.merge(replica, other);
         }
         assert_eq!(writes.read(3, 50, "x", Some(0)), Ok(()));
         assert_eq!(writes.read(4, 51, "x", Some(1)), Ok(()));

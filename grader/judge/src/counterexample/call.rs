@@ -1,0 +1,175 @@
+//! Splits a call at its numbers, and writes it again with a loop variable in their place.
+
+/// A call, split at its numbers: `put(1, 20)` has the texts `put(`, `, ` and `)`.
+pub(super) struct Call<'a> {
+    /// The text around the numbers. It has one more element than `numbers`.
+    texts: Vec<&'a str>,
+    pub numbers: Vec<i128>,
+}
+
+/// A string literal that mentions the loop variable, and so must become a call of `format!`.
+struct FormatString {
+    /// The position of its opening quote.
+    start: usize,
+    /// The arguments so far, each preceded by a comma.
+    arguments: String,
+}
+
+impl<'a> Call<'a> {
+    /// Splits `call` at its numbers, including those in string literals. Digits stay text if they
+    /// are part of a name, a float or an escape, or have a leading zero.
+    pub(super) fn parse(call: &'a str) -> Self {
+        let bytes = call.as_bytes();
+        let mut texts = Vec::new();
+        let mut numbers = Vec::new();
+        let mut text_start = 0;
+        let mut position = 0;
+        let mut in_string = false;
+
+        while position < bytes.len() {
+            match bytes[position] {
+                b'0'..=b'9' => {
+                    let end = end_of_digits(bytes, position);
+                    let is_separate = in_string || !is_in_word(bytes, position, end);
+                    if is_separate && let Some(number) = parse_number(&call[position..end]) {
+                        texts.push(&call[text_start..position]);
+                        numbers.push(number);
+                        text_start = end;
+                    }
+                    position = end;
+                }
+                b'"' => {
+                    in_string = !in_string;
+                    position += 1;
+                }
+                // The escaped byte is neither a quote nor a number.
+                b'\\' => position += 2,
+                _ => position += 1,
+            }
+        }
+
+        texts.push(&call[text_start..]);
+        Self { texts, numbers }
+    }
+
+    /// Returns how much each number grows from this call to `next`, if nothing else differs.
+    pub(super) fn increments_to(&self, next: &Self) -> Option<Vec<i128>> {
+        if self.texts != next.texts {
+            return None;
+        }
+        let pairs = self.numbers.iter().zip(&next.numbers);
+        Some(pairs.map(|(before, after)| after - before).collect())
+    }
+
+    /// Writes the call as a statement of a loop whose variable `i` starts at `start`. Each number
+    /// grows by its element of `increments` per round.
+    ///
+    /// `put("k3", 30)`, with increments 1 and 10 and start 3, gives
+    /// `put(&format!("k{i}"), 10 * i);`.
+    pub(super) fn write(&self, increments: &[i128], start: i128) -> String {
+        let mut code = self.texts[0].to_owned();
+        let mut open_format: Option<FormatString> = None;
+
+        for (index, &increment) in increments.iter().enumerate() {
+            // The number becomes an expression, or a placeholder if it varies within a string.
+            let expression = write_linear(self.numbers[index] - increment * start, increment);
+            if increment != 0
+                && let Some(quote) = find_open_string(&code)
+            {
+                let format = open_format.get_or_insert(FormatString {
+                    start: quote,
+                    arguments: String::new(),
+                });
+                if expression == "i" {
+                    code += "{i}";
+                } else {
+                    code += "{}";
+                    format.arguments += &format!(", {expression}");
+                }
+            } else {
+                code += &expression;
+            }
+
+            // If the following text ends a string with placeholders, wrap that in `format!`.
+            let following = self.texts[index + 1];
+            if let Some(&closing_quote) = find_quotes(following).first()
+                && let Some(format) = open_format.take()
+            {
+                let (end_of_string, rest) = following.split_at(closing_quote + 1);
+                code.insert_str(format.start, "&format!(");
+                code += &format!("{end_of_string}{}){rest}", format.arguments);
+            } else {
+                code += following;
+            }
+        }
+
+        if !code.ends_with([';', '}']) {
+            code.push(';');
+        }
+        code
+    }
+}
+
+/// Returns the position after the digits that begin at `start`.
+fn end_of_digits(bytes: &[u8], start: usize) -> usize {
+    let digits = bytes[start..]
+        .iter()
+        .take_while(|byte| byte.is_ascii_digit());
+    start + digits.count()
+}
+
+/// Returns whether the digits at `start..end` are part of a name or a float.
+fn is_in_word(bytes: &[u8], start: usize, end: usize) -> bool {
+    let before = bytes[..start].last();
+    let after = bytes.get(end);
+    before.is_some_and(is_word_byte) || after.is_some_and(is_word_byte)
+}
+
+fn is_word_byte(byte: &u8) -> bool {
+    byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'.')
+}
+
+/// Parses digits, unless they have a leading zero or exceed a `u64`.
+fn parse_number(digits: &str) -> Option<i128> {
+    if digits.len() > 1 && digits.starts_with('0') {
+        return None;
+    }
+    digits.parse::<u64>().ok().map(i128::from)
+}
+
+/// Returns the positions of the quotes that are not escaped.
+fn find_quotes(text: &str) -> Vec<usize> {
+    let mut quotes = Vec::new();
+    let mut is_escaped = false;
+    for (position, byte) in text.bytes().enumerate() {
+        if byte == b'"' && !is_escaped {
+            quotes.push(position);
+        }
+        is_escaped = byte == b'\\' && !is_escaped;
+    }
+    quotes
+}
+
+/// Returns the start of the string literal in which `text` ends, if it ends in one.
+fn find_open_string(text: &str) -> Option<usize> {
+    let mut quotes = find_quotes(text);
+    let is_open = quotes.len() % 2 == 1;
+    if is_open { quotes.pop() } else { None }
+}
+
+/// Writes `offset + factor * i` in its simplest form, such as `i + 1` or `20 - i`.
+fn write_linear(offset: i128, factor: i128) -> String {
+    let term = match factor.abs() {
+        0 => return offset.to_string(),
+        1 => "i".to_owned(),
+        magnitude => format!("{magnitude} * i"),
+    };
+    if factor < 0 {
+        return format!("{offset} - {term}");
+    }
+    match offset {
+        0 => term,
+        1.. => format!("{term} + {offset}"),
+        _ => format!("{term} - {}", -offset),
+    }
+}

@@ -1,0 +1,71 @@
+//! Drops the start of a long run from its diagram.
+
+use std::collections::HashSet;
+
+use super::{Event, SpaceTime, Step};
+
+/// Longer runs lose their start. Steps and events count alike.
+pub(super) const MAX_ITEMS: usize = 300;
+
+/// Keeps the last [`MAX_ITEMS`] steps and events, and the earlier events that are still in effect.
+pub(super) fn truncate(diagram: &mut SpaceTime) {
+    let items: usize = diagram.steps.iter().map(|step| 1 + step.events.len()).sum();
+    let surplus = items.saturating_sub(MAX_ITEMS);
+
+    let omitted = remove_first_items(&mut diagram.steps, surplus);
+    diagram.truncated = surplus > 0;
+    diagram.earlier = select_lasting(omitted, &diagram.steps);
+}
+
+/// Removes the first `count` items and returns the events among them. A step is removed only after
+/// all its events.
+fn remove_first_items(steps: &mut Vec<Step>, mut count: usize) -> Vec<Event> {
+    let mut omitted = Vec::new();
+    let mut removed_steps = 0;
+    for step in steps.iter_mut() {
+        if count <= step.events.len() {
+            omitted.extend(step.events.drain(..count));
+            break;
+        }
+        count -= 1 + step.events.len();
+        omitted.append(&mut step.events);
+        removed_steps += 1;
+    }
+    steps.drain(..removed_steps);
+    omitted
+}
+
+/// Returns, in order, the `omitted` events that a reader of the `kept` steps needs: the sending of
+/// messages that arrive or are lost in those steps, each node's last state and last crash or
+/// restart, and the last change of the network.
+fn select_lasting(omitted: Vec<Event>, kept: &[Step]) -> Vec<Event> {
+    let mut in_flight = HashSet::new();
+    for event in kept.iter().flat_map(|step| &step.events) {
+        if let Event::Deliver { id } | Event::Lose { id } = event {
+            in_flight.insert(*id);
+        }
+    }
+
+    // Going backwards, the first event of each kind is the one that is still in effect.
+    let mut nodes_with_state = HashSet::new();
+    let mut nodes_with_status = HashSet::new();
+    let mut has_network_event = false;
+    let mut lasting = Vec::new();
+    for event in omitted.into_iter().rev() {
+        let is_lasting = match &event {
+            Event::Send { id, .. } => in_flight.contains(id),
+            Event::State { node, .. } => nodes_with_state.insert(*node),
+            Event::Crash { node } | Event::Restart { node } => nodes_with_status.insert(*node),
+            Event::Partition { .. } | Event::Heal if !has_network_event => {
+                has_network_event = true;
+                true
+            }
+            _ => false,
+        };
+        if is_lasting {
+            lasting.push(event);
+        }
+    }
+    lasting.reverse();
+    lasting
+}

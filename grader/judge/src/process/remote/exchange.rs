@@ -1,0 +1,246 @@
+//! Sends one batch of scripts to a runner and validates every reply.
+
+use runner::Protocol;
+use runner::wire::{Answer, Batch, Reply};
+
+use super::Remote;
+use crate::process::error::ReceiveError;
+use crate::subject::{Termination, Transcript};
+use crate::timeouts::{Cost, Hang, Timeouts};
+
+/// Limit on the total size of the replies to one batch.
+const MAX_BATCH_BYTES: u64 = 4 << 20;
+
+/// How often a runner replies.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Replies {
+    PerScript,
+    /// Slower, but shows in which step the process ends.
+    PerStep,
+}
+
+/// The result of a batch.
+pub(super) struct Exchange<V> {
+    /// The transcripts of the scripts that the process survived.
+    pub completed: Vec<Transcript<V>>,
+    /// The transcript of the next script, if it ended the process.
+    pub failure: Option<Transcript<V>>,
+}
+
+/// A script that has been sent, and whose replies are awaited.
+struct Awaited<'a, S> {
+    steps: &'a [S],
+    /// The sequence number that its replies must carry.
+    number: u64,
+    /// The number of bytes received from the process before this batch.
+    bytes_before_batch: u64,
+    /// The limits of each wait for a reply.
+    limits: Timeouts,
+}
+
+impl<L: Protocol> Remote<L> {
+    /// Sends `scripts` as one batch and reads the replies, waiting up to `limits` for each.
+    ///
+    /// Stops early at a script that gives up polling or does not complete. In the latter case the
+    /// runner is killed.
+    pub(super) fn exchange(
+        &mut self,
+        scripts: &[Vec<L::Step>],
+        replies: Replies,
+        limits: Timeouts,
+    ) -> Exchange<L::Response> {
+        let first_number = self.next_script;
+        self.next_script += scripts.len() as u64;
+
+        let process = match self.ensure_process() {
+            Ok(process) => process,
+            Err(error) => {
+                self.fault.get_or_insert(error);
+                return Exchange {
+                    completed: Vec::new(),
+                    failure: Some(Transcript::invalid()),
+                };
+            }
+        };
+        process.send(&Batch {
+            first: first_number,
+            stepwise: replies == Replies::PerStep,
+            scripts: scripts.to_vec(),
+        });
+        let bytes_before_batch = process.received_bytes();
+
+        let mut completed = Vec::new();
+        let mut failure = None;
+        for (number, steps) in (first_number..).zip(scripts) {
+            let transcript = self.read_transcript(&Awaited {
+                steps,
+                number,
+                bytes_before_batch,
+                limits,
+            });
+
+            if let Some(termination) = transcript.termination {
+                self.end_process();
+                if replies == Replies::PerStep {
+                    self.record_hang(termination, steps, transcript.answers.len());
+                }
+                failure = Some(transcript);
+                break;
+            }
+
+            let gave_up = transcript.gave_up;
+            completed.push(transcript);
+            if gave_up {
+                // The runner ends a batch there as well.
+                break;
+            }
+        }
+
+        self.terminated = failure.is_some();
+        Exchange { completed, failure }
+    }
+
+    /// If `termination` is a timeout in `script[step]`, records it, which may reduce later limits.
+    fn record_hang(&mut self, termination: Termination, script: &[L::Step], step: usize) {
+        if let Termination::Hung(hang @ (Hang::Busy | Hang::Idle)) = termination
+            && let Some(reference) = &self.reference
+        {
+            let reference_cost = reference.time_step(script, step);
+            self.hangs.record(hang, self.timeouts, reference_cost);
+        }
+    }
+
+    /// Reads replies until `script` is done, or the process ends or breaks the protocol.
+    fn read_transcript(&mut self, script: &Awaited<'_, L::Step>) -> Transcript<L::Response> {
+        let mut answers = Vec::new();
+        loop {
+            let reply = match self.read_valid_reply(script, &answers) {
+                Ok(reply) => reply,
+                Err(termination) => return Transcript::terminated(answers, termination),
+            };
+            answers.extend(reply.answers);
+            if !reply.done {
+                continue;
+            }
+
+            // A script may end early only at a step that did not return.
+            let is_complete =
+                answers.len() == script.steps.len() || answers.last().is_some_and(is_stop);
+            return if is_complete {
+                Transcript::completed(answers, reply.gave_up)
+            } else {
+                Transcript::terminated(answers, Termination::InvalidReply)
+            };
+        }
+    }
+
+    /// Returns the next reply to `script` if it can follow the `answers` so far. Otherwise returns
+    /// the reason why the script ends here.
+    fn read_valid_reply(
+        &mut self,
+        script: &Awaited<'_, L::Step>,
+        answers: &[Answer<L::Response>],
+    ) -> Result<Reply<Answer<L::Response>>, Termination> {
+        if self.is_out_of_time() {
+            return Err(Termination::TooSlow);
+        }
+
+        let received = self.receive(script.steps, answers.len(), script.limits);
+        let Some(process) = &mut self.process else {
+            return Err(Termination::InvalidReply);
+        };
+        let reply = match received {
+            Ok(reply) => reply,
+            Err(error) => match process.diagnose(error) {
+                Ok(termination) => return Err(termination),
+                Err(host_fault) => {
+                    self.fault = Some(host_fault);
+                    return Err(Termination::InvalidReply);
+                }
+            },
+        };
+
+        // The submission controls its process, so nothing in a reply can be taken on trust.
+        let makes_progress = reply.done || !reply.answers.is_empty();
+        let is_awaited = reply.nonce == process.nonce() && reply.script == script.number;
+        let fits_script = answers.len() + reply.answers.len() <= script.steps.len();
+        let fits_batch = process.received_bytes() - script.bytes_before_batch < MAX_BATCH_BYTES;
+        if makes_progress
+            && is_awaited
+            && fits_script
+            && fits_batch
+            && is_in_order(answers, &reply.answers)
+        {
+            Ok(reply)
+        } else {
+            Err(Termination::InvalidReply)
+        }
+    }
+
+    /// Waits for the next reply to `script`, of which `step` steps have been answered.
+    ///
+    /// After a confirmed hang, the limits are below `full` and depend on the reference's cost of
+    /// the step. Timing the reference is only worthwhile once the shortest limits are exceeded, so
+    /// the wait has two parts.
+    fn receive(
+        &mut self,
+        script: &[L::Step],
+        step: usize,
+        full: Timeouts,
+    ) -> Result<Reply<Answer<L::Response>>, ReceiveError> {
+        let process = self.process.as_mut().ok_or(ReceiveError::Invalid)?;
+
+        // First wait as if the step cost the reference nothing.
+        let shortest = self.hangs.timeouts(full, Cost::default());
+        let hang = match process.receive(shortest) {
+            Err(ReceiveError::Hung(hang @ (Hang::Busy | Hang::Idle))) => hang,
+            other => return other,
+        };
+        let reference = match &self.reference {
+            Some(reference) if shortest != full => reference,
+            _ => return Err(ReceiveError::Hung(hang)),
+        };
+
+        // Then wait for the rest of the limit that was exceeded.
+        let mut remaining = self.hangs.timeouts(full, reference.time_step(script, step));
+        if hang == Hang::Busy {
+            remaining.cpu_ms -= shortest.cpu_ms;
+        } else {
+            remaining.idle_ms -= shortest.idle_ms;
+        }
+        if remaining.cpu_ms == 0 || remaining.idle_ms == 0 {
+            return Err(ReceiveError::Hung(hang));
+        }
+        process.receive(remaining)
+    }
+}
+
+/// Returns whether a step failed to return, which stops its script.
+fn is_stop<V>(answer: &Answer<V>) -> bool {
+    !matches!(answer, Answer::Returned(_))
+}
+
+/// Returns whether no answer follows a step that failed to return.
+fn is_in_order<V>(before: &[Answer<V>], more: &[Answer<V>]) -> bool {
+    let count = before.len() + more.len();
+    match before.iter().chain(more).position(is_stop) {
+        Some(first_stop) => first_stop + 1 == count,
+        None => true,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_answer_may_follow_a_panic() {
+        let value = || Answer::Returned(1);
+        let panic = || Answer::<u8>::Panicked(String::new());
+
+        assert!(is_in_order(&[value()], &[value(), panic()]));
+        assert!(is_in_order::<u8>(&[], &[]));
+        assert!(!is_in_order(&[value(), panic()], &[value()]));
+        assert!(!is_in_order(&[], &[panic(), panic()]));
+    }
+}

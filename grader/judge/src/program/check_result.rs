@@ -1,0 +1,55 @@
+//! Converts the verdict of a check to the fields of its event.
+
+use super::error::JudgeError;
+use crate::counterexample::Counterexample;
+use crate::property::Verdict;
+use crate::sanitize::sanitize;
+use crate::wire::Status;
+
+/// A verdict in the form that the grader receives.
+pub(super) struct CheckResult {
+    pub status: Status,
+    /// An explanation; empty if the check passed.
+    pub detail: String,
+    pub counterexample: Option<Counterexample>,
+}
+
+impl CheckResult {
+    /// Converts the verdict of the check `name`. Fails if the check itself is faulty.
+    pub(super) fn new(name: &str, verdict: Verdict) -> Result<Self, JudgeError> {
+        let result = match verdict {
+            Verdict::Passed => Self::with_message(Status::Passed, ""),
+            Verdict::Failed(example) => Self::with_counterexample(Status::Failed, example),
+            Verdict::Crashed(example) => Self::with_counterexample(Status::Crashed, example),
+            Verdict::TimedOut(example) => Self::with_counterexample(Status::TimedOut, example),
+            Verdict::OutOfMemory(example) => {
+                Self::with_counterexample(Status::OutOfMemory, example)
+            }
+            Verdict::NotCompiled(message) => Self::with_message(Status::NotCompiled, &message),
+            Verdict::Inconclusive(message) => Self::with_message(Status::Inconclusive, &message),
+            Verdict::Error(message) => {
+                return Err(JudgeError::FaultyCheck {
+                    name: name.to_owned(),
+                    message: sanitize(&message),
+                });
+            }
+        };
+        Ok(result)
+    }
+
+    fn with_message(status: Status, message: &str) -> Self {
+        Self {
+            status,
+            detail: sanitize(message),
+            counterexample: None,
+        }
+    }
+
+    fn with_counterexample(status: Status, counterexample: Counterexample) -> Self {
+        Self {
+            status,
+            detail: counterexample.violation.clone(),
+            counterexample: Some(counterexample),
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! Growth budgets, which limit the exponent k of a time that grows as size to the k.
+
+use std::time::Duration;
+
+use super::bench_process::BenchProcess;
+use super::outcome::{Outcome, with_points};
+use super::sampling::Sampling;
+use super::{Bench, BenchError, Order, stats};
+use crate::wire::{Point, Status};
+
+/// The unit of a growth budget, for messages.
+const UNIT: &str = "for the exponent k, where time grows as size^k";
+
+/// A few samples decide only if their exponents are this far from the limit.
+const MARGIN: f64 = 0.2;
+
+/// The submission's workload at one size. A process for each size lets samples interleave without
+/// repeating the setup.
+struct Series {
+    size: u64,
+    /// The iterations per batch.
+    iterations: u64,
+    process: BenchProcess,
+    /// The CPU nanoseconds per iteration of each batch so far.
+    costs: Vec<f64>,
+}
+
+impl Bench {
+    /// Measures whether the submission's time grows with an exponent of at most `limit` over
+    /// `sizes`. A failed outcome has the costs of the submission and the reference at each size.
+    pub(super) fn measure_growth(
+        &mut self,
+        workload: &str,
+        sizes: &[u64],
+        limit: f64,
+    ) -> Result<Outcome, BenchError> {
+        let mut all_series = Vec::new();
+        for &size in sizes {
+            all_series.push(self.start_series(workload, size)?);
+        }
+
+        let mut sampling = Sampling::new(self.settings, limit, MARGIN, UNIT);
+        while sampling.needs_samples() {
+            self.sample_exponent(workload, &mut all_series, &mut sampling)?;
+        }
+
+        let mut median_costs = Vec::new();
+        for series in all_series {
+            let median = stats::range(&series.costs).map_or(0.0, |range| range.median);
+            median_costs.push((series.size, median));
+            self.candidate.absorb(series.process);
+        }
+
+        // The reference is timed only for the plot.
+        let outcome = sampling.outcome();
+        let mut points = Vec::new();
+        if let (Status::Failed, ..) = outcome {
+            for (size, submission) in median_costs {
+                let reference = self
+                    .time_reference(workload, size)
+                    .map_err(BenchError::blame_baseline)?;
+                points.push(Point {
+                    size,
+                    submission,
+                    reference,
+                });
+            }
+        }
+        Ok(with_points(outcome, points))
+    }
+
+    /// Sets up the workload at `size`, checks its first results, and calibrates its batches.
+    fn start_series(&mut self, workload: &str, size: u64) -> Result<Series, BenchError> {
+        self.prepare_and_compare(workload, size)?;
+        self.run_pair(1, Order::BaselineFirst)?;
+
+        let mut process = self.candidate.detach();
+        let iterations = self.calibrate_alone(&mut process)?;
+        Ok(Series {
+            size,
+            iterations,
+            process,
+            costs: Vec::new(),
+        })
+    }
+
+    /// Times one batch at each size, and adds the exponent that fits these times to `sampling`.
+    fn sample_exponent(
+        &self,
+        workload: &str,
+        all_series: &mut [Series],
+        sampling: &mut Sampling,
+    ) -> Result<(), BenchError> {
+        let mut seconds_by_size = Vec::new();
+        let mut effort = Duration::ZERO;
+
+        for series in all_series {
+            let iterations = series.iterations;
+            let age_after_batch = series.process.age + self.settings.with_warm_up(iterations);
+            if age_after_batch > self.settings.max_age * iterations {
+                effort += series.prepare_again(workload)?;
+            }
+
+            let batch = series.process.run_warm(iterations, self.settings.warm_up)?;
+            effort += batch.cpu;
+            series.costs.push(batch.nanos_each(iterations));
+
+            let seconds_each = batch.cpu.as_secs_f64() / iterations as f64;
+            seconds_by_size.push((series.size as f64, seconds_each));
+        }
+
+        sampling.add(stats::log_log_slope(&seconds_by_size), effort);
+        Ok(())
+    }
+
+    /// Returns the CPU nanoseconds of one operation of the reference.
+    fn time_reference(&self, workload: &str, size: u64) -> Result<f64, BenchError> {
+        let mut process = self.baseline.another();
+        process.prepare(workload, size)?;
+
+        let iterations = self.calibrate_alone(&mut process)?;
+        let batch = process.run_warm(iterations, self.settings.warm_up)?;
+        Ok(batch.nanos_each(iterations))
+    }
+}
+
+impl Series {
+    /// Sets the workload up again and makes its first call. Returns the CPU time that this took.
+    fn prepare_again(&mut self, workload: &str) -> Result<Duration, BenchError> {
+        let before = self.process.cpu();
+        self.process.prepare(workload, self.size)?;
+        self.process.run(1)?;
+        Ok(self.process.cpu().saturating_sub(before))
+    }
+}

@@ -1,0 +1,46 @@
+//! The result of a budget, and its message.
+
+use super::stats::Interval;
+use crate::wire::{Figures, Point, Status};
+
+/// A budget's status, message and measurement, if any.
+pub type Outcome = (Status, String, Option<Figures>);
+
+/// Returns the failure message. It omits the measured value so that it is deterministic.
+pub(super) fn over_limit_message(limit: f64, unit: &str) -> String {
+    format!("over the limit: at most {limit} {unit}")
+}
+
+/// Builds the outcome of a completed measurement.
+pub(super) fn measured(
+    verdict: Status,
+    interval: Interval,
+    limit: f64,
+    samples: usize,
+    unit: &str,
+) -> Outcome {
+    let detail = match verdict {
+        Status::Passed => String::new(),
+        Status::Failed => over_limit_message(limit, unit),
+        _ => format!("too close to the limit to tell: at most {limit} {unit}"),
+    };
+    let figures = Figures {
+        value: interval.median,
+        low: interval.low,
+        high: interval.high,
+        samples: samples as u32,
+        points: Vec::new(),
+    };
+    (verdict, detail, Some(figures))
+}
+
+/// Adds the points of the plot to a failed outcome. Other outcomes have no plot.
+pub(super) fn with_points(
+    mut outcome: Outcome,
+    points: impl IntoIterator<Item = Point>,
+) -> Outcome {
+    if let (Status::Failed, _, Some(figures)) = &mut outcome {
+        figures.points.extend(points);
+    }
+    outcome
+}

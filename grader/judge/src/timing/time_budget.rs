@@ -1,0 +1,177 @@
+//! Time budgets, which limit the ratio of the submission's CPU time to the reference's.
+
+use std::time::Duration;
+
+use super::bench_process::Batch;
+use super::cold_cache::ColdCacheDetector;
+use super::outcome::{Outcome, over_limit_message, with_points};
+use super::sampling::Sampling;
+use super::{Bench, BenchError, Order, Pair};
+use crate::wire::{Point, Status};
+
+/// The unit of a time budget, for messages.
+const UNIT: &str = "times the reference's CPU time";
+
+/// A few samples decide only if they are this fraction of the limit away from it.
+const MARGIN: f64 = 0.25;
+
+/// Batches grow by this factor if they were timed with cold caches.
+const COLD_FACTOR: u64 = 3;
+/// Batches grow by this factor if they were shorter than calibrated.
+const SHORT_FACTOR: u64 = 2;
+
+/// Sampling with one size of batch.
+struct Attempt {
+    /// The iterations per batch.
+    iterations: u64,
+    /// The number of earlier attempts that were abandoned because of cold caches.
+    cold_retries: u32,
+    /// Whether this attempt was abandoned for that reason.
+    is_cold: bool,
+    pairs: Vec<Pair<Batch>>,
+}
+
+impl Bench {
+    /// Measures whether the submission takes at most `limit` times the reference's CPU time.
+    pub(super) fn measure_time(
+        &mut self,
+        workload: &str,
+        size: u64,
+        limit: f64,
+    ) -> Result<Outcome, BenchError> {
+        match self.measure_ratio(workload, size, limit) {
+            // Whether very slow code times out depends on the host, so report it as over the limit.
+            Err(BenchError::CpuLimit { cpu, iterations }) if iterations > 0 => {
+                let baseline = self
+                    .baseline
+                    .run(iterations)
+                    .map_err(BenchError::blame_baseline)?;
+                if cpu > baseline.cpu.mul_f64(limit) {
+                    Ok((Status::Failed, over_limit_message(limit, UNIT), None))
+                } else {
+                    Err(BenchError::CpuLimit { cpu, iterations })
+                }
+            }
+            other => other,
+        }
+    }
+
+    /// Samples the ratio of the submission's time to the reference's, and compares it with `limit`.
+    ///
+    /// If the batches turn out too short, or were timed with cold caches, the samples are discarded
+    /// and taken again with larger batches, as long as the allowance of effort lasts.
+    fn measure_ratio(
+        &mut self,
+        workload: &str,
+        size: u64,
+        limit: f64,
+    ) -> Result<Outcome, BenchError> {
+        self.prepare_and_compare(workload, size)?;
+
+        let mut sampling = Sampling::new(self.settings, limit, limit * MARGIN, UNIT);
+        let mut min_iterations = 1;
+        let mut cold_retries = 0;
+        loop {
+            let mut attempt = Attempt {
+                iterations: self.calibrate_pair(min_iterations)?,
+                cold_retries,
+                is_cold: false,
+                pairs: Vec::new(),
+            };
+            self.take_samples(workload, size, &mut attempt, &mut sampling)?;
+
+            let is_reliable = !attempt.is_cold && !self.has_short_batches(&attempt);
+            if is_reliable || sampling.is_spent() {
+                return Ok(with_points(sampling.outcome(), attempt.median_point(size)));
+            }
+
+            if attempt.is_cold {
+                cold_retries += 1;
+                min_iterations = attempt.iterations * COLD_FACTOR;
+            } else {
+                min_iterations = attempt.iterations * SHORT_FACTOR;
+            }
+            sampling.restart();
+        }
+    }
+
+    /// Runs pairs of batches in A B B A order, adding each pair to `attempt` and its ratio to
+    /// `sampling`. Stops when no more samples are needed, or when cold caches call for a retry.
+    fn take_samples(
+        &mut self,
+        workload: &str,
+        size: u64,
+        attempt: &mut Attempt,
+        sampling: &mut Sampling,
+    ) -> Result<(), BenchError> {
+        let iterations = attempt.iterations;
+        let may_retry = attempt.cold_retries < self.settings.cold_retries;
+        // Batches that grew because of cold caches do not let the workload grow older.
+        let max_age = self.settings.max_age * iterations / COLD_FACTOR.pow(attempt.cold_retries);
+
+        let mut caches = ColdCacheDetector::default();
+        while sampling.needs_samples() && !attempt.is_cold {
+            let age_after_round = self.candidate.age + self.settings.with_warm_up(2 * iterations);
+            if age_after_round > max_age {
+                let setup_cost = self.prepare_again(workload, size)?;
+                sampling.spend(setup_cost);
+            }
+
+            for order in Order::ALTERNATING {
+                let pair = self.run_pair(iterations, order)?;
+                let baseline = pair.baseline.cpu;
+                let candidate = pair.candidate.cpu;
+                let ratio = candidate.as_secs_f64() / baseline.as_secs_f64().max(1e-9);
+
+                sampling.add(ratio, baseline + candidate);
+                caches.add(order, baseline, candidate);
+                attempt.pairs.push(pair);
+            }
+
+            let has_enough_samples = attempt.pairs.len() >= self.settings.min_samples;
+            attempt.is_cold = may_retry && has_enough_samples && caches.is_cold();
+        }
+        Ok(())
+    }
+
+    /// Sets the workload up again in both processes, and returns the CPU time that this took.
+    fn prepare_again(&mut self, workload: &str, size: u64) -> Result<Duration, BenchError> {
+        let before = self.candidate.cpu() + self.baseline.cpu();
+        self.prepare_and_compare(workload, size)?;
+        let after = self.candidate.cpu() + self.baseline.cpu();
+        Ok(after.saturating_sub(before))
+    }
+
+    /// Returns whether the median batch took less than half the time that it was calibrated for.
+    fn has_short_batches(&self, attempt: &Attempt) -> bool {
+        let mut lengths = Vec::new();
+        for pair in &attempt.pairs {
+            lengths.push(self.settings.length(pair.baseline.cpu, pair.candidate.cpu));
+        }
+        lengths.sort_unstable();
+
+        let median = lengths.get(lengths.len() / 2);
+        median.is_some_and(|length| *length < self.settings.batch / 2)
+    }
+}
+
+impl Attempt {
+    /// Returns the costs per iteration in the pair with the median ratio, for the plot.
+    fn median_point(&self, size: u64) -> Option<Point> {
+        let mut points = Vec::new();
+        for pair in &self.pairs {
+            points.push(Point {
+                size,
+                submission: pair.candidate.nanos_each(self.iterations),
+                reference: pair.baseline.nanos_each(self.iterations),
+            });
+        }
+
+        points.sort_by(|left, right| ratio(left).total_cmp(&ratio(right)));
+        points.get(points.len() / 2).copied()
+    }
+}
+
+fn ratio(point: &Point) -> f64 {
+    point.submission / point.reference
+}
