@@ -19,43 +19,58 @@ const C_RUNTIME: [&str; 8] = [
 ];
 /// The ways in which GNU ld and lld report a missing file.
 const NOT_FOUND: [&str; 3] = ["cannot find ", "cannot open ", "unable to find library "];
+/// The errors that a `noexec` mount causes. The compiler reports a procedural macro that it cannot
+/// load as a missing crate.
+const NOEXEC_SYMPTOMS: [&str; 3] = [
+    "Permission denied",
+    "failed to map segment",
+    "can't find crate",
+];
+/// The errors that a full disk causes.
+const FULL_DISK_SYMPTOMS: [&str; 2] = ["No space left on device", "quota exceeded"];
 
 /// Returns the cause and the remedy of an error `message`, if its symptoms are known. `cache` is
 /// the cache directory, if there is one.
 pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
     if message.contains("linker `cc` not found") {
-        return Some(
-            "this host has no C linker; install one (on Debian: apt-get install gcc libc6-dev)"
-                .to_owned(),
-        );
+        let advice =
+            "this host has no C linker; install one (on Debian: apt-get install gcc libc6-dev)";
+        return Some(advice.to_owned());
     }
+
     if let Some(file) = missing_runtime_file(message) {
         return Some(format!(
             "the linker needs `{file}`; \
              install the development files of the C library (on Debian: apt-get install gcc libc6-dev)"
         ));
     }
-    // The compiler reports a procedural macro that it cannot load as a missing crate.
+
     if message.contains("Too many open files") {
         return Some("raise the limit on open files, for example with `ulimit -n 1024`".to_owned());
     }
-    let is_denied = [
-        "Permission denied",
-        "failed to map segment",
-        "can't find crate",
-    ]
-    .iter()
-    .any(|symptom| message.contains(symptom));
-    if let Some(cache) = cache.filter(|cache| is_denied && is_noexec(cache)) {
+
+    if contains_any(message, &NOEXEC_SYMPTOMS)
+        && let Some(cache) = cache
+        && is_noexec(cache)
+    {
         return Some(noexec_cache(cache));
     }
-    let is_out_of_space = ["No space left on device", "quota exceeded"]
-        .iter()
-        .any(|symptom| message.contains(symptom));
-    is_out_of_space.then(|| match cache.filter(|cache| is_full(cache)) {
-        Some(cache) => full_cache(cache),
-        None => "a disk is full; free some space, or choose other directories with TMPDIR and --cache-dir".to_owned(),
-    })
+
+    if !contains_any(message, &FULL_DISK_SYMPTOMS) {
+        return None;
+    }
+    match cache {
+        Some(cache) if is_full(cache) => Some(full_cache(cache)),
+        _ => {
+            let advice = "a disk is full; \
+                free some space, or choose other directories with TMPDIR and --cache-dir";
+            Some(advice.to_owned())
+        }
+    }
+}
+
+fn contains_any(message: &str, symptoms: &[&str]) -> bool {
+    symptoms.iter().any(|symptom| message.contains(symptom))
 }
 
 /// Describes a cache that is mounted `noexec`, with the remedy.
@@ -83,21 +98,28 @@ pub fn is_noexec(directory: &Path) -> bool {
 
 /// Returns whether the disk of `directory` has too little space for a build.
 pub fn is_full(directory: &Path) -> bool {
+    let Ok(disk) = statvfs(directory) else {
+        return false;
+    };
+
     // Some file systems report no size at all.
-    statvfs(directory).is_ok_and(|disk| {
-        disk.blocks() > 0 && disk.blocks_available() * disk.fragment_size() < MIN_FREE_BYTES
-    })
+    let has_size = disk.blocks() > 0;
+    let free_bytes = disk.blocks_available() * disk.fragment_size();
+    has_size && free_bytes < MIN_FREE_BYTES
 }
 
+/// Returns the file of the C runtime that a linker's `message` reports as missing.
 fn missing_runtime_file(message: &str) -> Option<&str> {
-    message.lines().find_map(|line| {
-        let (_, rest) = NOT_FOUND.iter().find_map(|words| line.split_once(words))?;
-        let file = rest.split([':', ' ']).next()?;
-        C_RUNTIME
-            .iter()
-            .any(|name| file.ends_with(name))
-            .then_some(file)
-    })
+    message
+        .lines()
+        .filter_map(missing_file)
+        .find(|file| C_RUNTIME.iter().any(|name| file.ends_with(name)))
+}
+
+/// Returns `crti.o` for the line `ld: cannot find crti.o: No such file or directory`.
+fn missing_file(line: &str) -> Option<&str> {
+    let (_, rest) = NOT_FOUND.iter().find_map(|words| line.split_once(words))?;
+    rest.split([':', ' ']).next()
 }
 
 #[cfg(test)]

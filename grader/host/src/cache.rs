@@ -73,11 +73,11 @@ pub fn locate(given: Option<&Path>) -> Option<PathBuf> {
 pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     let is_root = sandbox::is_root();
     let chosen = locate(given).ok_or(CacheError::Nowhere)?;
-    let path = create(&chosen, is_root).and_then(|()| chosen.canonicalize());
-    let path = path.map_err(|source| CacheError::Create {
+    let path = create(&chosen, is_root).map_err(|source| CacheError::Create {
         path: chosen,
         source,
     })?;
+
     match access(&path, AccessFlags::W_OK) {
         // A cache on a read-only mount can still be read.
         Ok(()) | Err(Errno::EROFS) => {}
@@ -86,29 +86,32 @@ pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
             return Err(CacheError::Closed { path, source });
         }
     }
-    match closed_to_others(&path) {
-        Some(blocked) if is_root => Err(CacheError::Unreachable { path, blocked }),
-        _ => Ok(path),
+
+    if is_root && let Some(blocked) = closed_to_others(&path) {
+        return Err(CacheError::Unreachable { path, blocked });
     }
+    Ok(path)
 }
 
-/// Creates the cache. Root's jobs run as other users, so only root's cache is open to others.
-fn create(path: &Path, is_root: bool) -> io::Result<()> {
-    if let Some(file) = path
-        .ancestors()
-        .find(|part| part.exists() && !part.is_dir())
-    {
-        let reason = format!("`{}` is not a directory", file.display());
-        return Err(io::Error::new(io::ErrorKind::NotADirectory, reason));
+/// Creates the cache, and returns its canonical path.
+fn create(path: &Path, is_root: bool) -> io::Result<PathBuf> {
+    for ancestor in path.ancestors() {
+        if ancestor.exists() && !ancestor.is_dir() {
+            let reason = format!("`{}` is not a directory", ancestor.display());
+            return Err(io::Error::new(io::ErrorKind::NotADirectory, reason));
+        }
     }
+
+    // Root's jobs run as other users, so only root's cache is open to others.
     if is_root {
-        permissions::create_dir_all(path)
+        permissions::create_dir_all(path)?;
     } else {
         fs::DirBuilder::new()
             .recursive(true)
             .mode(0o700)
-            .create(path)
+            .create(path)?;
     }
+    path.canonicalize()
 }
 
 /// Relative paths in the variables are ignored, as the XDG base directory specification requires.
@@ -119,22 +122,28 @@ fn choose(
     home: Option<PathBuf>,
 ) -> Option<PathBuf> {
     // An empty variable counts as unset.
-    if let Some(given) = given.filter(|given| !given.as_os_str().is_empty()) {
+    if let Some(given) = given
+        && !given.as_os_str().is_empty()
+    {
         return Some(given.to_owned());
     }
+
     if is_root {
         return Some(SYSTEM.into());
     }
-    let xdg = xdg.filter(|path| path.is_absolute());
-    let base = xdg.or_else(|| Some(home.filter(|path| path.is_absolute())?.join(".cache")));
-    Some(base?.join("moulinette"))
+    match (xdg, home) {
+        (Some(xdg), _) if xdg.is_absolute() => Some(xdg.join("moulinette")),
+        (_, Some(home)) if home.is_absolute() => Some(home.join(".cache/moulinette")),
+        _ => None,
+    }
 }
 
 /// Replaces a file atomically. Only this user can read the new file.
 pub fn write_atomically(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let directory = path
-        .parent()
-        .ok_or_else(|| io::Error::other("the path has no parent directory"))?;
+    let Some(directory) = path.parent() else {
+        return Err(io::ErrorKind::IsADirectory.into());
+    };
+
     let mut file = NamedTempFile::new_in(directory)?;
     file.write_all(bytes)?;
     file.persist(path)?;
@@ -143,17 +152,18 @@ pub fn write_atomically(path: &Path, bytes: &[u8]) -> io::Result<()> {
 
 /// Atomically writes `text` with a checksum, for [`read_checked`].
 pub fn write_checked(path: &Path, text: &str) -> io::Result<()> {
-    write_atomically(
-        path,
-        format!("{}\n{text}", blake3::hash(text.as_bytes())).as_bytes(),
-    )
+    let checksum = blake3::hash(text.as_bytes());
+    write_atomically(path, format!("{checksum}\n{text}").as_bytes())
 }
 
 /// Returns the text that [`write_checked`] wrote, or `None` if the file is missing or damaged.
 pub fn read_checked(path: &Path) -> Option<String> {
     let contents = fs::read_to_string(path).ok()?;
     let (checksum, text) = contents.split_once('\n')?;
-    (checksum == blake3::hash(text.as_bytes()).to_hex().as_str()).then(|| text.to_owned())
+    if checksum != blake3::hash(text.as_bytes()).to_hex().as_str() {
+        return None;
+    }
+    Some(text.to_owned())
 }
 
 /// Returns the BLAKE3 digest of a file, in hexadecimal.
@@ -173,16 +183,20 @@ pub fn lock(path: &Path) -> io::Result<File> {
         .truncate(false)
         .write(true)
         .open(path)?;
-    let (mut checked, mut announced) = (Instant::now(), None);
+
+    let mut last_check = Instant::now();
+    let mut announced = None;
     loop {
-        if checked.elapsed() >= waiting::ANNOUNCE_AFTER {
-            checked = Instant::now();
-            let message = describe_wait(path);
-            if let Some(message) = message.filter(|message| Some(message) != announced.as_ref()) {
+        if last_check.elapsed() >= waiting::ANNOUNCE_AFTER {
+            last_check = Instant::now();
+            if let Some(message) = describe_wait(path)
+                && announced.as_ref() != Some(&message)
+            {
                 waiting::announce(&message);
                 announced = Some(message);
             }
         }
+
         match file.try_lock() {
             Ok(()) => return Ok(file),
             Err(TryLockError::WouldBlock) if !scheduler::is_cancelled() => {
@@ -195,7 +209,8 @@ pub fn lock(path: &Path) -> io::Result<File> {
 
 /// Says who holds the lock on `path`. Returns `None` if it is another thread of this process.
 fn describe_wait(path: &Path) -> Option<String> {
-    let (holder, path) = (waiting::holder(path), path.display());
+    let holder = waiting::holder(path);
+    let path = path.display();
     match holder {
         Some(holder) if holder.pid.cast_unsigned() == std::process::id() => None,
         Some(holder) if holder.is_suspended => {
@@ -214,10 +229,9 @@ mod tests {
 
     #[test]
     fn an_explicit_directory_overrides_the_defaults() {
-        let (xdg, home) = (
-            Some(PathBuf::from("/xdg")),
-            Some(PathBuf::from("/home/ada")),
-        );
+        let xdg = Some(PathBuf::from("/xdg"));
+        let home = Some(PathBuf::from("/home/ada"));
+
         assert_eq!(
             choose(Some(Path::new("here")), true, xdg.clone(), home.clone()),
             Some("here".into())

@@ -17,7 +17,9 @@ impl Version {
     /// Parses `2.34` or `2.2.5`.
     fn parse(text: &str) -> Option<Self> {
         let mut numbers = text.split('.').map(str::parse);
-        Some(Self(numbers.next()?.ok()?, numbers.next()?.ok()?))
+        let major = numbers.next()?.ok()?;
+        let minor = numbers.next()?.ok()?;
+        Some(Self(major, minor))
     }
 }
 
@@ -27,18 +29,26 @@ impl fmt::Display for Version {
     }
 }
 
+/// A failure to find out which glibc a file needs.
+#[derive(Debug, thiserror::Error)]
+pub enum ObjdumpError {
+    /// `objdump` could not be started.
+    #[error("cannot run `objdump`: {0}; install binutils")]
+    Start(io::Error),
+    /// `objdump` could not read the file, and printed this.
+    #[error("{0}")]
+    Failed(String),
+}
+
 /// Returns this host's glibc, if `getconf` reports one.
 pub fn installed() -> Option<Version> {
     let output = Command::new("getconf")
         .arg("GNU_LIBC_VERSION")
         .output()
         .ok()?;
-    Version::parse(
-        str::from_utf8(&output.stdout)
-            .ok()?
-            .trim()
-            .strip_prefix("glibc ")?,
-    )
+    let line = str::from_utf8(&output.stdout).ok()?;
+    let number = line.trim().strip_prefix("glibc ")?;
+    Version::parse(number)
 }
 
 /// Returns the oldest glibc that loads the program or shared library `file`.
@@ -46,35 +56,34 @@ pub fn installed() -> Option<Version> {
 /// # Errors
 ///
 /// Fails if `objdump` is missing or cannot read the file.
-pub fn required_by(file: &Path) -> io::Result<Version> {
+pub fn required_by(file: &Path) -> Result<Version, ObjdumpError> {
     let mut objdump = Command::new("objdump");
     objdump.args(["--private-headers", "--"]).arg(file);
     tracing::debug!("running `{objdump:?}`");
-    let output = objdump.output();
-    let output = output.map_err(|error| {
-        io::Error::new(
-            error.kind(),
-            format!("cannot run `objdump`: {error}; install binutils"),
-        )
-    })?;
+    let output = objdump.output().map_err(ObjdumpError::Start)?;
+
     if !output.status.success() {
-        return Err(io::Error::other(
-            String::from_utf8_lossy(&output.stderr).trim(),
-        ));
+        let complaint = String::from_utf8_lossy(&output.stderr);
+        return Err(ObjdumpError::Failed(complaint.trim().to_owned()));
     }
     Ok(newest_reference(&String::from_utf8_lossy(&output.stdout)))
 }
 
+/// Returns the newest of the symbol versions, such as `GLIBC_2.34`, in the output of `objdump`.
 fn newest_reference(headers: &str) -> Version {
-    let names = headers
-        .split_whitespace()
-        .filter_map(|word| word.strip_prefix("GLIBC_"));
-    let versions = names.filter_map(|name| match name {
-        // Packed relocations, which the linkers of some distributions use by default.
-        "ABI_DT_RELR" => Some(Version(2, 36)),
-        number => Version::parse(number),
-    });
-    versions.fold(Version::OLDEST, Ord::max)
+    let mut newest = Version::OLDEST;
+    for word in headers.split_whitespace() {
+        let version = match word.strip_prefix("GLIBC_") {
+            // Packed relocations, which the linkers of some distributions use by default.
+            Some("ABI_DT_RELR") => Some(Version(2, 36)),
+            Some(number) => Version::parse(number),
+            None => None,
+        };
+        if let Some(version) = version {
+            newest = newest.max(version);
+        }
+    }
+    newest
 }
 
 #[cfg(test)]

@@ -10,25 +10,37 @@ use moulinette_model::scorecard::{InactiveLayer, SandboxReport};
 /// Returns the reason and the remedy if `sandbox` cannot run `exercise`, or cannot confine it as
 /// `mode`, the value of `--sandbox`, demands.
 pub fn unsupported(sandbox: &dyn Sandbox, mode: &str, exercise: &Exercise) -> Option<Message> {
-    let (is_strict, children) = (mode == "strict", exercise.starts_programs());
-    if is_strict && (children || exercise.limits.has_many_threads()) && !has(sandbox, "cgroup") {
-        Some(msg!("reason-strict-memory"))
-    } else if is_strict && children && !confines_signals(sandbox, children) {
-        Some(msg!("reason-strict-signals"))
-    } else {
-        missing_network(sandbox, exercise.network)
+    if mode == "strict" {
+        let starts_programs = exercise.starts_programs();
+
+        // Only a control group limits the memory of all processes and threads together.
+        let needs_cgroup = starts_programs || exercise.limits.has_many_threads();
+        if needs_cgroup && !has(sandbox, "cgroup") {
+            return Some(msg!("reason-strict-memory"));
+        }
+
+        if starts_programs && !confines_signals(sandbox, starts_programs) {
+            return Some(msg!("reason-strict-signals"));
+        }
     }
+
+    missing_network(sandbox, exercise.network)
 }
 
 /// Returns whether a runner cannot signal processes outside its job. `children` says whether it may
 /// start programs, and so may name other processes than itself.
 pub fn confines_signals(sandbox: &dyn Sandbox, children: bool) -> bool {
-    has(sandbox, "user") || has(sandbox, "landlock-scope") || !children && has(sandbox, "seccomp")
+    let is_separated = has(sandbox, "user") || has(sandbox, "landlock-scope");
+    let is_filtered = !children && has(sandbox, "seccomp");
+    is_separated || is_filtered
 }
 
 /// Returns the reason and the remedy if `sandbox` cannot provide `network`.
 pub fn missing_network(sandbox: &dyn Sandbox, network: Network) -> Option<Message> {
-    (network == Network::Loopback && !sandbox.has_loopback()).then(|| msg!("reason-no-loopback"))
+    if network == Network::Loopback && !sandbox.has_loopback() {
+        return Some(msg!("reason-no-loopback"));
+    }
+    None
 }
 
 /// Returns false if the host's CPU clocks also count time spent waiting, as under gVisor.
@@ -71,20 +83,26 @@ pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
 /// Describes how isolation is weakened, if it is. Unless `expects_all` is set, layers that usually
 /// need root are not mentioned when they are unavailable.
 fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
-    let needs_root = |layer: &Layer| {
-        layer.state != LayerState::Off && ["user", "cgroup"].contains(&layer.name.as_str())
-    };
-    let list: Vec<_> = inactive(layers)
-        .filter(|layer| expects_all || !needs_root(layer))
-        .map(|layer| format!("{} ({})", layer.name, layer.state))
-        .collect();
-    let incomplete = msg!("sandbox-incomplete", layers = list.join(", "));
     if mode == "off" {
-        Some(msg!("sandbox-off"))
-    } else if has_host_loopback(layers) {
+        return Some(msg!("sandbox-off"));
+    }
+
+    let mut missing = Vec::new();
+    for layer in inactive(layers) {
+        let needs_root = matches!(layer.name.as_str(), "user" | "cgroup");
+        let is_turned_off = layer.state == LayerState::Off;
+        if expects_all || is_turned_off || !needs_root {
+            missing.push(format!("{} ({})", layer.name, layer.state));
+        }
+    }
+
+    let incomplete = msg!("sandbox-incomplete", layers = missing.join(", "));
+    if has_host_loopback(layers) {
         Some(msg!("sandbox-host-loopback", incomplete = incomplete))
+    } else if missing.is_empty() {
+        None
     } else {
-        (!list.is_empty()).then_some(incomplete)
+        Some(incomplete)
     }
 }
 

@@ -1,7 +1,13 @@
-//! Access to the host: the scheduler, signals, the toolchain, the cache and working directories.
+//! The machine that moulinette runs on, as the other crates use it.
+//!
+//! - [`scheduler`] runs all jobs, and [`retry`] repeats one that the host may have disturbed.
+//! - [`toolchain`] finds the compiler, and [`isolation`] says what the sandbox can confine.
+//! - [`cache`] and [`workdir`] provide the directories that last and those that do not.
+//! - [`advice`] turns a fault of the host into a remedy.
 
 pub mod advice;
 pub mod cache;
+mod exclusion;
 pub mod glibc;
 pub mod isolation;
 pub mod permissions;

@@ -16,8 +16,12 @@ pub fn create_dir_all(directory: &Path) -> io::Result<()> {
     if directory.as_os_str().is_empty() || directory.is_dir() {
         return Ok(());
     }
-    directory.parent().map_or(Ok(()), create_dir_all)?;
+
+    if let Some(parent) = directory.parent() {
+        create_dir_all(parent)?;
+    }
     match fs::create_dir(directory) {
+        // Another grader may have created it meanwhile, which is no error.
         Err(error) if !directory.is_dir() => Err(error),
         _ => fs::set_permissions(directory, Permissions::from_mode(0o755)),
     }
@@ -25,32 +29,31 @@ pub fn create_dir_all(directory: &Path) -> io::Result<()> {
 
 /// Writes a file with mode 644, creating its directory if needed.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
-    path.parent().map_or(Ok(()), create_dir_all)?;
+    if let Some(parent) = path.parent() {
+        create_dir_all(parent)?;
+    }
     fs::write(path, contents)?;
     fs::set_permissions(path, Permissions::from_mode(0o644))
 }
 
 /// Lets all users read `tree`, and traverse its parent directories up to and including `top`.
 pub fn share(tree: &Path, top: &Path) -> io::Result<()> {
-    for parent in tree
-        .ancestors()
-        .skip(1)
-        .take_while(|parent| parent.starts_with(top))
-    {
+    for parent in tree.ancestors().skip(1) {
+        if !parent.starts_with(top) {
+            break;
+        }
         add_mode(parent, 0o111)?;
     }
+
     for entry in WalkDir::new(tree) {
         let entry = entry?;
-        if !entry.path_is_symlink() {
-            add_mode(
-                entry.path(),
-                if entry.file_type().is_dir() {
-                    0o555
-                } else {
-                    0o444
-                },
-            )?;
+        // Changing the mode of a link would change that of its target.
+        if entry.path_is_symlink() {
+            continue;
         }
+        let is_directory = entry.file_type().is_dir();
+        let bits = if is_directory { 0o555 } else { 0o444 };
+        add_mode(entry.path(), bits)?;
     }
     Ok(())
 }

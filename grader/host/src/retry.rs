@@ -5,20 +5,10 @@
 //! other jobs of this process wait meanwhile, so they cannot starve the repetition. The control
 //! does not overlap with it either, so neither can take the other's memory, tasks or disk.
 
-use std::cell::Cell;
-use std::sync::{PoisonError, RwLock};
-
-use super::scheduler;
+use crate::{exclusion, scheduler};
 
 /// How often a failure without evidence is repeated before it counts.
 const RETRIES: usize = 2;
-
-/// Held for reading while a sandboxed process runs, and for writing during retries.
-static PROCESSES: RwLock<()> = RwLock::new(());
-
-thread_local! {
-    static IS_RETRYING: Cell<bool> = const { Cell::new(false) };
-}
 
 /// Runs `attempt`, and repeats it while it fails or `is_final` rejects its result.
 ///
@@ -40,47 +30,30 @@ pub fn with_control<T, E>(
     if result.as_ref().is_ok_and(&is_final) || scheduler::is_cancelled() {
         return result;
     }
-    alone(|| {
+
+    exclusion::run_alone(|| {
         for _ in 0..RETRIES {
             tracing::debug!("retrying a failure without evidence, after the control");
-            let host = control();
+            let control_result = control();
             result = attempt();
+
+            // A final result counts even if the control failed, since the trouble has then passed.
             if result.as_ref().is_ok_and(&is_final) {
                 return result;
             }
-            host?;
+            control_result?;
         }
-        control().and(result)
+
+        // The trouble may have begun during the last attempt.
+        control()?;
+        result
     })
-}
-
-/// Runs `process` once no other thread is retrying.
-pub(super) fn between_retries<T>(process: impl FnOnce() -> T) -> T {
-    let _shared =
-        (!IS_RETRYING.get()).then(|| PROCESSES.read().unwrap_or_else(PoisonError::into_inner));
-    process()
-}
-
-/// Runs `work` while no other thread has a sandboxed process.
-fn alone<T>(work: impl FnOnce() -> T) -> T {
-    struct Reset;
-    impl Drop for Reset {
-        fn drop(&mut self) {
-            IS_RETRYING.set(false);
-        }
-    }
-    if IS_RETRYING.replace(true) {
-        return work();
-    }
-    let _guards = (
-        Reset,
-        PROCESSES.write().unwrap_or_else(PoisonError::into_inner),
-    );
-    work()
 }
 
 #[cfg(test)]
 mod tests {
+    use std::cell::Cell;
+
     use super::*;
 
     /// Runs attempts and controls in turn, each failing if `fails` accepts its position. Returns
@@ -126,7 +99,7 @@ mod tests {
     fn a_control_may_itself_retry_and_start_processes() {
         let control = || {
             with_control(
-                || between_retries(|| Ok::<_, ()>(())),
+                || exclusion::run_shared(|| Ok::<_, ()>(())),
                 |()| false,
                 || Ok(()),
             )

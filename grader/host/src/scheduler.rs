@@ -58,15 +58,19 @@ pub fn parallel_map<T: Send + 'static, R: Send + 'static>(
     work: impl Fn(T) -> R + Send + Sync + 'static,
 ) -> Vec<R> {
     let work = Arc::new(work);
-    let spawn = |item| {
-        let (work, (sender, receiver)) = (Arc::clone(&work), mpsc::channel());
+
+    // Channels, unlike tasks, can be waited for inside and outside of async code.
+    let mut receivers = Vec::new();
+    for item in items {
+        let work = Arc::clone(&work);
+        let (sender, receiver) = mpsc::channel();
         RUNTIME.spawn_blocking(move || sender.send(work(item)));
-        receiver
-    };
-    let pending: Vec<_> = items.into_iter().map(spawn).collect();
-    pending
+        receivers.push(receiver);
+    }
+
+    receivers
         .iter()
-        .map(|result| result.recv().expect("a parallel job panicked"))
+        .map(|receiver| receiver.recv().expect("a parallel job panicked"))
         .collect()
 }
 
@@ -116,8 +120,9 @@ pub struct Scheduler {
 impl Scheduler {
     /// Creates a scheduler that holds at most `jobs` slots at a time (default: one per CPU).
     pub fn new(jobs: Option<usize>, slots: HostSlots) -> Self {
+        let jobs = jobs.unwrap_or_else(available_cpus).max(1);
         Self {
-            dispatcher: Dispatcher::new(jobs.unwrap_or_else(available_cpus).max(1), slots),
+            dispatcher: Dispatcher::new(jobs, slots),
             queues: AtomicU64::new(0),
         }
     }
@@ -164,6 +169,8 @@ impl Queue {
     ) -> T {
         let slot = self.dispatcher.acquire(Some(self.rank)).await;
         let job = CurrentJob::default();
+
+        // `hold` never returns. It is dropped, with the slot, when the work is done.
         tokio::select! {
             biased;
             result = self.execute(stage, job.clone(), work) => result,
@@ -182,9 +189,10 @@ impl Queue {
 
     /// Returns the milliseconds since the first job started.
     pub fn elapsed_ms(&self) -> f64 {
-        self.started
-            .get()
-            .map_or(0.0, |started| started.elapsed().as_secs_f64() * 1e3)
+        match self.started.get() {
+            Some(started) => milliseconds_since(*started),
+            None => 0.0,
+        }
     }
 
     /// Returns the wall time of finished jobs in milliseconds, summed by stage.
@@ -192,6 +200,7 @@ impl Queue {
         lock(&self.stages_ms).clone()
     }
 
+    /// Runs `work` on a blocking thread, and adds its time to `stage`.
     async fn execute<T: Send + 'static>(
         &self,
         stage: Stage,
@@ -199,16 +208,19 @@ impl Queue {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> T {
         let _cancel_on_drop = job.cancel.clone().drop_guard();
-        let (running, started) = (self.dispatcher.count_running(), Instant::now());
+        let running = self.dispatcher.count_running();
+        let started = Instant::now();
         self.started.get_or_init(|| started);
+
         // `running` is dropped after the result, so `drain` also waits for an unused result's
         // files.
         let task = RUNTIME.spawn_blocking(move || (job.enter(work), running));
-        let (result, _running) = task
-            .await
-            .unwrap_or_else(|error| resume_unwind(error.into_panic()));
-        *lock(&self.stages_ms).entry(stage.name()).or_default() +=
-            started.elapsed().as_secs_f64() * 1e3;
+        let (result, _running) = match task.await {
+            Ok(finished) => finished,
+            Err(error) => resume_unwind(error.into_panic()),
+        };
+
+        *lock(&self.stages_ms).entry(stage.name()).or_default() += milliseconds_since(started);
         result
     }
 
@@ -217,14 +229,20 @@ impl Queue {
         if stage != Stage::Checks {
             return std::future::pending().await;
         }
+
         loop {
             activity::until_asleep(&job.supervisor_pid).await;
             drop(slot);
+
             activity::until_awake(&job.supervisor_pid).await;
             // Pausing the job could change its verdict. It keeps running and gets the next slot.
             slot = self.dispatcher.acquire(None).await;
         }
     }
+}
+
+fn milliseconds_since(start: Instant) -> f64 {
+    start.elapsed().as_secs_f64() * 1e3
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -18,18 +18,22 @@ static RECEIVED: OnceLock<Signal> = OnceLock::new();
 pub fn listen() -> io::Result<()> {
     scheduler::block_on(async {
         for signal in [Signal::SIGINT, Signal::SIGTERM] {
-            let mut stream = unix::signal(SignalKind::from_raw(signal as i32))?;
-            tokio::spawn(async move {
-                while stream.recv().await.is_some() {
-                    if RECEIVED.set(signal).is_err() {
-                        std::process::exit(128 + signal as i32);
-                    }
-                    TOKEN.cancel();
-                }
-            });
+            let stream = unix::signal(SignalKind::from_raw(signal as i32))?;
+            tokio::spawn(handle(signal, stream));
         }
         Ok(())
     })
+}
+
+async fn handle(signal: Signal, mut stream: unix::Signal) {
+    while stream.recv().await.is_some() {
+        let is_first = RECEIVED.set(signal).is_ok();
+        if !is_first {
+            // Shells report a death by signal with this status.
+            std::process::exit(128 + signal as i32);
+        }
+        TOKEN.cancel();
+    }
 }
 
 /// Returns a token that the first signal cancels.

@@ -22,7 +22,9 @@ pub const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 /// A Rust toolchain.
 #[derive(Debug, Clone)]
 pub struct Toolchain {
+    /// The compiler where it is installed.
     trusted: PathBuf,
+    /// The same compiler, or its mirror if jobs cannot reach it.
     rustc: PathBuf,
     version: String,
     host: String,
@@ -79,29 +81,25 @@ impl Toolchain {
     /// home. The probe runs in `/`, so that a submission's `rust-toolchain.toml` has no effect.
     pub fn locate(rustc: &OsStr, cache: &Path) -> Result<Self, ToolchainError> {
         let probes = ProbeCache::new(cache);
-        let sysroot = probes.get(Key::of_command("sysroot", rustc), || {
-            ask(rustc, &["--print", "sysroot"])
-        })?;
-        let sysroot = PathBuf::from(sysroot.trim_end());
-        let trusted = sysroot.join("bin/rustc");
-        let version = probes.get(Key::of_compiler("version", &trusted), || {
-            ask(trusted.as_os_str(), &["-vV"])
-        })?;
-        let Some(host) = version
-            .lines()
-            .find_map(|line| line.strip_prefix("host: "))
-            .map(str::to_owned)
-        else {
+
+        let sysroot_key = Key::of_command("sysroot", rustc);
+        let sysroot = probes.get(sysroot_key, || ask(rustc, &["--print", "sysroot"]))?;
+        let trusted = Path::new(sysroot.trim_end()).join("bin/rustc");
+
+        let version_key = Key::of_compiler("version", &trusted);
+        let version = probes.get(version_key, || ask(trusted.as_os_str(), &["-vV"]))?;
+        let Some(host) = version.lines().find_map(|line| line.strip_prefix("host: ")) else {
             return Err(ToolchainError::NotRustc {
                 command: format!("{} -vV", trusted.display()),
                 answer: version,
             });
         };
+
         Ok(Self {
             rustc: trusted.clone(),
             trusted,
+            host: host.to_owned(),
             version,
-            host,
             linker: find("cc", PATH),
         })
     }
@@ -109,25 +107,31 @@ impl Toolchain {
     /// Makes the toolchain usable by the jobs of `sandbox`. It is mirrored in `cache` only if they
     /// run as other users, who can neither reach it nor have it mounted.
     pub fn for_jobs(mut self, sandbox: &dyn Sandbox, cache: &Path) -> Result<Self, ToolchainError> {
-        let has = |layer| isolation::has(sandbox, layer);
-        let Some(closed) = closed_to_others(&self.trusted).filter(|_| has("user")) else {
-            return Ok(self);
-        };
-        let sysroot = self.root();
-        if has("namespaces")
-            && !closed.starts_with(sysroot)
-            && mirror::is_self_contained(sysroot, &self.host)
-        {
+        if !isolation::has(sandbox, "user") {
             return Ok(self);
         }
+        let Some(closed) = closed_to_others(&self.trusted) else {
+            return Ok(self);
+        };
+
+        // A mount avoids the closed folders above the sysroot, but not those inside it.
+        let sysroot = self.root();
+        let can_be_mounted = isolation::has(sandbox, "namespaces")
+            && !closed.starts_with(sysroot)
+            && mirror::is_self_contained(sysroot, &self.host);
+        if can_be_mounted {
+            return Ok(self);
+        }
+
         let mirrors = cache.join("toolchain");
-        let mirror = mirror::prepare(sysroot, &self.host, &self.version, &mirrors);
-        self.rustc = mirror
-            .map_err(|source| ToolchainError::Mirror {
-                path: mirrors,
-                source,
-            })?
-            .join("bin/rustc");
+        let mirror =
+            mirror::prepare(sysroot, &self.host, &self.version, &mirrors).map_err(|source| {
+                ToolchainError::Mirror {
+                    path: mirrors,
+                    source,
+                }
+            })?;
+        self.rustc = mirror.join("bin/rustc");
         Ok(self)
     }
 
@@ -141,8 +145,11 @@ impl Toolchain {
     /// A distribution's compiler needs none. Its sysroot also contains folders such as `/usr/src`,
     /// where a course may be installed.
     pub fn readable(&self) -> Option<PathBuf> {
-        let is_system = ["/usr", "/usr/local"].map(Path::new).contains(&self.root());
-        (!is_system).then(|| self.root().to_owned())
+        let root = self.root();
+        if root == Path::new("/usr") || root == Path::new("/usr/local") {
+            return None;
+        }
+        Some(root.to_owned())
     }
 
     /// Returns the sysroot.
@@ -171,28 +178,32 @@ impl Toolchain {
     }
 }
 
+/// Runs `rustc` with `arguments`, and returns its output, which is not empty.
 fn ask(rustc: &OsStr, arguments: &[&str]) -> Result<String, ToolchainError> {
-    tracing::debug!("running `{} {}`", rustc.display(), arguments.join(" "));
+    let command = format!("{} {}", rustc.display(), arguments.join(" "));
+    tracing::debug!("running `{command}`");
     let output = Command::new(rustc)
         .args(arguments)
         .current_dir("/")
         .stdin(Stdio::null())
-        .output();
-    let output = output.map_err(|source| ToolchainError::NoRustc {
-        rustc: rustc.to_string_lossy().into_owned(),
-        source,
-    })?;
-    match String::from_utf8(output.stdout) {
-        Ok(answer) if output.status.success() && !answer.is_empty() => Ok(answer),
-        _ => Err(ToolchainError::NotRustc {
-            command: format!("{} {}", rustc.to_string_lossy(), arguments.join(" ")),
-            answer: format!(
-                "{}, {}",
-                output.status,
-                String::from_utf8_lossy(&output.stderr).trim()
-            ),
-        }),
+        .output()
+        .map_err(|source| ToolchainError::NoRustc {
+            rustc: rustc.to_string_lossy().into_owned(),
+            source,
+        })?;
+
+    if output.status.success()
+        && let Ok(answer) = String::from_utf8(output.stdout)
+        && !answer.is_empty()
+    {
+        return Ok(answer);
     }
+
+    let complaint = String::from_utf8_lossy(&output.stderr);
+    Err(ToolchainError::NotRustc {
+        command,
+        answer: format!("{}, {}", output.status, complaint.trim()),
+    })
 }
 
 fn find(name: &str, path: &str) -> Option<PathBuf> {

@@ -39,16 +39,18 @@ pub fn announce(message: &str) {
 /// of other containers.
 pub fn holder(path: &Path) -> Option<Holder> {
     let file = fs::metadata(path).ok()?;
-    let device = (
-        nix::sys::stat::major(file.dev()),
-        nix::sys::stat::minor(file.dev()),
-    );
-    let locks = procfs::locks().ok()?;
+    let major = nix::sys::stat::major(file.dev());
+    let minor = nix::sys::stat::minor(file.dev());
+
+    let mut locks = procfs::locks().ok()?;
+    locks.retain(|lock| matches!(lock.lock_type, LockType::FLock) && lock.inode == file.ino());
+
     // Btrfs and overlays list their locks under another device, so the device only breaks ties.
-    let lock = locks
+    let on_same_device = locks
         .iter()
-        .filter(|lock| matches!(lock.lock_type, LockType::FLock) && lock.inode == file.ino())
-        .min_by_key(|lock| (lock.devmaj.into(), lock.devmin.into()) != device)?;
+        .find(|lock| u64::from(lock.devmaj) == major && u64::from(lock.devmin) == minor);
+    let lock = on_same_device.or(locks.first())?;
+
     let pid = lock.pid?;
     let state = Process::new(pid).ok()?.stat().ok()?.state;
     Some(Holder {

@@ -53,15 +53,18 @@ impl Workdir {
     fn create_in(parent: &Path) -> io::Result<Self> {
         let parent = parent.canonicalize()?;
         remove_stale(&parent);
+
         let directory = tempfile::Builder::new()
             .prefix(PREFIX)
             .permissions(fs::Permissions::from_mode(0o700))
             .tempdir_in(parent)?;
+
         // Lock before renaming, or another grader could take the directory for abandoned.
         let unnamed = directory.path().join(".locking");
         let lock = File::create(&unnamed)?;
         lock.lock()?;
         fs::rename(&unnamed, directory.path().join(LOCK))?;
+
         if sandbox::is_root() {
             fs::set_permissions(directory.path(), fs::Permissions::from_mode(0o711))?;
         }
@@ -96,10 +99,12 @@ impl Workdir {
         if self.path.join(name).exists() {
             return Ok(self.path.join(name));
         }
+
         let root = self.scratch(name)?;
-        let write = |(path, bytes): (&str, &[u8])| permissions::write(&root.join(path), bytes);
-        let written = files().into_iter().try_for_each(write);
-        written.map_err(|error| WorkdirError(self.path.clone(), error))?;
+        for (path, bytes) in files() {
+            permissions::write(&root.join(path), bytes)
+                .map_err(|error| WorkdirError(self.path.clone(), error))?;
+        }
         Ok(root)
     }
 
@@ -125,8 +130,10 @@ pub fn take_over(program: &Path, kept: &Path) -> io::Result<()> {
         .custom_flags((OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK).bits())
         .open(program)?;
     if !from.metadata()?.is_file() {
-        return Err(io::Error::other("it is not a regular file"));
+        let kind = io::ErrorKind::InvalidInput;
+        return Err(io::Error::new(kind, "it is not a regular file"));
     }
+
     if let Some(folder) = kept.parent() {
         permissions::create_dir_all(folder)?;
     }
@@ -140,25 +147,33 @@ fn remove_stale(parent: &Path) {
     let Ok(entries) = fs::read_dir(parent) else {
         return;
     };
-    let ours = geteuid().as_raw();
-    for entry in entries
-        .flatten()
-        .filter(|entry| entry.file_name().to_string_lossy().starts_with(PREFIX))
-    {
+
+    for entry in entries.flatten() {
+        if !entry.file_name().to_string_lossy().starts_with(PREFIX) {
+            continue;
+        }
         let Ok(metadata) = entry.metadata() else {
             continue;
         };
-        let abandoned = match File::open(entry.path().join(LOCK)) {
-            Ok(lock) => lock.try_lock().is_ok(),
-            // A grader is creating or removing the directory, or was killed while doing so.
-            Err(_) => metadata
-                .modified()
-                .is_ok_and(|time| time.elapsed().is_ok_and(|age| age > STALE_AFTER)),
-        };
-        if metadata.is_dir() && metadata.uid() == ours && abandoned {
+
+        let is_ours = metadata.is_dir() && metadata.uid() == geteuid().as_raw();
+        if is_ours && is_abandoned(&entry.path(), &metadata) {
             let _ = remove_tree(&entry.path());
         }
     }
+}
+
+/// Returns whether no grader uses a working directory any more.
+fn is_abandoned(directory: &Path, metadata: &fs::Metadata) -> bool {
+    if let Ok(lock) = File::open(directory.join(LOCK)) {
+        return lock.try_lock().is_ok();
+    }
+
+    // A grader is creating or removing the directory, or was killed while doing so.
+    let Ok(modified) = metadata.modified() else {
+        return false;
+    };
+    modified.elapsed().is_ok_and(|age| age > STALE_AFTER)
 }
 
 #[cfg(test)]
@@ -168,10 +183,8 @@ mod tests {
     #[test]
     fn a_program_is_taken_over_as_it_is_and_links_are_not_followed() {
         let directory = tempfile::tempdir().unwrap();
-        let (program, link) = (
-            directory.path().join("program"),
-            directory.path().join("link"),
-        );
+        let program = directory.path().join("program");
+        let link = directory.path().join("link");
         let kept = directory.path().join("kept/program");
         fs::write(&program, "text").unwrap();
         std::os::unix::fs::symlink(&program, &link).unwrap();
@@ -203,8 +216,9 @@ mod tests {
         let stale = parent.path().join("moulinette-stale");
         fs::create_dir_all(stale.join("deep")).unwrap();
         fs::write(stale.join(LOCK), "").unwrap();
-        let (other, young, old) = ("other-program", "moulinette-young", "moulinette-old");
-        let [other, young, old] = [other, young, old].map(|name| parent.path().join(name));
+        let other = parent.path().join("other-program");
+        let young = parent.path().join("moulinette-young");
+        let old = parent.path().join("moulinette-old");
         for directory in [&other, &young, &old] {
             fs::create_dir(directory).unwrap();
         }

@@ -36,7 +36,9 @@ impl<'a> Writer<'a> {
                 let file = self.root.join(path);
                 permissions::write(&file, contents)?;
                 if path.starts_with("kit/lib/") && path.ends_with(".so") {
-                    self.glibc = self.glibc.max(glibc::required_by(&file)?);
+                    self.glibc = self
+                        .glibc
+                        .max(glibc::required_by(&file).map_err(io::Error::other)?);
                 }
                 Ok(())
             }
@@ -66,7 +68,9 @@ impl<'a> Writer<'a> {
             )));
         }
         fs_err::set_permissions(&file, Permissions::from_mode(0o755))?;
-        self.glibc = self.glibc.max(glibc::required_by(&file)?);
+        self.glibc = self
+            .glibc
+            .max(glibc::required_by(&file).map_err(io::Error::other)?);
         self.digests.insert(path.to_owned(), cache::digest(&file)?);
         Ok(())
     }

@@ -24,47 +24,83 @@ static PROCESSES: Mutex<ProcessTable> = Mutex::new(ProcessTable {
 });
 
 struct ProcessTable {
+    /// The parent of each process, by process ID.
     parents: BTreeMap<i32, i32>,
     updated: Option<Instant>,
 }
 
 impl ProcessTable {
+    /// Lists the processes again, unless another job has just done so.
     fn refresh(&mut self) {
-        let age = self
-            .updated
-            .map_or(Duration::MAX, |updated| updated.elapsed());
+        let age = match self.updated {
+            Some(updated) => updated.elapsed(),
+            None => Duration::MAX,
+        };
         if age < SAMPLE_INTERVAL {
             return;
         }
-        let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
-        let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
-        let parent = |pid| match self.parents.get(&pid) {
-            Some(parent) if age < MAX_TABLE_AGE => Some(*parent),
-            _ => Some(Process::new(pid).ok()?.stat().ok()?.ppid),
-        };
-        self.parents = pids.filter_map(|pid| Some((pid, parent(pid)?))).collect();
+
+        // Reading the parent of every process takes long, so recent answers are reused.
+        if age >= MAX_TABLE_AGE {
+            self.parents.clear();
+        }
+        let mut parents = BTreeMap::new();
+        for pid in list_processes() {
+            let known = self.parents.get(&pid).copied();
+            if let Some(parent) = known.or_else(|| read_parent(pid)) {
+                parents.insert(pid, parent);
+            }
+        }
+
+        self.parents = parents;
         self.updated = Some(Instant::now());
     }
 
     /// Returns whether `root` and all its descendants are known to be asleep.
     fn is_tree_asleep(&self, root: i32) -> bool {
-        let mut children = self.parents.iter().filter(|(_, parent)| **parent == root);
-        self.parents.contains_key(&root)
-            && children.all(|(pid, _)| self.is_tree_asleep(*pid))
-            && is_asleep(root)
+        if !self.parents.contains_key(&root) {
+            return false;
+        }
+
+        for (&pid, &parent) in &self.parents {
+            if parent == root && !self.is_tree_asleep(pid) {
+                return false;
+            }
+        }
+        is_asleep(root)
     }
 }
 
+fn list_processes() -> Vec<i32> {
+    let Ok(entries) = fs::read_dir("/proc") else {
+        return Vec::new();
+    };
+    entries
+        .flatten()
+        .filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+        .collect()
+}
+
+fn read_parent(pid: i32) -> Option<i32> {
+    let process = Process::new(pid).ok()?;
+    Some(process.stat().ok()?.ppid)
+}
+
+/// Returns whether no thread of a process is runnable (`R`) or waits for a disk (`D`).
 fn is_asleep(pid: i32) -> bool {
-    Process::new(pid)
-        .and_then(|process| process.tasks())
-        .is_ok_and(|threads| {
-            threads.flatten().all(|thread| {
-                thread
-                    .stat()
-                    .is_ok_and(|stat| !matches!(stat.state, 'R' | 'D'))
-            })
-        })
+    let Ok(threads) = Process::new(pid).and_then(|process| process.tasks()) else {
+        return false;
+    };
+
+    for thread in threads.flatten() {
+        let is_idle = thread
+            .stat()
+            .is_ok_and(|stat| !matches!(stat.state, 'R' | 'D'));
+        if !is_idle {
+            return false;
+        }
+    }
+    true
 }
 
 /// Waits until no thread in the process tree of `root` is runnable.
@@ -77,13 +113,21 @@ pub(super) async fn until_awake(root: &AtomicU32) {
     until(root, false).await;
 }
 
+/// Waits until enough samples in a row find the tree `asleep`, or else not asleep.
 async fn until(root: &AtomicU32, asleep: bool) {
     let mut streak = 0;
     while streak < SAMPLES {
         tokio::time::sleep(SAMPLE_INTERVAL).await;
+
         let mut table = PROCESSES.lock().unwrap_or_else(PoisonError::into_inner);
         table.refresh();
-        let matches = table.is_tree_asleep(root.load(Ordering::Relaxed).cast_signed()) == asleep;
-        streak = if matches { streak + 1 } else { 0 };
+
+        // A job starts several processes in turn, so the root is read for each sample.
+        let pid = root.load(Ordering::Relaxed).cast_signed();
+        if table.is_tree_asleep(pid) == asleep {
+            streak += 1;
+        } else {
+            streak = 0;
+        }
     }
 }

@@ -7,12 +7,13 @@ use tokio_util::sync::CancellationToken;
 
 use sandbox::{Job, Launcher, Layer, Outcome, Sandbox, SandboxError};
 
-use crate::retry;
+use crate::exclusion;
 
 tokio::task_local! {
     static CURRENT: CurrentJob;
 }
 
+/// The state that a job shares with the scheduler.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CurrentJob {
     pub cancel: CancellationToken,
@@ -21,10 +22,12 @@ pub(super) struct CurrentJob {
 }
 
 impl CurrentJob {
+    /// Returns the job that this thread runs, if any.
     pub fn get() -> Option<Self> {
         CURRENT.try_with(Self::clone).ok()
     }
 
+    /// Runs `work` as this job.
     pub fn enter<T>(self, work: impl FnOnce() -> T) -> T {
         CURRENT.sync_scope(self, work)
     }
@@ -38,28 +41,34 @@ pub fn is_cancelled() -> bool {
 /// Calls `stop` if the job on this thread is cancelled before the returned guard is dropped.
 #[must_use = "dropping the guard unregisters the callback"]
 pub fn on_cancel(stop: impl FnOnce() + Send + 'static) -> impl Drop {
-    struct Guard<F>(Arc<Mutex<Option<F>>>);
-    impl<F> Drop for Guard<F> {
-        fn drop(&mut self) {
-            if let Ok(mut stop) = self.0.lock() {
-                *stop = None;
-            }
-        }
-    }
-    let stop = Arc::new(Mutex::new(Some(stop)));
-    let guard = Guard(Arc::clone(&stop));
+    let callback = Arc::new(Mutex::new(Some(stop)));
+    let guard = CallbackGuard(Arc::clone(&callback));
+
     if let Some(job) = CurrentJob::get() {
         // The token is also cancelled when the job ends, so this task does not leak.
         tokio::spawn(async move {
             job.cancel.cancelled().await;
-            if let Ok(mut locked) = stop.lock()
-                && let Some(stop) = locked.take()
+
+            // The lock is held during the call, so that no call outlasts the guard.
+            if let Ok(mut callback) = callback.lock()
+                && let Some(stop) = callback.take()
             {
                 stop();
             }
         });
     }
     guard
+}
+
+/// Discards the callback of [`on_cancel`] when dropped.
+struct CallbackGuard<F>(Arc<Mutex<Option<F>>>);
+
+impl<F> Drop for CallbackGuard<F> {
+    fn drop(&mut self) {
+        if let Ok(mut callback) = self.0.lock() {
+            *callback = None;
+        }
+    }
 }
 
 /// Wraps a sandbox so that the scheduler can cancel and monitor its processes.
@@ -72,7 +81,8 @@ impl Sandbox for ScheduledSandbox {
             job.cancel = current.cancel;
             job.supervisor_pid = current.supervisor_pid;
         }
-        retry::between_retries(|| self.0.run(&job))
+
+        exclusion::run_shared(|| self.0.run(&job))
     }
 
     fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {

@@ -20,8 +20,13 @@ const SUSPENSION_INTERVAL: Duration = Duration::from_secs(1);
 /// holders may be suspended where it cannot see them.
 const STARVATION_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// The queue's rank, then the order of arrival. Jobs that are already running have no rank.
-type Priority = (Option<u64>, u64);
+/// A waiter's place in the line. The smallest goes first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Priority {
+    /// The rank of the job's queue, or `None` for a running job that has woken up.
+    rank: Option<u64>,
+    arrival: u64,
+}
 
 #[derive(Debug)]
 pub(super) struct Dispatcher {
@@ -34,7 +39,9 @@ pub(super) struct Dispatcher {
 struct State {
     waiters: BTreeMap<Priority, Arc<Notify>>,
     arrivals: u64,
+    /// The slots that this process holds.
     held: usize,
+    /// The jobs that have started, including those that sleep without a slot.
     running: usize,
     starved_since: Option<Instant>,
     /// The number of slots that suspended graders hold, and when they were counted.
@@ -72,17 +79,22 @@ impl Dispatcher {
         let priority = {
             let mut state = self.state();
             state.arrivals += 1;
-            let priority = (rank, state.arrivals);
+            let priority = Priority {
+                rank,
+                arrival: state.arrivals,
+            };
             state.waiters.insert(priority, Arc::clone(&wake));
             priority
         };
         let _waiting = Guard(Arc::clone(self), Entry::Waiter(priority));
+
         loop {
             if !self.is_next(priority) {
                 wake.notified().await;
             } else if let Some(slot) = self.try_acquire() {
                 return slot;
             } else {
+                // Another process cannot wake us when it releases a slot.
                 let _ = tokio::time::timeout(POLL_INTERVAL, wake.notified()).await;
             }
         }
@@ -98,9 +110,11 @@ impl Dispatcher {
         self.state().running > 0
     }
 
+    /// Returns whether this waiter is the first in line, and may start.
     fn is_next(&self, priority: Priority) -> bool {
         let state = self.state();
-        let has_room = priority.0.is_none() || state.running < self.jobs * RUNNING_JOBS_PER_SLOT;
+        let is_already_running = priority.rank.is_none();
+        let has_room = is_already_running || state.running < self.jobs * RUNNING_JOBS_PER_SLOT;
         has_room && state.waiters.keys().next() == Some(&priority)
     }
 
@@ -109,12 +123,14 @@ impl Dispatcher {
         if state.held >= self.jobs {
             return None;
         }
+
         let host = self.host.try_acquire();
         if host.is_some() {
             state.starved_since = None;
         } else if !self.may_run_without_slot(&mut state) {
             return None;
         }
+
         state.held += 1;
         Some(Slot {
             _host: host,
@@ -124,28 +140,37 @@ impl Dispatcher {
 
     /// Returns whether a job may start although other graders hold the remaining slots.
     fn may_run_without_slot(&self, state: &mut State) -> bool {
-        let recent = state
-            .suspended
-            .filter(|(_, at)| at.elapsed() < SUSPENSION_INTERVAL);
-        let counted = recent.unwrap_or_else(|| (self.host.count_suspended(), Instant::now()));
-        state.suspended = Some(counted);
-        if state.held < counted.0 {
+        // A suspended grader leaves the CPUs of its slots unused.
+        if state.held < self.count_suspended(state) {
             state.starved_since = None;
             return true;
         }
+
+        // This grader is not starved while one of its jobs runs.
         if state.held > 0 {
             return false;
         }
-        let waited = state
-            .starved_since
-            .get_or_insert_with(Instant::now)
-            .elapsed();
-        if waited >= waiting::ANNOUNCE_AFTER
-            && !std::mem::replace(&mut state.has_announced_wait, true)
-        {
+
+        let starved_since = state.starved_since.get_or_insert_with(Instant::now);
+        let waited = starved_since.elapsed();
+        if waited >= waiting::ANNOUNCE_AFTER && !state.has_announced_wait {
+            state.has_announced_wait = true;
             waiting::announce(&tr!("waiting-slots"));
         }
         waited >= STARVATION_TIMEOUT
+    }
+
+    /// Returns the number of slots that suspended graders hold. A recent count is reused.
+    fn count_suspended(&self, state: &mut State) -> usize {
+        if let Some((count, counted_at)) = state.suspended
+            && counted_at.elapsed() < SUSPENSION_INTERVAL
+        {
+            return count;
+        }
+
+        let count = self.host.count_suspended();
+        state.suspended = Some((count, Instant::now()));
+        count
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -157,10 +182,13 @@ impl Drop for Guard {
     fn drop(&mut self) {
         let mut state = self.0.state();
         match self.1 {
-            Entry::Waiter(priority) => drop(state.waiters.remove(&priority)),
+            Entry::Waiter(priority) => {
+                state.waiters.remove(&priority);
+            }
             Entry::Held => state.held -= 1,
             Entry::Running => state.running -= 1,
         }
+
         if let Some(first) = state.waiters.values().next() {
             first.notify_one();
         }

@@ -30,24 +30,24 @@ pub(super) struct HostSlot(Option<File>);
 impl HostSlots {
     /// Returns the host's slots, or those in the directory that `MOULINETTE_SLOTS` names.
     pub fn from_env() -> Self {
-        let directory = env::var_os("MOULINETTE_SLOTS").filter(|directory| !directory.is_empty());
+        let directory = match env::var_os("MOULINETTE_SLOTS") {
+            Some(directory) if !directory.is_empty() => PathBuf::from(directory),
+            _ => PathBuf::from(SYSFS_CPUS),
+        };
+
         let allowed = sched_getaffinity(Pid::from_raw(0)).unwrap_or_default();
         let cpus = (0..CpuSet::count()).filter(|cpu| allowed.is_set(*cpu) == Ok(true));
-        Self::new(
-            directory.as_ref().map_or(Path::new(SYSFS_CPUS), Path::new),
-            cpus,
-        )
+        Self::new(&directory, cpus)
     }
 
     pub(super) fn new(directory: &Path, cpus: impl IntoIterator<Item = usize>) -> Self {
-        let paths: Vec<_> = cpus
-            .into_iter()
-            .map(|cpu| directory.join(format!("cpu{cpu}")))
-            .collect();
-        for path in &paths {
-            if let Err(error) = permissions::create_dir_all(path) {
+        let mut paths = Vec::new();
+        for cpu in cpus {
+            let path = directory.join(format!("cpu{cpu}"));
+            if let Err(error) = permissions::create_dir_all(&path) {
                 tracing::debug!("a job slot is not shared with other graders: {error}");
             }
+            paths.push(path);
         }
         Self { paths }
     }
@@ -60,15 +60,21 @@ impl HostSlots {
 
     /// Returns a slot if one is free.
     pub(super) fn try_acquire(&self) -> Option<HostSlot> {
-        let mut contended = false;
-        for file in self.paths.iter().filter_map(|path| File::open(path).ok()) {
+        let mut is_contended = false;
+        for path in &self.paths {
+            let Ok(file) = File::open(path) else { continue };
             match file.try_lock() {
                 Ok(()) => return Some(HostSlot(Some(file))),
-                Err(TryLockError::WouldBlock) => contended = true,
+                Err(TryLockError::WouldBlock) => is_contended = true,
                 Err(TryLockError::Error(_)) => {}
             }
         }
-        (!contended).then_some(HostSlot(None))
+
+        if is_contended {
+            return None;
+        }
+        // Locks do not work here, so the job runs without one.
+        Some(HostSlot(None))
     }
 }
 

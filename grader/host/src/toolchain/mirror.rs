@@ -25,6 +25,7 @@ struct Part {
     /// The modification time in nanoseconds.
     modified: u128,
     executable: bool,
+    /// Whether other users can read it, and run it if its owner can.
     readable: bool,
 }
 
@@ -41,12 +42,15 @@ pub(super) fn prepare(
     if mirror.is_dir() {
         return Ok(mirror);
     }
+
     permissions::create_dir_all(mirrors)?;
     let _lock = cache::lock(&mirrors.join("lock"))?;
+    // Another grader may have built it while we waited.
     if mirror.is_dir() {
         return Ok(mirror);
     }
     remove_unfinished(mirrors)?;
+
     let building = tempfile::Builder::new()
         .prefix(UNFINISHED)
         .tempdir_in(mirrors)?;
@@ -55,6 +59,7 @@ pub(super) fn prepare(
         permissions::create_dir_all(target.parent().unwrap_or(building.path()))?;
         link(part, &target)?;
     }
+
     open_to_others(building.path())?;
     fs::rename(building.keep(), &mirror)?;
     Ok(mirror)
@@ -69,55 +74,76 @@ pub(super) fn is_self_contained(sysroot: &Path, host: &str) -> bool {
 /// Lists the compiler, its libraries, and the host's standard library and linkers.
 fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
     let target = sysroot.join("lib/rustlib").join(host);
-    let walks = [
+    let mut walks = vec![
         WalkDir::new(sysroot.join("bin/rustc")),
         WalkDir::new(sysroot.join("lib")).max_depth(1),
         WalkDir::new(target.join("lib")),
-        WalkDir::new(target.join("bin")),
     ];
-    // Resolving each file's whole path would take most of the time, so its folder's is reused.
-    let (mut parts, mut folder, mut resolved) = (Vec::new(), PathBuf::new(), PathBuf::new());
-    for entry in walks.into_iter().flat_map(|walk| walk.sort_by_file_name()) {
-        let entry = match entry {
-            Ok(entry) => entry,
-            // Not every toolchain brings linkers.
-            Err(error)
-                if error.depth() == 0 && error.path().is_some_and(|path| path.ends_with("bin")) =>
-            {
-                continue;
+    // Not every toolchain brings linkers.
+    let linkers = target.join("bin");
+    if linkers.exists() {
+        walks.push(WalkDir::new(linkers));
+    }
+
+    let mut resolver = Resolver::default();
+    let mut parts = Vec::new();
+    for walk in walks {
+        for entry in walk.sort_by_file_name() {
+            let entry = entry?;
+            let file = resolver.resolve(&entry)?;
+            let metadata = fs::metadata(&file)?;
+            if metadata.is_file() {
+                let name = entry
+                    .path()
+                    .strip_prefix(sysroot)
+                    .expect("the walk starts in it");
+                parts.push(Part::new(name, file, &metadata)?);
             }
-            Err(error) => return Err(error.into()),
-        };
-        if let Some(parent) = entry.path().parent().filter(|parent| *parent != folder) {
-            (folder, resolved) = (parent.to_owned(), parent.canonicalize()?);
         }
-        let file = if entry.path_is_symlink() {
-            entry.path().canonicalize()?
-        } else {
-            resolved.join(entry.file_name())
-        };
-        let metadata = fs::metadata(&file)?;
-        if !metadata.is_file() {
-            continue;
-        }
-        let mode = metadata.permissions().mode();
-        parts.push(Part {
-            name: entry
-                .path()
-                .strip_prefix(sysroot)
-                .map_err(io::Error::other)?
-                .to_owned(),
-            file,
-            length: metadata.len(),
-            modified: metadata
-                .modified()?
-                .duration_since(UNIX_EPOCH)
-                .map_or(0, |time| time.as_nanos()),
-            executable: mode & 0o100 != 0,
-            readable: mode & 0o004 != 0 && (mode & 0o100 == 0 || mode & 0o001 != 0),
-        });
     }
     Ok(parts)
+}
+
+impl Part {
+    fn new(name: &Path, file: PathBuf, metadata: &fs::Metadata) -> io::Result<Self> {
+        let mode = metadata.permissions().mode();
+        let executable = mode & 0o100 != 0;
+        let others_need = if executable { 0o005 } else { 0o004 };
+        let modified = metadata.modified()?.duration_since(UNIX_EPOCH);
+
+        Ok(Self {
+            name: name.to_owned(),
+            file,
+            length: metadata.len(),
+            modified: modified.unwrap_or_default().as_nanos(),
+            executable,
+            readable: mode & others_need == others_need,
+        })
+    }
+}
+
+/// Resolves the symlinks in the paths of a walk. Resolving each whole path would take most of the
+/// time, so the result for the last folder is reused.
+#[derive(Default)]
+struct Resolver {
+    folder: PathBuf,
+    resolved_folder: PathBuf,
+}
+
+impl Resolver {
+    fn resolve(&mut self, entry: &walkdir::DirEntry) -> io::Result<PathBuf> {
+        if entry.path_is_symlink() {
+            return entry.path().canonicalize();
+        }
+
+        if let Some(parent) = entry.path().parent()
+            && parent != self.folder
+        {
+            self.resolved_folder = parent.canonicalize()?;
+            self.folder = parent.to_owned();
+        }
+        Ok(self.resolved_folder.join(entry.file_name()))
+    }
 }
 
 fn key(version: &str, parts: &[Part]) -> String {
@@ -137,11 +163,10 @@ fn link(part: &Part, target: &Path) -> io::Result<()> {
     if part.readable && fs::hard_link(&part.file, target).is_ok() {
         return Ok(());
     }
+
     fs::copy(&part.file, target)?;
-    fs::set_permissions(
-        target,
-        fs::Permissions::from_mode(if part.executable { 0o755 } else { 0o644 }),
-    )
+    let mode = if part.executable { 0o755 } else { 0o644 };
+    fs::set_permissions(target, fs::Permissions::from_mode(mode))
 }
 
 fn open_to_others(directory: &Path) -> io::Result<()> {

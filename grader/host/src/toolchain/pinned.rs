@@ -11,6 +11,27 @@ use std::process::{Command, Stdio};
 use super::probe_cache::{Key, ProbeCache};
 use super::{Toolchain, ToolchainError};
 
+/// The reason why a compiler does not suit a handout, worded to follow "found".
+#[derive(Debug, thiserror::Error)]
+enum Unsuitable {
+    #[error("no working rustc")]
+    Missing,
+    #[error("{0}")]
+    OtherVersion(String),
+    #[error("{compiler}, which cannot read its libraries ({reason})")]
+    OtherBuild { compiler: String, reason: LoadError },
+}
+
+/// A failure to load a library with a compiler.
+#[derive(Debug, thiserror::Error)]
+enum LoadError {
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// The first line of the compiler's complaint.
+    #[error("{0}")]
+    Rejected(String),
+}
+
 /// Returns the release in the output of `rustc -vV`, such as `1.95.0`.
 pub fn release(version: &str) -> &str {
     field(version, "release: ")
@@ -25,75 +46,95 @@ pub fn locate(
     explicit: Option<&OsStr>,
     cache: &Path,
 ) -> Result<Toolchain, ToolchainError> {
-    let check = |toolchain: &Toolchain| {
-        let found = identity(toolchain.version());
-        if release(toolchain.version()) != release(version) || toolchain.host() != host(version) {
-            return Err(found);
-        }
-        read_library(toolchain, library, cache)
-            .map_err(|reason| format!("{found}, which cannot read its libraries ({reason})"))
-    };
-    let found = match Toolchain::locate(explicit.unwrap_or("rustc".as_ref()), cache) {
-        Ok(toolchain) => match check(&toolchain) {
+    let first_choice = explicit.unwrap_or("rustc".as_ref());
+    let unsuitable = match Toolchain::locate(first_choice, cache) {
+        Ok(toolchain) => match check(&toolchain, version, library, cache) {
             Ok(()) => return Ok(toolchain),
-            Err(found) => found,
+            Err(unsuitable) => unsuitable,
         },
         Err(ToolchainError::NoRustc { .. } | ToolchainError::NotRustc { .. }) => {
-            "no working rustc".to_owned()
+            Unsuitable::Missing
         }
         Err(error) => return Err(error),
     };
+
+    // A compiler that the user has named is never replaced by another.
     if explicit.is_none()
         && let Some(rustc) = ask_rustup(release(version))
-        && let toolchain = Toolchain::locate(rustc.trim_end().as_ref(), cache)?
-        && check(&toolchain).is_ok()
     {
-        return Ok(toolchain);
+        let toolchain = Toolchain::locate(rustc.trim_end().as_ref(), cache)?;
+        if check(&toolchain, version, library, cache).is_ok() {
+            return Ok(toolchain);
+        }
     }
+
     Err(ToolchainError::Mismatch {
         required: identity(version),
         release: release(version).to_owned(),
-        found,
+        found: unsuitable.to_string(),
     })
 }
 
-/// Has the compiler load `library` and the standard library that it was built with. Returns the
-/// first line of the compiler's complaint if it cannot. Only a success is cached.
-fn read_library(toolchain: &Toolchain, library: &Path, cache: &Path) -> Result<(), String> {
-    let digest = crate::cache::digest(library).map_err(|error| error.to_string())?;
+/// Checks that `toolchain` has the release and the platform of `version`, and can read `library`.
+fn check(
+    toolchain: &Toolchain,
+    version: &str,
+    library: &Path,
+    cache: &Path,
+) -> Result<(), Unsuitable> {
+    let compiler = identity(toolchain.version());
+    let is_same_release = release(toolchain.version()) == release(version);
+    if !is_same_release || toolchain.host() != host(version) {
+        return Err(Unsuitable::OtherVersion(compiler));
+    }
+
+    load_cached(toolchain, library, cache)
+        .map_err(|reason| Unsuitable::OtherBuild { compiler, reason })
+}
+
+/// Like [`load`], but remembers a success.
+fn load_cached(toolchain: &Toolchain, library: &Path, cache: &Path) -> Result<(), LoadError> {
+    let digest = crate::cache::digest(library)?;
     let key = Key::of_compiler(&format!("reads {digest}"), toolchain.trusted_rustc());
-    let compile = || -> io::Result<String> {
-        let scratch = tempfile::tempdir()?;
-        fs_err::write(scratch.path().join("probe.rs"), "extern crate library;")?;
-        let mut argument = OsString::from("--extern=library=");
-        argument.push(library);
-        let mut command = Command::new(toolchain.trusted_rustc());
-        command.args([
+
+    ProbeCache::new(cache).get(key, || load(toolchain, library).map(|()| "yes".to_owned()))?;
+    Ok(())
+}
+
+/// Has the compiler load `library` and the standard library that it was built with.
+fn load(toolchain: &Toolchain, library: &Path) -> Result<(), LoadError> {
+    let scratch = tempfile::tempdir()?;
+    fs_err::write(scratch.path().join("probe.rs"), "extern crate library;")?;
+
+    let mut extern_library = OsString::from("--extern=library=");
+    extern_library.push(library);
+    let mut command = Command::new(toolchain.trusted_rustc());
+    command
+        .args([
             "probe.rs",
             "--crate-type=lib",
             "--emit=metadata",
             "--cap-lints=allow",
-        ]);
-        command
-            .arg(argument)
-            .current_dir(&scratch)
-            .stdin(Stdio::null());
-        tracing::debug!("running `{command:?}`");
-        let output = command.output()?;
-        if output.status.success() {
-            return Ok("yes".to_owned());
-        }
-        let stderr = String::from_utf8_lossy(&output.stderr);
-        let reason = stderr
-            .lines()
-            .next()
-            .map_or_else(|| output.status.to_string(), str::to_owned);
-        Err(io::Error::other(reason))
+        ])
+        .arg(extern_library)
+        .current_dir(&scratch)
+        .stdin(Stdio::null());
+    tracing::debug!("running `{command:?}`");
+
+    let output = command.output()?;
+    if output.status.success() {
+        return Ok(());
+    }
+
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    let reason = match stderr.lines().next() {
+        Some(line) => line.to_owned(),
+        None => output.status.to_string(),
     };
-    let answer = ProbeCache::new(cache).get(key, compile);
-    answer.map(drop).map_err(|error| error.to_string())
+    Err(LoadError::Rejected(reason))
 }
 
+/// Returns the path of the compiler that rustup has installed for `release`, as rustup prints it.
 fn ask_rustup(release: &str) -> Option<String> {
     let mut command = Command::new("rustup");
     command
@@ -101,14 +142,12 @@ fn ask_rustup(release: &str) -> Option<String> {
         .env("RUSTUP_AUTO_INSTALL", "0")
         .current_dir("/");
     tracing::debug!("running `{command:?}`");
-    String::from_utf8(
-        command
-            .output()
-            .ok()
-            .filter(|output| output.status.success())?
-            .stdout,
-    )
-    .ok()
+
+    let output = command.output().ok()?;
+    if !output.status.success() {
+        return None;
+    }
+    String::from_utf8(output.stdout).ok()
 }
 
 fn host(version: &str) -> &str {

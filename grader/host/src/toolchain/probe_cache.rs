@@ -36,6 +36,7 @@ impl ProbeCache {
         if let Some(answer) = cache::read_checked(&path) {
             return Ok(answer);
         }
+
         let answer = ask()?;
         // A failed write only means that the probe runs again next time.
         if fs::create_dir_all(&self.directory).is_ok() {
@@ -52,10 +53,13 @@ pub(super) struct Key(blake3::Hasher);
 impl Key {
     /// Returns the key for a probe of a real compiler, which depends only on its file.
     pub fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
+        if !compiler.exists() {
+            return None;
+        }
+
         let mut key = Self(blake3::Hasher::new());
-        key.text(question.as_bytes());
-        fs::metadata(compiler).ok()?;
-        key.file(compiler);
+        key.add_bytes(question.as_bytes());
+        key.add_file(compiler);
         Some(key)
     }
 
@@ -65,67 +69,87 @@ impl Key {
         let path = find(rustc, &env::var_os("PATH")?)?;
         let real = path.canonicalize().ok()?;
         let mut key = Self::of_compiler(question, &real)?;
-        key.text(path.as_os_str().as_encoded_bytes());
-        // The proxy is a link to rustup, or the same file under another name.
-        let identity = |file: &Path| fs::metadata(file).ok().map(|file| (file.dev(), file.ino()));
-        if identity(&real) == identity(&real.with_file_name("rustup")) {
-            let mut variables: Vec<(OsString, OsString)> = env::vars_os()
-                .filter(|(name, _)| {
-                    name == "HOME" || name.as_encoded_bytes().starts_with(b"RUSTUP_")
-                })
-                .collect();
-            variables.sort();
-            for (name, value) in &variables {
-                key.text(name.as_encoded_bytes());
-                key.text(value.as_encoded_bytes());
-            }
-            let home = env::var_os("RUSTUP_HOME").map(PathBuf::from);
-            let home =
-                home.or_else(|| Some(PathBuf::from(env::var_os("HOME")?).join(".rustup")))?;
-            for name in ["settings.toml", "toolchains"] {
-                key.file(&home.join(name));
-            }
-            for name in [
-                "/etc/rustup/settings.toml",
-                "/rust-toolchain",
-                "/rust-toolchain.toml",
-            ] {
-                key.file(Path::new(name));
-            }
-            return Some(key);
+        key.add_bytes(path.as_os_str().as_encoded_bytes());
+
+        if is_rustup_proxy(&real) {
+            key.add_rustup_settings(&rustup_home()?);
+        } else if !is_real_compiler(&real) {
+            return None;
         }
-        // A real compiler is a binary inside a sysroot.
-        let sysroot = real.parent()?.parent()?;
-        let mut start = [0; 2];
-        fs::File::open(&real).ok()?.read_exact(&mut start).ok()?;
-        (sysroot.join("lib/rustlib").is_dir() && start != *b"#!").then_some(key)
+        Some(key)
+    }
+
+    /// Adds the variables and files by which rustup chooses a toolchain in the folder `/`.
+    fn add_rustup_settings(&mut self, home: &Path) {
+        let mut variables: Vec<(OsString, OsString)> = env::vars_os()
+            .filter(|(name, _)| name == "HOME" || name.as_encoded_bytes().starts_with(b"RUSTUP_"))
+            .collect();
+        variables.sort();
+        for (name, value) in &variables {
+            self.add_bytes(name.as_encoded_bytes());
+            self.add_bytes(value.as_encoded_bytes());
+        }
+
+        self.add_file(&home.join("settings.toml"));
+        self.add_file(&home.join("toolchains"));
+        self.add_file(Path::new("/etc/rustup/settings.toml"));
+        self.add_file(Path::new("/rust-toolchain"));
+        self.add_file(Path::new("/rust-toolchain.toml"));
     }
 
     /// Adds a file's path and the metadata that changes when it is replaced.
-    fn file(&mut self, path: &Path) {
-        self.text(path.as_os_str().as_encoded_bytes());
-        match fs::metadata(path) {
-            Err(_) => self.text(b"none"),
-            Ok(file) => {
-                for number in [file.dev(), file.ino(), file.len()] {
-                    self.0.update(&number.to_le_bytes());
-                }
-                for number in [
-                    file.mtime(),
-                    file.mtime_nsec(),
-                    file.ctime(),
-                    file.ctime_nsec(),
-                ] {
-                    self.0.update(&number.to_le_bytes());
-                }
-            }
+    fn add_file(&mut self, path: &Path) {
+        self.add_bytes(path.as_os_str().as_encoded_bytes());
+        let Ok(file) = fs::metadata(path) else {
+            self.add_bytes(b"none");
+            return;
+        };
+
+        for number in [file.dev(), file.ino(), file.len()] {
+            self.0.update(&number.to_le_bytes());
+        }
+        for time in [
+            file.mtime(),
+            file.mtime_nsec(),
+            file.ctime(),
+            file.ctime_nsec(),
+        ] {
+            self.0.update(&time.to_le_bytes());
         }
     }
 
-    fn text(&mut self, bytes: &[u8]) {
+    fn add_bytes(&mut self, bytes: &[u8]) {
         self.0.update(&(bytes.len() as u64).to_le_bytes());
         self.0.update(bytes);
     }
+}
+
+/// Returns whether `program` is rustup under another name.
+fn is_rustup_proxy(program: &Path) -> bool {
+    let rustup = program.with_file_name("rustup");
+    match (fs::metadata(program), fs::metadata(rustup)) {
+        (Ok(one), Ok(other)) => one.dev() == other.dev() && one.ino() == other.ino(),
+        _ => false,
+    }
+}
+
+fn rustup_home() -> Option<PathBuf> {
+    match env::var_os("RUSTUP_HOME") {
+        Some(home) => Some(home.into()),
+        None => Some(Path::new(&env::var_os("HOME")?).join(".rustup")),
+    }
+}
+
+/// Returns whether `program` is a binary inside a sysroot, and so not a script that picks one.
+fn is_real_compiler(program: &Path) -> bool {
+    let Some(sysroot) = program.ancestors().nth(2) else {
+        return false;
+    };
+
+    let mut start = [0; 2];
+    let read = fs::File::open(program).and_then(|mut file| file.read_exact(&mut start));
+    let is_binary = read.is_ok() && start != *b"#!";
+    is_binary && sysroot.join("lib/rustlib").is_dir()
 }
 
 /// Resolves a command name. Returns `None` for a relative path, which is not a stable key.

@@ -22,37 +22,48 @@ const BATCH: usize = 1024;
 /// using the tree.
 pub fn remove_tree(path: &Path) -> io::Result<()> {
     let Some(name) = path.file_name() else {
-        return Err(io::Error::other("the root directory is not removed"));
+        let kind = io::ErrorKind::InvalidInput;
+        return Err(io::Error::new(kind, "the root directory is not removed"));
     };
     let name = CString::new(name.as_bytes())?;
-    let parent = path
-        .parent()
-        .filter(|parent| !parent.as_os_str().is_empty())
-        .unwrap_or(Path::new("."));
-    let parent = open(parent, OFlag::O_DIRECTORY | OFlag::O_CLOEXEC, Mode::empty())?;
+    let parent_path = match path.parent() {
+        Some(parent) if !parent.as_os_str().is_empty() => parent,
+        _ => Path::new("."),
+    };
+
+    let parent = open(
+        parent_path,
+        OFlag::O_DIRECTORY | OFlag::O_CLOEXEC,
+        Mode::empty(),
+    )?;
     let top = match open_directory(parent.as_fd(), &name) {
         Ok(top) => top,
         Err(Errno::ENOENT) => return Ok(()),
         Err(error) => return Err(error.into()),
     };
+
+    empty_top(top.as_fd())?;
+    unlinkat(&parent, name.as_c_str(), UnlinkatFlags::RemoveDir)?;
+    Ok(())
+}
+
+/// Removes everything in `top`. Emptying a directory adds entries to `top`, so it is listed again
+/// until nothing is left.
+fn empty_top(top: BorrowedFd<'_>) -> nix::Result<()> {
     let mut moved = 0;
     loop {
-        let names = list(top.as_fd())?;
+        let names = list(top)?;
         if names.is_empty() {
-            break;
+            return Ok(());
         }
+
         for name in names {
-            if !remove_leaf(top.as_fd(), &name)? {
-                empty(top.as_fd(), &name, &mut moved)?;
-                unlinkat(&top, name.as_c_str(), UnlinkatFlags::RemoveDir)?;
+            if !remove_leaf(top, &name)? {
+                empty(top, &name, &mut moved)?;
+                unlinkat(top, name.as_c_str(), UnlinkatFlags::RemoveDir)?;
             }
         }
     }
-    Ok(unlinkat(
-        &parent,
-        name.as_c_str(),
-        UnlinkatFlags::RemoveDir,
-    )?)
 }
 
 /// Empties the directory `name` of `top` by removing leaves and moving other directories up to
@@ -79,6 +90,7 @@ fn remove_leaf(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<bool> {
         Err(Errno::EISDIR | Errno::EPERM) => {}
         Err(error) => return Err(error),
     }
+
     match unlinkat(parent, name, UnlinkatFlags::RemoveDir) {
         Ok(()) => Ok(true),
         Err(Errno::ENOTEMPTY | Errno::EEXIST) => Ok(false),
@@ -86,6 +98,7 @@ fn remove_leaf(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<bool> {
     }
 }
 
+/// Moves the directory `name` of `from` into `top`. `moved` numbers the new names.
 fn move_up(
     from: BorrowedFd<'_>,
     name: &CStr,
@@ -94,6 +107,7 @@ fn move_up(
 ) -> nix::Result<()> {
     // Moving a directory changes its `..` entry, which requires write permission.
     reopen(from, name)?;
+
     loop {
         *moved += 1;
         let target = CString::new(format!("moved-{moved}")).map_err(|_| Errno::EINVAL)?;
@@ -113,6 +127,7 @@ fn list(directory: BorrowedFd<'_>) -> nix::Result<Vec<CString>> {
         OFlag::O_DIRECTORY | OFlag::O_CLOEXEC,
         Mode::empty(),
     )?;
+
     let mut names = Vec::new();
     for entry in listing.iter() {
         let entry = entry?;
