@@ -78,9 +78,12 @@ impl Change {
     /// Returns the changed percentage.
     pub fn apply(self, percent: Exact, scale: Scale) -> Exact {
         match self {
-            Self::Add(points) => percent
-                .plus(&scale.percent(points))
-                .min(percent.max(Exact::full())),
+            Self::Add(points) => {
+                let raised = percent.plus(&scale.percent(points));
+                // Added points stop at the full mark, but do not lower one that a bonus put above it.
+                let ceiling = percent.max(Exact::full());
+                raised.min(ceiling)
+            }
             Self::Subtract(points) => percent.less(&scale.percent(points)),
             Self::Set(mark) => scale.percent(mark),
         }

@@ -23,6 +23,13 @@ pub struct Dated {
     pub origin: Origin,
 }
 
+impl Dated {
+    /// Returns `None` if there is no time.
+    fn new(time: Option<Timestamp>, origin: Origin) -> Option<Self> {
+        time.map(|time| Self { time, origin })
+    }
+}
+
 /// A place in `course.toml` that sets a date.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub enum Origin {
@@ -56,44 +63,43 @@ impl CourseRules {
         if let Some(name) = assignment {
             return self.dates_in(self.assignment(name), exercise);
         }
+
         let all: Vec<Dates> = self
             .dated(exercise)
-            .map(|it| self.dates_in(Some(it), exercise))
+            .map(|assignment| self.dates_in(Some(assignment), exercise))
             .collect();
-        let release = all.iter().min_by_key(|dates| time(&dates.release));
-        match release.zip(all.iter().max_by_key(|dates| time(&dates.due))) {
-            Some((first, last)) => Dates {
+        let first_released = all.iter().min_by_key(|dates| time(&dates.release));
+        let last_due = all.iter().max_by_key(|dates| time(&dates.due));
+
+        match (first_released, last_due) {
+            (Some(first), Some(last)) => Dates {
                 release: first.release.clone(),
                 due: last.due.clone(),
             },
-            None => self.dates_in(None, exercise),
+            _ => self.dates_in(None, exercise),
         }
     }
 
     /// Returns the due date of `exercise` in the selected assignment.
     pub fn due(&self, exercise: &ExerciseId) -> Option<Timestamp> {
-        time(
-            &self
-                .dates(self.selected_assignment.as_deref(), exercise)
-                .due,
-        )
+        let dates = self.dates(self.selected_assignment.as_deref(), exercise);
+        time(&dates.due)
     }
 
     /// Like [`CourseRules::due`], for a student in `section`.
     pub fn section_due(&self, section: &str, exercise: &ExerciseId) -> Option<Timestamp> {
-        let own = self
-            .due_assignment(exercise)
-            .and_then(|it| it.section_due(section));
-        own.or_else(|| self.due(exercise))
+        if let Some(assignment) = self.due_assignment(exercise)
+            && let Some(due) = assignment.section_due(section)
+        {
+            return Some(due);
+        }
+        self.due(exercise)
     }
 
     /// Returns the assignment that sets the due date of `exercise`, if one does.
     pub fn due_assignment(&self, exercise: &ExerciseId) -> Option<&Assignment> {
-        match self
-            .dates(self.selected_assignment.as_deref(), exercise)
-            .due?
-            .origin
-        {
+        let dates = self.dates(self.selected_assignment.as_deref(), exercise);
+        match dates.due?.origin {
             Origin::Assignment(name) => self.assignment(&name),
             Origin::Exercise | Origin::Course => None,
         }
@@ -107,47 +113,61 @@ impl CourseRules {
     /// Returns the end of the grace period of `exercise`, if its hidden results are withheld at
     /// `now`. All sections wait for the latest.
     pub fn withheld_until(&self, exercise: &ExerciseId, now: Timestamp) -> Option<Timestamp> {
+        if self.hidden_results != HiddenResults::AfterDue {
+            return None;
+        }
+
+        let mut last_due = self.due(exercise)?;
+        if let Some(assignment) = self.due_assignment(exercise) {
+            for &section_due in assignment.sections.values() {
+                last_due = last_due.max(section_due);
+            }
+        }
+
         let grace = SignedDuration::from_mins(self.late.grace_minutes.into());
-        let sections = self
-            .due_assignment(exercise)
-            .into_iter()
-            .flat_map(|it| it.sections.values());
-        let due = sections.copied().fold(self.due(exercise)?, Timestamp::max);
-        let end = due.checked_add(grace).unwrap_or(Timestamp::MAX);
-        (self.hidden_results == HiddenResults::AfterDue && now <= end).then_some(end)
+        let end = last_due.checked_add(grace).unwrap_or(Timestamp::MAX);
+        (now <= end).then_some(end)
     }
 
     /// Checks that the lateness of `exercise` can be assessed without guessing its assignment.
     pub fn require_one_due_date(&self, exercise: &ExerciseId) -> Result<(), AmbiguousDueDate> {
-        let due = self.due(exercise);
-        let sections = self.due_assignment(exercise).map(|it| &it.sections);
-        let agrees = |assignment: &Assignment| {
-            time(&self.dates_in(Some(assignment), exercise).due) == due
-                && sections.is_none_or(|it| *it == assignment.sections)
-        };
-        if self.selected_assignment.is_some() || self.dated(exercise).all(agrees) {
+        if self.selected_assignment.is_some() {
             return Ok(());
         }
-        Err(AmbiguousDueDate {
-            exercise: exercise.clone(),
-            assignments: self.dated(exercise).map(|it| it.name.clone()).collect(),
-        })
+
+        let due = self.due(exercise);
+        let due_assignment = self.due_assignment(exercise);
+        for assignment in self.dated(exercise) {
+            let has_same_due = time(&self.dates_in(Some(assignment), exercise).due) == due;
+            let has_same_sections =
+                due_assignment.is_none_or(|other| other.sections == assignment.sections);
+            if !has_same_due || !has_same_sections {
+                return Err(AmbiguousDueDate {
+                    exercise: exercise.clone(),
+                    assignments: self
+                        .dated(exercise)
+                        .map(|dated| dated.name.clone())
+                        .collect(),
+                });
+            }
+        }
+        Ok(())
     }
 
     fn dates_in(&self, assignment: Option<&Assignment>, exercise: &ExerciseId) -> Dates {
-        let dated = |time: Option<Timestamp>, origin| {
-            Some(Dated {
-                time: time?,
-                origin,
-            })
-        };
-        let own = |time| dated(time, Origin::Assignment(assignment?.name.clone()));
-        Dates {
-            release: own(assignment.and_then(|it| it.release)),
-            due: dated(self.late.exercises.get(exercise).copied(), Origin::Exercise)
-                .or_else(|| own(assignment?.due))
-                .or_else(|| dated(self.late.due, Origin::Course)),
+        let mut release = None;
+        let mut assignment_due = None;
+        if let Some(assignment) = assignment {
+            let origin = Origin::Assignment(assignment.name.clone());
+            release = Dated::new(assignment.release, origin.clone());
+            assignment_due = Dated::new(assignment.due, origin);
         }
+
+        // The most specific due date wins.
+        let exercise_due = Dated::new(self.late.exercises.get(exercise).copied(), Origin::Exercise);
+        let course_due = Dated::new(self.late.due, Origin::Course);
+        let due = exercise_due.or(assignment_due).or(course_due);
+        Dates { release, due }
     }
 
     /// Returns the assignments of `exercise` that set a date. The others only group exercises.
@@ -160,9 +180,12 @@ impl CourseRules {
 impl Assignment {
     /// Returns the due date of `section`, if it has its own. Case does not matter.
     pub fn section_due(&self, section: &str) -> Option<Timestamp> {
-        let mut sections = self.sections.iter();
-        sections
-            .find_map(|(name, due)| (name.to_lowercase() == section.to_lowercase()).then_some(*due))
+        for (name, due) in &self.sections {
+            if name.to_lowercase() == section.to_lowercase() {
+                return Some(*due);
+            }
+        }
+        None
     }
 }
 

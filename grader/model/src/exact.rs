@@ -32,16 +32,20 @@ impl Exact {
     pub fn decimal(number: f64) -> Self {
         let text = number.to_string();
         let (whole, decimals) = text.split_once('.').unwrap_or((&text, ""));
-        Self::try_from(format!("{whole}{decimals}/1{}", "0".repeat(decimals.len())))
-            .unwrap_or_default()
+
+        // `12.34` becomes `1234/100`.
+        let zeros = "0".repeat(decimals.len());
+        Self::try_from(format!("{whole}{decimals}/1{zeros}")).unwrap_or_default()
     }
 
     /// Returns the weighted mean, or zero if there are no values.
     pub fn mean(values: impl IntoIterator<Item = (Self, Weight)>) -> Self {
-        let (mut sum, mut weights) = (Self::ZERO, Self::ZERO);
+        let mut sum = Self::ZERO;
+        let mut weights = Self::ZERO;
         for (value, weight) in values {
             let weight = Self::from(weight);
-            (sum, weights) = (sum.plus(&value.times(&weight)), weights.plus(&weight));
+            sum = sum.plus(&value.times(&weight));
+            weights = weights.plus(&weight);
         }
         sum.over(&weights)
     }
@@ -72,24 +76,14 @@ impl Exact {
 
     /// Rounds to the nearest hundredth, and a half upwards.
     pub fn round(&self) -> Points {
-        Points::from_hundredths(
-            self.times(&Self::full())
-                .0
-                .round()
-                .try_into()
-                .unwrap_or(u64::MAX),
-        )
+        let hundredths = self.times(&Self::full()).0.round();
+        Points::from_hundredths(hundredths.try_into().unwrap_or(u64::MAX))
     }
 
     /// Rounds up to a hundredth.
     pub fn round_up(&self) -> Points {
-        Points::from_hundredths(
-            self.times(&Self::full())
-                .0
-                .ceil()
-                .try_into()
-                .unwrap_or(u64::MAX),
-        )
+        let hundredths = self.times(&Self::full()).0.ceil();
+        Points::from_hundredths(hundredths.try_into().unwrap_or(u64::MAX))
     }
 
     /// Returns the nearest float, for display.
@@ -125,18 +119,31 @@ impl From<Exact> for String {
     }
 }
 
+/// Text that is not a whole number or a fraction.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+#[error("expected a fraction such as `200/3`")]
+pub struct FractionError;
+
+/// Parses digits, without a sign or separators.
+fn parse_whole(digits: &str) -> Result<Exact, FractionError> {
+    if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Err(FractionError);
+    }
+    digits.parse().map(Exact).map_err(|_| FractionError)
+}
+
 impl TryFrom<String> for Exact {
-    type Error = &'static str;
+    type Error = FractionError;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        let whole = |digits: &str| {
-            let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit());
-            is_plain.then(|| digits.parse().ok().map(Self)).flatten()
-        };
         let (above, below) = text.split_once('/').unwrap_or((&text, "1"));
-        let parts = whole(above).zip(whole(below).filter(|below| *below != Self::ZERO));
-        let fraction = parts.map(|(above, below)| above.over(&below));
-        fraction.ok_or("expected a fraction such as `200/3`")
+        let numerator = parse_whole(above)?;
+        let denominator = parse_whole(below)?;
+
+        if denominator == Self::ZERO {
+            return Err(FractionError);
+        }
+        Ok(numerator.over(&denominator))
     }
 }
 

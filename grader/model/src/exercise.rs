@@ -227,16 +227,19 @@ impl ProcessLimits {
     /// is five times the CPU limit.
     pub fn limits(&self) -> Limits {
         let cpu = Duration::from_millis(self.cpu_ms);
+        // Rust's default stack of 2 MiB, a signal stack and a share of a malloc arena.
+        let bytes_per_thread = 2304 << 10;
+        let stacks = if self.has_many_threads() {
+            self.threads * bytes_per_thread
+        } else {
+            0
+        };
+
         Limits {
             cpu,
             wall: cpu * 5,
             memory: self.memory_mib << 20,
-            // Rust's default stack of 2 MiB, a signal stack and a share of a malloc arena.
-            stacks: if self.has_many_threads() {
-                self.threads * (2304 << 10)
-            } else {
-                0
-            },
+            stacks,
             output: self.output_kib << 10,
             file_size: 16 << 20,
             tasks: self.threads + 4,
@@ -292,13 +295,14 @@ impl Requirement {
     /// two lines, but at least one. `[…]` marks a cut.
     pub fn summary(&self, language: Language) -> String {
         const MAX_BYTES: usize = 200;
+
         let mut text = self.paragraph(language);
-        let ends = text.match_indices(". ").map(|(at, _)| at + 1);
-        let outside_code = ends.filter(|end| text[..*end].matches('`').count().is_multiple_of(2));
-        let end = outside_code.reduce(|best, end| if end <= MAX_BYTES { end } else { best });
-        if let Some(end) = end.filter(|_| text.len() > MAX_BYTES) {
+        if text.len() > MAX_BYTES
+            && let Some(end) = end_of_sentences(&text, MAX_BYTES)
+        {
             text.replace_range(end.., " […]");
         }
+
         match &self.title {
             Some(title) => format!("{}. {text}", title.get(language)),
             None => text,
@@ -358,4 +362,18 @@ pub enum BudgetUnit {
     Allocations,
     /// A number that the workload returns, such as messages or rounds.
     Count,
+}
+
+/// Returns the end of the last sentence within `max_bytes`, or else of the first sentence. The end
+/// of `text` does not count.
+fn end_of_sentences(text: &str, max_bytes: usize) -> Option<usize> {
+    let mut best = None;
+    for (full_stop, _) in text.match_indices(". ") {
+        let end = full_stop + 1;
+        let is_outside_code = text[..end].matches('`').count().is_multiple_of(2);
+        if is_outside_code && (best.is_none() || end <= max_bytes) {
+            best = Some(end);
+        }
+    }
+    best
 }

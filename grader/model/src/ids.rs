@@ -69,22 +69,21 @@ impl ExerciseId {
 
     /// Returns the number of an ID of the form `ex07`.
     pub fn number(&self) -> Option<u8> {
-        self.0
-            .strip_prefix("ex")
-            .filter(|digits| digits.len() == 2)?
-            .parse()
-            .ok()
+        let digits = self.0.strip_prefix("ex")?;
+        if digits.len() != 2 {
+            return None;
+        }
+        digits.parse().ok()
     }
 
     /// Extracts a numbered ID from a folder name such as `ex07`, `EX07-tracing` or `ex07_tracing`.
     pub fn from_folder(name: &str) -> Option<Self> {
-        let lower = name.to_ascii_lowercase();
-        let id: Self = lower.get(..4)?.parse().ok()?;
-        id.number()?;
-        match lower.as_bytes().get(4) {
-            None | Some(b'-' | b'_' | b' ' | b'.') => Some(id),
-            Some(_) => None,
-        }
+        let (start, rest) = name.split_at_checked("ex07".len())?;
+        let id: Self = start.parse().ok()?;
+
+        let ends_there = rest.is_empty() || rest.starts_with(['-', '_', ' ', '.']);
+        let is_numbered = id.number().is_some();
+        (is_numbered && ends_there).then_some(id)
     }
 }
 
@@ -98,6 +97,7 @@ impl FromStr for ExerciseId {
             && lower
                 .chars()
                 .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
+
         if !is_slug {
             Err(IdError::Exercise(text.to_owned()))
         } else if RESERVED.split(' ').any(|word| word == lower) {
@@ -183,9 +183,10 @@ impl FromStr for CheckId {
             _ => return Err(IdError::Check(text.to_owned())),
         };
         let name = &text[kind.as_str().len() + 1..];
+
         // Tests have paths such as `tests::r#match::case_1`.
-        let plain = |c: char| c.is_alphanumeric() || "_-:#".contains(c);
-        if name.is_empty() || !name.chars().all(plain) {
+        let is_allowed = |c: char| c.is_alphanumeric() || "_-:#".contains(c);
+        if name.is_empty() || !name.chars().all(is_allowed) {
             return Err(IdError::Check(text.to_owned()));
         }
         Ok(Self::new(kind, name))
@@ -228,8 +229,8 @@ impl FromStr for CriterionId {
     type Err = IdError;
 
     fn from_str(text: &str) -> Result<Self, IdError> {
-        let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-        if text.is_empty() || !text.chars().all(plain) {
+        let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+        if text.is_empty() || !text.chars().all(is_allowed) {
             Err(IdError::Criterion(text.to_owned()))
         } else {
             Ok(Self(text.to_owned()))

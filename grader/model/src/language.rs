@@ -79,10 +79,12 @@ impl Text {
     pub fn get(&self, language: Language) -> &str {
         match self {
             Self::Plain(text) => text,
-            Self::Translated(versions) => versions
-                .get(&language)
-                .or(versions.values().next())
-                .map_or("", String::as_str),
+            Self::Translated(versions) => {
+                // English sorts first.
+                let fallback = versions.values().next();
+                let version = versions.get(&language).or(fallback);
+                version.map_or("", String::as_str)
+            }
         }
     }
 
@@ -93,12 +95,14 @@ impl Text {
 
     /// Returns the versions that differ from [`Text::base`].
     pub fn translations(&self) -> Translations {
-        let differing = Language::ALL
-            .into_iter()
-            .filter(|language| self.get(*language) != self.base());
-        differing
-            .map(|language| (language, self.get(language).to_owned()))
-            .collect()
+        let mut translations = Translations::new();
+        for language in Language::ALL {
+            let version = self.get(language);
+            if version != self.base() {
+                translations.insert(language, version.to_owned());
+            }
+        }
+        translations
     }
 
     /// Returns whether [`Text::get`] needs no fallback for `language`.

@@ -1,4 +1,10 @@
-//! Plain data types shared by the grading stages. This module does no I/O and reads no clock.
+//! The data types that all crates of the grader share, and the program's wording in each language.
+//!
+//! An [`exercise`] has [`check`]s. Running them gives [`run_results`], each with a [`verdict`]. A
+//! [`rubric`] and the course's [`rules`] turn those into a [`scorecard`], with [`exact`] fractions
+//! that are rounded to [`points`] once. [`locale`] holds the translated messages.
+//!
+//! This crate reads no file and no clock.
 
 pub mod adjustment;
 pub mod check;

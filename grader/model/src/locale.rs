@@ -49,18 +49,19 @@ thread_local! {
 
 /// Returns the language of the user's locale, or English if it is not supported.
 pub fn from_env() -> Language {
-    let mut values = ["LC_ALL", "LC_MESSAGES", "LANG"]
+    // The first variable that is set decides, as in POSIX.
+    let locale = ["LC_ALL", "LC_MESSAGES", "LANG"]
         .into_iter()
-        .filter_map(|name| std::env::var(name).ok());
-    let locale = values
+        .filter_map(|name| std::env::var(name).ok())
         .find(|value| !value.is_empty())
-        .unwrap_or_default()
-        .to_lowercase();
-    locale
+        .unwrap_or_default();
+
+    // `fr_CA.UTF-8` has the code `fr`.
+    let code = locale
         .split(['_', '-', '.', '@'])
         .next()
-        .and_then(Language::from_code)
-        .unwrap_or_default()
+        .unwrap_or_default();
+    Language::from_code(&code.to_lowercase()).unwrap_or_default()
 }
 
 /// Sets the language of the whole process. Only the first call has an effect.
@@ -92,13 +93,16 @@ pub fn format(id: &str, arguments: &[(&str, String)]) -> String {
     let Some(pattern) = bundle.get_message(id).and_then(|message| message.value()) else {
         return id.to_owned();
     };
+
     let mut values = FluentArgs::with_capacity(arguments.len());
     for (name, text) in arguments {
         match text.parse::<FluentNumber>() {
+            // Text such as `007` would not come back unchanged, and so stays text.
             Ok(number) if number.as_string() == *text => values.set(*name, number),
             _ => values.set(*name, text.as_str()),
         }
     }
+
     let mut errors = Vec::new();
     let text = bundle.format_pattern(pattern, Some(&values), &mut errors);
     debug_assert!(errors.is_empty(), "{id}: {errors:?}");
@@ -108,15 +112,16 @@ pub fn format(id: &str, arguments: &[(&str, String)]) -> String {
 /// Returns the attributes of the message `id` in `language`, in file order.
 pub fn attributes(id: &str, language: Language) -> Vec<String> {
     let bundle = bundle(language);
-    let message = bundle.get_message(id);
-    let attributes = message.iter().flat_map(|message| message.attributes());
-    attributes
-        .map(|attribute| {
-            bundle
-                .format_pattern(attribute.value(), None, &mut Vec::new())
-                .into_owned()
-        })
-        .collect()
+    let Some(message) = bundle.get_message(id) else {
+        return Vec::new();
+    };
+
+    let mut texts = Vec::new();
+    for attribute in message.attributes() {
+        let text = bundle.format_pattern(attribute.value(), None, &mut Vec::new());
+        texts.push(text.into_owned());
+    }
+    texts
 }
 
 fn source(language: Language) -> &'static str {
@@ -126,25 +131,32 @@ fn source(language: Language) -> &'static str {
     }
 }
 
+/// Returns the messages of `language`, which are parsed on first use.
 fn bundle(language: Language) -> &'static FluentBundle<FluentResource> {
     static BUNDLES: [OnceLock<FluentBundle<FluentResource>>; Language::ALL.len()] =
         [const { OnceLock::new() }; _];
-    BUNDLES[language as usize].get_or_init(|| {
-        let resource =
-            FluentResource::try_new(source(language).to_owned()).map_err(|(_, errors)| errors);
-        let mut bundle =
-            FluentBundle::new_concurrent(vec![language.code().parse().expect("the code is valid")]);
-        bundle
-            .add_resource(resource.expect("the messages parse"))
-            .expect("message IDs are unique");
-        // Reports would show Fluent's bidirectional isolation marks as escapes.
-        bundle.set_use_isolating(false);
-        if language == Language::French {
-            bundle.set_formatter(Some(|value, _| match value {
-                FluentValue::Number(number) => Some(number.as_string().replace('.', ",")),
-                _ => None,
-            }));
-        }
-        bundle
-    })
+    BUNDLES[language as usize].get_or_init(|| parse_bundle(language))
+}
+
+fn parse_bundle(language: Language) -> FluentBundle<FluentResource> {
+    let resource = FluentResource::try_new(source(language).to_owned())
+        .map_err(|(_, errors)| errors)
+        .expect("the messages parse");
+    let locale = language.code().parse().expect("the code is valid");
+
+    let mut bundle = FluentBundle::new_concurrent(vec![locale]);
+    bundle
+        .add_resource(resource)
+        .expect("message IDs are unique");
+    // Reports would show Fluent's bidirectional isolation marks as escapes.
+    bundle.set_use_isolating(false);
+
+    // Fluent writes a decimal point in every language.
+    if language == Language::French {
+        bundle.set_formatter(Some(|value, _| match value {
+            FluentValue::Number(number) => Some(number.as_string().replace('.', ",")),
+            _ => None,
+        }));
+    }
+    bundle
 }

@@ -174,14 +174,14 @@ impl Criterion {
 
     /// Returns the total weight of the `selected` checks.
     pub fn weight(&self, selected: impl Fn(&CheckId) -> bool) -> Exact {
-        let runs = self.checks.chunk_by(|a, b| a.1 == b.1).map(|run| {
-            let count = run
-                .iter()
-                .map(|(id, _)| u32::from(selected(id)))
-                .sum::<u32>();
-            Exact::from(run[0].1).times(&count.into())
-        });
-        runs.sum()
+        let mut total = Exact::ZERO;
+        // Exact arithmetic is slow, so neighbours of equal weight are counted and added at once.
+        for group in self.checks.chunk_by(|(_, one), (_, next)| one == next) {
+            let (_, weight) = group[0];
+            let count: u32 = group.iter().map(|(id, _)| u32::from(selected(id))).sum();
+            total = total.plus(&Exact::from(weight).times(&count.into()));
+        }
+        total
     }
 }
 
@@ -196,52 +196,26 @@ impl Rubric {
         criteria: Vec<Criterion>,
         penalties: Penalties,
     ) -> Result<Self, Vec<RubricError>> {
-        let mut errors = Vec::new();
-        let mut owners: BTreeMap<&CheckId, &CriterionId> = BTreeMap::new();
-        for (index, criterion) in criteria.iter().enumerate() {
-            errors.extend(validate_criterion(index, criterion));
-            if criteria[..index]
-                .iter()
-                .any(|earlier| earlier.id == criterion.id)
-            {
-                errors.push(RubricError::DuplicateCriterion {
-                    criterion: index,
-                    id: criterion.id.clone(),
-                });
-            }
-            for (at, (check, _)) in criterion.checks.iter().enumerate() {
-                if let Some(owner) = owners.insert(check, &criterion.id) {
-                    let (check, owner) = (check.clone(), owner.clone());
-                    errors.push(RubricError::OwnedTwice {
-                        criterion: index,
-                        at,
-                        check,
-                        owner,
-                    });
-                }
-            }
-        }
-        let sum: Exact = criteria
-            .iter()
-            .filter(|it| !it.bonus)
-            .map(Criterion::value)
-            .sum();
+        let mut errors = validate_criteria(&criteria);
+
+        let regular = criteria.iter().filter(|criterion| !criterion.bonus);
+        let sum: Exact = regular.map(Criterion::value).sum();
         if sum != Exact::full() {
             errors.push(RubricError::Sum(sum.round()));
         } else if automatic_points(&criteria) == Exact::ZERO {
             errors.push(RubricError::NoAutomaticPoints);
         }
-        if errors.is_empty() {
-            Ok(Self {
-                exercise,
-                voided: BTreeMap::new(),
-                criteria,
-                penalties,
-                critical: Critical::default(),
-            })
-        } else {
-            Err(errors)
+
+        if !errors.is_empty() {
+            return Err(errors);
         }
+        Ok(Self {
+            exercise,
+            voided: BTreeMap::new(),
+            criteria,
+            penalties,
+            critical: Critical::default(),
+        })
     }
 
     /// Sets the critical checks and their cap.
@@ -260,25 +234,36 @@ impl Rubric {
     /// scaled to 100 points, so the remaining checks keep their relative value. Manual criteria keep
     /// their points.
     pub fn without(&self, dropped: &[CheckId]) -> Option<Self> {
+        // Each criterion loses the share of its dropped checks.
         let mut criteria = self.criteria.clone();
-        for criterion in criteria.iter_mut().filter(|criterion| !criterion.manual) {
-            let before = criterion.weight(|_| true);
+        for criterion in &mut criteria {
+            if criterion.manual {
+                continue;
+            }
+            let weight_before = criterion.weight(|_| true);
             criterion.checks.retain(|(id, _)| !dropped.contains(id));
-            criterion.factor = criterion
-                .factor
-                .times(&criterion.weight(|_| true))
-                .over(&before);
+            let weight_after = criterion.weight(|_| true);
+            criterion.factor = criterion.factor.times(&weight_after).over(&weight_before);
         }
         criteria.retain(|criterion| criterion.manual || !criterion.checks.is_empty());
-        let (wanted, total) = (self.automatic_points(), automatic_points(&criteria));
-        let total = Some(total).filter(|total| *total > Exact::ZERO)?;
-        for criterion in criteria.iter_mut().filter(|it| !it.bonus && !it.manual) {
-            criterion.factor = criterion.factor.times(&wanted).over(&total);
+
+        // The others are scaled up until they are worth as much as before.
+        let points_before = self.automatic_points();
+        let points_left = automatic_points(&criteria);
+        if points_left == Exact::ZERO {
+            return None;
         }
+        for criterion in &mut criteria {
+            if !criterion.bonus && !criterion.manual {
+                criterion.factor = criterion.factor.times(&points_before).over(&points_left);
+            }
+        }
+
         let mut critical = self.critical.clone();
         critical.checks.retain(|id| !dropped.contains(id));
         let mut voided = self.voided.clone();
         voided.retain(|id, _| !dropped.contains(id));
+
         Some(Self {
             exercise: self.exercise.clone(),
             voided,
@@ -299,7 +284,10 @@ impl Rubric {
         for criterion in &mut self.criteria {
             criterion.checks.retain(|(id, _)| !voided.contains_key(id));
         }
-        let rubric = self.without(&voided.keys().cloned().collect::<Vec<_>>())?;
+
+        // The checks are gone already, so this rescales only for criteria that are now empty.
+        let ids: Vec<CheckId> = voided.keys().cloned().collect();
+        let rubric = self.without(&ids)?;
         Some(Self { voided, ..rubric })
     }
 
@@ -344,21 +332,51 @@ fn automatic_points(criteria: &[Criterion]) -> Exact {
     regular.map(Criterion::value).sum()
 }
 
+/// Validates each criterion, and checks that no two have the same ID or select the same check.
+fn validate_criteria(criteria: &[Criterion]) -> Vec<RubricError> {
+    let mut errors = Vec::new();
+    let mut ids = BTreeSet::new();
+    let mut owners: BTreeMap<&CheckId, &CriterionId> = BTreeMap::new();
+
+    for (index, criterion) in criteria.iter().enumerate() {
+        errors.extend(validate_criterion(index, criterion));
+
+        let is_new = ids.insert(&criterion.id);
+        if !is_new {
+            errors.push(RubricError::DuplicateCriterion {
+                criterion: index,
+                id: criterion.id.clone(),
+            });
+        }
+
+        for (at, (check, _)) in criterion.checks.iter().enumerate() {
+            if let Some(owner) = owners.insert(check, &criterion.id) {
+                errors.push(RubricError::OwnedTwice {
+                    criterion: index,
+                    at,
+                    check: check.clone(),
+                    owner: owner.clone(),
+                });
+            }
+        }
+    }
+    errors
+}
+
 /// Validates a criterion independently of the others.
 fn validate_criterion(index: usize, criterion: &Criterion) -> Vec<RubricError> {
     let mut errors = Vec::new();
     if criterion.points == Points::ZERO {
         errors.push(RubricError::NoPoints { criterion: index });
     }
-    match criterion.cap {
-        Some(cap) if cap == Points::ZERO || cap > criterion.points => {
-            errors.push(RubricError::Cap {
-                criterion: index,
-                cap,
-                points: criterion.points,
-            });
-        }
-        _ => {}
+    if let Some(cap) = criterion.cap
+        && (cap == Points::ZERO || cap > criterion.points)
+    {
+        errors.push(RubricError::Cap {
+            criterion: index,
+            cap,
+            points: criterion.points,
+        });
     }
     if criterion.checks.is_empty() && !criterion.manual {
         errors.push(RubricError::NoChecks { criterion: index });

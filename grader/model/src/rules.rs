@@ -257,22 +257,26 @@ impl Letters {
     pub fn new(letters: Vec<Letter>) -> Result<Self, Vec<LettersError>> {
         let mut errors = Vec::new();
         for (at, letter) in letters.iter().enumerate() {
-            if letters[..at]
+            let is_duplicate = letters[..at]
                 .iter()
-                .any(|earlier| earlier.letter == letter.letter)
-            {
+                .any(|earlier| earlier.letter == letter.letter);
+            if is_duplicate {
                 errors.push(LettersError::Duplicate {
                     at,
                     letter: letter.letter.clone(),
                 });
             }
+
             if at > 0 && letters[at - 1].from <= letter.from {
                 errors.push(LettersError::NotFalling { at });
             }
         }
+
+        // Every mark needs a letter, so the last one must start at zero.
         if letters.last().is_none_or(|last| last.from > Points::ZERO) {
             errors.push(LettersError::NoLast);
         }
+
         if errors.is_empty() {
             Ok(Self(letters))
         } else {

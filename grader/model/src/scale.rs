@@ -44,7 +44,9 @@ impl Scale {
     /// Converts `mark` to the nearest grade out of `maximum` on the same side of `pass_mark`.
     pub fn convert(self, mark: Points, pass_mark: Points, maximum: &Exact) -> Points {
         let converted = |mark: Points| Exact::from(mark).times(maximum).over(&self.0.into());
-        let (grade, lowest_pass) = (converted(mark).round(), converted(pass_mark).round_up());
+        let grade = converted(mark).round();
+        let lowest_pass = converted(pass_mark).round_up();
+
         if mark >= pass_mark {
             grade.max(lowest_pass)
         } else {
@@ -59,16 +61,19 @@ impl Default for Scale {
     }
 }
 
-impl TryFrom<f64> for Scale {
-    type Error = String;
+/// A number that cannot be the full mark of a scale.
+#[derive(Debug, PartialEq, thiserror::Error)]
+#[error("`{0}` is not a scale from 1 to 1000 with at most two decimals")]
+pub struct ScaleError(f64);
 
-    fn try_from(number: f64) -> Result<Self, String> {
-        let points = Points::new(number)
-            .ok()
-            .filter(|_| (1.0..=1000.0).contains(&number));
-        let error =
-            || format!("`{number}` is not a scale from 1 to 1000 with at most two decimals");
-        points.map(Self).ok_or_else(error)
+impl TryFrom<f64> for Scale {
+    type Error = ScaleError;
+
+    fn try_from(number: f64) -> Result<Self, ScaleError> {
+        match Points::new(number) {
+            Ok(points) if (1.0..=1000.0).contains(&number) => Ok(Self(points)),
+            _ => Err(ScaleError(number)),
+        }
     }
 }
 
@@ -91,7 +96,8 @@ mod tests {
             (6, 400, 1),
         ] {
             let convert = |mark| {
-                let [mark, pass] = [mark, pass].map(Points::from_hundredths);
+                let mark = Points::from_hundredths(mark);
+                let pass = Points::from_hundredths(pass);
                 Scale(Points::from_hundredths(scale * 100)).convert(
                     mark,
                     pass,

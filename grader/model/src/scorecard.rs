@@ -4,7 +4,6 @@
 //! options and the host's sandbox. It includes the course's translations, so it is the same in
 //! every locale and can be rendered in any language.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
@@ -15,7 +14,7 @@ use super::exact::Exact;
 use super::exercise::{Network, ProcessLimits};
 use super::gate::{GateOutcome, GateResult};
 use super::ids::{CheckId, CriterionId, ExerciseId};
-use super::language::{Language, Translations};
+use super::language::Translations;
 use super::message::Message;
 use super::points::{Points, Weight};
 use super::rubric::{Rule, Visibility};
@@ -23,7 +22,9 @@ use super::run_results::{CompileError, Counterexample};
 use super::scale::Scale;
 use super::verdict::{Finding, FindingKind, Resource, Verdict};
 
+mod redaction;
 mod timing;
+mod translation;
 
 pub use timing::{CheckTiming, ExerciseTiming, Timing};
 
@@ -454,56 +455,6 @@ impl ConceptScore {
 }
 
 impl Scorecard {
-    /// Redacts the scorecard for `audience`. Redaction cannot be undone.
-    pub fn for_audience(mut self, audience: Audience) -> Self {
-        match self.before_due.take_if(|_| audience == Audience::Student) {
-            Some(card) => *card,
-            None => self.for_platform(audience),
-        }
-    }
-
-    /// Like [`Scorecard::for_audience`], but keeps withheld results, for a platform that hides them.
-    pub fn for_platform(mut self, audience: Audience) -> Self {
-        if audience == Audience::Student && self.audience == Audience::Instructor {
-            self.audience = Audience::Student;
-            self.exercises.iter_mut().for_each(ExerciseScore::redact);
-        }
-        self
-    }
-
-    /// Returns the scorecard with the course's text in `language`, for rendering only.
-    pub fn in_language(&self, language: Language) -> Cow<'_, Self> {
-        if language == Language::English {
-            return Cow::Borrowed(self);
-        }
-        let translate = |text: &mut String, translations: &Translations| {
-            if let Some(translation) = translations.get(&language) {
-                text.clone_from(translation);
-            }
-        };
-        let mut card = self.clone();
-        card.before_due = card
-            .before_due
-            .map(|card| Box::new(card.in_language(language).into_owned()));
-        for exercise in &mut card.exercises {
-            translate(&mut exercise.title, &exercise.title_translations);
-            for criterion in &mut exercise.criteria {
-                translate(&mut criterion.title, &criterion.title_translations);
-            }
-            for requirement in &mut exercise.requirements {
-                translate(&mut requirement.text, &requirement.text_translations);
-                translate(&mut requirement.hint, &requirement.hint_translations);
-            }
-            for voided in &mut exercise.voided {
-                translate(&mut voided.reason, &voided.reason_translations);
-            }
-        }
-        for concept in card.concepts.values_mut() {
-            translate(&mut concept.title, &concept.title_translations);
-        }
-        Cow::Owned(card)
-    }
-
     /// Returns whether the range of a provisional mark contains both passing and failing marks.
     pub fn is_pass_undecided(&self) -> bool {
         !self.passed && self.mark_at_most.is_some_and(|mark| mark >= self.pass_mark)
@@ -517,11 +468,9 @@ impl Scorecard {
 
     /// Returns the mark of `exercise` on the scale, and its upper bound if it is provisional.
     pub fn marks_of(&self, exercise: &ExerciseScore) -> (Points, Option<Points>) {
-        let mark = |exact| self.scale.mark(exact);
-        (
-            mark(&exercise.exact),
-            exercise.exact_at_most.as_ref().map(mark),
-        )
+        let mark = self.scale.mark(&exercise.exact);
+        let at_most = exercise.exact_at_most.as_ref();
+        (mark, at_most.map(|exact| self.scale.mark(exact)))
     }
 
     /// The score of one exercise.
@@ -533,9 +482,10 @@ impl Scorecard {
 impl ExerciseScore {
     /// Sets the percentage and its upper bound, both exact and rounded.
     pub fn set_percentage(&mut self, exact: Exact, at_most: Option<Exact>) {
-        (self.percentage, self.percentage_at_most) =
-            (exact.round(), at_most.as_ref().map(Exact::round));
-        (self.exact, self.exact_at_most) = (exact, at_most);
+        self.percentage = exact.round();
+        self.percentage_at_most = at_most.as_ref().map(Exact::round);
+        self.exact = exact;
+        self.exact_at_most = at_most;
     }
 
     /// Returns the highest percentage that the verdicts allow.
@@ -567,24 +517,5 @@ impl ExerciseScore {
             .iter()
             .filter(|check| check.verdict == Verdict::Passed)
             .count()
-    }
-
-    fn redact(&mut self) {
-        // The totals would reveal the points of hidden checks.
-        self.trust = None;
-        self.criteria
-            .retain(|criterion| criterion.visibility == Visibility::Public);
-        for check in &mut self.checks {
-            let named = check
-                .criterion
-                .as_ref()
-                .is_some_and(|id| self.criteria.iter().any(|criterion| criterion.id == *id));
-            if !named {
-                check.criterion = None;
-            }
-            if !named || check.id.kind() == super::ids::CheckKind::Hidden {
-                check.points = None;
-            }
-        }
     }
 }

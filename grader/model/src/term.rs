@@ -112,10 +112,10 @@ impl Statement {
 impl TermEntry {
     /// Returns the mark and its weight, if they enter the total.
     pub fn counted(&self) -> Option<(Points, Weight)> {
-        self.work
-            .mark()
-            .filter(|_| !self.is_dropped)
-            .map(|mark| (mark, self.weight))
+        if self.is_dropped {
+            return None;
+        }
+        Some((self.work.mark()?, self.weight))
     }
 
     /// Returns a key that sorts by due date, with undated work last.

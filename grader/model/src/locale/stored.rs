@@ -21,6 +21,7 @@ pub fn create_message(id: &str, args: Vec<(&str, Message)>) -> Message {
         text.is_some(),
         "`{id}` is not defined, or has other variables"
     );
+
     Message {
         text: text.unwrap_or_else(|| id.to_owned()),
         id: Some(id.to_owned()),
@@ -34,15 +35,19 @@ pub fn translate_stored(message: &Message) -> String {
     translate(message, current(), MAX_DEPTH)
 }
 
+/// Translates a message and its arguments, down to `depth` levels. Falls back on the stored text.
 fn translate(message: &Message, language: Language, depth: usize) -> String {
-    let id = message
-        .id
-        .as_deref()
-        .filter(|_| language != Language::English && depth > 0);
-    id.and_then(|id| render(id, &message.args, language, depth - 1))
-        .unwrap_or_else(|| message.text.clone())
+    if language != Language::English
+        && depth > 0
+        && let Some(id) = &message.id
+        && let Some(text) = render(id, &message.args, language, depth - 1)
+    {
+        return text;
+    }
+    message.text.clone()
 }
 
+/// Formats the message `id`. Returns `None` if this version lacks it, or needs other arguments.
 fn render(
     id: &str,
     args: &BTreeMap<String, Message>,
@@ -51,11 +56,13 @@ fn render(
 ) -> Option<String> {
     let bundle = bundle(language);
     let pattern = bundle.get_message(id).and_then(|message| message.value())?;
+
     let mut values = FluentArgs::with_capacity(args.len());
     for (name, value) in args {
         // Never a number: a folder named `1.5` keeps its name in French.
         values.set(name.as_str(), translate(value, language, depth));
     }
+
     let mut errors = Vec::new();
     let text = bundle.format_pattern(pattern, Some(&values), &mut errors);
     errors.is_empty().then(|| text.into_owned())

@@ -139,7 +139,8 @@ fn literal_text_is_never_translated() {
 
 #[test]
 fn a_message_of_another_version_is_shown_in_english() {
-    let [mut renamed, mut changed] = ["1", "2"].map(|kib| msg!("files-large-file", kib = kib));
+    let mut renamed = msg!("files-large-file", kib = "1");
+    let mut changed = msg!("files-large-file", kib = "2");
     renamed.id = Some("no-such-message".to_owned());
     changed.args.clear();
     assert_eq!(in_french(&renamed), "it is larger than 1 KiB");
