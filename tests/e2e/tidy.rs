@@ -237,11 +237,16 @@ fn the_top_level_has_no_stray_entries() {
     assert_none(&stray, "move these into an existing top-level folder");
 }
 
+/// Returns whether a file belongs to the libraries that the exercises' own code uses.
+fn is_runtime(file: &str) -> bool {
+    file.starts_with("grader/judge/") || file.starts_with("grader/runner/")
+}
+
 #[test]
 fn the_grader_names_no_exercise() {
     let files: Vec<(String, syn::File)> = sources()
         .into_iter()
-        .filter(|(file, _)| file.starts_with("grader/src/"))
+        .filter(|(file, _)| file.starts_with("grader/") && !is_runtime(file))
         .map(|(file, text)| (file, syn::parse_file(&text).expect("the grader parses")))
         .collect();
     let tests: BTreeSet<String> = files
@@ -267,7 +272,7 @@ fn the_grader_names_no_exercise() {
 
 /// The files of modules that exist in tests only.
 fn test_modules(file: &str, parsed: &syn::File) -> Vec<String> {
-    let folder = file.trim_end_matches("/mod.rs").trim_end_matches(".rs");
+    let folder = file.trim_end_matches("/lib.rs").trim_end_matches(".rs");
     let modules = parsed.items.iter().filter_map(|item| match item {
         syn::Item::Mod(item) if item.content.is_none() && in_tests(&item.attrs) => {
             Some(format!("{folder}/{}.rs", item.ident))
