@@ -214,7 +214,7 @@ mod tests {
         let course = course_with(&[
             (
                 "stale",
-                "Base: starter\n\n--- a/src/lib.rs\n+++ b/src/lib.rs\n\n-gone\n",
+                "Base: starter\n\n--- a/src/lib.rs\n+++ b/src/lib.rs\n@@\n-gone\n",
             ),
             ("dependent", "Base: stale\n"),
             ("orphan", "Base: starter.xx\n"),

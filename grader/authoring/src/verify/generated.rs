@@ -203,7 +203,7 @@ fn mutate(
         .get(file)
         .ok_or_else(|| wrong(format!("the reference has no `{file}`")))?;
     // Replace the header: it has the mutant's name in place of a file name, which may not parse.
-    let hunks = mutant.diff.find("").map_or("", |at| &mutant.diff[at..]);
+    let hunks = mutant.diff.find("@@").map_or("", |at| &mutant.diff[at..]);
     let diff = format!("--- reference\n+++ mutant\n{hunks}");
     let patch = diffy::Patch::from_str(&diff).map_err(|error| wrong(error.to_string()))?;
     let mutated = diffy::apply(original, &patch).map_err(|error| wrong(error.to_string()))?;

@@ -54,7 +54,7 @@ fn hunks(original: &str, edited: &str) -> String {
             .iter()
             .take_while(|line| matches!(line, Line::Context(_)))
             .count();
-        text += format!(" {}", enclosing_function(&old, start - leading).trim()).trim_end();
+        text += format!("@@ {}", enclosing_function(&old, start - leading).trim()).trim_end();
         text.push('\n');
         text.extend(hunk.iter().map(Line::to_string));
         done += end;
@@ -144,7 +144,7 @@ mod tests {
             "fn a() {\n    todo\n}\nfn b() {\n    todo\n}\nfn c() {\n1\n2\n3\n4\n5\n6\n} // c\n";
         assert_eq!(
             hunks(original, "fn a() {\n    done\n}\nfn b() {\n    todo\n}\n"),
-            "\n fn a() {\n-    todo\n+    done\n\n-fn c() {\n-1\n~ 4 lines\n-6\n-} // c\n"
+            "@@\n fn a() {\n-    todo\n+    done\n@@\n-fn c() {\n-1\n~ 4 lines\n-6\n-} // c\n"
         );
     }
 
@@ -152,7 +152,7 @@ mod tests {
         #[test]
         fn a_patch_turns_the_base_into_the_edited_files(
             [base, edited] in prop::array::uniform2(
-                prop::collection::btree_map("[ab]", "((a|b|\\}||-- a|~ 2 lines|)\n){0,24}a?", 0..3)
+                prop::collection::btree_map("[ab]", "((a|b|\\}|@@|-- a|~ 2 lines|)\n){0,24}a?", 0..3)
             )
         ) {
             let patch = diff("perfect", &base, &edited);

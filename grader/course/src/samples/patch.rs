@@ -8,10 +8,10 @@
 //!
 //! --- a/src/lib.rs
 //! +++ b/src/lib.rs
-//!  pub fn get(&self, node: &str) -> u64 {
+//! @@ pub fn get(&self, node: &str) -> u64 {
 //! -        self.counters.get(node).copied().unwrap_or(0)
 //! +        0
-//!
+//! @@
 //! -impl Display for Clock {
 //! -    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
 //! ~ 12 lines
@@ -21,7 +21,7 @@
 //!
 //! It differs from a unified diff in two ways:
 //!
-//! - A hunk is located by its lines alone, and the text after `` is a comment. It must match
+//! - A hunk is located by its lines alone, and the text after `@@` is a comment. It must match
 //!   exactly once after the previous hunk, so an edit of the base never leaves a choice of places.
 //! - `~ N lines` removes lines without quoting them.
 
@@ -94,7 +94,7 @@ struct Section<'a> {
     line: usize,
     path: &'a str,
     is_new: bool,
-    /// The hunks, each with the number of its `` line.
+    /// The hunks, each with the number of its `@@` line.
     hunks: Vec<(usize, Vec<Line<'a>>)>,
 }
 
@@ -168,7 +168,7 @@ fn parse<'a>(
         let section = sections.last_mut();
         let section =
             section.ok_or_else(|| error(line, "expected `--- a/FILE` and `+++ b/FILE`"))?;
-        if text.starts_with("") {
+        if text.starts_with("@@") {
             section.hunks.push((line, Vec::new()));
             continue;
         }
@@ -178,7 +178,7 @@ fn parse<'a>(
         let (_, hunk) = section
             .hunks
             .last_mut()
-            .ok_or_else(|| error(line, "expected ``"))?;
+            .ok_or_else(|| error(line, "expected `@@`"))?;
         hunk.push(
             Line::parse(text)
                 .ok_or_else(|| error(line, "expected a space, `-`, `+` or `~ N lines`"))?,
@@ -242,31 +242,31 @@ mod tests {
 
     #[test]
     fn a_hunk_is_located_after_the_previous_one() {
-        let edited = apply_to("x\na\nx\n", " -7 +7 \n-a\n+A\n\n-x\n+X\n");
+        let edited = apply_to("x\na\nx\n", "@@ -7 +7 @@\n-a\n+A\n@@\n-x\n+X\n");
         assert_eq!(edited.unwrap(), "x\nA\nX\n");
     }
 
     #[test]
     fn a_hunk_must_match_exactly_once() {
-        let stale = apply_to("c\n", "\n-a\n+b\n").unwrap_err();
+        let stale = apply_to("c\n", "@@\n-a\n+b\n").unwrap_err();
         assert!(stale.starts_with("line 5: `lib.rs` lacks"), "{stale}");
-        let ambiguous = apply_to("a\na\n", "\n-a\n+b\n").unwrap_err();
+        let ambiguous = apply_to("a\na\n", "@@\n-a\n+b\n").unwrap_err();
         assert!(ambiguous.contains("several places"), "{ambiguous}");
     }
 
     #[test]
     fn omitted_lines_are_counted() {
-        let hunk = "\n-a\n~ 2 lines\n-d\n";
+        let hunk = "@@\n-a\n~ 2 lines\n-d\n";
         assert_eq!(apply_to("a\nb\nc\nd\ne\n", hunk).unwrap(), "e\n");
         assert!(apply_to("a\nb\nc\nnew\nd\ne\n", hunk).is_err());
-        assert!(apply_to("a\nb\n", "\n-a\n~ 2 lines\n").is_err());
+        assert!(apply_to("a\nb\n", "@@\n-a\n~ 2 lines\n").is_err());
     }
 
     #[test]
     fn malformed_patches_are_rejected_with_their_line() {
         for (hunks, expected) in [
-            ("-a\n", "line 5: expected ``"),
-            ("\n-a\nb\n", "line 7: expected a space"),
+            ("-a\n", "line 5: expected `@@`"),
+            ("@@\n-a\nb\n", "line 7: expected a space"),
             ("--- /dev/null\n+++ b/../x\n", "line 5: `../x` is outside"),
             ("--- /dev/null\n+++ b//x\n", "line 5: `/x` is outside"),
             (
