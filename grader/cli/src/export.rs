@@ -69,9 +69,9 @@ impl ExportArgs {
     }
 }
 
-fn read<T>(
+fn read<T, E: std::fmt::Display>(
     path: Option<&Path>,
-    parse: impl Fn(&[u8]) -> Result<T, String>,
+    parse: impl Fn(&[u8]) -> Result<T, E>,
 ) -> Result<Option<T>, CliError> {
     let parsed = path.map(|path| {
         let bytes = fs_err::read(path).map_err(|error| error.to_string())?;

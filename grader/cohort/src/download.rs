@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use super::input::UploadError;
 use super::roster::Line;
 use super::{
     Class, CohortError, Found, Input, Manifest, Platform, Roster, Student, StudentId, Upload,
@@ -42,7 +43,7 @@ impl Class {
             let loaded = catch_unwind(AssertUnwindSafe(|| {
                 input.load(found, &exercises, &catalog.rules.exercises)
             }));
-            let panicked = |_| Ok(vec![(found.clone(), Err(super::PANICKED.to_owned()))]);
+            let panicked = |_| Ok(vec![(found.clone(), Err(UploadError::Panicked))]);
             for (found, submission) in loaded.unwrap_or_else(panicked)? {
                 let mut upload = Upload {
                     name: found.name.clone(),
@@ -54,7 +55,7 @@ impl Class {
                 };
                 match submission {
                     Ok(submission) => upload.key = self.store_submission(&submission)?,
-                    Err(reason) => upload.error = Some(reason),
+                    Err(reason) => upload.error = Some(reason.to_string()),
                 }
                 uploads.push(upload);
             }

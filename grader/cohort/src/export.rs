@@ -12,9 +12,9 @@ mod recipients;
 pub(super) mod tests;
 
 pub use super::ledger::write_export as write;
-pub use canvas::Gradebook;
+pub use canvas::{Gradebook, GradebookError};
 pub use feedback::{Report, write_feedback};
-pub use moodle::Worksheet;
+pub use moodle::{Worksheet, WorksheetError};
 
 /// A kind of mark that is not exported unless the instructor asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum, derive_more::Display)]

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::path::Path;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
-use super::{Attention, CohortError, Platform, Roster, Student};
+use super::{Attention, CohortError, PANICKED, Platform, Roster, Student};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::archive::ArchiveError;
@@ -16,15 +15,16 @@ use moulinette_submission::load::{self, LoadError, LoadLimits, Submission};
 
 mod attempts;
 mod classroom50;
+mod discovery;
+mod entry_names;
 mod gradescope;
-mod names;
 #[cfg(test)]
 mod tests;
 mod tree;
 
 #[cfg(test)]
-pub(super) use names::parse as parse_name;
-use tree::{Entries, Tree};
+pub(super) use entry_names::parse as parse_name;
+use tree::Tree;
 
 /// The uploads of a class.
 pub struct Input {
@@ -98,127 +98,62 @@ impl Author {
     pub(super) fn to_student(&self, platform: Platform) -> Student {
         // Gradescope's number is the university's, which other lists may have too.
         let is_student_number = platform == Platform::Gradescope && !self.lms_id.is_empty();
+        let mut identifiers = Vec::new();
+        if is_student_number {
+            identifiers.push(self.lms_id.clone());
+        }
+
         Student {
             name: self.name.clone(),
             email: self.email.clone(),
             lms_id: self.lms_id.clone(),
             lms_platform: platform,
-            identifiers: Vec::from_iter(is_student_number.then(|| self.lms_id.clone())),
+            identifiers,
             ..Student::default()
         }
     }
 }
 
 /// One attempt, with its files or the reason why they cannot be read.
-pub(super) type Loaded = (Found, Result<Submission, String>);
+pub(super) type Loaded = (Found, Result<Submission, UploadError>);
+
+/// The reason why the files of one upload cannot be read.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum UploadError {
+    #[error("the download has no files for this upload; look at it in the LMS")]
+    NoFiles,
+    #[error("this part of the download is damaged ({0}); download it again")]
+    Damaged(String),
+    #[error("cannot extract the upload: {0}")]
+    Extract(ArchiveError),
+    #[error("cannot read the upload: {0}")]
+    Io(io::Error),
+    #[error(transparent)]
+    Load(LoadError),
+    #[error("{PANICKED}")]
+    Panicked,
+}
+
+impl From<ArchiveError> for UploadError {
+    fn from(error: ArchiveError) -> Self {
+        match error {
+            ArchiveError::Host(source) => Self::Io(source),
+            ArchiveError::Damaged(reason) => Self::Damaged(reason),
+            _ => Self::Extract(error),
+        }
+    }
+}
+
+impl From<LoadError> for UploadError {
+    fn from(error: LoadError) -> Self {
+        match error {
+            LoadError::Extract(source) | LoadError::Unreadable { source, .. } => Self::Io(source),
+            LoadError::Read { .. } => Self::Load(error),
+        }
+    }
+}
 
 impl Input {
-    /// Lists the uploads in `path`, detecting the platform unless one is given. The class
-    /// directory `output` is no upload, even if it is inside `path`.
-    pub fn open(
-        path: &Path,
-        platform: Option<Platform>,
-        exercises: &[ExerciseId],
-        output: &Path,
-    ) -> Result<Self, CohortError> {
-        let invalid = |reason: &str| {
-            CohortError::Input(format!(
-                "cannot read a class from `{}`: {reason}",
-                path.display()
-            ))
-        };
-        fs_err::File::open(path).map_err(|error| CohortError::Input(error.to_string()))?;
-        let unreadable = |error| match error {
-            ArchiveError::Host(error) => CohortError::Host(error),
-            error => invalid(&error.to_string()),
-        };
-        let is_submission = |entries: &Entries| {
-            let is_exercise = |name: &String| {
-                exercises
-                    .iter()
-                    .any(|id| name.split(['_', '-']).next() == Some(id.as_str()))
-            };
-            entries.contains_key("src") || entries.keys().any(is_exercise)
-        };
-        let mut tree = Tree::open(path, output).map_err(unreadable)?;
-        let mut entries = tree.list("")?;
-        let mut folder = path
-            .canonicalize()?
-            .file_name()
-            .unwrap_or_default()
-            .display()
-            .to_string();
-        if let [(wrapper, true)] = entries.iter().collect::<Vec<_>>()[..]
-            && detect(&entries) == Platform::Folders
-        {
-            let inner = tree.list(wrapper)?;
-            let may_wrap = path.is_file() || wrapper.contains("_submissions_");
-            if detect(&inner) != Platform::Folders || (may_wrap && !is_submission(&inner)) {
-                tree.enter(wrapper);
-                folder.clone_from(wrapper);
-                entries = inner;
-            }
-        }
-        if platform.is_none() && exercises.iter().any(|id| entries.contains_key(id.as_str())) {
-            return Err(invalid(
-                "it looks like one submission; use `moulinette grade`, or insist with `--from folders`",
-            ));
-        }
-        let scores = classroom50::read_scores(&tree)
-            .filter(|_| platform.is_none_or(|it| it == Platform::Classroom50));
-        let platform = platform.or(scores.is_some().then_some(Platform::Classroom50));
-        let platform = platform.unwrap_or_else(|| detect(&entries));
-        let mut uploads = BTreeMap::new();
-        if platform == Platform::Classroom50 {
-            let clones = classroom50::take_uploads(&tree, &mut entries, scores.as_deref(), &folder);
-            uploads = clones.map_err(|reason| invalid(&reason))?;
-        }
-        if platform == Platform::Gradescope {
-            entries.remove(gradescope::METADATA);
-            let metadata = tree.read(gradescope::METADATA, gradescope::parse);
-            uploads = metadata.map_err(|error| {
-                invalid(&format!(
-                    "{}: {error}; export the submissions again",
-                    gradescope::METADATA
-                ))
-            })?;
-        }
-        // Of the names that start with a dot, only those in an LMS's form are uploads.
-        let (mut ignored, hidden) = (Vec::new(), tree.list_hidden()?);
-        if platform == Platform::Moodle {
-            entries.extend(hidden);
-        } else {
-            ignored.extend(hidden.into_keys());
-        }
-        for (entry, is_dir) in entries {
-            match names::parse(platform, &entry, is_dir) {
-                Some(mut found) => {
-                    let parts = std::mem::take(&mut found.parts);
-                    let is_late = found.late;
-                    let upload = uploads.entry(found.name.clone()).or_insert(found);
-                    upload.parts.extend(parts);
-                    upload.late |= is_late;
-                }
-                None => ignored.push(entry),
-            }
-        }
-        if uploads.is_empty() {
-            return Err(invalid(
-                "it has no uploads; give an LMS download, or a folder with one folder or archive per student",
-            ));
-        }
-        Ok(Self {
-            platform,
-            uploads: uploads
-                .into_values()
-                .map(|found| Found { platform, ..found })
-                .collect(),
-            ignored,
-            scores,
-            tree,
-        })
-    }
-
     /// Returns the layout of the input.
     pub fn platform(&self) -> Platform {
         self.platform
@@ -226,11 +161,16 @@ impl Input {
 
     /// Returns the students whom the download itself lists, including those without an upload.
     pub fn roster(&self) -> Result<Option<Roster>, CohortError> {
-        let parse = |text: &String| Roster::parse(text.as_bytes(), &TimeZone::UTC);
-        let roster = self.scores.as_ref().map(parse).transpose();
-        roster.map_err(|reason| {
-            CohortError::Input(format!("invalid {}: {reason}", classroom50::SCORES))
-        })
+        let Some(scores) = &self.scores else {
+            return Ok(None);
+        };
+        match Roster::parse(scores.as_bytes(), &TimeZone::UTC) {
+            Ok(roster) => Ok(Some(roster)),
+            Err(reason) => Err(CohortError::Input(format!(
+                "invalid {}: {reason}",
+                classroom50::SCORES
+            ))),
+        }
     }
 
     /// Loads the attempts in one upload, oldest first. There is at least one.
@@ -246,73 +186,54 @@ impl Input {
     ) -> io::Result<Vec<Loaded>> {
         let mut loaded = Vec::new();
         for snapshot in attempts::snapshots(found) {
-            match self.read(&snapshot, exercises, known)? {
-                Ok(versions) => loaded.extend(attempts::describe(&snapshot, versions)),
-                Err(reason) => loaded.push((snapshot, Err(reason))),
+            match self.read_versions(&snapshot, exercises, known) {
+                Ok(versions) => loaded.extend(attempts::from_versions(&snapshot, versions)),
+                // A full disk stops the run, so that it does not hide the marks of uploads graded
+                // earlier.
+                Err(UploadError::Io(error)) if is_disk_full(&error) => return Err(error),
+                Err(error) => loaded.push((snapshot, Err(error))),
             }
         }
         attempts::number(&mut loaded);
         Ok(loaded)
     }
 
-    fn read(
+    /// Extracts the parts of an upload, and reads each version of the work in them.
+    fn read_versions(
         &self,
         found: &Found,
         exercises: &BTreeMap<ExerciseId, Exercise>,
         known: &[ExerciseId],
-    ) -> io::Result<Result<load::Versions, String>> {
+    ) -> Result<load::Versions, UploadError> {
         if found.parts.is_empty() {
-            return Ok(Err(
-                "the download has no files for this upload; look at it in the LMS".to_owned(),
-            ));
+            return Err(UploadError::NoFiles);
         }
-        let (path, _scratch) = match self.tree.stage(&found.parts) {
-            Ok(staged) => staged,
-            Err(ArchiveError::Host(error)) => return blame(error),
-            Err(ArchiveError::Damaged(reason)) => {
-                return Ok(Err(format!(
-                    "this part of the download is damaged ({reason}); download it again"
-                )));
+        let (path, _scratch) = self.tree.stage(&found.parts)?;
+        let file_order = self.file_order(found);
+        let versions =
+            load::read_versions(&path, exercises, known, &LoadLimits::default(), &file_order)?;
+        Ok(versions)
+    }
+
+    /// Returns a number that grows with the time of uploading, for each file that has one.
+    fn file_order(&self, found: &Found) -> BTreeMap<String, u64> {
+        if found.platform == Platform::Moodle {
+            return self.tree.upload_times(&found.parts);
+        }
+
+        let mut file_ids = BTreeMap::new();
+        for part in &found.parts {
+            if let Some(file_id) = part.file_id {
+                file_ids.insert(part.file.clone(), file_id);
             }
-            Err(error) => return Ok(Err(format!("cannot extract the upload: {error}"))),
-        };
-        let times = match found.platform {
-            Platform::Moodle => self.tree.upload_times(&found.parts),
-            _ => found
-                .parts
-                .iter()
-                .filter_map(|part| Some((part.file.clone(), part.file_id?)))
-                .collect(),
-        };
-        match load::read_versions(&path, exercises, known, &LoadLimits::default(), &times) {
-            Ok(versions) => Ok(Ok(versions)),
-            Err(LoadError::Extract(source) | LoadError::Unreadable { source, .. }) => blame(source),
-            Err(error @ LoadError::Read { .. }) => Ok(Err(error.to_string())),
         }
+        file_ids
     }
 }
 
-/// A full disk stops the run, so that it does not hide the marks of uploads graded earlier.
-fn blame<T>(error: io::Error) -> io::Result<Result<T, String>> {
-    match error.kind() {
-        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Err(error),
-        _ => Ok(Err(format!("cannot read the upload: {error}"))),
-    }
-}
-
-/// Returns the platform that explains the most entries, so that one odd name changes nothing.
-fn detect(entries: &Entries) -> Platform {
-    let count = |platform| {
-        entries
-            .iter()
-            .filter_map(|(name, is_dir)| names::parse(platform, name, *is_dir))
-            .count()
-    };
-    if entries.contains_key(gradescope::METADATA) {
-        return Platform::Gradescope;
-    }
-    let mut platforms = [Platform::Moodle, Platform::Canvas].into_iter();
-    platforms
-        .find(|platform| 2 * count(*platform) > count(Platform::Folders))
-        .unwrap_or_default()
+fn is_disk_full(error: &io::Error) -> bool {
+    matches!(
+        error.kind(),
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded
+    )
 }

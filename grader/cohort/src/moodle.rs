@@ -47,13 +47,36 @@ pub const OTHERS: &[&str] = &[
 /// The group of all students who have none.
 pub const DEFAULT_GROUP: &[&str] = &["Default group", "Groupe par défaut"];
 
-/// The units of a delay, longest first, with their length in seconds.
-const UNITS: [(&[&str], i64); 5] = [
-    (&["year", "an", "année"], 365 * 86_400),
-    (&["day", "jour"], 86_400),
-    (&["hour", "heure"], 3600),
-    (&["min", "minute"], 60),
-    (&["sec", "seconde", ""], 1),
+/// A unit in which Moodle writes delays.
+struct Unit {
+    /// Its names, without a final `s` or `.`.
+    names: &'static [&'static str],
+    seconds: i64,
+}
+
+/// The units of a delay, longest first.
+const UNITS: [Unit; 5] = [
+    Unit {
+        names: &["year", "an", "année"],
+        seconds: 365 * 86_400,
+    },
+    Unit {
+        names: &["day", "jour"],
+        seconds: 86_400,
+    },
+    Unit {
+        names: &["hour", "heure"],
+        seconds: 3600,
+    },
+    Unit {
+        names: &["min", "minute"],
+        seconds: 60,
+    },
+    // The French `s` is empty without its final `s`.
+    Unit {
+        names: &["sec", "seconde", ""],
+        seconds: 1,
+    },
 ];
 
 /// The stage of a student's latest attempt.
@@ -85,61 +108,99 @@ pub struct Status {
     pub late: Option<(SignedDuration, SignedDuration)>,
 }
 
+/// A part of a `Status` cell has an extension or a delay in an unknown form.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "cannot read the status `{}`; download the worksheet again, with Moodle in English or French",
+    part.trim()
+)]
+pub struct UnreadableStatus {
+    part: String,
+}
+
 impl Status {
     /// Parses a `Status` cell, such as `Submitted for grading - 2 days 3 hours late -  - `.
-    pub fn parse(text: &str, zone: &TimeZone) -> Result<Self, String> {
+    ///
+    /// Its first part gives the stage. Other parts are skipped unless they give an extension,
+    /// whose end is in `zone`, or a delay.
+    pub fn parse(text: &str, zone: &TimeZone) -> Result<Self, UnreadableStatus> {
         let mut status = Self::default();
         for (index, part) in text.split(" -").enumerate() {
             let words = normalize(part);
-            let starts_with = |starts: &[&str]| starts.iter().any(|start| words.starts_with(start));
+            let unreadable = || UnreadableStatus {
+                part: part.to_owned(),
+            };
+
             if index == 0 {
-                let stages = [
-                    (Stage::Submitted, &["submitted", "remis"][..]),
-                    (Stage::Draft, &["draft", "brouillon"]),
-                    (Stage::Reopened, &["reopened", "rouvert", "réouvert"]),
-                    (
-                        Stage::Missing,
-                        &["no submission", "pas de travail", "aucun travail"],
-                    ),
-                ];
-                let stage = stages.into_iter().find(|(_, starts)| starts_with(starts));
-                status.stage = stage.map(|(stage, _)| stage).unwrap_or_default();
+                status.stage = parse_stage(&words);
             }
-            if starts_with(&["extension", "prolongation"]) {
-                let end = part
-                    .split_once(':')
-                    .and_then(|(_, date)| time::parse(date.trim(), zone));
-                status.extension = Some(end.ok_or_else(|| unreadable(part))?);
-            } else if let Some(delay) = words
-                .strip_suffix(" late")
-                .or(words.strip_prefix("en retard de "))
-            {
-                status.late = Some(parse_delay(delay).ok_or_else(|| unreadable(part))?);
+            if starts_with_any(&words, &["extension", "prolongation"]) {
+                status.extension = Some(parse_extension(part, zone).ok_or_else(unreadable)?);
+            } else if let Some(delay) = delay_in(&words) {
+                status.late = Some(parse_delay(delay).ok_or_else(unreadable)?);
             }
         }
         Ok(status)
     }
 }
 
-fn unreadable(part: &str) -> String {
-    format!(
-        "cannot read the status `{}`; download the worksheet again, with Moodle in English or French",
-        part.trim()
-    )
+fn parse_stage(words: &str) -> Stage {
+    if starts_with_any(words, &["submitted", "remis"]) {
+        Stage::Submitted
+    } else if starts_with_any(words, &["draft", "brouillon"]) {
+        Stage::Draft
+    } else if starts_with_any(words, &["reopened", "rouvert", "réouvert"]) {
+        Stage::Reopened
+    } else if starts_with_any(words, &["no submission", "pas de travail", "aucun travail"]) {
+        Stage::Missing
+    } else {
+        Stage::Unknown
+    }
 }
 
-/// Moodle writes the largest unit that is not 0 and the one after it, and drops the rest.
+fn starts_with_any(text: &str, starts: &[&str]) -> bool {
+    starts.iter().any(|start| text.starts_with(start))
+}
+
+/// Returns the time in `Extension granted until: Friday, 5 March 2027, 6:00 PM`.
+fn parse_extension(part: &str, zone: &TimeZone) -> Option<Timestamp> {
+    let (_label, end) = part.split_once(':')?;
+    time::parse(end.trim(), zone)
+}
+
+/// Returns the `2 days` in `2 days late`, or the `2 jours` in `en retard de 2 jours`.
+fn delay_in(words: &str) -> Option<&str> {
+    words
+        .strip_suffix(" late")
+        .or(words.strip_prefix("en retard de "))
+}
+
+/// Returns the least and the greatest delay that `text` stands for.
+///
+/// Moodle writes the largest unit that is not 0 and the one after it, and drops the rest. So
+/// `2 days 3 hours` is 51 to 52 hours, and `1 day` is 24 to 25 hours.
 fn parse_delay(text: &str) -> Option<(SignedDuration, SignedDuration)> {
     let words: Vec<&str> = text.split(' ').collect();
-    let (mut seconds, mut precision) = (0, None);
+    let mut seconds = 0;
+    let mut first_unit = None;
     for pair in words.chunks(2) {
-        let [count, unit] = pair else { return None };
-        let unit = unit.trim_end_matches('.').trim_end_matches('s');
-        let index = UNITS.iter().position(|(names, _)| names.contains(&unit))?;
-        seconds += i64::from(count.parse::<u16>().ok()?) * UNITS[index].1;
-        precision.get_or_insert(UNITS.get(index + 1).map_or(1, |next| next.1));
+        let [count, unit_name] = pair else {
+            return None;
+        };
+        let singular = unit_name.trim_end_matches('.').trim_end_matches('s');
+        let unit_index = UNITS
+            .iter()
+            .position(|unit| unit.names.contains(&singular))?;
+        seconds += i64::from(count.parse::<u16>().ok()?) * UNITS[unit_index].seconds;
+        first_unit.get_or_insert(unit_index);
     }
-    let [least, greatest] = [seconds, seconds + precision?].map(SignedDuration::from_secs);
+
+    let precision = match UNITS.get(first_unit? + 1) {
+        Some(second_unit) => second_unit.seconds,
+        None => 1,
+    };
+    let least = SignedDuration::from_secs(seconds);
+    let greatest = SignedDuration::from_secs(seconds + precision);
     Some((least, greatest))
 }
 

@@ -2,6 +2,41 @@
 
 use std::io;
 
+const BYTE_ORDER_MARK: &str = "\u{feff}";
+
+/// The reason why a file is no CSV table, with its remedy.
+#[derive(Debug, thiserror::Error)]
+pub enum SheetError {
+    #[error("it is not UTF-8 text; save it as \"CSV UTF-8\"")]
+    NotUtf8,
+    #[error("it is empty; it needs a line of headings")]
+    Empty,
+    #[error(
+        "line {line}: more cells than headings; put quotes around cells that contain the separator"
+    )]
+    ExtraCells { line: u64 },
+    #[error("row {row}: a quote is not closed; close or remove it")]
+    UnclosedQuote { row: usize },
+    #[error(transparent)]
+    Csv(#[from] csv::Error),
+}
+
+/// The cells that a line may have beyond the last heading.
+#[derive(Clone, Copy)]
+enum ExtraCells {
+    Blank,
+    None,
+}
+
+impl ExtraCells {
+    fn allows(self, cell: &str) -> bool {
+        match self {
+            Self::Blank => cell.trim().is_empty(),
+            Self::None => false,
+        }
+    }
+}
+
 /// A table whose lines are all as long as its header.
 #[derive(Debug, Clone)]
 pub(super) struct Sheet {
@@ -14,30 +49,31 @@ pub(super) struct Sheet {
 }
 
 impl Sheet {
-    /// Reads UTF-8 text with commas, semicolons or tabs. The error gives the problem and its remedy.
-    pub fn parse(bytes: &[u8]) -> Result<Self, String> {
-        let text =
-            str::from_utf8(bytes).map_err(|_| "it is not UTF-8 text; save it as \"CSV UTF-8\"")?;
-        Self::read(text, |extra| extra.trim().is_empty())
+    /// Reads UTF-8 text with commas, semicolons or tabs.
+    pub fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
+        let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
+        Self::read(text, ExtraCells::Blank)
     }
 
     /// Like [`Sheet::parse`], but also rejects the slips of a text editor that would shift or merge
     /// cells: an empty extra cell, and a quote that is not closed.
-    pub fn parse_strictly(text: &str) -> Result<Self, String> {
-        let [sheet, longer] = [text, &format!("{text}\n-")].map(|text| Self::read(text, |_| false));
-        let sheet = sheet?;
-        if longer?.lines.len() == sheet.lines.len() {
-            return Err(format!(
-                "row {}: a quote is not closed; close or remove it",
-                sheet.lines.len() + 1
-            ));
+    pub fn parse_strictly(text: &str) -> Result<Self, SheetError> {
+        let sheet = Self::read(text, ExtraCells::None)?;
+
+        // The CSV reader accepts an open quote, and puts the rest of the text into that cell. So
+        // an appended line adds no row if a quote is still open.
+        let with_another_line = Self::read(&format!("{text}\n-"), ExtraCells::None)?;
+        if with_another_line.lines.len() == sheet.lines.len() {
+            let row = sheet.lines.len() + 1;
+            return Err(SheetError::UnclosedQuote { row });
         }
         Ok(sheet)
     }
 
-    fn read(text: &str, is_ignored: fn(&str) -> bool) -> Result<Self, String> {
-        let mut heading = text.lines().next().unwrap_or_default().bytes();
-        let delimiter = heading.find(|byte| b",;\t".contains(byte)).unwrap_or(b',');
+    /// Splits `text` into a header and lines. Short lines are padded with empty cells, and long
+    /// ones are cut if `extra_cells` allows what they have in excess.
+    fn read(text: &str, extra_cells: ExtraCells) -> Result<Self, SheetError> {
+        let delimiter = detect_delimiter(text);
         // The reader's line numbers are off by one after `\r\n`.
         let text = text.replace("\r\n", "\n");
         let mut records = csv::ReaderBuilder::new()
@@ -46,33 +82,28 @@ impl Sheet {
             .flexible(true)
             .from_reader(text.as_bytes())
             .into_records();
-        let header = records
-            .next()
-            .ok_or("it is empty; it needs a line of headings")?;
-        let header = header.map_err(|error| error.to_string())?;
+
+        let header = records.next().ok_or(SheetError::Empty)??;
         let mut sheet = Self {
             header: header.iter().map(str::to_owned).collect(),
             lines: Vec::new(),
             line_numbers: Vec::new(),
             delimiter,
-            has_bom: text.starts_with('\u{feff}'),
+            has_bom: text.starts_with(BYTE_ORDER_MARK),
         };
+
         for record in records {
-            let record = record.map_err(|error| error.to_string())?;
-            let number = record.position().map_or(0, csv::Position::line);
-            if record
-                .iter()
-                .skip(header.len())
-                .any(|cell| !is_ignored(cell))
-            {
-                return Err(format!(
-                    "line {number}: more cells than headings; put quotes around cells that contain the separator"
-                ));
+            let record = record?;
+            let line_number = record.position().map_or(0, csv::Position::line);
+            let mut excess = record.iter().skip(header.len());
+            if !excess.all(|cell| extra_cells.allows(cell)) {
+                return Err(SheetError::ExtraCells { line: line_number });
             }
+
             let mut line: Vec<String> = record.iter().map(str::to_owned).collect();
             line.resize(header.len(), String::new());
             sheet.lines.push(line);
-            sheet.line_numbers.push(number);
+            sheet.line_numbers.push(line_number);
         }
         Ok(sheet)
     }
@@ -86,36 +117,58 @@ impl Sheet {
 
     /// Returns the cell of `line` under one of these titles, or an empty text.
     pub fn cell<'a>(&self, line: &'a [String], titles: &[&str]) -> &'a str {
-        self.column(titles).map_or("", |column| line[column].trim())
+        match self.column(titles) {
+            Some(column) => line[column].trim(),
+            None => "",
+        }
     }
 
     /// Appends an empty column, and returns its index.
     pub fn add_column(&mut self, title: &str) -> usize {
-        self.lines
-            .iter_mut()
-            .for_each(|line| line.push(String::new()));
+        for line in &mut self.lines {
+            line.push(String::new());
+        }
         self.header.push(title.to_owned());
         self.header.len() - 1
     }
 
     /// Keeps only these columns, in this order.
     pub fn select(&mut self, columns: &[usize]) {
-        for line in self.lines.iter_mut().chain([&mut self.header]) {
-            *line = columns.iter().map(|column| line[*column].clone()).collect();
+        self.header = pick_cells(&self.header, columns);
+        for line in &mut self.lines {
+            *line = pick_cells(line, columns);
         }
     }
 
     /// Writes the table in its original dialect.
     pub fn render(&self) -> io::Result<Vec<u8>> {
-        let start = Vec::from(if self.has_bom { "\u{feff}" } else { "" });
+        let mut bytes = Vec::new();
+        if self.has_bom {
+            bytes.extend_from_slice(BYTE_ORDER_MARK.as_bytes());
+        }
+
         let mut csv = csv::WriterBuilder::new()
             .delimiter(self.delimiter)
-            .from_writer(start);
-        for line in [&self.header].into_iter().chain(&self.lines) {
+            .from_writer(bytes);
+        csv.write_record(&self.header)?;
+        for line in &self.lines {
             csv.write_record(line)?;
         }
         csv.into_inner().map_err(csv::IntoInnerError::into_error)
     }
+}
+
+/// Returns the first comma, semicolon or tab in the line of headings, or else a comma.
+fn detect_delimiter(text: &str) -> u8 {
+    let headings = text.lines().next().unwrap_or_default();
+    headings
+        .bytes()
+        .find(|byte| b",;\t".contains(byte))
+        .unwrap_or(b',')
+}
+
+fn pick_cells(line: &[String], columns: &[usize]) -> Vec<String> {
+    columns.iter().map(|&column| line[column].clone()).collect()
 }
 
 /// Returns `text` in lower case, with single plain spaces and plain apostrophes.
@@ -130,7 +183,7 @@ pub(super) fn is_one_of(text: &str, titles: &[&str]) -> bool {
     titles.iter().any(|title| normalize(title) == text)
 }
 
-/// Parses a number whose last point or comma starts the decimals.
+/// Parses a number whose last point or comma starts the decimals, such as `1.000,50`.
 pub(super) fn number(text: &str) -> Option<f64> {
     let (whole, decimals) = text.trim().rsplit_once(['.', ',']).unwrap_or((text, ""));
     let whole = whole.replace(|c: char| c.is_whitespace() || ".,".contains(c), "");

@@ -4,44 +4,69 @@ use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
-const FRENCH_MONTHS: &str =
-    "janvier février mars avril mai juin juillet août septembre octobre novembre décembre";
+const FRENCH_MONTHS: [&str; 12] = [
+    "janvier",
+    "février",
+    "mars",
+    "avril",
+    "mai",
+    "juin",
+    "juillet",
+    "août",
+    "septembre",
+    "octobre",
+    "novembre",
+    "décembre",
+];
 
-/// Parses RFC 3339, allowing a space before the offset.
+/// The forms of a Moodle time without its weekday and commas, and with French months as numbers.
+const MOODLE_FORMATS: [&str; 4] = [
+    "%d %B %Y %I:%M %p",
+    "%B %d %Y %I:%M %p",
+    "%d %B %Y %H:%M",
+    "%d %m %Y %H:%M",
+];
+
+/// Parses RFC 3339, allowing a space before the offset, as in `2027-01-05 12:00:00 -08:00`.
 pub(super) fn parse_instant(text: &str) -> Option<Timestamp> {
-    let joined = || {
-        text.rsplit_once(' ')
-            .and_then(|(time, offset)| [time, offset].concat().parse().ok())
-    };
-    text.parse().ok().or_else(joined)
+    if let Ok(instant) = text.parse() {
+        return Some(instant);
+    }
+    let (time, offset) = text.rsplit_once(' ')?;
+    format!("{time}{offset}").parse().ok()
 }
 
 /// Parses a time with an offset, or one in `zone`. A date alone means the end of that day.
 pub(super) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
-    let local = if text.contains(':') {
-        text.parse().ok().or_else(|| moodle(text))
+    if let Some(instant) = parse_instant(text) {
+        return Some(instant);
+    }
+
+    let has_time_of_day = text.contains(':');
+    let local_time = if has_time_of_day {
+        text.parse().ok().or_else(|| parse_moodle_time(text))?
     } else {
-        text.parse::<Date>().ok().map(|date| date.at(23, 59, 59, 0))
+        let date: Date = text.parse().ok()?;
+        date.at(23, 59, 59, 0)
     };
-    parse_instant(text).or_else(|| zone.to_timestamp(local?).ok())
+    zone.to_timestamp(local_time).ok()
 }
 
-/// Parses the long English and French forms, which start with the day of the week.
-fn moodle(text: &str) -> Option<DateTime> {
-    let text = text.replace(char::is_whitespace, " ");
-    let mut text = text.split_once(' ')?.1.replace(',', "");
-    for (number, month) in (1..).zip(FRENCH_MONTHS.split(' ')) {
-        text = text.replace(month, &number.to_string());
+/// Parses Moodle's long forms: `Saturday, 5 December 2026, 9:00 PM` and
+/// `samedi 5 décembre 2026, 21:00`.
+fn parse_moodle_time(text: &str) -> Option<DateTime> {
+    let with_plain_spaces = text.replace(char::is_whitespace, " ");
+    let (_weekday, rest) = with_plain_spaces.split_once(' ')?;
+
+    // `strptime` knows only the English names of the months.
+    let mut date_and_time = rest.replace(',', "");
+    for (index, month) in FRENCH_MONTHS.iter().enumerate() {
+        date_and_time = date_and_time.replace(month, &(index + 1).to_string());
     }
-    let formats = [
-        "%d %B %Y %I:%M %p",
-        "%B %d %Y %I:%M %p",
-        "%d %B %Y %H:%M",
-        "%d %m %Y %H:%M",
-    ];
-    formats
+
+    MOODLE_FORMATS
         .iter()
-        .find_map(|format| DateTime::strptime(format, text.trim()).ok())
+        .find_map(|format| DateTime::strptime(format, date_and_time.trim()).ok())
 }
 
 #[cfg(test)]

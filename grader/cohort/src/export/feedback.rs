@@ -10,8 +10,9 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::moodle::moodle_author;
+use super::recipients::Recipients;
 use super::{Withheld, Worksheet};
-use crate::matching::names;
+use crate::matching::spellings;
 use crate::moodle::GROUP;
 use crate::{Row, Student};
 
@@ -28,6 +29,23 @@ pub(super) struct Delivery<'a> {
     pub students: Vec<&'a Student>,
 }
 
+/// The reason why a group gets no file.
+#[derive(Debug, thiserror::Error)]
+enum GroupError {
+    #[error("Moodle takes no files for it")]
+    DefaultGroup,
+    #[error("not all of its members have a mark to export")]
+    MissingMarks,
+    #[error("its members have different uploads")]
+    DifferentUploads,
+    #[error("its number is known only from its folder in Moodle's download")]
+    UnknownNumber,
+    #[error("another group has the same upload")]
+    SharedUpload,
+    #[error("its members' reports differ")]
+    DifferentReports,
+}
+
 /// Writes the reports of the students whose marks the worksheet takes, and returns warnings.
 pub fn write_feedback(
     rows: &[Row<'_>],
@@ -37,31 +55,38 @@ pub fn write_feedback(
     out: impl Write + Seek,
 ) -> io::Result<Vec<String>> {
     let (deliveries, mut warnings) = plan(rows, worksheet, allowed);
+
     let mut zip = ZipWriter::new(out);
-    for Delivery {
-        name,
-        number,
-        students,
-    } in deliveries
-    {
-        let reports = students.iter().map(|student| report(student, &students));
-        let reports = reports.collect::<io::Result<Vec<_>>>()?;
-        // An extension or an adjustment is personal.
-        if reports.iter().any(|report| *report != reports[0]) {
-            warnings.push(left_out(&name, "its members' reports differ"));
+    for delivery in deliveries {
+        let mut reports = Vec::new();
+        for student in &delivery.students {
+            reports.push(report(student, &delivery.students)?);
+        }
+
+        // All members get the same file, but an extension or an adjustment is personal.
+        let shared_report = &reports[0];
+        if reports.iter().any(|other| other != shared_report) {
+            warnings.push(left_out(&delivery.name, &GroupError::DifferentReports));
             continue;
         }
-        // Moodle splits the entry's name at underscores, and ignores the first part.
-        let name = name.replace(|c: char| !c.is_alphanumeric(), " ");
-        let name = Some(name.trim())
-            .filter(|name| !name.is_empty())
-            .unwrap_or("Participant");
-        let path = format!("{name}_{number}_assignsubmission_file_feedback.html");
-        zip.start_file(path, SimpleFileOptions::default())?;
-        zip.write_all(reports[0].as_bytes())?;
+        zip.start_file(delivery.entry_name(), SimpleFileOptions::default())?;
+        zip.write_all(shared_report.as_bytes())?;
     }
     zip.finish()?.flush()?;
     Ok(warnings)
+}
+
+impl Delivery<'_> {
+    /// Returns a name such as `Ada Example_12_assignsubmission_file_feedback.html`.
+    fn entry_name(&self) -> String {
+        // Moodle splits the entry's name at underscores, and ignores the first part.
+        let plain_name = self.name.replace(|c: char| !c.is_alphanumeric(), " ");
+        let name = match plain_name.trim() {
+            "" => "Participant",
+            name => name,
+        };
+        format!("{name}_{}_assignsubmission_file_feedback.html", self.number)
+    }
 }
 
 /// Decides who gets which file, and returns warnings about the groups that get none.
@@ -70,16 +95,25 @@ pub(super) fn plan<'a>(
     worksheet: &Worksheet,
     allowed: &[Withheld],
 ) -> (Vec<Delivery<'a>>, Vec<String>) {
-    let recipients = worksheet.recipients(rows, allowed).rows;
-    let (mut deliveries, mut warnings) = (Vec::new(), Vec::new());
-    let mut groups: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for (at, line) in worksheet.table.lines.iter().enumerate() {
-        if worksheet.has_groups() {
-            groups
-                .entry(worksheet.cell(at, GROUP))
-                .or_default()
-                .push(at);
-        } else if let Ok(row) = recipients[at] {
+    let recipients = worksheet.recipients(rows, allowed);
+    let mut warnings = Vec::new();
+    let mut deliveries = if worksheet.has_groups() {
+        plan_for_groups(worksheet, &recipients, &mut warnings)
+    } else {
+        plan_for_participants(worksheet, &recipients)
+    };
+    drop_shared_numbers(&mut deliveries, &mut warnings);
+    (deliveries, warnings)
+}
+
+/// Plans a file for each line that gets a mark.
+fn plan_for_participants<'a>(
+    worksheet: &Worksheet,
+    recipients: &Recipients<'a>,
+) -> Vec<Delivery<'a>> {
+    let mut deliveries = Vec::new();
+    for (line, recipient) in worksheet.table.lines.iter().zip(&recipients.rows) {
+        if let Ok(row) = recipient {
             deliveries.push(Delivery {
                 name: line.student.name.clone(),
                 number: line.student.lms_id.clone(),
@@ -87,58 +121,93 @@ pub(super) fn plan<'a>(
             });
         }
     }
-    for (group, members) in groups {
-        let rows: Vec<&Row<'_>> = members
-            .iter()
-            .filter_map(|at| recipients[*at].as_ref().ok().copied())
-            .collect();
-        let Some(first) = rows.first() else { continue };
-        let author = moodle_author(first).filter(|author| worksheet.is_member(members[0], author));
-        let problem = match author {
-            _ if group.is_empty() || names::is_default_group(group) => {
-                "Moodle takes no files for it"
-            }
-            _ if rows.len() < members.len() => "not all of its members have a mark to export",
-            _ if rows
-                .iter()
-                .any(|row| moodle_author(row) != moodle_author(first)) =>
-            {
-                "its members have different uploads"
-            }
-            Some(author) if !author.lms_id.is_empty() => {
-                let mut students: Vec<&Student> = rows.iter().map(|row| row.student).collect();
-                students.dedup_by_key(|student| &student.id);
-                deliveries.push(Delivery {
-                    name: group.to_owned(),
-                    number: author.lms_id.clone(),
-                    students,
-                });
-                continue;
-            }
-            _ => "its number is known only from its folder in Moodle's download",
-        };
-        warnings.push(left_out(group, problem));
-    }
-    // Two groups whose names look alike in a download may have been given the same upload.
-    let numbers: Vec<String> = deliveries
-        .iter()
-        .map(|delivery| delivery.number.clone())
-        .collect();
-    deliveries.retain(|delivery| {
-        let is_unique = numbers
-            .iter()
-            .filter(|number| **number == delivery.number)
-            .count()
-            == 1;
-        warnings.extend(
-            (!is_unique).then(|| left_out(&delivery.name, "another group has the same upload")),
-        );
-        is_unique
-    });
-    (deliveries, warnings)
+    deliveries
 }
 
-fn left_out(group: &str, problem: &str) -> String {
+/// Plans a file for each group in which somebody gets a mark, or adds a warning that says why the
+/// group gets none.
+fn plan_for_groups<'a>(
+    worksheet: &Worksheet,
+    recipients: &Recipients<'a>,
+    warnings: &mut Vec<String>,
+) -> Vec<Delivery<'a>> {
+    let mut lines_by_group: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for line in 0..worksheet.table.lines.len() {
+        let group = worksheet.cell(line, GROUP);
+        lines_by_group.entry(group).or_default().push(line);
+    }
+
+    let mut deliveries = Vec::new();
+    for (group, member_lines) in lines_by_group {
+        let mut marked_rows = Vec::new();
+        for &line in &member_lines {
+            if let Ok(row) = recipients.rows[line] {
+                marked_rows.push(row);
+            }
+        }
+        if marked_rows.is_empty() {
+            continue;
+        }
+
+        match plan_for_group(worksheet, group, &member_lines, &marked_rows) {
+            Ok(delivery) => deliveries.push(delivery),
+            Err(problem) => warnings.push(left_out(group, &problem)),
+        }
+    }
+    deliveries
+}
+
+/// Plans the file of one group, provided that all its members get a mark for the group's own
+/// upload. `marked_rows` has the rows of the members who get one, and is not empty.
+fn plan_for_group<'a>(
+    worksheet: &Worksheet,
+    group: &str,
+    member_lines: &[usize],
+    marked_rows: &[&'a Row<'a>],
+) -> Result<Delivery<'a>, GroupError> {
+    if group.is_empty() || spellings::is_default_group(group) {
+        return Err(GroupError::DefaultGroup);
+    }
+    if marked_rows.len() < member_lines.len() {
+        return Err(GroupError::MissingMarks);
+    }
+    let author = moodle_author(marked_rows[0]);
+    if marked_rows.iter().any(|row| moodle_author(row) != author) {
+        return Err(GroupError::DifferentUploads);
+    }
+
+    // The worksheet lacks the group's number, so it must come from an upload in the group's name.
+    let Some(author) = author else {
+        return Err(GroupError::UnknownNumber);
+    };
+    if author.lms_id.is_empty() || !worksheet.is_member(member_lines[0], author) {
+        return Err(GroupError::UnknownNumber);
+    }
+
+    // Without a roster, one row stands for the whole group.
+    let mut students: Vec<&Student> = marked_rows.iter().map(|row| row.student).collect();
+    students.dedup_by_key(|student| &student.id);
+    Ok(Delivery {
+        name: group.to_owned(),
+        number: author.lms_id.clone(),
+        students,
+    })
+}
+
+/// Replaces all deliveries that share a number with warnings. Two groups whose names look alike in
+/// a download may have been given the same upload.
+fn drop_shared_numbers(deliveries: &mut Vec<Delivery<'_>>, warnings: &mut Vec<String>) {
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for delivery in deliveries.iter() {
+        *counts.entry(delivery.number.clone()).or_default() += 1;
+    }
+
+    for delivery in deliveries.extract_if(.., |delivery| counts[&delivery.number] > 1) {
+        warnings.push(left_out(&delivery.name, &GroupError::SharedUpload));
+    }
+}
+
+fn left_out(group: &str, problem: &GroupError) -> String {
     format!(
         "the group `{group}` is left out, because {problem}; send its members their files in `reports/`"
     )

@@ -1,18 +1,19 @@
 //! Moodle's offline grading worksheet, in English or French.
 
-use std::io;
+use std::{io, mem};
 
 use jiff::tz::TimeZone;
 
-use super::recipients::{self, Recipients, Table};
+use super::recipients::{self, Recipients, Refusal, Table};
 use super::{Filled, Withheld};
-use crate::matching::names;
+use crate::matching::spellings;
 use crate::moodle::{
     EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT,
     WORKFLOW,
 };
-use crate::sheet::{self, Sheet};
-use crate::{Author, Platform, Row};
+use crate::roster::{Line, RosterError};
+use crate::sheet::{self, Sheet, SheetError};
+use crate::{Author, Platform, Row, Student};
 
 /// The columns that are sent back. Moodle would replace the teacher's comments with their export,
 /// which lacks links and layout, and plugins may import further columns.
@@ -29,37 +30,63 @@ const KEPT: [&[&str]; 10] = [
     GRADED_AT,
 ];
 
+/// The reason why a worksheet cannot be filled in, with its remedy.
+#[derive(Debug, thiserror::Error)]
+pub enum WorksheetError {
+    /// The file is no CSV table.
+    #[error(transparent)]
+    Sheet(#[from] SheetError),
+    /// The students cannot be read.
+    #[error(transparent)]
+    Students(#[from] RosterError),
+    /// A column that every worksheet has is missing.
+    #[error(
+        "it has no column `{}`; use \"Download grading worksheet\" with Moodle in English or French",
+        titles.join("` or `")
+    )]
+    MissingColumn {
+        /// Its heading in each language.
+        titles: &'static [&'static str],
+    },
+    /// The file has only headings.
+    #[error("it lists nobody; clear the filters in Moodle and download it again")]
+    NoStudents,
+    /// The assignment has no maximum above 0.
+    #[error("it has no maximum grade; set the assignment's grade type to \"Point\"")]
+    NoMaximum,
+}
+
 /// A validated grading worksheet.
 #[derive(Debug)]
 pub struct Worksheet {
     pub(super) table: Table,
-    grade: usize,
+    grade_column: usize,
     maximum: f64,
 }
 
+/// The properties of the entered grades that call for advice on the import.
+#[derive(Default)]
+struct Entered {
+    replaces_grades: bool,
+    has_late_work: bool,
+}
+
 impl Worksheet {
-    /// Reads a downloaded worksheet. The error gives the problem and its remedy.
-    pub fn parse(bytes: &[u8]) -> Result<Self, String> {
+    /// Reads a downloaded worksheet.
+    pub fn parse(bytes: &[u8]) -> Result<Self, WorksheetError> {
         let sheet = Sheet::parse(bytes)?;
-        let require = |titles: &[&str]| {
-            let remedy = "use \"Download grading worksheet\" with Moodle in English or French";
-            sheet
-                .column(titles)
-                .ok_or_else(|| format!("it has no column `{}`; {remedy}", titles.join("` or `")))
+        require_column(&sheet, IDENTIFIER)?;
+        require_column(&sheet, GRADED_AT)?;
+        let grade_column = require_column(&sheet, GRADE)?;
+
+        let first_line = sheet.lines.first().ok_or(WorksheetError::NoStudents)?;
+        let maximum = match sheet::number(sheet.cell(first_line, MAXIMUM)) {
+            Some(maximum) if maximum > 0.0 => maximum,
+            _ => return Err(WorksheetError::NoMaximum),
         };
-        require(IDENTIFIER)?;
-        require(GRADED_AT)?;
-        let grade = require(GRADE)?;
-        let first = sheet
-            .lines
-            .first()
-            .ok_or("it lists nobody; clear the filters in Moodle and download it again")?;
-        let maximum = sheet::number(sheet.cell(first, MAXIMUM)).filter(|maximum| *maximum > 0.0);
-        let maximum = maximum
-            .ok_or("it has no maximum grade; set the assignment's grade type to \"Point\"")?;
         Ok(Self {
             table: Table::new(sheet)?,
-            grade,
+            grade_column,
             maximum,
         })
     }
@@ -68,54 +95,51 @@ impl Worksheet {
     ///
     /// Other grades are left empty. Moodle skips those, so an old worksheet undoes no newer grade.
     pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
-        let (table, mut recipients) = (&self.table, self.recipients(rows, allowed));
-        let (mut filled, mut warnings) = (table.sheet.clone(), Vec::new());
-        let (mut replaces, mut has_late) = (false, false);
-        for (at, recipient) in recipients.rows.iter_mut().enumerate() {
-            if matches!(self.cell(at, EDITABLE), "No" | "Non") {
-                *recipient = Err("it is locked in Moodle".to_owned());
-            }
-            let cell = &mut filled.lines[table.positions[at]][self.grade];
-            let old = std::mem::take(cell);
-            let Ok(
-                row @ Row {
-                    mark: Some(mark), ..
-                },
-            ) = &*recipient
-            else {
-                continue;
-            };
+        let table = &self.table;
+        let mut recipients = self.recipients(rows, allowed);
+        self.refuse_locked_lines(&mut recipients);
+
+        let mut sheet = table.sheet.clone();
+        let mut warnings = Vec::new();
+        let mut entered = Entered::default();
+        for (line, recipient) in recipients.rows.iter().enumerate() {
+            let cell = &mut sheet.lines[table.positions[line]][self.grade_column];
+            let old_grade = mem::take(cell);
+            let Ok(row) = recipient else { continue };
+            let Some(mark) = row.mark else { continue };
+
             // Moodle reads a decimal point in every language, but a comma only in some.
-            *cell = recipients::scale(row, (*mark).min(row.scale.maximum()), self.maximum);
-            if *mark > row.scale.maximum() {
+            let full_mark = row.scale.maximum();
+            *cell = recipients::scale(row, mark.min(full_mark), self.maximum);
+
+            let name = table.name(line);
+            if mark > full_mark {
                 warnings.push(format!(
-                    "{}: {mark} was lowered to Moodle's maximum grade",
-                    table.name(at)
+                    "{name}: {mark} was lowered to Moodle's maximum grade"
                 ));
             }
-            if sheet::number(&old).is_some_and(|old| Some(old) != sheet::number(cell)) {
-                warnings.push(format!(
-                    "{}: {cell} replaces the grade {old}",
-                    table.name(at)
-                ));
-                replaces = true;
+            let old_number = sheet::number(&old_grade);
+            if old_number.is_some() && old_number != sheet::number(cell) {
+                warnings.push(format!("{name}: {cell} replaces the grade {old_grade}"));
+                entered.replaces_grades = true;
             }
-            has_late |= row.days_late > 0
-                || table.lines[at]
-                    .moodle
-                    .as_ref()
-                    .is_some_and(|status| status.late.is_some());
+            if row.days_late > 0 || table.lines[line].is_late_in_moodle() {
+                entered.has_late_work = true;
+            }
         }
-        let mut columns: Vec<usize> = KEPT
-            .iter()
-            .filter_map(|titles| filled.column(titles))
-            .collect();
-        columns.sort_unstable();
-        filled.select(&columns);
-        Ok(Filled {
-            advice: self.advice(replaces, has_late),
-            ..recipients.finish(table, filled, warnings)?
-        })
+
+        drop_other_columns(&mut sheet);
+        let mut filled = recipients.finish(table, sheet, warnings)?;
+        filled.advice = self.advice(&entered);
+        Ok(filled)
+    }
+
+    fn refuse_locked_lines(&self, recipients: &mut Recipients<'_>) {
+        for (line, recipient) in recipients.rows.iter_mut().enumerate() {
+            if matches!(self.cell(line, EDITABLE), "No" | "Non") {
+                *recipient = Err(Refusal::Locked);
+            }
+        }
     }
 
     /// Names the students whose mark is not for the submission that the worksheet shows, because
@@ -126,61 +150,45 @@ impl Worksheet {
         allowed: &[Withheld],
         zone: &TimeZone,
     ) -> Vec<String> {
-        let check = |(at, row): (usize, Result<&Row<'_>, String>)| {
-            let (student, status) = (row.ok()?.student, self.table.lines[at].moodle.as_ref()?);
-            let shown = TimeZone::UTC.to_datetime(status.submitted_at?);
-            let latest = student
-                .attempts
-                .iter()
-                .filter_map(|attempt| attempt.submitted_at)
-                .max();
-            let problem = match latest
-                .or(student.submitted_at)
-                .map(|time| zone.to_datetime(time))
+        let mut warnings = Vec::new();
+        for (line, recipient) in self.recipients(rows, allowed).rows.iter().enumerate() {
+            if let Ok(row) = recipient
+                && let Some(problem) = compare_times(&self.table.lines[line], row.student, zone)
             {
-                Some(graded) if shown > graded => "a later submission than the graded one",
-                None if status.late.is_some() => "the work as late, but it was graded as on time",
-                _ => return None,
-            };
-            Some(format!(
-                "{}: Moodle shows {problem}; run `cohort` on a new download with this worksheet",
-                self.table.name(at)
-            ))
-        };
-        let recipients = self.recipients(rows, allowed).rows;
-        recipients
-            .into_iter()
-            .enumerate()
-            .filter_map(check)
-            .collect()
+                warnings.push(format!(
+                    "{}: Moodle shows {problem}; run `cohort` on a new download with this worksheet",
+                    self.table.name(line)
+                ));
+            }
+        }
+        warnings
     }
 
-    fn advice(&self, replaces: bool, has_late: bool) -> Vec<&'static str> {
-        let has = |titles| self.table.sheet.column(titles).is_some();
-        let advice = [
-            (
-                has_late,
+    /// Returns what the instructor needs to know to import these grades.
+    fn advice(&self, entered: &Entered) -> Vec<&'static str> {
+        let has_workflow = self.table.sheet.column(WORKFLOW).is_some();
+        let hides_names = self.table.sheet.column(NAME).is_none();
+
+        let mut advice = Vec::new();
+        if entered.has_late_work {
+            advice.push(
                 "Moodle's own late penalty, if the assignment has one, comes on top of these grades; turn off \
                  either that or the course's.",
-            ),
-            (
-                replaces,
+            );
+        }
+        if entered.replaces_grades {
+            advice.push(
                 "To replace grades, allow updating records that were modified more recently.",
-            ),
-            (
-                has(WORKFLOW),
-                "Grades reach the gradebook once you release them in the marking workflow.",
-            ),
-            (
-                !has(NAME),
-                "Grades reach the gradebook once you reveal the students' identities.",
-            ),
-        ];
+            );
+        }
+        if has_workflow {
+            advice
+                .push("Grades reach the gradebook once you release them in the marking workflow.");
+        }
+        if hides_names {
+            advice.push("Grades reach the gradebook once you reveal the students' identities.");
+        }
         advice
-            .into_iter()
-            .filter(|advice| advice.0)
-            .map(|advice| advice.1)
-            .collect()
     }
 
     /// Matches students with lines, and refuses to give a line the upload of another group.
@@ -193,22 +201,19 @@ impl Worksheet {
         allowed: &[Withheld],
     ) -> Recipients<'a> {
         let mut recipients = self.table.recipients(rows, allowed);
-        for (at, recipient) in recipients
-            .rows
-            .iter_mut()
-            .enumerate()
-            .filter(|_| self.has_groups())
-        {
+        if !self.has_groups() {
+            return recipients;
+        }
+
+        for (line, recipient) in recipients.rows.iter_mut().enumerate() {
             if let Ok(row) = recipient
                 && let Some(author) = moodle_author(row)
-                && !self.is_member(at, author)
-                && (0..self.table.lines.len()).any(|other| self.is_member(other, author))
+                && !self.is_member(line, author)
+                && self.is_group(author)
             {
-                *recipient = Err(format!(
-                    "the upload is that of the group `{}`, which the student is not in; run `cohort` with this \
-                     worksheet as `--roster`",
-                    author.name
-                ));
+                *recipient = Err(Refusal::OtherGroup {
+                    group: author.name.clone(),
+                });
             }
         }
         recipients
@@ -219,22 +224,64 @@ impl Worksheet {
         self.table.sheet.column(GROUP).is_some()
     }
 
-    /// Returns whether a download would call the group of a line by the name of `author`.
-    pub(super) fn is_member(&self, at: usize, author: &Author) -> bool {
-        names::moodle_group(self.cell(at, GROUP)).contains(&author.name)
+    /// Returns whether `author` is the group of any line.
+    fn is_group(&self, author: &Author) -> bool {
+        (0..self.table.lines.len()).any(|line| self.is_member(line, author))
     }
 
-    pub(super) fn cell(&self, at: usize, titles: &[&str]) -> &str {
+    /// Returns whether a download would call the group of a line by the name of `author`.
+    pub(super) fn is_member(&self, line: usize, author: &Author) -> bool {
+        spellings::moodle_group(self.cell(line, GROUP)).contains(&author.name)
+    }
+
+    /// Returns the cell under one of these titles in the student's line with this index.
+    pub(super) fn cell(&self, line: usize, titles: &[&str]) -> &str {
         let sheet = &self.table.sheet;
-        sheet.cell(&sheet.lines[self.table.positions[at]], titles)
+        sheet.cell(&sheet.lines[self.table.positions[line]], titles)
+    }
+}
+
+fn require_column(sheet: &Sheet, titles: &'static [&'static str]) -> Result<usize, WorksheetError> {
+    sheet
+        .column(titles)
+        .ok_or(WorksheetError::MissingColumn { titles })
+}
+
+/// Keeps only the columns in [`KEPT`], in the order of the sheet.
+fn drop_other_columns(sheet: &mut Sheet) {
+    let mut columns: Vec<usize> = KEPT
+        .iter()
+        .filter_map(|titles| sheet.column(titles))
+        .collect();
+    columns.sort_unstable();
+    sheet.select(&columns);
+}
+
+/// Describes what the worksheet's `line` shows that the grading of `student` did not know of: a
+/// later submission, or a delay of work that was graded without a time.
+fn compare_times(line: &Line, student: &Student, zone: &TimeZone) -> Option<&'static str> {
+    // The table was read in UTC, so this is the time as it is written, which is local to `zone`.
+    let shown_time = TimeZone::UTC.to_datetime(line.moodle.as_ref()?.submitted_at?);
+
+    let latest_attempt = student
+        .attempts
+        .iter()
+        .filter_map(|attempt| attempt.submitted_at)
+        .max();
+    match latest_attempt.or(student.submitted_at) {
+        Some(graded_time) if shown_time > zone.to_datetime(graded_time) => {
+            Some("a later submission than the graded one")
+        }
+        None if line.is_late_in_moodle() => Some("the work as late, but it was graded as on time"),
+        _ => None,
     }
 }
 
 /// Returns the owner in the name of the counted upload, if that is from Moodle.
 pub(super) fn moodle_author<'a>(row: &Row<'a>) -> Option<&'a Author> {
     let found = &row.student.upload.as_ref()?.found;
-    found
-        .authors
-        .first()
-        .filter(|_| found.platform == Platform::Moodle)
+    if found.platform != Platform::Moodle {
+        return None;
+    }
+    found.authors.first()
 }

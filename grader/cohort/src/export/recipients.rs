@@ -5,12 +5,16 @@ use std::io;
 use jiff::tz::TimeZone;
 
 use super::{Filled, Withheld};
+use crate::matching::{self, NoCertainLine};
 use crate::moodle::Stage;
-use crate::roster::{self, Line};
+use crate::roster::{self, Line, RosterError};
 use crate::sheet::{self, Sheet};
-use crate::{Concern, Row, Status, Student, matching, safe_cell};
+use crate::{Concern, Row, Status, Student, safe_cell};
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
+
+/// The most lines that one warning suggests for a student.
+const MAX_SUGGESTED: usize = 5;
 
 /// A downloaded sheet, with the students that it lists.
 #[derive(Debug)]
@@ -24,13 +28,48 @@ pub(super) struct Table {
 /// The outcome for each of a [`Table`]'s lines.
 pub(super) struct Recipients<'a> {
     /// The student whose mark the line gets, or the reason why it gets none.
-    pub rows: Vec<Result<&'a Row<'a>, String>>,
+    pub rows: Vec<Result<&'a Row<'a>, Refusal>>,
     /// Warnings about marks that have no line.
     pub warnings: Vec<String>,
 }
 
+/// The reason why a line of a sheet gets no mark.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Refusal {
+    #[error("no upload matches")]
+    NoUpload,
+    #[error("several students match ({}); tell them apart in a roster", ids.join(", "))]
+    SeveralStudents { ids: Vec<String> },
+    /// The student has no mark, for the reason in `grades.csv`.
+    #[error("{reason}")]
+    NoMark { reason: String },
+    #[error("{advice}, or add `--export-anyway {kind}`", advice = explain(*kind))]
+    Withheld { kind: Withheld },
+    #[error("it is locked in Moodle")]
+    Locked,
+    #[error("the student is excused")]
+    Excused,
+    #[error(
+        "the upload is that of the group `{group}`, which the student is not in; run `cohort` with this \
+         worksheet as `--roster`"
+    )]
+    OtherGroup { group: String },
+}
+
+fn explain(kind: Withheld) -> &'static str {
+    match kind {
+        Withheld::Provisional => "the mark is provisional; grade again",
+        Withheld::Drafts => "it is a draft that was not submitted; ask the student",
+        Withheld::Late => {
+            "the mark has a late deduction, but Moodle shows the work as on time; check the due date, the \
+             extensions and `--time-zone`"
+        }
+    }
+}
+
 impl Table {
-    pub fn new(sheet: Sheet) -> Result<Self, String> {
+    /// Reads the students of `sheet` as those of a roster.
+    pub fn new(sheet: Sheet) -> Result<Self, RosterError> {
         // In UTC, the times keep the values that the sheet shows.
         let (positions, lines) = roster::parse_lines(&sheet, &TimeZone::UTC)?
             .into_iter()
@@ -42,140 +81,171 @@ impl Table {
         })
     }
 
-    /// Matches the students of `rows` with the lines. Marks of the kinds in `allowed` are exported.
+    /// Matches the students of `rows` with the lines, and warns of marks that get no line.
+    /// Marks of the kinds in `allowed` are exported too.
     pub fn recipients<'a>(&self, rows: &'a [Row<'a>], allowed: &[Withheld]) -> Recipients<'a> {
-        let (unmatched, rows): (Vec<_>, Vec<_>) =
+        let (unowned_rows, student_rows): (Vec<&Row<'_>>, Vec<&Row<'_>>) =
             rows.iter().partition(|row| row.student.unmatched);
-        let students: Vec<&Student> = rows.iter().map(|row| row.student).collect();
-        let mut claims = vec![Vec::new(); self.lines.len()];
+        let students: Vec<&Student> = student_rows.iter().map(|row| row.student).collect();
+        let matches = matching::find_lines(&students, &self.lines);
+
+        let mut rows_by_line = vec![Vec::new(); self.lines.len()];
         let mut warnings = Vec::new();
-        for (row, found) in rows
-            .into_iter()
-            .zip(matching::find_lines(&students, &self.lines))
-        {
-            match found {
-                Ok(lines) => lines.into_iter().for_each(|at| claims[at].push(row)),
-                Err((doubt, lines)) if row.mark.is_some() => {
-                    let names: Vec<String> =
-                        lines.iter().take(5).map(|at| self.name(*at)).collect();
-                    let maybe =
-                        (!names.is_empty()).then(|| format!(" (perhaps {})", names.join(", ")));
-                    warnings.push(format!(
-                        "{} has a mark but no row{}: {doubt}; give their `email` or `lms_id` in the roster",
-                        row.student.label(),
-                        maybe.unwrap_or_default()
-                    ));
+        for (row, matched) in student_rows.into_iter().zip(matches) {
+            match matched {
+                Ok(lines) => {
+                    for line in lines {
+                        rows_by_line[line].push(row);
+                    }
+                }
+                Err(failure) if row.mark.is_some() => {
+                    warnings.push(self.describe_missing_line(row.student, &failure))
                 }
                 Err(_) => {}
             }
         }
-        for row in unmatched.into_iter().filter(|row| row.mark.is_some()) {
-            let name = row
-                .student
-                .upload
-                .as_ref()
-                .map_or("", |upload| &upload.name);
-            warnings.push(format!(
-                "`{name}` is left out until the roster says whose it is"
-            ));
-        }
-        let decide = |(line, claims): (&Line, Vec<&'a Row<'a>>)| match claims[..] {
-            [] => Err("no upload matches".to_owned()),
-            [row] => obstacle(line, row, allowed).map_or(Ok(row), Err),
-            _ => {
-                let ids: Vec<&str> = claims.iter().map(|row| row.student.id.as_str()).collect();
-                Err(format!(
-                    "several students match ({}); tell them apart in a roster",
-                    ids.join(", ")
-                ))
+        for row in unowned_rows {
+            if row.mark.is_some() {
+                warnings.push(describe_unowned_upload(row.student));
             }
-        };
+        }
+
+        let mut chosen_rows = Vec::new();
+        for (line, matching_rows) in self.lines.iter().zip(&rows_by_line) {
+            chosen_rows.push(choose_row(line, matching_rows, allowed));
+        }
         Recipients {
-            rows: self.lines.iter().zip(claims).map(decide).collect(),
+            rows: chosen_rows,
             warnings,
         }
     }
 
     /// Names a line for the instructor.
-    pub fn name(&self, at: usize) -> String {
-        self.lines[at].student.label()
+    pub fn name(&self, line: usize) -> String {
+        self.lines[line].student.label()
+    }
+
+    fn describe_missing_line(&self, student: &Student, failure: &NoCertainLine) -> String {
+        let possible_lines = failure.possible_lines.iter().take(MAX_SUGGESTED);
+        let names: Vec<String> = possible_lines.map(|&line| self.name(line)).collect();
+        let suggestion = if names.is_empty() {
+            String::new()
+        } else {
+            format!(" (perhaps {})", names.join(", "))
+        };
+        format!(
+            "{} has a mark but no row{suggestion}: {}; give their `email` or `lms_id` in the roster",
+            student.label(),
+            failure.doubt
+        )
     }
 }
 
-/// Returns the reason not to export the mark of `row`, if there is one.
-fn obstacle(line: &Line, row: &Row<'_>, allowed: &[Withheld]) -> Option<String> {
+fn describe_unowned_upload(author: &Student) -> String {
+    let name = author.upload.as_ref().map_or("", |upload| &upload.name);
+    format!("`{name}` is left out until the roster says whose it is")
+}
+
+/// Returns the only row that matches `line`, if it has a mark that may be exported.
+fn choose_row<'a>(
+    line: &Line,
+    matching_rows: &[&'a Row<'a>],
+    allowed: &[Withheld],
+) -> Result<&'a Row<'a>, Refusal> {
+    let row = match *matching_rows {
+        [] => return Err(Refusal::NoUpload),
+        [row] => row,
+        _ => {
+            let ids = matching_rows
+                .iter()
+                .map(|row| row.student.id.to_string())
+                .collect();
+            return Err(Refusal::SeveralStudents { ids });
+        }
+    };
     if row.mark.is_none() {
-        return Some(row.reason.clone());
+        return Err(Refusal::NoMark {
+            reason: row.reason.clone(),
+        });
     }
-    let moodle = line.moodle.clone().unwrap_or_default();
-    let is_draft = moodle.stage == Stage::Draft
-        || row
-            .student
-            .attention
-            .iter()
-            .any(|item| item.concern == Concern::Draft);
-    let is_on_time =
-        matches!(moodle.stage, Stage::Submitted | Stage::Draft) && moodle.late.is_none();
-    let reasons = [
-        (
-            Withheld::Provisional,
-            row.status == Status::Provisional,
-            "the mark is provisional; grade again",
-        ),
-        (
-            Withheld::Drafts,
-            is_draft,
-            "it is a draft that was not submitted; ask the student",
-        ),
-        (
-            Withheld::Late,
-            is_on_time && row.days_late > 0,
-            "the mark has a late deduction, but Moodle shows the work as on time; check the due date, the \
-             extensions and `--time-zone`",
-        ),
-    ];
-    let (kind, _, reason) = reasons
-        .into_iter()
-        .find(|(kind, applies, _)| *applies && !allowed.contains(kind))?;
-    Some(format!("{reason}, or add `--export-anyway {kind}`"))
+
+    for kind in [Withheld::Provisional, Withheld::Drafts, Withheld::Late] {
+        if is_of_kind(kind, line, row) && !allowed.contains(&kind) {
+            return Err(Refusal::Withheld { kind });
+        }
+    }
+    Ok(row)
+}
+
+/// Returns whether the mark of `row`, which is meant for `line`, is of this questionable kind.
+fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
+    let stage = match &line.moodle {
+        Some(status) => status.stage,
+        None => Stage::Unknown,
+    };
+    match kind {
+        Withheld::Provisional => row.status == Status::Provisional,
+        Withheld::Drafts => {
+            let was_graded_as_draft = row
+                .student
+                .attention
+                .iter()
+                .any(|item| item.concern == Concern::Draft);
+            stage == Stage::Draft || was_graded_as_draft
+        }
+        Withheld::Late => {
+            let is_on_time_in_moodle =
+                matches!(stage, Stage::Submitted | Stage::Draft) && !line.is_late_in_moodle();
+            is_on_time_in_moodle && row.days_late > 0
+        }
+    }
 }
 
 impl Recipients<'_> {
-    /// Writes `sheet`, a copy of the table's sheet with the marks of `self` in it.
+    /// Renders `sheet`, a copy of the table's sheet with the marks of `self` in it.
+    ///
+    /// `warnings` are followed by one for each line that got no mark or one that is not simply
+    /// `graded`, and then by those about marks without a line.
     pub fn finish(
         self,
         table: &Table,
         mut sheet: Sheet,
         mut warnings: Vec<String>,
     ) -> io::Result<Filled> {
-        for (at, row) in self.rows.iter().enumerate() {
-            match row {
+        for (line, recipient) in self.rows.iter().enumerate() {
+            let name = table.name(line);
+            match recipient {
                 Ok(row) if row.status == Status::Graded => {}
                 Ok(row) => warnings.push(format!(
-                    "{}: grade entered, but {}: {}",
-                    table.name(at),
-                    row.status,
-                    row.reason
+                    "{name}: grade entered, but {}: {}",
+                    row.status, row.reason
                 )),
-                Err(reason) => warnings.push(format!(
-                    "{}: grade left as it was: {reason}",
-                    table.name(at)
-                )),
+                Err(refusal) => warnings.push(format!("{name}: grade left as it was: {refusal}")),
             }
         }
         warnings.extend(self.warnings);
-        // Students choose their own names. Moodle writes a dash for "never".
-        for cell in sheet.lines.iter_mut().flatten() {
-            if cell != "-" && sheet::number(cell).is_none() {
-                *cell = safe_cell(cell);
-            }
-        }
+
+        escape_formulas(&mut sheet);
         Ok(Filled {
             csv: sheet.render()?,
-            grades: self.rows.iter().flatten().count(),
+            grades: self
+                .rows
+                .iter()
+                .filter(|recipient| recipient.is_ok())
+                .count(),
             warnings,
             advice: Vec::new(),
         })
+    }
+}
+
+/// Keeps a spreadsheet from running a cell as a formula, since students choose their own names.
+/// Numbers stay as they are, and so does the dash that Moodle writes for "never".
+fn escape_formulas(sheet: &mut Sheet) {
+    for cell in sheet.lines.iter_mut().flatten() {
+        if cell != "-" && sheet::number(cell).is_none() {
+            *cell = safe_cell(cell);
+        }
     }
 }
 

@@ -277,6 +277,7 @@ D;4;;S;9;12;90
     assert!(
         Gradebook::parse(text, None)
             .unwrap_err()
+            .to_string()
             .contains("`Quiz (4)`, `Lab (1) (5)`")
     );
     let uploads = ["a", "b", "c", "d"].map(|name| upload(Platform::Folders, name));
@@ -305,7 +306,10 @@ fn unusable_sheets_are_refused() {
         ),
     ] {
         assert!(
-            Worksheet::parse(bytes).unwrap_err().contains(message),
+            Worksheet::parse(bytes)
+                .unwrap_err()
+                .to_string()
+                .contains(message),
             "{message}"
         );
     }

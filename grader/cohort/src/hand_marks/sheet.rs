@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use super::{HandSheet, Line, Manual};
-use crate::matching::names::{fold, is_placeholder};
+use crate::matching::spellings::{fold, is_placeholder};
 use crate::sheet::{Sheet, normalize};
 use crate::{Student, safe_cell};
 use moulinette_model::points::Points;
@@ -162,7 +162,7 @@ pub(super) fn parse(
     if text.is_empty() {
         return Ok(result);
     }
-    let sheet = Sheet::parse_strictly(text).map_err(|problem| vec![problem])?;
+    let sheet = Sheet::parse_strictly(text).map_err(|problem| vec![problem.to_string()])?;
     let Some(id_column) = sheet.column(&["id"]).or(sheet.column(&["team"])) else {
         return Err(vec![
             "row 1: no column is headed `id` or `team`; restore the headings".to_owned(),

@@ -9,134 +9,188 @@ use super::{Found, Loaded, Part};
 use crate::{Attention, Concern, Platform};
 use moulinette_submission::load::Versions;
 
+/// The step in [`Found::sequence`] from one Canvas file ID to the next. It leaves room for the
+/// versions within one file.
+const SEQUENCE_STEP: u64 = 100;
+
 /// Returns the states of an upload before each Canvas file that replaces another, and at the end.
 ///
+/// `Cargo.toml`, `lib.rs` and then `lib-1.rs` give two states, which both have `Cargo.toml`.
 /// Archives with different names stay together, since only their contents tell them apart.
-pub(super) fn snapshots(found: &Found) -> Vec<Found> {
-    if found.platform != Platform::Canvas || found.parts.is_empty() {
-        return vec![found.clone()];
+pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
+    if upload.platform != Platform::Canvas || upload.parts.is_empty() {
+        return vec![upload.clone()];
     }
-    let mut parts = found.parts.clone();
-    parts.sort_by_key(|part| (part.file_id, part.late));
-    let snapshot = |files: &BTreeMap<String, Part>, first: &Part| Found {
-        late: files.values().any(|part| part.late),
-        sequence: sequence(files.values()),
-        version: first.entry.clone(),
-        parts: files.values().cloned().collect(),
-        ..found.clone()
-    };
-    let (mut snapshots, mut files, mut current) = (Vec::new(), BTreeMap::new(), Vec::<Part>::new());
-    for mut part in parts {
-        part.file = original_name(&part.file);
-        if current.iter().any(|other| other.file == part.file) {
-            snapshots.push(snapshot(&files, &current[0]));
-            current.clear();
+    let mut oldest_first = upload.parts.clone();
+    oldest_first.sort_by_key(|part| (part.file_id, part.late));
+
+    let mut snapshots = Vec::new();
+    let mut latest_by_name = BTreeMap::new();
+    let mut since_last_snapshot: Vec<Part> = Vec::new();
+    for mut part in oldest_first {
+        if let Some(name) = original_name(&part.file) {
+            part.file = name;
         }
-        files.insert(part.file.clone(), part.clone());
-        current.push(part);
+
+        let starts_new_attempt = since_last_snapshot
+            .iter()
+            .any(|other| other.file == part.file);
+        if starts_new_attempt {
+            snapshots.push(snapshot(upload, &latest_by_name, &since_last_snapshot[0]));
+            since_last_snapshot.clear();
+        }
+        latest_by_name.insert(part.file.clone(), part.clone());
+        since_last_snapshot.push(part);
     }
-    snapshots.push(snapshot(&files, &current[0]));
+    snapshots.push(snapshot(upload, &latest_by_name, &since_last_snapshot[0]));
     snapshots
 }
 
-/// Returns the position of an attempt with these Canvas files, leaving room for versions in them.
-fn sequence<'a>(parts: impl Iterator<Item = &'a Part>) -> u64 {
-    parts
-        .filter_map(|part| part.file_id)
-        .max()
-        .unwrap_or(0)
-        .saturating_mul(100)
+/// Returns `upload` with only these `files`, as a version named after the first that is new in it.
+fn snapshot(upload: &Found, files: &BTreeMap<String, Part>, first_new: &Part) -> Found {
+    let parts: Vec<Part> = files.values().cloned().collect();
+    Found {
+        late: parts.iter().any(|part| part.late),
+        sequence: sequence(&parts),
+        version: first_new.entry.clone(),
+        parts,
+        ..upload.clone()
+    }
 }
 
-/// Canvas renames a user's second `lib.rs` to `lib-1.rs`, which no compiler would find.
-fn original_name(file: &str) -> String {
-    let original = || {
-        let (stem, extension) = file.rsplit_once('.')?;
-        let (stem, copy) = stem.rsplit_once('-')?;
-        let is_source = ["rs", "toml"].contains(&extension);
-        (is_source && copy.parse::<u16>().is_ok()).then(|| format!("{stem}.{extension}"))
-    };
-    original().unwrap_or_else(|| file.to_owned())
+/// Returns the position of an attempt with these Canvas files, which is that of the latest.
+fn sequence(parts: &[Part]) -> u64 {
+    let latest_file_id = parts.iter().filter_map(|part| part.file_id).max();
+    latest_file_id.unwrap_or(0).saturating_mul(SEQUENCE_STEP)
 }
 
-/// Returns one attempt for each version, with the remarks that the instructor needs.
-pub(super) fn describe(found: &Found, all: Versions) -> Vec<Loaded> {
-    let list = |names: &[String]| format!("`{}`", names.join("`, `"));
-    let mut notes = found.notes.clone();
-    if !all.is_ordered {
-        let names: Vec<String> = all
-            .versions
+/// Returns `lib.rs` for `lib-1.rs`, or `None` if `file` is no numbered copy of a source file.
+///
+/// Canvas renames a user's second file of the same name, and no compiler would find it.
+fn original_name(file: &str) -> Option<String> {
+    let (numbered_stem, extension) = file.rsplit_once('.')?;
+    let (stem, copy_number) = numbered_stem.rsplit_once('-')?;
+    let is_source = matches!(extension, "rs" | "toml");
+    if !is_source || copy_number.parse::<u16>().is_err() {
+        return None;
+    }
+    Some(format!("{stem}.{extension}"))
+}
+
+/// Returns one attempt for each version of the work in `upload`, with the remarks that the
+/// instructor needs.
+pub(super) fn from_versions(upload: &Found, all: Versions) -> Vec<Loaded> {
+    let remarks = remarks_on_versions(&all);
+    let count = all.versions.len();
+
+    let mut attempts = Vec::new();
+    for (index, version) in all.versions.into_iter().enumerate() {
+        let mut attempt = upload.clone();
+        attempt.notes.extend_from_slice(&remarks);
+        if count > 1 {
+            attempt.version = version.folders.join(", ");
+        }
+
+        // An earlier version is dated by its own files, and not by those that replaced them.
+        let is_latest = index + 1 == count;
+        if !is_latest && upload.platform == Platform::Canvas {
+            let own_parts = parts_with_folders(&upload.parts, &version.folders);
+            attempt.late = own_parts.iter().any(|part| part.late);
+            attempt.sequence = sequence(&own_parts);
+        }
+        attempts.push((attempt, Ok(version.submission)));
+    }
+    attempts
+}
+
+/// Returns the parts that hold any of `folders`, as `hw.zip` holds `hw.zip/ex00`.
+fn parts_with_folders(parts: &[Part], folders: &[String]) -> Vec<Part> {
+    let mut holders = Vec::new();
+    for part in parts {
+        if folders
             .iter()
-            .flat_map(|version| version.folders.clone())
-            .collect();
+            .any(|folder| folder.split('/').next() == Some(&part.file))
+        {
+            holders.push(part.clone());
+        }
+    }
+    holders
+}
+
+/// Reports versions whose order is not known, and sources that are in no version.
+fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
+    let mut remarks = Vec::new();
+    if !all.is_ordered {
+        let mut folders = Vec::new();
+        for version in &all.versions {
+            folders.extend_from_slice(&version.folders);
+        }
         let text = format!(
             "the upload has several versions of the work, and nothing says which is the latest: {}",
-            list(&names)
+            quote_all(&folders)
         );
-        notes.push(Attention::new(Concern::Conflict, text));
+        remarks.push(Attention::new(Concern::Conflict, text));
     }
+
     if !all.passed_over.is_empty() {
         let text = format!(
             "the upload has other sources in {}, which were not graded; check that they are not the work",
-            list(&all.passed_over)
+            quote_all(&all.passed_over)
         );
-        notes.push(Attention::new(Concern::Attempts, text));
+        remarks.push(Attention::new(Concern::Attempts, text));
     }
-    let last = all.versions.len() - 1;
-    let attempts = all
-        .versions
-        .into_iter()
-        .enumerate()
-        .map(|(index, version)| {
-            let mut attempt = Found {
-                notes: notes.clone(),
-                ..found.clone()
-            };
-            if last > 0 {
-                attempt.version = version.folders.join(", ");
-            }
-            if index < last && found.platform == Platform::Canvas {
-                let is_used = |part: &&Part| {
-                    version
-                        .folders
-                        .iter()
-                        .any(|name| name.split('/').next() == Some(&part.file))
-                };
-                attempt.late = found.parts.iter().filter(is_used).any(|part| part.late);
-                attempt.sequence = sequence(found.parts.iter().filter(is_used));
-            }
-            (attempt, Ok(version.submission))
-        });
-    attempts.collect()
+    remarks
 }
 
-/// Numbers the attempts of one upload, and tells the instructor if there are several.
+/// Finishes the attempts of one upload, which come oldest first: drops repeats, makes their
+/// `sequence` increase, and tells the instructor if several remain.
 pub(super) fn number(attempts: &mut Vec<Loaded>) {
     // Replacing a file that is not graded makes no new attempt.
-    attempts.dedup_by(|later, earlier| matches!((&later.1, &earlier.1), (Ok(a), Ok(b)) if a.exercises == b.exercises));
+    attempts.dedup_by(|later, earlier| have_same_sources(later, earlier));
+
+    // The files have been read, so the parts have served their purpose.
+    for (attempt, _) in attempts.iter_mut() {
+        attempt.parts.clear();
+    }
     if let [(only, _)] = &mut attempts[..] {
         only.version.clear();
+        return;
     }
+
     let versions: Vec<String> = attempts
         .iter()
-        .map(|(found, _)| format!("`{}`", found.version))
+        .map(|(attempt, _)| attempt.version.clone())
         .collect();
-    let mut previous = 0_u64;
-    for (found, _) in attempts {
-        found.parts.clear();
+    let text = format!(
+        "the upload has several attempts, oldest first: {}",
+        quote_all(&versions)
+    );
+    let remark = Attention::new(Concern::Attempts, text);
+
+    let mut previous_sequence = 0_u64;
+    for (attempt, _) in attempts {
         // Versions without an order tie, so the instructor chooses unless their marks agree.
-        let is_ordered = found
+        let is_unordered = attempt
             .notes
             .iter()
-            .all(|note| note.concern != Concern::Conflict);
-        if versions.len() > 1 && is_ordered {
-            found.sequence = found.sequence.max(previous.saturating_add(1));
-            previous = found.sequence;
-            let text = format!(
-                "the upload has several attempts, oldest first: {}",
-                versions.join(", ")
-            );
-            found.notes.push(Attention::new(Concern::Attempts, text));
+            .any(|note| note.concern == Concern::Conflict);
+        if is_unordered {
+            continue;
         }
+        attempt.sequence = attempt.sequence.max(previous_sequence.saturating_add(1));
+        previous_sequence = attempt.sequence;
+        attempt.notes.push(remark.clone());
     }
+}
+
+fn have_same_sources((_, first): &Loaded, (_, second): &Loaded) -> bool {
+    match (first, second) {
+        (Ok(first), Ok(second)) => first.exercises == second.exercises,
+        _ => false,
+    }
+}
+
+/// Puts each name in backticks, with commas between them.
+fn quote_all(names: &[String]) -> String {
+    format!("`{}`", names.join("`, `"))
 }

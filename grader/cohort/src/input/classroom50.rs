@@ -7,238 +7,272 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead};
 
-use jiff::Timestamp;
-
 use super::tree::{Entries, Tree};
 use super::{Author, Found, Part};
-use crate::sheet::Sheet;
-use crate::{Attention, Concern, time};
+use crate::{Attention, Concern};
+
+mod scores;
+
+use scores::{Score, ScoresError};
 
 pub(super) const SCORES: &str = "scores.csv";
 
-/// A line of `scores.csv`.
-struct Score {
-    author: Author,
-    /// The graded repository in lower case, or empty if the student has no submission.
-    repository: String,
-    /// The first digits of the graded commit's ID, or empty.
-    commit: String,
-    time: Option<Timestamp>,
-    is_late: bool,
-    is_overridden: bool,
+/// The reason why a download of Classroom 50 cannot be used, with its remedy.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum ClassroomError {
+    #[error("{SCORES}: {0}; download it again")]
+    Scores(#[from] ScoresError),
+    #[error(
+        "the clones' names do not tell the classroom and the assignment from the usernames; keep the folder's name \
+         and the scores.csv from `gh teacher download`, or name each clone after its student and use `--from folders`"
+    )]
+    UnknownPrefix,
 }
 
 /// Returns the text of `scores.csv`, if Classroom 50 wrote it.
 pub(super) fn read_scores(tree: &Tree) -> Option<String> {
     let text = tree.read(SCORES, read_text).ok()?;
-    text.lines()
-        .next()?
-        .contains("submission_tag")
-        .then_some(text)
+    let headings = text.lines().next()?;
+    headings.contains("submission_tag").then_some(text)
 }
 
-/// Takes the clones out of `entries`, and returns them by name. `folder` is the download's name.
+/// Takes the clones and `scores.csv` out of `entries`, and returns the uploads by name. `folder` is
+/// the download's name.
+///
+/// The clone `ds-2027-hw-1-ada` is an upload of `ada`, if `ds-2027-hw-1-` is the common prefix.
 pub(super) fn take_uploads(
     tree: &Tree,
     entries: &mut Entries,
-    scores: Option<&str>,
+    scores_text: Option<&str>,
     folder: &str,
-) -> Result<BTreeMap<String, Found>, String> {
-    let scores = scores.map_or(Ok(Vec::new()), parse);
-    let scores = scores.map_err(|reason| format!("{SCORES}: {reason}; download it again"))?;
+) -> Result<BTreeMap<String, Found>, ClassroomError> {
+    let scores = match scores_text {
+        Some(text) => scores::parse(text)?,
+        None => Vec::new(),
+    };
     entries.remove(SCORES);
-    let clones = entries.iter().filter(|(_, is_dir)| **is_dir);
-    let clones: BTreeSet<String> = clones.map(|(name, _)| name.to_lowercase()).collect();
+
+    let clones = lowercase_folders(entries);
     if clones.is_empty() {
         return Ok(BTreeMap::new());
     }
-    let prefix = find_prefix(&clones, &scores, folder).ok_or(
-        "the clones' names do not tell the classroom and the assignment from the usernames; keep the folder's name \
-         and the scores.csv from `gh teacher download`, or name each clone after its student and use `--from folders`",
-    )?;
-    // A team's members are known only from the repository that their lines link to.
-    let own_clone = |score: &Score| format!("{prefix}{}", score.author.name.to_lowercase());
-    let mut by_clone: BTreeMap<String, Vec<&Score>> = BTreeMap::new();
-    for score in &scores {
-        let own = Some(own_clone(score)).filter(|own| clones.contains(own));
-        let clone = own.unwrap_or_else(|| score.repository.clone());
-        by_clone.entry(clone).or_default().push(score);
-    }
+    let prefix = prefix_from_folder(folder, &clones)
+        .or_else(|| prefix_from_owners(&clones, &scores))
+        .ok_or(ClassroomError::UnknownPrefix)?;
+    let mut scores_by_clone = group_by_clone(&scores, &prefix, &clones);
+
     let mut uploads = BTreeMap::new();
-    for (name, _) in entries.extract_if(.., |name, is_dir| {
-        *is_dir && name.to_lowercase().starts_with(&prefix)
-    }) {
-        let key = name.to_lowercase();
-        let lines = by_clone.remove(&key).unwrap_or_default();
-        let mut found = describe(&name, &key[prefix.len()..], &lines, head(tree, &name));
-        let other = lines.iter().map(|line| &line.repository);
-        if let Some(other) = other
-            .into_iter()
-            .find(|other| **other != key && clones.contains(*other))
-        {
-            let text = format!(
-                "Classroom 50 has scores from `{other}`, but `{name}` is graded; to change that, fill in the roster's \
-                 `upload` column"
-            );
-            found.notes.push(Attention::new(Concern::Conflict, text));
+    let is_clone =
+        |name: &String, is_dir: &mut bool| *is_dir && name.to_lowercase().starts_with(&prefix);
+    for (name, _) in entries.extract_if(.., is_clone) {
+        let lower_name = name.to_lowercase();
+        let owner = &lower_name[prefix.len()..];
+        let own_scores = scores_by_clone.remove(&lower_name).unwrap_or_default();
+
+        let mut upload =
+            describe_clone(&name, owner, &own_scores, read_head(tree, &name).as_deref());
+        if let Some(note) = check_repositories(&name, &own_scores, &clones) {
+            upload.notes.push(note);
         }
-        uploads.insert(name, found);
+        uploads.insert(name, upload);
     }
-    // A clone that failed must not make its authors look absent.
-    for (name, lines) in by_clone
-        .into_iter()
-        .filter(|(name, _)| name.starts_with(&prefix))
-    {
-        let mut found = describe(&name, &name[prefix.len()..], &lines, None);
-        found.parts.clear();
-        uploads.insert(name, found);
+
+    // The remaining scores have no clone. One that failed must not make its authors look absent.
+    for (name, own_scores) in scores_by_clone {
+        if let Some(owner) = name.strip_prefix(&prefix) {
+            let mut upload = describe_clone(&name, owner, &own_scores, None);
+            upload.parts.clear();
+            uploads.insert(name, upload);
+        }
     }
     Ok(uploads)
 }
 
-fn parse(text: &str) -> Result<Vec<Score>, String> {
-    let sheet = Sheet::parse(text.as_bytes())?;
-    let parse_line = |(line, number): (&Vec<String>, &u64)| {
-        let cell = |title| sheet.cell(line, &[title]);
-        let time = time::parse_instant(cell("datetime"));
-        if time.is_none() && !cell("datetime").is_empty() {
-            return Err(format!(
-                "line {number}: invalid datetime `{}`",
-                cell("datetime")
-            ));
+/// Returns the names of the folders in lower case, since GitHub ignores case.
+fn lowercase_folders(entries: &Entries) -> BTreeSet<String> {
+    let mut folders = BTreeSet::new();
+    for (name, &is_dir) in entries {
+        if is_dir {
+            folders.insert(name.to_lowercase());
         }
-        // `https://HOST/ORGANIZATION/REPOSITORY/commit/ID`, or `.../compare/BASE...ID`.
-        let link = cell("review_url");
-        let mut ids = [link, cell("submission_tag")]
-            .into_iter()
-            .filter_map(|text| text.rsplit(['/', '.', '-']).next());
-        let commit =
-            ids.find(|id| id.len() >= 7 && id.bytes().all(|byte| byte.is_ascii_hexdigit()));
-        Ok(Score {
-            author: Author {
-                name: cell("username").to_owned(),
-                lms_id: cell("username").to_owned(),
-                email: cell("email").to_owned(),
-                ..Author::default()
-            },
-            repository: link.split('/').nth(4).unwrap_or_default().to_lowercase(),
-            commit: commit.unwrap_or_default().to_lowercase(),
-            time,
-            is_late: cell("late") == "true",
-            is_overridden: cell("override") == "true",
-        })
-    };
-    sheet
-        .lines
-        .iter()
-        .zip(&sheet.line_numbers)
-        .map(parse_line)
-        .collect()
+    }
+    folders
 }
 
-/// Returns `CLASSROOM-ASSIGNMENT-`. Every part of a clone's name can contain dashes, so this is the
-/// one prefix that leaves the most known owners, unless the `folder` is still named after it.
-fn find_prefix(clones: &BTreeSet<String>, scores: &[Score], folder: &str) -> Option<String> {
-    let named = folder.rsplit_once("_submissions_");
-    let named = named.map(|(start, _)| format!("{}-", start.to_lowercase()));
-    if let Some(prefix) =
-        named.filter(|prefix| clones.iter().any(|clone| clone.starts_with(prefix)))
-    {
-        return Some(prefix);
-    }
-    let users: BTreeSet<String> = scores
+/// Returns the prefix `ds-hw-` for a download named `ds-hw_submissions_2027`, if a clone has it.
+fn prefix_from_folder(folder: &str, clones: &BTreeSet<String>) -> Option<String> {
+    let (assignment, _) = folder.rsplit_once("_submissions_")?;
+    let prefix = format!("{}-", assignment.to_lowercase());
+    let is_in_use = clones.iter().any(|clone| clone.starts_with(&prefix));
+    is_in_use.then_some(prefix)
+}
+
+/// Returns the `CLASSROOM-ASSIGNMENT-` that leaves the most known owners, or `None` for a tie.
+///
+/// Every part of a clone's name can contain dashes. The prefix of `ds-hw-x-ada` is `ds-hw-` if
+/// `scores` has the user `x-ada`, and `ds-hw-x-` if it has `ada`.
+fn prefix_from_owners(clones: &BTreeSet<String>, scores: &[Score]) -> Option<String> {
+    let usernames: BTreeSet<String> = scores
         .iter()
         .map(|score| score.author.name.to_lowercase())
         .collect();
-    let is_team = |owner: &str| {
-        owner
-            .strip_prefix("group-")
-            .is_some_and(|n| n.parse::<u32>().is_ok())
-    };
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+
+    let mut owner_counts: BTreeMap<&str, usize> = BTreeMap::new();
     for clone in clones {
-        for (prefix, owner) in clone
-            .match_indices('-')
-            .skip(1)
-            .map(|(at, _)| clone.split_at(at + 1))
-        {
-            if users.contains(owner) || is_team(owner) {
-                *counts.entry(prefix).or_default() += 1;
+        // A prefix has two parts, so it cannot end at the first dash.
+        for (dash, _) in clone.match_indices('-').skip(1) {
+            let (prefix, owner) = clone.split_at(dash + 1);
+            if usernames.contains(owner) || is_team(owner) {
+                *owner_counts.entry(prefix).or_default() += 1;
             }
         }
     }
-    let most = counts.values().copied().max()?;
-    counts.retain(|_, count| *count == most);
-    counts
-        .keys()
-        .next()
-        .filter(|_| counts.len() == 1)
-        .map(|prefix| (*prefix).to_owned())
+
+    let highest_count = owner_counts.values().copied().max()?;
+    owner_counts.retain(|_, count| *count == highest_count);
+    if owner_counts.len() > 1 {
+        return None;
+    }
+    owner_counts.into_keys().next().map(str::to_owned)
 }
 
-/// Describes the clone `name`, which is at the commit `head`, from the `lines` of its authors.
-fn describe(name: &str, owner: &str, lines: &[&Score], head: Option<String>) -> Found {
-    let mut authors: Vec<Author> = lines.iter().map(|line| line.author.clone()).collect();
-    authors.sort_by(|a, b| a.name.cmp(&b.name));
-    authors.dedup();
-    if authors.is_empty() {
-        authors.push(Author {
-            name: owner.to_owned(),
-            ..Author::default()
-        });
+/// Returns whether `owner` is a team, such as `group-3`.
+fn is_team(owner: &str) -> bool {
+    owner
+        .strip_prefix("group-")
+        .is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+/// Files each score under the clone that is named after its student, or else under the repository
+/// that it links to. A team's members are known only from those links.
+fn group_by_clone<'a>(
+    scores: &'a [Score],
+    prefix: &str,
+    clones: &BTreeSet<String>,
+) -> BTreeMap<String, Vec<&'a Score>> {
+    let mut scores_by_clone: BTreeMap<String, Vec<&Score>> = BTreeMap::new();
+    for score in scores {
+        let own_clone = format!("{prefix}{}", score.author.name.to_lowercase());
+        let clone = if clones.contains(&own_clone) {
+            own_clone
+        } else {
+            score.repository.clone()
+        };
+        scores_by_clone.entry(clone).or_default().push(score);
     }
-    let newest = lines.iter().find(|line| line.time.is_some());
-    let is_head = |line: &&&Score| {
-        let head = head.as_ref().filter(|_| !line.commit.is_empty());
-        head.is_some_and(|head| head.starts_with(&line.commit))
-    };
-    let graded = lines.iter().find(is_head);
+    scores_by_clone
+}
+
+/// Reports that the owner of the clone `name` also has scores from another of the `clones`.
+fn check_repositories(
+    name: &str,
+    scores: &[&Score],
+    clones: &BTreeSet<String>,
+) -> Option<Attention> {
+    let lower_name = name.to_lowercase();
+    let other = scores
+        .iter()
+        .map(|score| &score.repository)
+        .find(|&repository| *repository != lower_name && clones.contains(repository))?;
+    let text = format!(
+        "Classroom 50 has scores from `{other}`, but `{name}` is graded; to change that, fill in the roster's \
+         `upload` column"
+    );
+    Some(Attention::new(Concern::Conflict, text))
+}
+
+/// Makes an upload of the clone `name` from the `scores` of its authors, which come newest first.
+///
+/// Its time is that of the score for the commit `head`, which is checked out, or else that of the
+/// newest score.
+fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>) -> Found {
+    let newest = scores.iter().copied().find(|score| score.time.is_some());
+    let of_head = scores.iter().copied().find(|score| score.is_for(head));
+
     let mut notes = Vec::new();
-    match (newest, graded) {
-        (Some(newest), Some(graded)) if !is_head(&newest) && graded.time != newest.time => notes.push(Attention::new(
-            Concern::Attempts,
-            "Classroom 50 has a later submission than the clone; download into a new folder",
-        )),
-        (Some(_), None) if head.is_some() => notes.push(Attention::new(
-            Concern::Time,
-            "scores.csv lacks the clone's commit, which may be later than the time that is used; collect the scores \
-             and download again, or give `submitted_at` in a roster",
-        )),
-        _ => {}
+    if let Some(newest) = newest
+        && let Some(note) = check_head(head, of_head, newest)
+    {
+        notes.push(note);
     }
-    if lines.iter().any(|line| line.is_overridden) {
+    if scores.iter().any(|score| score.is_overridden) {
         let text = "the score is overridden in Classroom 50, which has no effect here; use adjustments.toml";
         notes.push(Attention::new(Concern::Ignored, text));
     }
-    let line = graded.or(newest);
-    Found {
+
+    let mut upload = Found {
         name: name.to_owned(),
-        authors,
-        submitted_at: line.and_then(|line| line.time),
-        late: line.is_some_and(|line| line.is_late),
+        authors: list_authors(owner, scores),
         notes,
         parts: vec![Part {
             entry: name.to_owned(),
             ..Part::default()
         }],
         ..Found::default()
+    };
+    if let Some(score) = of_head.or(newest) {
+        upload.submitted_at = score.time;
+        upload.late = score.is_late;
+    }
+    upload
+}
+
+/// Reports a clone whose commit `head` is older than the `newest` score, or has no score at all.
+fn check_head(
+    head: Option<&str>,
+    score_of_head: Option<&Score>,
+    newest: &Score,
+) -> Option<Attention> {
+    match score_of_head {
+        Some(score) if !newest.is_for(head) && score.time != newest.time => Some(Attention::new(
+            Concern::Attempts,
+            "Classroom 50 has a later submission than the clone; download into a new folder",
+        )),
+        None if head.is_some() => Some(Attention::new(
+            Concern::Time,
+            "scores.csv lacks the clone's commit, which may be later than the time that is used; collect the scores \
+             and download again, or give `submitted_at` in a roster",
+        )),
+        _ => None,
     }
 }
 
+/// Returns the students of `scores`, sorted by username, or else the `owner` in the clone's name.
+fn list_authors(owner: &str, scores: &[&Score]) -> Vec<Author> {
+    if scores.is_empty() {
+        return vec![Author {
+            name: owner.to_owned(),
+            ..Author::default()
+        }];
+    }
+    let mut authors: Vec<Author> = scores.iter().map(|score| score.author.clone()).collect();
+    authors.sort_by(|a, b| a.name.cmp(&b.name));
+    authors.dedup();
+    authors
+}
+
 /// Returns the ID of the commit that is checked out, if the clone still has its `.git` folder.
-fn head(tree: &Tree, clone: &str) -> Option<String> {
-    let read = |file: &str| tree.read(&format!("{clone}/.git/{file}"), read_text).ok();
-    let head = read("HEAD")?;
+fn read_head(tree: &Tree, clone: &str) -> Option<String> {
+    let read_git_file = |file: &str| tree.read(&format!("{clone}/.git/{file}"), read_text).ok();
+
+    let head = read_git_file("HEAD")?;
     let Some(branch) = head.trim().strip_prefix("ref: ") else {
+        // A detached `HEAD` holds the ID itself.
         return Some(head);
     };
-    read(branch).or_else(|| {
-        let packed = read("packed-refs")?;
-        let mut lines = packed.lines().filter_map(|line| line.split_once(' '));
-        lines
-            .find(|(_, name)| *name == branch)
-            .map(|(id, _)| id.to_owned())
-    })
+    if let Some(commit) = read_git_file(branch) {
+        return Some(commit);
+    }
+
+    // A branch without a file of its own has a line `ID NAME` here.
+    for line in read_git_file("packed-refs")?.lines() {
+        if let Some((commit, name)) = line.split_once(' ')
+            && name == branch
+        {
+            return Some(commit.to_owned());
+        }
+    }
+    None
 }
 
 fn read_text(reader: &mut dyn BufRead) -> io::Result<String> {

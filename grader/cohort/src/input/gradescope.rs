@@ -4,68 +4,109 @@ use std::collections::BTreeMap;
 use std::io::{self, BufRead};
 
 use jiff::Timestamp;
-use yaml_rust2::{Yaml, YamlLoader};
+use yaml_rust2::{ScanError, Yaml, YamlLoader};
 
 use super::{Author, Found};
-use crate::matching::names::is_placeholder;
+use crate::matching::spellings::is_placeholder;
 use crate::{Attention, Concern, time};
 
 pub(super) const METADATA: &str = "submission_metadata.yml";
 
-/// Returns the uploads by folder name, without their parts.
-pub(super) fn parse(reader: &mut dyn BufRead) -> io::Result<BTreeMap<String, Found>> {
-    let documents =
-        YamlLoader::load_from_str(&without_results(reader)?).map_err(io::Error::other)?;
-    let table = documents.first().and_then(Yaml::as_hash);
+/// The reason why [`METADATA`] cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum MetadataError {
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    #[error(transparent)]
+    Yaml(#[from] ScanError),
+    #[error("expected a table of submissions")]
+    NoTable,
+    #[error("{folder} has no valid `:created_at`")]
+    NoTime { folder: String },
+}
+
+/// Returns the uploads that have authors, by folder name and without their parts.
+///
+/// ```yaml
+/// submission_5:
+///   :submitters:
+///   - :name: Ada Example
+///     :sid: '101'
+///     :email: ada@example.org
+///   :created_at: 2027-01-05 12:00:00.000000000 -08:00
+///   :history:
+///   - :created_at: 2027-01-04 09:00:00.000000000 -08:00
+/// ```
+pub(super) fn parse(reader: &mut dyn BufRead) -> Result<BTreeMap<String, Found>, MetadataError> {
+    let documents = YamlLoader::load_from_str(&without_results(reader)?)?;
+    let Some(Yaml::Hash(submissions)) = documents.first() else {
+        return Err(MetadataError::NoTable);
+    };
+
     let mut uploads = BTreeMap::new();
-    for (folder, fields) in
-        table.ok_or_else(|| io::Error::other("expected a table of submissions"))?
-    {
-        let name = text(folder);
-        let author = |person: &Yaml| Author {
-            name: text(&person[":name"]),
-            // Students type their own SID, or `N/A`.
-            lms_id: Some(text(&person[":sid"]))
-                .filter(|sid| !is_placeholder(sid))
-                .unwrap_or_default(),
-            email: text(&person[":email"]),
-            ..Author::default()
-        };
-        let authors: Vec<_> = fields[":submitters"]
-            .as_vec()
-            .into_iter()
-            .flatten()
-            .map(author)
-            .collect();
-        let created = time::parse_instant(&text(&fields[":created_at"]));
-        let created = created
-            .ok_or_else(|| io::Error::other(format!("{name} has no valid `:created_at`")))?;
-        let history = fields[":history"].as_vec().into_iter().flatten();
-        let mut history: Vec<Timestamp> = history
-            .filter_map(|time| time::parse_instant(&text(time)))
-            .collect();
-        history.retain(|time| *time != created);
-        history.sort();
-        if !authors.is_empty() {
-            uploads.insert(
-                name.clone(),
-                Found {
-                    name,
-                    authors,
-                    submitted_at: Some(created),
-                    notes: Vec::from_iter(check_history(&history, created)),
-                    unexported: history,
-                    ..Found::default()
-                },
-            );
+    for (folder, fields) in submissions {
+        let upload = parse_submission(text(folder), fields)?;
+        if !upload.authors.is_empty() {
+            uploads.insert(upload.name.clone(), upload);
         }
     }
     Ok(uploads)
 }
 
+/// Reads the authors of the upload in `folder`, its time, and the times of their other attempts.
+fn parse_submission(folder: String, fields: &Yaml) -> Result<Found, MetadataError> {
+    let Some(submitted_at) = time::parse_instant(&text(&fields[":created_at"])) else {
+        return Err(MetadataError::NoTime { folder });
+    };
+
+    let mut other_times = Vec::new();
+    for item in items(&fields[":history"]) {
+        if let Some(time) = time::parse_instant(&text(item))
+            && time != submitted_at
+        {
+            other_times.push(time);
+        }
+    }
+    other_times.sort();
+
+    let mut notes = Vec::new();
+    if let Some(note) = check_history(&other_times, submitted_at) {
+        notes.push(note);
+    }
+
+    Ok(Found {
+        name: folder,
+        authors: items(&fields[":submitters"])
+            .iter()
+            .map(parse_author)
+            .collect(),
+        submitted_at: Some(submitted_at),
+        notes,
+        unexported: other_times,
+        ..Found::default()
+    })
+}
+
+fn parse_author(submitter: &Yaml) -> Author {
+    // Students type their own SID, or `N/A`.
+    let mut lms_id = text(&submitter[":sid"]);
+    if is_placeholder(&lms_id) {
+        lms_id.clear();
+    }
+    Author {
+        name: text(&submitter[":name"]),
+        lms_id,
+        email: text(&submitter[":email"]),
+        ..Author::default()
+    }
+}
+
 /// Reports attempts after the active one. An export has the files of the active attempt only.
 fn check_history(history: &[Timestamp], active: Timestamp) -> Option<Attention> {
-    let latest = history.last().filter(|latest| **latest > active)?;
+    let latest = *history.last()?;
+    if latest <= active {
+        return None;
+    }
     let text = format!(
         "Gradescope has a later attempt ({latest:.0}) than the active one, whose files alone are exported; to \
          grade it, activate it and export again"
@@ -76,27 +117,47 @@ fn check_history(history: &[Timestamp], active: Timestamp) -> Option<Attention> 
 /// Drops the autograder's output for every attempt, which can take hundreds of megabytes, and
 /// reduces `:history` to a list of times.
 fn without_results(reader: &mut dyn BufRead) -> io::Result<String> {
-    let (mut kept, mut key) = (String::new(), String::new());
+    let mut kept = String::new();
+    // The line that started the current submission, or the current field of it.
+    let mut field_line = String::new();
+
     for line in reader.lines() {
         let line = line?;
-        if line.starts_with("  :") || line.starts_with(char::is_alphanumeric) {
-            key.clone_from(&line);
+        let starts_field = line.starts_with("  :") || line.starts_with(char::is_alphanumeric);
+        if starts_field {
+            field_line.clone_from(&line);
         }
-        if key.starts_with("  :history:") {
-            let mut starts = ["  - :created_at:", "    :created_at:"].into_iter();
-            if line == key {
+
+        if field_line.starts_with("  :history:") {
+            if starts_field {
                 kept += "  :history:\n";
-            } else if let Some(time) = starts.find_map(|start| line.strip_prefix(start)) {
+            } else if let Some(time) = time_in_history(&line) {
                 // Quoted, because it may be an alias whose anchor was dropped.
                 kept += &format!("  - '{}'\n", time.trim().replace('\'', ""));
             }
-        } else if !key.starts_with("  :results:") {
-            kept.extend([&line, "\n"]);
+        } else if !field_line.starts_with("  :results:") {
+            kept += &line;
+            kept += "\n";
         }
     }
     Ok(kept)
 }
 
+/// Returns the value on this line of `:history`, if it is the `:created_at` of an attempt.
+fn time_in_history(line: &str) -> Option<&str> {
+    line.strip_prefix("  - :created_at:")
+        .or(line.strip_prefix("    :created_at:"))
+}
+
+/// Returns the items of a list. Any other value has none.
+fn items(value: &Yaml) -> &[Yaml] {
+    match value {
+        Yaml::Array(items) => items,
+        _ => &[],
+    }
+}
+
+/// Returns a string or a number as text. Any other value is empty.
 fn text(value: &Yaml) -> String {
     match value {
         Yaml::String(text) | Yaml::Real(text) => text.clone(),

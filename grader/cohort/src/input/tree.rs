@@ -31,6 +31,7 @@ const CLUTTER: [&str; 5] = [".git", ".github", ".gitignore", ".DS_Store", "__MAC
 /// The names in a folder, each with whether it is a folder itself.
 pub(super) type Entries = BTreeMap<String, bool>;
 
+/// The files of a class: a folder, a zip, or a temporary copy of a tar archive.
 pub(super) struct Tree {
     /// The class's folder, on disk or within the zip.
     root: PathBuf,
@@ -42,11 +43,18 @@ pub(super) struct Tree {
 
 struct Zip {
     archive: RefCell<ZipArchive<BufReader<File>>>,
-    /// The index of each entry, and whether it is a folder.
-    entries: BTreeMap<PathBuf, (usize, bool)>,
+    entries: BTreeMap<PathBuf, ZipEntry>,
+}
+
+#[derive(Clone, Copy)]
+struct ZipEntry {
+    /// Its position in the archive.
+    index: usize,
+    is_dir: bool,
 }
 
 impl Tree {
+    /// Opens a folder or an archive. The class directory `output` is left out of all listings.
     pub fn open(path: &Path, output: &Path) -> Result<Self, ArchiveError> {
         if path.is_dir() {
             return Ok(Self {
@@ -56,32 +64,26 @@ impl Tree {
                 _scratch: None,
             });
         }
+
         let mut reader = BufReader::new(File::open(path)?);
-        if !reader.fill_buf()?.starts_with(b"PK") {
-            let (root, scratch) = private_folder()?;
-            archive::extract(path, &root, &mut { CLASS_BUDGET })?;
+        let is_zip = reader.fill_buf()?.starts_with(b"PK");
+        if is_zip {
             return Ok(Self {
-                root,
-                zip: None,
+                root: PathBuf::new(),
+                zip: Some(Zip::open(reader)?),
                 output: None,
-                _scratch: Some(scratch),
+                _scratch: None,
             });
         }
-        let archive = ZipArchive::new(reader).map_err(archive::damaged)?;
-        let mut entries = BTreeMap::new();
-        for (index, name) in archive.file_names().enumerate() {
-            let name = name.map_err(archive::damaged)?.replace('\\', "/");
-            let path = name.trim_start_matches("./").trim_start_matches('/');
-            entries.insert(path.into(), (index, name.ends_with('/')));
-        }
+
+        let (root, scratch) = create_private_folder()?;
+        let mut budget = CLASS_BUDGET;
+        archive::extract(path, &root, &mut budget)?;
         Ok(Self {
-            root: PathBuf::new(),
-            zip: Some(Zip {
-                archive: archive.into(),
-                entries,
-            }),
+            root,
+            zip: None,
             output: None,
-            _scratch: None,
+            _scratch: Some(scratch),
         })
     }
 
@@ -104,101 +106,89 @@ impl Tree {
         Ok(entries)
     }
 
+    /// Lists a folder, without the class directory and the entries that tools create.
     fn list_all(&self, folder: &str) -> io::Result<Entries> {
-        let (folder, mut entries) = (self.root.join(folder), Entries::new());
-        if let Some(zip) = &self.zip {
-            for (path, (_, is_dir)) in zip.below(&folder) {
-                let mut parts = path.iter();
-                if let Some(name) = parts.next() {
-                    entries.insert(
-                        name.to_string_lossy().into(),
-                        is_dir || parts.next().is_some(),
-                    );
-                }
-            }
-        } else {
-            for entry in fs::read_dir(folder)? {
-                let entry = entry?;
-                if self.output.is_none() || entry.path().canonicalize().ok() != self.output {
-                    entries.insert(
-                        entry.file_name().to_string_lossy().into(),
-                        !entry.path().is_file(),
-                    );
-                }
-            }
-        }
+        let folder = self.root.join(folder);
+        let mut entries = match &self.zip {
+            Some(zip) => zip.list(&folder),
+            None => self.list_on_disk(&folder)?,
+        };
         entries.retain(|name, _| !CLUTTER.contains(&name.as_str()) && !name.starts_with("._"));
         Ok(entries)
     }
 
+    fn list_on_disk(&self, folder: &Path) -> io::Result<Entries> {
+        let mut entries = Entries::new();
+        for entry in fs::read_dir(folder)? {
+            let entry = entry?;
+            let path = entry.path();
+            let is_output = self.output.is_some() && path.canonicalize().ok() == self.output;
+            if !is_output {
+                entries.insert(entry.file_name().to_string_lossy().into(), !path.is_file());
+            }
+        }
+        Ok(entries)
+    }
+
     /// Passes the contents of a file to `parse`.
-    pub fn read<T>(
+    pub fn read<T, E: From<io::Error>>(
         &self,
         file: &str,
-        parse: fn(&mut dyn BufRead) -> io::Result<T>,
-    ) -> io::Result<T> {
+        parse: fn(&mut dyn BufRead) -> Result<T, E>,
+    ) -> Result<T, E> {
         let path = self.root.join(file);
         let Some(zip) = &self.zip else {
             return parse(&mut BufReader::new(File::open(path)?));
         };
-        let (index, _) = zip.entries.get(&path).ok_or(io::ErrorKind::NotFound)?;
-        parse(&mut BufReader::new(
-            zip.archive.borrow_mut().by_index(*index)?,
-        ))
+
+        let Some(entry) = zip.entries.get(&path) else {
+            return Err(io::Error::from(io::ErrorKind::NotFound).into());
+        };
+        let mut archive = zip.archive.borrow_mut();
+        let contents = archive.by_index(entry.index).map_err(io::Error::from)?;
+        parse(&mut BufReader::new(contents))
     }
 
     /// Returns, for each file at the top of an upload, a number that grows with its time in the zip.
+    /// A folder has the time of its latest entry.
     ///
     /// The times of files on disk are not used, because copying changes them.
     pub fn upload_times(&self, parts: &[Part]) -> BTreeMap<String, u64> {
         let mut times = BTreeMap::new();
         let Some(zip) = &self.zip else { return times };
+
         for part in parts {
-            for (path, (index, _)) in zip.below(&self.root.join(&part.entry)) {
-                let mut archive = zip.archive.borrow_mut();
-                let time = archive
-                    .by_index_raw(index)
-                    .ok()
-                    .and_then(|entry| entry.last_modified());
-                if let (Some(name), Some(time)) =
-                    (Path::new(&part.file).join(path).iter().next(), time)
+            for (path, entry) in zip.below(&self.root.join(&part.entry)) {
+                let path_in_upload = Path::new(&part.file).join(path);
+                if let Some(top_name) = path_in_upload.iter().next()
+                    && let Some(time) = zip.sortable_time(entry)
                 {
-                    let latest: &mut u64 = times.entry(name.to_string_lossy().into()).or_default();
-                    *latest = (*latest)
-                        .max((u64::from(time.datepart()) << 16) | u64::from(time.timepart()));
+                    let latest = times.entry(top_name.to_string_lossy().into()).or_default();
+                    *latest = time.max(*latest);
                 }
             }
         }
         times
     }
 
-    /// Returns a folder with the parts of one upload, and its owner if it is temporary.
+    /// Returns a folder with the parts of one upload. If the folder is temporary, it is deleted
+    /// when the [`Workdir`] that comes with it is dropped.
     pub fn stage(&self, parts: &[Part]) -> Result<(PathBuf, Option<Workdir>), ArchiveError> {
-        if let (None, [Part { entry, file, .. }]) = (&self.zip, parts)
-            && file.is_empty()
+        // An upload that is one folder on disk is read in place.
+        if self.zip.is_none()
+            && let [part] = parts
+            && part.file.is_empty()
         {
-            return Ok((self.root.join(entry), None));
+            return Ok((self.root.join(&part.entry), None));
         }
-        let (folder, scratch) = private_folder()?;
+
+        let (folder, scratch) = create_private_folder()?;
         let mut budget = Budget::default();
-        for Part { entry, file, .. } in parts {
-            let entry = self.root.join(entry);
-            if let Some(zip) = &self.zip {
-                let files = zip
-                    .below(&entry)
-                    .map(|(path, (index, _))| (index, Path::new(file).join(path)));
-                archive::extract_entries(
-                    &mut zip.archive.borrow_mut(),
-                    files,
-                    &folder,
-                    &mut budget,
-                )?;
-            } else if fs::metadata(&entry)?.len() > budget.written_bytes {
-                return Err(ArchiveError::TooLarge);
-            } else {
-                budget.written_bytes = budget
-                    .written_bytes
-                    .saturating_sub(fs::copy(entry, folder.join(file))?);
+        for part in parts {
+            let source = self.root.join(&part.entry);
+            match &self.zip {
+                Some(zip) => zip.extract(&source, &part.file, &folder, &mut budget)?,
+                None => copy_within_budget(&source, &folder.join(&part.file), &mut budget)?,
             }
         }
         Ok((folder, Some(scratch)))
@@ -206,15 +196,82 @@ impl Tree {
 }
 
 impl Zip {
+    /// Reads the names of the entries. They become relative paths with forward slashes.
+    fn open(reader: BufReader<File>) -> Result<Self, ArchiveError> {
+        let archive = ZipArchive::new(reader).map_err(archive::damaged)?;
+
+        let mut entries = BTreeMap::new();
+        for (index, name) in archive.file_names().enumerate() {
+            let name = name.map_err(archive::damaged)?.replace('\\', "/");
+            let is_dir = name.ends_with('/');
+            let path = name.trim_start_matches("./").trim_start_matches('/');
+            entries.insert(path.into(), ZipEntry { index, is_dir });
+        }
+        Ok(Self {
+            archive: RefCell::new(archive),
+            entries,
+        })
+    }
+
+    /// Lists a folder, including the subfolders that have no entry of their own.
+    fn list(&self, folder: &Path) -> Entries {
+        let mut entries = Entries::new();
+        for (path, entry) in self.below(folder) {
+            let mut components = path.iter();
+            if let Some(name) = components.next() {
+                let is_dir = entry.is_dir || components.next().is_some();
+                entries.insert(name.to_string_lossy().into(), is_dir);
+            }
+        }
+        entries
+    }
+
     /// Returns the entries at or below `root`, with paths relative to it.
-    fn below<'a>(&'a self, root: &'a Path) -> impl Iterator<Item = (&'a Path, (usize, bool))> {
+    fn below<'a>(&'a self, root: &'a Path) -> impl Iterator<Item = (&'a Path, ZipEntry)> {
+        // Paths are sorted by component, so these entries come in one run that starts at `root`.
         let following = self.entries.range(root.to_owned()..);
         following.map_while(move |(path, entry)| Some((path.strip_prefix(root).ok()?, *entry)))
     }
+
+    /// Returns the modification time of `entry` as a number that is larger for later times.
+    fn sortable_time(&self, entry: ZipEntry) -> Option<u64> {
+        let mut archive = self.archive.borrow_mut();
+        let time = archive.by_index_raw(entry.index).ok()?.last_modified()?;
+        Some((u64::from(time.datepart()) << 16) | u64::from(time.timepart()))
+    }
+
+    /// Extracts the file or folder `source` as `name` in `destination`. If `name` is empty, the
+    /// folder's contents go directly there.
+    fn extract(
+        &self,
+        source: &Path,
+        name: &str,
+        destination: &Path,
+        budget: &mut Budget,
+    ) -> Result<(), ArchiveError> {
+        let files = self
+            .below(source)
+            .map(|(path, entry)| (entry.index, Path::new(name).join(path)));
+        archive::extract_entries(&mut self.archive.borrow_mut(), files, destination, budget)?;
+        Ok(())
+    }
+}
+
+fn copy_within_budget(
+    source: &Path,
+    target: &Path,
+    budget: &mut Budget,
+) -> Result<(), ArchiveError> {
+    if fs::metadata(source)?.len() > budget.written_bytes {
+        return Err(ArchiveError::TooLarge);
+    }
+    let copied_bytes = fs::copy(source, target)?;
+    budget.written_bytes = budget.written_bytes.saturating_sub(copied_bytes);
+    Ok(())
 }
 
 /// Creates a temporary folder that running submissions cannot enter.
-fn private_folder() -> io::Result<(PathBuf, Workdir)> {
+fn create_private_folder() -> io::Result<(PathBuf, Workdir)> {
     let scratch = Workdir::create(&env::temp_dir())?;
     let folder = scratch.path().join("upload");
     std::fs::DirBuilder::new().mode(0o700).create(&folder)?;

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{self, Candidate, Claim, Evidence, Fit};
+use super::candidate::Candidate;
+use super::fit::{self, Claim, Evidence, Fit};
 use crate::Platform;
 
 /// The grounds of a certain match.
@@ -38,41 +39,68 @@ pub(super) struct Decision {
     pub outcome: Result<Basis, Doubt>,
 }
 
-/// Decides each claim.
-pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> Vec<Decision> {
-    let is_default_group = |claim: &Claim<'_>| matches!(claim, Claim::Author(Platform::Moodle, author) if author.lms_id.is_empty());
-    let has_groups =
-        candidates.iter().any(|line| line.has_team) || claims.iter().any(is_default_group);
-    let decide = |claim: &Claim<'_>| {
-        decide(
-            *claim,
-            &evidence::weigh(*claim, candidates, has_groups),
-            candidates,
-        )
-    };
-    let mut decisions: Vec<Decision> = claims.iter().map(decide).collect();
-
-    // A name proves nothing if two different authors of one platform lead to the same owner.
-    let mut by_owner: BTreeMap<(bool, Vec<usize>), Vec<usize>> = BTreeMap::new();
-    for (index, decision) in decisions.iter().enumerate() {
-        if let Ok(basis) = decision.outcome {
-            let owner = (basis == Basis::Team, decision.lines.clone());
-            by_owner.entry(owner).or_default().push(index);
+impl Decision {
+    fn certain(basis: Basis, lines: Vec<usize>) -> Self {
+        Self {
+            lines,
+            outcome: Ok(basis),
         }
     }
-    for indices in by_owner.values() {
-        for &index in indices {
-            let is_contested = indices
+}
+
+/// Returns the decision on each claim.
+pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> Vec<Decision> {
+    let has_groups = candidates.iter().any(|candidate| candidate.has_team)
+        || claims.iter().any(is_default_group);
+
+    let mut decisions = Vec::new();
+    for &claim in claims {
+        let weighed = WeighedClaim {
+            claim,
+            candidates,
+            fits: fit::weigh(claim, candidates, has_groups),
+        };
+        decisions.push(match weighed.find_certain_owner() {
+            Some(decision) => decision,
+            None => weighed.list_possible_owners(),
+        });
+    }
+
+    doubt_namesakes(claims, &mut decisions);
+    decisions
+}
+
+/// Returns whether the claim is by Moodle's default group, the only owner without a number.
+fn is_default_group(claim: &Claim<'_>) -> bool {
+    matches!(claim, Claim::Author(Platform::Moodle, author) if author.lms_id.is_empty())
+}
+
+/// Withdraws matches that rest on the name of a student or a team if a rival claim has the same
+/// owner, since the name then proves nothing. Matches by identifier stay.
+fn doubt_namesakes(claims: &[Claim<'_>], decisions: &mut [Decision]) {
+    let mut claims_by_owner: BTreeMap<(bool, Vec<usize>), Vec<usize>> = BTreeMap::new();
+    for (index, decision) in decisions.iter().enumerate() {
+        if let Ok(basis) = decision.outcome {
+            let is_team = basis == Basis::Team;
+            let owner = (is_team, decision.lines.clone());
+            claims_by_owner.entry(owner).or_default().push(index);
+        }
+    }
+
+    for same_owner in claims_by_owner.values() {
+        for &index in same_owner {
+            let is_contested = same_owner
                 .iter()
-                .any(|other| are_rivals(claims[index], claims[*other]));
+                .any(|&other| are_rivals(claims[index], claims[other]));
             if is_contested && decisions[index].outcome != Ok(Basis::Id) {
                 decisions[index].outcome = Err(Doubt::Namesakes);
             }
         }
     }
-    decisions
 }
 
+/// Returns whether two claims are by different people or teams. Authors on different platforms
+/// cannot be compared.
 fn are_rivals(a: Claim<'_>, b: Claim<'_>) -> bool {
     match (a, b) {
         (Claim::Author(first, _), Claim::Author(second, _)) if first != second => false,
@@ -80,83 +108,142 @@ fn are_rivals(a: Claim<'_>, b: Claim<'_>) -> bool {
     }
 }
 
-fn decide(claim: Claim<'_>, fits: &[Fit], candidates: &[Candidate<'_>]) -> Decision {
-    let select = |keep: &dyn Fn(&Fit) -> bool| -> Vec<usize> {
-        (0..fits.len()).filter(|at| keep(&fits[*at])).collect()
-    };
-    let persons = |least| select(&|fit| fit.person >= least);
-    let members = |least| select(&|fit| fit.team >= least);
-    let team_of = |at: &usize| candidates[*at].student.team.as_str();
-    // A team and its member are the same owner, since members share their uploads.
-    let are_with = |lines: &[usize], at: usize| {
-        let mut lines = lines.iter();
-        lines.all(|other| {
-            *other == at || (candidates[at].has_team && team_of(other) == team_of(&at))
-        })
-    };
-    let platform = match claim {
-        Claim::Author(platform, _) => Some(platform),
-        Claim::Student(_) => None,
-    };
-    let is_folder = platform == Some(Platform::Folders);
-    let named_teams: BTreeSet<&str> = members(Evidence::Name).iter().map(team_of).collect();
-    let sure = |basis, lines| Decision {
-        lines,
-        outcome: Ok(basis),
-    };
-
-    let identified = persons(Evidence::Id);
-    if let [at] = identified[..] {
-        // Only in a folder's name can an identifier be confused with somebody's name.
-        let rivals = select(&|fit| {
-            fit.person == Evidence::Rival || (is_folder && fit.person == Evidence::Name)
-        });
-        let may_be_team =
-            platform != Some(Platform::Canvas) && !are_with(&members(Evidence::Rival), at);
-        if rivals.is_empty() && !may_be_team {
-            return sure(Basis::Id, identified);
-        }
-    } else if !identified.is_empty() {
-        // Two students have the identifier.
-    } else if let (1, Some(&at)) = (named_teams.len(), members(Evidence::Name).first()) {
-        if candidates[at].has_team && are_with(&persons(Evidence::Rival), at) {
-            return sure(Basis::Team, members(Evidence::Name));
-        }
-    } else if let [at] = persons(Evidence::Similar)[..]
-        && fits[at].person == Evidence::Name
-        && are_with(&members(Evidence::Similar), at)
-    {
-        return sure(Basis::Name, vec![at]);
-    }
-    suggest(fits, candidates)
+/// A claim, with its fit to each line of the roster. Lines are given by their indices.
+struct WeighedClaim<'a> {
+    claim: Claim<'a>,
+    candidates: &'a [Candidate<'a>],
+    fits: Vec<Fit>,
 }
 
-/// Lists the lines that fit best, with the reason why that is not enough.
-fn suggest(fits: &[Fit], candidates: &[Candidate<'_>]) -> Decision {
-    let strength = |at: usize| fits[at].person.max(fits[at].team);
-    let best = (0..fits.len()).map(strength).max().unwrap_or_default();
-    let least = match best {
-        Evidence::Name => Evidence::Similar,
-        other => other.clamp(Evidence::Part(0), Evidence::Rival),
-    };
-    let lines: Vec<usize> = (0..fits.len())
-        .filter(|at| strength(*at) >= least)
-        .collect();
-    let (members, persons): (Vec<usize>, Vec<usize>) =
-        lines.iter().partition(|at| fits[**at].team >= least);
-    let teams: BTreeSet<&str> = members
-        .iter()
-        .map(|at| candidates[*at].student.team.as_str())
-        .collect();
-    let doubt = match (persons.len(), teams.len()) {
-        (0, 0) => Doubt::Unknown,
-        (0, 1) if !candidates[members[0]].has_team => Doubt::Placeholder,
-        (0, 1) | (1, 0) => Doubt::Inexact,
-        (1.., 1..) => Doubt::TeamOrStudent,
-        _ => Doubt::Ambiguous,
-    };
-    Decision {
-        lines,
-        outcome: Err(doubt),
+impl WeighedClaim<'_> {
+    /// Tries an identifier, a team's name and a student's name, in this order. The first of them
+    /// that fits must settle the claim, or there is no certain owner.
+    fn find_certain_owner(&self) -> Option<Decision> {
+        match self.persons_with(Evidence::Id)[..] {
+            [] => {}
+            [line] => return self.match_by_id(line),
+            // Several students have the identifier.
+            _ => return None,
+        }
+
+        let named_members = self.members_with(Evidence::Name);
+        if self.count_teams(&named_members) == 1 {
+            return self.match_by_team(named_members);
+        }
+        self.match_by_name()
+    }
+
+    /// Accepts the only `line` with the claim's identifier, unless the claim could also mean
+    /// another student or a team that the student is not in.
+    fn match_by_id(&self, line: usize) -> Option<Decision> {
+        // Only in a folder's name can an identifier be confused with somebody's name.
+        let is_folder = matches!(self.claim, Claim::Author(Platform::Folders, _));
+        let has_rival = self.fits.iter().any(|fit| {
+            fit.person == Evidence::Rival || (is_folder && fit.person == Evidence::Name)
+        });
+
+        // A Canvas number is a user's even under the name of a group.
+        let is_canvas = matches!(self.claim, Claim::Author(Platform::Canvas, _));
+        let may_be_other_team =
+            !is_canvas && !self.are_one_owner(line, &self.members_with(Evidence::Rival));
+
+        if has_rival || may_be_other_team {
+            return None;
+        }
+        Some(Decision::certain(Basis::Id, vec![line]))
+    }
+
+    /// Accepts the `members` of the only team with the claim's name, unless that is a placeholder
+    /// or could also mean a student outside the team.
+    fn match_by_team(&self, members: Vec<usize>) -> Option<Decision> {
+        let member = members[0];
+        let is_real_team = self.candidates[member].has_team;
+        if !is_real_team || !self.are_one_owner(member, &self.persons_with(Evidence::Rival)) {
+            return None;
+        }
+        Some(Decision::certain(Basis::Team, members))
+    }
+
+    /// Accepts a student with exactly the claim's name, if no other student or team has a similar
+    /// one.
+    fn match_by_name(&self) -> Option<Decision> {
+        let [line] = self.persons_with(Evidence::Similar)[..] else {
+            return None;
+        };
+        let is_exact = self.fits[line].person == Evidence::Name;
+        if !is_exact || !self.are_one_owner(line, &self.members_with(Evidence::Similar)) {
+            return None;
+        }
+        Some(Decision::certain(Basis::Name, vec![line]))
+    }
+
+    /// Lists the lines that fit best, with the reason why that is not enough.
+    fn list_possible_owners(&self) -> Decision {
+        let threshold = self.threshold_for_suggestions();
+        let lines = self.lines_where(|fit| fit.strongest() >= threshold);
+
+        // A line that fits both as a person and by its team counts for the team.
+        let members = self.members_with(threshold);
+        let person_count = lines.len() - members.len();
+        let team_count = self.count_teams(&members);
+
+        let doubt = match (person_count, team_count) {
+            (0, 0) => Doubt::Unknown,
+            (0, 1) if !self.candidates[members[0]].has_team => Doubt::Placeholder,
+            (0, 1) | (1, 0) => Doubt::Inexact,
+            (1.., 1..) => Doubt::TeamOrStudent,
+            _ => Doubt::Ambiguous,
+        };
+        Decision {
+            lines,
+            outcome: Err(doubt),
+        }
+    }
+
+    /// Returns the least evidence that makes a line worth suggesting: that of the best fit, or the
+    /// weaker evidence that can put an identifier or a name in doubt.
+    fn threshold_for_suggestions(&self) -> Evidence {
+        let best = self.fits.iter().map(Fit::strongest).max();
+        match best.unwrap_or_default() {
+            Evidence::Id | Evidence::Rival => Evidence::Rival,
+            Evidence::Name | Evidence::Similar => Evidence::Similar,
+            Evidence::Part(length) => Evidence::Part(length),
+            // No line reaches this.
+            Evidence::None => Evidence::Part(0),
+        }
+    }
+
+    /// Returns the lines whose student fits with at least this evidence.
+    fn persons_with(&self, least: Evidence) -> Vec<usize> {
+        self.lines_where(|fit| fit.person >= least)
+    }
+
+    /// Returns the lines whose team fits with at least this evidence.
+    fn members_with(&self, least: Evidence) -> Vec<usize> {
+        self.lines_where(|fit| fit.team >= least)
+    }
+
+    fn lines_where(&self, condition: impl Fn(&Fit) -> bool) -> Vec<usize> {
+        (0..self.fits.len())
+            .filter(|&line| condition(&self.fits[line]))
+            .collect()
+    }
+
+    /// Returns whether each of `others` is `line` itself or a teammate. A team and its member are
+    /// the same owner, since members share their uploads.
+    fn are_one_owner(&self, line: usize, others: &[usize]) -> bool {
+        let has_team = self.candidates[line].has_team;
+        others
+            .iter()
+            .all(|&other| other == line || (has_team && self.team_of(other) == self.team_of(line)))
+    }
+
+    fn count_teams(&self, lines: &[usize]) -> usize {
+        let teams: BTreeSet<&str> = lines.iter().map(|&line| self.team_of(line)).collect();
+        teams.len()
+    }
+
+    fn team_of(&self, line: usize) -> &str {
+        &self.candidates[line].student.team
     }
 }

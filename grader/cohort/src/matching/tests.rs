@@ -4,7 +4,7 @@ use jiff::tz::TimeZone;
 
 use super::*;
 use crate::roster::suggestions;
-use crate::{Found, input};
+use crate::{Concern, Found, Platform, input};
 
 pub(crate) fn roster(text: &str) -> Roster {
     Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap()
@@ -138,7 +138,7 @@ fn placeholders_are_no_teams() {
         );
     }
     for team in ["No 3", "Nova", "Non-blocking", "C#"] {
-        assert!(!names::is_placeholder(team), "{team}");
+        assert!(!spellings::is_placeholder(team), "{team}");
     }
     assert_eq!(
         outcome(Platform::Folders, "id,team\nada,none", &["none"]),

@@ -1,5 +1,6 @@
 //! Gives each heading of a roster its meaning.
 
+use super::RosterError;
 use crate::sheet::{Sheet, is_one_of, normalize};
 use crate::{Platform, moodle};
 
@@ -85,51 +86,37 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    /// Reads the headings. Fails if one of ours is repeated, since either column could be meant.
-    pub fn of(sheet: &Sheet) -> Result<Self, String> {
+    /// Reads the headings. The LMS's meaning of a heading comes before ours.
+    ///
+    /// Fails if one of our headings is repeated, since either column could be meant.
+    pub fn of(sheet: &Sheet) -> Result<Self, RosterError> {
         let headings: Vec<String> = sheet
             .header
             .iter()
             .map(|heading| normalize(heading))
             .collect();
-        let platform = match &headings[..] {
-            [student, id, ..] if student == "student" && id == "id" => Platform::Canvas,
-            _ if sheet.column(moodle::IDENTIFIER).is_some() => Platform::Moodle,
-            [username, first, ..] if username == "username" && first == "first_name" => {
-                Platform::Classroom50
-            }
-            _ if sheet
-                .column(&["username"])
-                .and(sheet.column(&["github_id"]))
-                .is_some() =>
-            {
-                Platform::Classroom50
-            }
-            _ => Platform::Folders,
-        };
-        let (mut meanings, mut own) = (Vec::new(), Vec::new());
+        let platform = detect_platform(sheet, &headings);
+
+        let mut meanings = Vec::new();
+        let mut own_columns = Vec::new();
         for (index, heading) in headings.iter().enumerate() {
-            let foreign = match platform {
-                Platform::Canvas => canvas(index, heading),
-                Platform::Moodle => MOODLE
-                    .iter()
-                    .find(|known| is_one_of(heading, known.0))
-                    .map(|known| known.1),
-                Platform::Classroom50 => classroom50(heading),
-                _ => None,
-            };
-            let name = heading.replace([' ', '-'], "_");
-            let ours = OWN
-                .iter()
-                .find(|known| known.0 == name)
-                .map(|known| known.1);
-            if let (None, Some(column)) = (foreign, ours) {
-                if own.contains(&column) {
-                    return Err(format!("two columns are headed `{name}`; remove one"));
-                }
-                own.push(column);
+            if let Some(column) = lms_meaning(platform, index, heading) {
+                meanings.push(column);
+                continue;
             }
-            meanings.push(foreign.or(ours).unwrap_or(Column::Unknown));
+
+            let snake_case = heading.replace([' ', '-'], "_");
+            let Some(&(_, column)) = OWN.iter().find(|(name, _)| *name == snake_case) else {
+                meanings.push(Column::Unknown);
+                continue;
+            };
+            if own_columns.contains(&column) {
+                return Err(RosterError::RepeatedColumn {
+                    heading: snake_case,
+                });
+            }
+            own_columns.push(column);
+            meanings.push(column);
         }
         Ok(Self { platform, meanings })
     }
@@ -139,15 +126,15 @@ impl Columns {
         self.meanings.iter().rposition(|meaning| *meaning == column)
     }
 
-    /// Returns the cells with this meaning that have a value. Moodle writes a dash for "never".
+    /// Returns the cells with this meaning that have a value.
     pub fn cells<'a>(&self, line: &'a [String], column: Column) -> Vec<&'a str> {
-        let cells = self
-            .meanings
-            .iter()
-            .zip(line)
-            .filter(|(meaning, _)| **meaning == column);
-        let cells = cells.map(|(_, cell)| cell.trim());
-        cells.filter(|cell| !["", "-"].contains(cell)).collect()
+        let mut values = Vec::new();
+        for (meaning, cell) in self.meanings.iter().zip(line) {
+            if *meaning == column && !is_blank(cell) {
+                values.push(cell.trim());
+            }
+        }
+        values
     }
 
     /// Returns the last value with this meaning, so that an appended column wins over the LMS's.
@@ -156,27 +143,78 @@ impl Columns {
     }
 
     /// Returns a warning that names the unknown columns, if there are any.
-    pub fn warning(&self, sheet: &Sheet) -> Option<String> {
-        let unknown =
-            (0..self.meanings.len()).filter(|index| self.meanings[*index] == Column::Unknown);
-        let name = |index: usize| match sheet.header[index].trim() {
-            "" if sheet.lines.iter().all(|line| line[index].trim().is_empty()) => None,
-            "" => Some(format!("column {} (no heading)", index + 1)),
-            heading => Some(format!("`{heading}`")),
-        };
-        let names: Vec<String> = unknown.filter_map(name).collect();
-        (!names.is_empty()).then(|| {
-            format!(
-                "ignoring unknown roster columns: {}; the known ones are {}",
-                names.join(", "),
-                OWN.map(|known| known.0).join(", ")
-            )
-        })
+    pub fn warn_of_unknown(&self, sheet: &Sheet) -> Option<String> {
+        let mut unknown = Vec::new();
+        for (index, meaning) in self.meanings.iter().enumerate() {
+            if *meaning != Column::Unknown {
+                continue;
+            }
+            let heading = sheet.header[index].trim();
+            if !heading.is_empty() {
+                unknown.push(format!("`{heading}`"));
+            } else if sheet
+                .lines
+                .iter()
+                .any(|line| !line[index].trim().is_empty())
+            {
+                unknown.push(format!("column {} (no heading)", index + 1));
+            }
+        }
+        if unknown.is_empty() {
+            return None;
+        }
+
+        Some(format!(
+            "ignoring unknown roster columns: {}; the known ones are {}",
+            unknown.join(", "),
+            OWN.map(|(name, _)| name).join(", ")
+        ))
     }
 }
 
+/// Returns whether a cell has no value. Moodle writes a dash for "never".
+pub(super) fn is_blank(cell: &str) -> bool {
+    matches!(cell.trim(), "" | "-")
+}
+
+/// Recognises the LMS that wrote `sheet`, whose normalized `headings` are given.
+fn detect_platform(sheet: &Sheet, headings: &[String]) -> Platform {
+    let starts_with =
+        |first: &str, second: &str| headings.len() >= 2 && headings[..2] == [first, second];
+    let has_column = |titles: &[&str]| sheet.column(titles).is_some();
+
+    if starts_with("student", "id") {
+        Platform::Canvas
+    } else if has_column(moodle::IDENTIFIER) {
+        Platform::Moodle
+    } else if starts_with("username", "first_name")
+        || (has_column(&["username"]) && has_column(&["github_id"]))
+    {
+        Platform::Classroom50
+    } else {
+        Platform::Folders
+    }
+}
+
+/// Returns the meaning of the column at `index`, if `platform` writes such a column itself.
+fn lms_meaning(platform: Platform, index: usize, heading: &str) -> Option<Column> {
+    match platform {
+        Platform::Canvas => canvas_meaning(index, heading),
+        Platform::Moodle => moodle_meaning(heading),
+        Platform::Classroom50 => classroom50_meaning(heading),
+        Platform::Folders | Platform::Gradescope => None,
+    }
+}
+
+fn moodle_meaning(heading: &str) -> Option<Column> {
+    let (_, column) = MOODLE
+        .iter()
+        .find(|(titles, _)| is_one_of(heading, titles))?;
+    Some(*column)
+}
+
 /// Knows the headings of `roster.csv` and of `scores.csv`.
-fn classroom50(heading: &str) -> Option<Column> {
+fn classroom50_meaning(heading: &str) -> Option<Column> {
     match heading {
         "username" => Some(Column::Username),
         "first_name" => Some(Column::FirstName),
@@ -188,7 +226,7 @@ fn classroom50(heading: &str) -> Option<Column> {
     }
 }
 
-fn canvas(index: usize, heading: &str) -> Option<Column> {
+fn canvas_meaning(index: usize, heading: &str) -> Option<Column> {
     let is_total = CANVAS_TOTALS.iter().any(|ending| heading.ends_with(ending));
     match (index, heading) {
         (0, _) => Some(Column::Name),
@@ -196,7 +234,8 @@ fn canvas(index: usize, heading: &str) -> Option<Column> {
         (_, "sis user id" | "sis login id") => Some(Column::OtherId),
         (_, "integration id" | "root account") => Some(Column::Unused),
         (_, "section") => Some(Column::Section),
-        _ => (is_total || canvas_assignment(heading).is_some()).then_some(Column::Unused),
+        _ if is_total || canvas_assignment(heading).is_some() => Some(Column::Unused),
+        _ => None,
     }
 }
 

@@ -18,7 +18,28 @@ const TOLERANCE: SignedDuration = SignedDuration::from_mins(1);
 const MAX_ZONE_DIFFERENCE: SignedDuration = SignedDuration::from_hours(26);
 
 /// The earliest and the latest time at which Moodle's due date may be.
-type Interval = (Timestamp, Timestamp);
+#[derive(Clone, Copy)]
+struct Interval {
+    earliest: Timestamp,
+    latest: Timestamp,
+}
+
+impl Interval {
+    fn exactly(time: Timestamp) -> Self {
+        Self {
+            earliest: time,
+            latest: time,
+        }
+    }
+
+    /// Returns whether one of `times` is in the interval, or within [`TOLERANCE`] of it.
+    fn contains_any(self, times: &[Timestamp]) -> bool {
+        times.iter().any(|&time| {
+            self.earliest.duration_since(time) <= TOLERANCE
+                && time.duration_since(self.latest) <= TOLERANCE
+        })
+    }
+}
 
 impl Roster {
     /// Reports where Moodle and the course disagree on due dates or on who is late, and keeps
@@ -31,26 +52,9 @@ impl Roster {
         exercises: &[ExerciseId],
         zone: &TimeZone,
     ) {
-        let dues: Vec<Timestamp> = exercises.iter().filter_map(|id| rules.due(id)).collect();
-        let is_among = |dues: &[Timestamp], (from, to): Interval| {
-            let mut dues = dues.iter();
-            dues.any(|due| {
-                from.duration_since(*due) <= TOLERANCE && due.duration_since(to) <= TOLERANCE
-            })
-        };
-        let dues_of = |line: &Line| {
-            Vec::from_iter(
-                exercises
-                    .iter()
-                    .filter_map(|id| rules.section_due(&line.student.section, id)),
-            )
-        };
-        let statuses = || self.lines.iter().filter_map(|line| line.moodle.as_ref());
-        let Some(&due) = dues.iter().max() else {
-            if statuses().any(|status| status.late.is_some()) {
-                let warning = "Moodle shows late work, but nothing is deducted: `rubrics/course.toml` sets no due date";
-                self.warnings.push(warning.to_owned());
-            }
+        let course_dues: Vec<Timestamp> = exercises.iter().filter_map(|id| rules.due(id)).collect();
+        let Some(&last_course_due) = course_dues.iter().max() else {
+            self.warn_of_late_work_without_due_date();
             return;
         };
         let remedy = format!(
@@ -58,85 +62,156 @@ impl Roster {
              the due date",
             zone.iana_name().unwrap_or("the course's")
         );
-        // Overrides differ from the course's date too, so one line that agrees settles it.
-        let seen: Vec<Interval> = statuses().filter_map(moodle_due).collect();
-        let nearest = seen
-            .iter()
-            .map(|seen| seen.1)
-            .min_by_key(|seen| seen.duration_since(due).abs());
-        let agrees = |line: &Line| {
-            line.moodle
-                .as_ref()
-                .and_then(moodle_due)
-                .is_some_and(|seen| is_among(&dues_of(line), seen))
-        };
-        let other_due = nearest.filter(|_| !self.lines.iter().any(agrees));
-        if let Some(other) = other_due {
-            let [other_text, due_text] =
-                [other, due].map(|time| time.to_zoned(zone.clone()).strftime("%F %R"));
-            let is_near = other.duration_since(due).abs() <= MAX_ZONE_DIFFERENCE;
-            self.warnings.push(format!(
-                "the worksheet implies that the work was due around {other_text}, but the course says {due_text}; {}",
-                if is_near { &remedy } else { "check the due date" }
+
+        if let Some(moodle_due) = self.conflicting_due(rules, exercises, last_course_due) {
+            self.warnings.push(describe_conflict(
+                moodle_due,
+                last_course_due,
+                zone,
+                &remedy,
             ));
         }
+
         let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
         for line in &mut self.lines {
-            let own = dues_of(line);
-            if let Some(status) = &mut line.moodle {
-                status.due = status
-                    .due
-                    .filter(|due| !is_among(&dues, (*due, *due)) && !is_among(&own, (*due, *due)));
-            }
-            let due = own.into_iter().max().unwrap_or(due);
-            let problem = disagreement(line, &due.to_zoned(rules.time_zone.clone()), grace);
+            let section_dues = section_dues(line, rules, exercises);
+            forget_due_among(line, &course_dues);
+            forget_due_among(line, &section_dues);
+
+            let last_due = section_dues.into_iter().max().unwrap_or(last_course_due);
+            let problem = compare_delays(line, &last_due.to_zoned(rules.time_zone.clone()), grace);
+
+            // A line that was kept from an earlier run still has the result of that run's check.
             let attention = &mut line.student.attention;
             attention.retain(|item| item.concern != Concern::Time);
-            attention.extend(
-                problem
-                    .map(|problem| Attention::new(Concern::Time, format!("{problem}; {remedy}"))),
-            );
+            if let Some(problem) = problem {
+                attention.push(Attention::new(
+                    Concern::Time,
+                    format!("{problem}; {remedy}"),
+                ));
+            }
         }
     }
-}
 
-/// Returns the due date that a line states, or that follows from its delay.
-fn moodle_due(status: &Status) -> Option<Interval> {
-    if let Some(due) = status.due {
-        return Some((due, due));
+    fn warn_of_late_work_without_due_date(&mut self) {
+        if self.lines.iter().any(Line::is_late_in_moodle) {
+            let warning = "Moodle shows late work, but nothing is deducted: `rubrics/course.toml` sets no due date";
+            self.warnings.push(warning.to_owned());
+        }
     }
-    let (least, greatest) = status.late.filter(|_| status.extension.is_none())?;
-    let time = status.submitted_at?;
-    Some((
-        time.checked_sub(greatest).ok()?,
-        time.checked_sub(least).ok()?,
-    ))
+
+    /// Returns the due date in the worksheet that is nearest to `course_due`, unless some line
+    /// agrees with the course.
+    fn conflicting_due(
+        &self,
+        rules: &CourseRules,
+        exercises: &[ExerciseId],
+        course_due: Timestamp,
+    ) -> Option<Timestamp> {
+        let mut moodle_dues = Vec::new();
+        for line in &self.lines {
+            let Some(interval) = line.moodle.as_ref().and_then(implied_due) else {
+                continue;
+            };
+            // Overrides differ from the course's date too, so one line that agrees settles it.
+            if interval.contains_any(&section_dues(line, rules, exercises)) {
+                return None;
+            }
+            moodle_dues.push(interval.latest);
+        }
+        moodle_dues
+            .into_iter()
+            .min_by_key(|due| due.duration_since(course_due).abs())
+    }
 }
 
-/// Describes how the delay after `due` differs from the one that Moodle shows, if it does.
-fn disagreement(line: &Line, due: &Zoned, grace: SignedDuration) -> Option<&'static str> {
-    let status = line
-        .moodle
-        .as_ref()
-        .filter(|status| status.stage != Stage::Unknown)?;
-    let (own, student) = (&line.student, line.to_student());
-    if own.submitted_at.is_some() {
+/// Returns the due dates of `exercises` in the section of the student on `line`.
+fn section_dues(line: &Line, rules: &CourseRules, exercises: &[ExerciseId]) -> Vec<Timestamp> {
+    exercises
+        .iter()
+        .filter_map(|id| rules.section_due(&line.student.section, id))
+        .collect()
+}
+
+/// Drops Moodle's due date from `line` if it is one of `dues`, and so is no personal override.
+fn forget_due_among(line: &mut Line, dues: &[Timestamp]) {
+    if let Some(status) = &mut line.moodle
+        && let Some(due) = status.due
+        && Interval::exactly(due).contains_any(dues)
+    {
+        status.due = None;
+    }
+}
+
+/// Words the warning about two due dates. It ends with `zone_remedy` if a wrong time zone could
+/// explain the difference.
+fn describe_conflict(
+    moodle_due: Timestamp,
+    course_due: Timestamp,
+    zone: &TimeZone,
+    zone_remedy: &str,
+) -> String {
+    let moodle_text = moodle_due.to_zoned(zone.clone()).strftime("%F %R");
+    let course_text = course_due.to_zoned(zone.clone()).strftime("%F %R");
+    let difference = moodle_due.duration_since(course_due).abs();
+    let remedy = if difference <= MAX_ZONE_DIFFERENCE {
+        zone_remedy
+    } else {
+        "check the due date"
+    };
+    format!(
+        "the worksheet implies that the work was due around {moodle_text}, but the course says {course_text}; {remedy}"
+    )
+}
+
+/// Returns the due date that a line states, or that follows from its submission time and delay.
+fn implied_due(status: &Status) -> Option<Interval> {
+    if let Some(due) = status.due {
+        return Some(Interval::exactly(due));
+    }
+    if status.extension.is_some() {
         return None;
     }
-    let extended = due.saturating_add(Span::new().days(i64::from(own.extension_days)));
-    let due = Some(extended.timestamp()).max(student.due)?;
-    let delay = student.submitted_at?.duration_since(due);
-    // The instructor's own extension explains a shorter delay.
-    let is_extended = own.extension_days > 0 || own.due.is_some();
-    match status.late {
-        None => (delay > grace)
-            .then_some("on time according to Moodle, but late by the course's due date"),
-        Some((_, greatest)) if delay > grace && delay > greatest + TOLERANCE => {
-            Some("later by the course's due date than according to Moodle")
-        }
-        Some((least, _)) if !is_extended && least > grace && delay < least - 2 * TOLERANCE => {
-            Some("later according to Moodle than by the course's due date")
-        }
-        Some(_) => None,
+
+    let (least_delay, greatest_delay) = status.late?;
+    let submitted_at = status.submitted_at?;
+    Some(Interval {
+        earliest: submitted_at.checked_sub(greatest_delay).ok()?,
+        latest: submitted_at.checked_sub(least_delay).ok()?,
+    })
+}
+
+/// Describes how the student's delay after `course_due` differs from the one that Moodle shows.
+///
+/// Returns `None` if they agree, if Moodle's status is not known, or if the instructor gave a
+/// submission time. Delays of up to `grace` count as being on time.
+fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Option<&'static str> {
+    let status = line.moodle.as_ref()?;
+    let from_instructor = &line.student;
+    if status.stage == Stage::Unknown || from_instructor.submitted_at.is_some() {
+        return None;
     }
+
+    let student = line.to_student();
+    let extension = Span::new().days(i64::from(from_instructor.extension_days));
+    let mut due = course_due.saturating_add(extension).timestamp();
+    if let Some(personal_due) = student.due {
+        due = due.max(personal_due);
+    }
+    let delay = student.submitted_at?.duration_since(due);
+    let is_late = delay > grace;
+
+    let Some((least_in_moodle, greatest_in_moodle)) = status.late else {
+        return is_late.then_some("on time according to Moodle, but late by the course's due date");
+    };
+    if is_late && delay > greatest_in_moodle + TOLERANCE {
+        return Some("later by the course's due date than according to Moodle");
+    }
+
+    // The instructor's own extension explains a shorter delay.
+    let is_extended = from_instructor.extension_days > 0 || from_instructor.due.is_some();
+    if !is_extended && least_in_moodle > grace && delay < least_in_moodle - 2 * TOLERANCE {
+        return Some("later according to Moodle than by the course's due date");
+    }
+    None
 }

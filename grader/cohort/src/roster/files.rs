@@ -28,64 +28,88 @@ impl RosterFiles<'_> {
         rules: &CourseRules,
         exercises: &[ExerciseId],
     ) -> Result<Option<Roster>, CohortError> {
-        let name = self
-            .time_zone
-            .or(earlier.and_then(|roster| roster.time_zone.as_deref()));
-        let zone = name
-            .map(find_zone)
-            .transpose()?
-            .unwrap_or_else(|| rules.time_zone.clone());
-        if name.is_none()
-            && rules.lacks_time_zone
-            && exercises.iter().any(|id| rules.due(id).is_some())
-        {
-            self.roster
-                .into_iter()
-                .chain(self.worksheet)
-                .try_for_each(require_offsets)?;
+        let earlier_zone_name = earlier.and_then(|roster| roster.time_zone.as_deref());
+        let zone_name = self.time_zone.or(earlier_zone_name);
+        let zone = match zone_name {
+            Some(name) => find_zone(name)?,
+            None => rules.time_zone.clone(),
+        };
+
+        // A time that is read in the wrong zone could change a late deduction.
+        let is_zone_unknown = zone_name.is_none() && rules.lacks_time_zone;
+        if is_zone_unknown && exercises.iter().any(|id| rules.due(id).is_some()) {
+            for path in [self.roster, self.worksheet].into_iter().flatten() {
+                require_offsets(path)?;
+            }
         }
-        let read = |path: Option<&Path>| path.map(|path| Roster::read(path, &zone)).transpose();
-        let mut roster = match (read(self.roster)?, read(self.worksheet)?, earlier) {
-            (None, None, _) if self.time_zone.is_some() => {
+
+        let given_roster = read_if_given(self.roster, &zone)?;
+        let worksheet = read_if_given(self.worksheet, &zone)?;
+        let Some(mut roster) = combine(given_roster, worksheet, earlier) else {
+            if self.time_zone.is_some() {
                 return Err(CohortError::Input(
                     "`--time-zone` applies to the times in a file; give `--roster` too".to_owned(),
                 ));
             }
-            (None, None, _) => return Ok(None),
-            (Some(roster), Some(worksheet), _)
-                if roster.lines.iter().all(|line| line.moodle.is_none()) =>
-            {
-                roster.completed_by(&worksheet)
-            }
-            (Some(roster), ..) | (None, Some(roster), None) => roster,
-            (None, Some(worksheet), Some(earlier)) if earlier.is_worksheet() => {
-                worksheet.with_additions_of(earlier)
-            }
-            (None, Some(worksheet), Some(earlier)) => Roster {
-                warnings: Vec::new(),
-                ..earlier.clone()
-            }
-            .completed_by(&worksheet),
+            return Ok(None);
         };
-        roster.time_zone = name.map(str::to_owned);
+
+        roster.time_zone = zone_name.map(str::to_owned);
         roster.check_deadlines(rules, exercises, &zone);
         Ok(Some(roster))
+    }
+}
+
+fn read_if_given(path: Option<&Path>, zone: &TimeZone) -> Result<Option<Roster>, CohortError> {
+    path.map(|path| Roster::read(path, zone)).transpose()
+}
+
+/// Makes one roster of the files of this run, or returns `None` if there are none. A worksheet
+/// that comes alone updates the `earlier` roster of the class.
+fn combine(
+    roster: Option<Roster>,
+    worksheet: Option<Roster>,
+    earlier: Option<&Roster>,
+) -> Option<Roster> {
+    let Some(worksheet) = worksheet else {
+        return roster;
+    };
+
+    if let Some(roster) = roster {
+        let has_moodle_statuses = roster.lines.iter().any(|line| line.moodle.is_some());
+        if has_moodle_statuses {
+            return Some(roster);
+        }
+        return Some(roster.completed_by(&worksheet));
+    }
+
+    match earlier {
+        None => Some(worksheet),
+        Some(earlier) if earlier.is_worksheet() => Some(worksheet.with_additions_of(earlier)),
+        Some(earlier) => {
+            let mut roster = earlier.clone();
+            roster.warnings.clear();
+            Some(roster.completed_by(&worksheet))
+        }
     }
 }
 
 /// Fails if a time in the file depends on the zone in which it is read.
 fn require_offsets(path: &Path) -> Result<(), CohortError> {
     let in_utc = Roster::read(path, &TimeZone::UTC)?;
-    let elsewhere = Roster::read(path, &TimeZone::fixed(jiff::tz::offset(1)))?;
-    let mut lines = in_utc.lines.iter().zip(&elsewhere.lines);
-    lines.find(|(one, other)| one != other).map_or(Ok(()), |(line, _)| {
-        Err(CohortError::Input(format!(
-            "`{}` has a time without a UTC offset for `{}`, and the course has no time zone; set `time_zone` at \
-             the top of `rubrics/course.toml`, or give `--time-zone`, with a name such as `Europe/Paris`",
-            path.display(),
-            line.student.id
-        )))
-    })
+    let in_other_zone = Roster::read(path, &TimeZone::fixed(jiff::tz::offset(1)))?;
+
+    for (line, other_reading) in in_utc.lines.iter().zip(&in_other_zone.lines) {
+        if line != other_reading {
+            return Err(CohortError::Input(format!(
+                "`{}` has a time without a UTC offset for `{}`, and the course has no time zone; set `time_zone` at \
+                 the top of `rubrics/course.toml`, or give `--time-zone`, with a name such as `Europe/Paris`",
+                path.display(),
+                line.student.id
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Uses the bundled database, so that marks do not depend on the host's tzdata.
@@ -104,75 +128,83 @@ impl Roster {
         find_zone(self.time_zone.as_deref()?).ok()
     }
 
+    /// Returns whether this is a Moodle worksheet whose IDs are Moodle's participant numbers.
     fn is_worksheet(&self) -> bool {
-        let mut lines = self.lines.iter();
-        lines.all(|line| line.moodle.is_some() && line.student.id.as_str() == line.student.lms_id)
+        self.lines
+            .iter()
+            .all(|line| line.moodle.is_some() && line.student.id.as_str() == line.student.lms_id)
     }
 
     /// Keeps the cells that the instructor appended to an `earlier` download of this worksheet.
     fn with_additions_of(mut self, earlier: &Self) -> Self {
-        for Line {
-            student, upload, ..
-        } in &mut self.lines
-        {
-            if let Some(old) = earlier
-                .lines
-                .iter()
-                .find(|old| old.student.id == student.id)
-            {
-                for (field, value) in [
-                    (upload, &old.upload),
-                    (&mut student.team, &old.student.team),
-                    (&mut student.section, &old.student.section),
-                ] {
-                    if field.is_empty() {
-                        field.clone_from(value);
-                    }
-                }
-                student.submitted_at = student.submitted_at.or(old.student.submitted_at);
-                student.due = student.due.or(old.student.due);
-                student.extension_days = student.extension_days.max(old.student.extension_days);
+        for line in &mut self.lines {
+            let id = &line.student.id;
+            if let Some(old_line) = earlier.lines.iter().find(|old| old.student.id == *id) {
+                line.keep_additions_of(old_line);
             }
         }
         self
     }
 
     /// Adds the numbers, groups, times and extensions of a Moodle `worksheet` to the students who
-    /// are certainly on it. The roster's own values stay.
+    /// are certainly on it, and warns of the others. The roster's own values stay.
     pub(super) fn completed_by(mut self, worksheet: &Self) -> Self {
         let students: Vec<&Student> = self.lines.iter().map(|line| &line.student).collect();
-        let found = matching::find_lines(&students, &worksheet.lines);
-        let mut missing = Vec::new();
-        for (line, found) in self.lines.iter_mut().zip(found) {
-            let Ok([at]) = found.as_deref() else {
-                missing.push(line.student.id.to_string());
-                continue;
-            };
-            let (ours, theirs) = (&mut line.student, &worksheet.lines[*at]);
-            for (field, value) in [
-                (&mut ours.name, &theirs.student.name),
-                (&mut ours.email, &theirs.student.email),
-                (&mut ours.team, &theirs.student.team),
-                (&mut ours.section, &theirs.student.section),
-            ] {
-                if field.is_empty() {
-                    field.clone_from(value);
-                }
+        let matches = matching::find_lines(&students, &worksheet.lines);
+
+        let mut unmatched_ids = Vec::new();
+        for (line, matched) in self.lines.iter_mut().zip(matches) {
+            match matched.as_deref() {
+                Ok(&[index]) => line.complete_from(&worksheet.lines[index]),
+                _ => unmatched_ids.push(line.student.id.to_string()),
             }
-            if ours.lms_id.is_empty() {
-                ours.lms_id.clone_from(&theirs.student.lms_id);
-                ours.lms_platform = Platform::Moodle;
-            }
-            line.moodle.clone_from(&theirs.moodle);
         }
-        if !missing.is_empty() {
+
+        if !unmatched_ids.is_empty() {
             self.warnings.push(format!(
                 "no line of the Moodle worksheet is certainly that of {}, so its times and extensions do not \
                  apply to them; give their `email` or `lms_id` in the roster",
-                missing.join(", ")
+                unmatched_ids.join(", ")
             ));
         }
         self.warnings.extend(worksheet.warnings.iter().cloned());
         self
+    }
+}
+
+impl Line {
+    /// Takes the instructor's values from `old_line` where this line has none, and the longer of
+    /// the two extensions.
+    fn keep_additions_of(&mut self, old_line: &Self) {
+        let student = &mut self.student;
+        let old = &old_line.student;
+        fill_if_empty(&mut self.upload, &old_line.upload);
+        fill_if_empty(&mut student.team, &old.team);
+        fill_if_empty(&mut student.section, &old.section);
+        student.submitted_at = student.submitted_at.or(old.submitted_at);
+        student.due = student.due.or(old.due);
+        student.extension_days = student.extension_days.max(old.extension_days);
+    }
+
+    /// Takes the status, and the missing parts of the identity, from the same student's line in a
+    /// Moodle worksheet.
+    fn complete_from(&mut self, worksheet_line: &Self) {
+        let student = &mut self.student;
+        let participant = &worksheet_line.student;
+        fill_if_empty(&mut student.name, &participant.name);
+        fill_if_empty(&mut student.email, &participant.email);
+        fill_if_empty(&mut student.team, &participant.team);
+        fill_if_empty(&mut student.section, &participant.section);
+        if student.lms_id.is_empty() {
+            student.lms_id.clone_from(&participant.lms_id);
+            student.lms_platform = Platform::Moodle;
+        }
+        self.moodle.clone_from(&worksheet_line.moodle);
+    }
+}
+
+fn fill_if_empty(field: &mut String, value: &str) {
+    if field.is_empty() {
+        value.clone_into(field);
     }
 }

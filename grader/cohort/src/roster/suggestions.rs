@@ -8,7 +8,7 @@ use fs_err as fs;
 use jiff::tz::TimeZone;
 
 use super::columns::{Column, Columns};
-use super::{RosterFiles, parse_lines};
+use super::{RosterError, RosterFiles, parse_lines};
 use crate::ledger::write_export;
 use crate::sheet::Sheet;
 use crate::{Concern, Student, StudentId, Update, safe_cell};
@@ -22,36 +22,50 @@ pub fn write_suggestions(
     files: RosterFiles<'_>,
 ) -> io::Result<Option<PathBuf>> {
     let class = &update.class;
-    let Some(roster) = files.roster.or(files.worksheet) else {
+    let Some(roster_path) = files.roster.or(files.worksheet) else {
         return Ok(None);
     };
-    let (path, students) = (class.dir.join(FILE), &class.manifest.students);
+    let copy_path = class.dir.join(FILE);
+    let students = &class.manifest.students;
+
     // Writing into the roster in use would confirm suggestions that the instructor has removed.
-    let is_in_use = path.canonicalize().ok() == roster.canonicalize().ok();
-    if is_in_use || students.iter().all(|student| student.suggestion.is_empty()) {
+    let is_in_use = copy_path.canonicalize().ok() == roster_path.canonicalize().ok();
+    let has_suggestions = students
+        .iter()
+        .any(|student| !student.suggestion.is_empty());
+    if is_in_use || !has_suggestions {
         return Ok(None);
     }
-    let sheet = fill(&fs::read(roster)?, students).map_err(io::Error::other)?;
-    let Some(sheet) = sheet else { return Ok(None) };
+
+    let roster = fs::read(roster_path)?;
+    let filled = fill(&roster, students)
+        .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
+    let Some(sheet) = filled else {
+        return Ok(None);
+    };
     if let Some(note) = write_export(&class.dir, FILE, &sheet.render()?)? {
         update.note(Concern::Kept, note);
     }
-    Ok(Some(path))
+    Ok(Some(copy_path))
 }
 
-/// Returns `None` if no line of `roster` has a suggestion.
-pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, String> {
+/// Enters the suggestions of `students` in the `upload` column of `roster`, which is added if need
+/// be. Returns `None` if no line of `roster` has a suggestion.
+pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, RosterError> {
     let mut sheet = Sheet::parse(roster)?;
     let lines = parse_lines(&sheet, &TimeZone::UTC)?;
-    let column = Columns::of(&sheet)?.position(Column::Upload);
-    let column = column.unwrap_or_else(|| sheet.add_column("upload"));
-    let students: BTreeMap<&StudentId, &Student> = students
+    let upload_column = match Columns::of(&sheet)?.position(Column::Upload) {
+        Some(column) => column,
+        None => sheet.add_column("upload"),
+    };
+    let students_by_id: BTreeMap<&StudentId, &Student> = students
         .iter()
         .map(|student| (&student.id, student))
         .collect();
+
     let mut is_changed = false;
     for (index, line) in lines {
-        if let Some(student) = students.get(&line.student.id)
+        if let Some(student) = students_by_id.get(&line.student.id)
             && !student.suggestion.is_empty()
         {
             let names: Vec<String> = student
@@ -59,7 +73,7 @@ pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>,
                 .iter()
                 .map(|name| safe_cell(name))
                 .collect();
-            sheet.lines[index][column] = names.join(" | ");
+            sheet.lines[index][upload_column] = names.join(" | ");
             is_changed = true;
         }
     }

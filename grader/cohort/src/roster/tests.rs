@@ -3,8 +3,8 @@
 use jiff::Timestamp;
 
 use super::*;
-use crate::Concern;
 use crate::matching::{self, tests::upload};
+use crate::{Concern, Platform};
 use moulinette_model::rules::CourseRules;
 
 const ENGLISH: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,\"Allow submissions from\",\
@@ -279,5 +279,5 @@ fn unknown_columns_are_named_in_every_layout() {
 #[test]
 fn a_repeated_column_is_refused() {
     let error = Roster::parse(b"id,due,Due\nada,,2027-01-01", &TimeZone::UTC).unwrap_err();
-    assert!(error.contains("two columns are headed `due`"));
+    assert!(error.to_string().contains("two columns are headed `due`"));
 }

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::matching::names;
+use crate::matching::spellings;
 use crate::renumbering::is_same_person;
 use crate::{Attention, Concern, Manifest, Platform, Student, StudentId};
 
@@ -165,9 +165,9 @@ fn find_doubts(people: &[Records<'_>]) -> Vec<Option<Attention>> {
             continue;
         }
         for (student, _) in records.iter().flatten() {
-            let name = names::rotations(&student.name).into_iter().min();
+            let name = spellings::rotations(&student.name).into_iter().min();
             let name = name.or_else(|| is_numbered(student).then(String::new));
-            let id = (!is_numbered(student)).then(|| names::fold(student.id.as_str()));
+            let id = (!is_numbered(student)).then(|| spellings::fold(student.id.as_str()));
             for value in [
                 id.map(|id| (Key::Id, id)),
                 name.map(|name| (Key::Name, name)),

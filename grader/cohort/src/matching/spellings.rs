@@ -7,30 +7,37 @@ const PLACEHOLDERS: &str = "0 na nan nil null none no not nobody nothing tbd tba
     blank solo single alone self individual individually ungrouped default false \
     aucun aucune non neant rien vide seul seule individuel individuelle monome inconnu nd";
 
-/// A phrase that starts with one of the first words and ends with one of the others means "no team" too.
-const NEGATIONS: (&str, &str) = (
-    "no not without sans pas non aucun",
-    "team group groupe partner pair applicable available assigned yet equipe binome objet encore",
-);
+/// A phrase that starts with one of these words and ends with one of [`NEGATED`] means "no team" too.
+const NEGATIONS: &str = "no not without sans pas non aucun";
+const NEGATED: &str =
+    "team group groupe partner pair applicable available assigned yet equipe binome objet encore";
 
-/// Removes case, accents and punctuation.
+/// Removes case, accents and punctuation: `Zoé O'Neil` becomes `zoeoneil`.
 pub fn fold(name: &str) -> String {
     let ascii = deunicode::deunicode(name).to_lowercase();
     ascii.replace(|c: char| !c.is_alphanumeric(), "")
 }
 
 /// Returns the folded name, starting at each of its words, since the family name may come first.
+///
+/// `Ada Example` gives `adaexample` and `exampleada`.
 pub fn rotations(name: &str) -> Vec<String> {
     let words: Vec<String> = name.split([' ', ',', '_']).map(fold).collect();
-    let rotated = (0..words.len()).map(|at| words[at..].concat() + &words[..at].concat());
-    rotated.filter(|name| !name.is_empty()).collect()
+    let mut rotations = Vec::new();
+    for start in 0..words.len() {
+        let rotation = words[start..].concat() + &words[..start].concat();
+        if !rotation.is_empty() {
+            rotations.push(rotation);
+        }
+    }
+    rotations
 }
 
 /// Returns whether `team` stands for having no team, as `N/A` and Moodle's default group do.
 pub fn is_placeholder(team: &str) -> bool {
     let folded = fold(team);
-    let is_negation = NEGATIONS.0.split(' ').any(|word| folded.starts_with(word))
-        && NEGATIONS.1.split(' ').any(|word| folded.ends_with(word));
+    let is_negation = NEGATIONS.split(' ').any(|word| folded.starts_with(word))
+        && NEGATED.split(' ').any(|word| folded.ends_with(word));
     folded.is_empty()
         || is_negation
         || is_default_group(team)
@@ -43,12 +50,16 @@ pub fn is_default_group(team: &str) -> bool {
 }
 
 /// Returns a person's name as a Moodle download has it (`mod/assign/classes/downloader.php`).
+///
+/// `Sam O'Neil_B` becomes `Sam ONeil B`.
 pub fn moodle_person(name: &str) -> String {
     let is_removed = |c: char| c.is_control() || "&<>\"`|':\\/".contains(c);
     name.replace('_', " ").replace(is_removed, "")
 }
 
 /// Returns the forms of a group's name in a Moodle download. Moodle 5 escapes it for HTML first.
+///
+/// `R&D` gives `Ramp;D` and `RD`.
 pub fn moodle_group(name: &str) -> [String; 2] {
     let escaped = name
         .replace('&', "&amp;")
@@ -58,24 +69,32 @@ pub fn moodle_group(name: &str) -> [String; 2] {
 }
 
 /// Returns a group's name as a Canvas download has it (`lib/content_zipper.rb`).
+///
+/// `Team 1.2` becomes `team12`.
 pub fn canvas_group(name: &str) -> String {
     name.to_lowercase()
         .replace(|c: char| !c.is_alphanumeric() && c != '_', "")
 }
 
 /// Returns a person's name as a Canvas download has it, with the family name first.
+///
+/// Both `Ada Example` and `Example, Ada` become `exampleada`.
 pub fn canvas_person(name: &str) -> String {
-    match name.rsplit_once(' ').filter(|_| !name.contains(',')) {
-        Some((given, family)) => canvas_group(family) + &canvas_group(given),
-        None => canvas_group(name),
+    let is_family_name_first = name.contains(',');
+    if !is_family_name_first && let Some((given, family)) = name.rsplit_once(' ') {
+        return canvas_group(family) + &canvas_group(given);
     }
+    canvas_group(name)
 }
 
 /// Returns whether `part` occurs in `name` as whole words, as `ada` does in `hw1-ada`.
 pub fn contains_words(name: &str, part: &str) -> bool {
-    !part.is_empty()
-        && name.match_indices(part).any(|(at, _)| {
-            !name[..at].ends_with(char::is_alphanumeric)
-                && !name[at + part.len()..].starts_with(char::is_alphanumeric)
-        })
+    if part.is_empty() {
+        return false;
+    }
+    name.match_indices(part).any(|(start, _)| {
+        let before = &name[..start];
+        let after = &name[start + part.len()..];
+        !before.ends_with(char::is_alphanumeric) && !after.starts_with(char::is_alphanumeric)
+    })
 }

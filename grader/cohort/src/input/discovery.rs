@@ -1,0 +1,244 @@
+//! Opens a download: detects its platform, and groups its entries into uploads.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::mem;
+use std::path::Path;
+
+use super::classroom50::{self, ClassroomError};
+use super::gradescope::{self, MetadataError};
+use super::tree::{Entries, Tree};
+use super::{Found, Input, entry_names};
+use crate::{CohortError, Platform};
+use moulinette_model::ids::ExerciseId;
+use moulinette_submission::archive::ArchiveError;
+
+/// The reason why no class can be read from a folder or an archive, with its remedy.
+#[derive(Debug, thiserror::Error)]
+enum LayoutError {
+    #[error(transparent)]
+    Archive(ArchiveError),
+    #[error(
+        "it looks like one submission; use `moulinette grade`, or insist with `--from folders`"
+    )]
+    OneSubmission,
+    #[error(transparent)]
+    Classroom50(#[from] ClassroomError),
+    #[error("{file}: {0}; export the submissions again", file = gradescope::METADATA)]
+    Gradescope(#[from] MetadataError),
+    #[error(
+        "it has no uploads; give an LMS download, or a folder with one folder or archive per student"
+    )]
+    NoUploads,
+}
+
+impl LayoutError {
+    fn at(self, path: &Path) -> CohortError {
+        CohortError::Input(format!(
+            "cannot read a class from `{}`: {self}",
+            path.display()
+        ))
+    }
+}
+
+/// The folder that holds the uploads.
+struct ClassFolder {
+    name: String,
+    /// The entries that are not yet part of an upload.
+    entries: Entries,
+}
+
+impl Input {
+    /// Lists the uploads in `path`, detecting the platform unless one is given. The class
+    /// directory `output` is no upload, even if it is inside `path`.
+    pub fn open(
+        path: &Path,
+        platform: Option<Platform>,
+        exercises: &[ExerciseId],
+        output: &Path,
+    ) -> Result<Self, CohortError> {
+        let mut tree = open_tree(path, output)?;
+        let mut folder = enter_class_folder(&mut tree, path, exercises)?;
+
+        let has_exercise_folder = exercises
+            .iter()
+            .any(|id| folder.entries.contains_key(id.as_str()));
+        if platform.is_none() && has_exercise_folder {
+            return Err(LayoutError::OneSubmission.at(path));
+        }
+
+        let scores = match platform {
+            None | Some(Platform::Classroom50) => classroom50::read_scores(&tree),
+            Some(_) => None,
+        };
+        let platform = match platform {
+            Some(given) => given,
+            None if scores.is_some() => Platform::Classroom50,
+            None => detect_platform(&folder.entries),
+        };
+
+        let mut uploads = take_described_uploads(&tree, platform, &mut folder, scores.as_deref())
+            .map_err(|error| error.at(path))?;
+        let ignored = add_entries(&tree, platform, folder.entries, &mut uploads)?;
+        if uploads.is_empty() {
+            return Err(LayoutError::NoUploads.at(path));
+        }
+
+        Ok(Self {
+            platform,
+            uploads: uploads
+                .into_values()
+                .map(|upload| Found { platform, ..upload })
+                .collect(),
+            ignored,
+            scores,
+            tree,
+        })
+    }
+}
+
+fn open_tree(path: &Path, output: &Path) -> Result<Tree, CohortError> {
+    // A path that cannot be opened is the user's mistake, and no failure of the host.
+    fs_err::File::open(path).map_err(|error| CohortError::Input(error.to_string()))?;
+
+    match Tree::open(path, output) {
+        Ok(tree) => Ok(tree),
+        Err(ArchiveError::Host(error)) => Err(CohortError::Host(error)),
+        Err(error) => Err(LayoutError::Archive(error).at(path)),
+    }
+}
+
+/// Lists the root of `tree`, which was opened from `path`. If its only entry is a folder that wraps
+/// the class, and is not the upload of a single student, that folder becomes the root first.
+fn enter_class_folder(
+    tree: &mut Tree,
+    path: &Path,
+    exercises: &[ExerciseId],
+) -> io::Result<ClassFolder> {
+    let entries = tree.list("")?;
+    let name = path
+        .canonicalize()?
+        .file_name()
+        .unwrap_or_default()
+        .display()
+        .to_string();
+    let root = ClassFolder { name, entries };
+
+    let Some(subfolder) = only_folder(&root.entries) else {
+        return Ok(root);
+    };
+    let is_lms_upload = detect_platform(&root.entries) != Platform::Folders;
+    if is_lms_upload {
+        return Ok(root);
+    }
+
+    let inner_entries = tree.list(subfolder)?;
+    let holds_lms_download = detect_platform(&inner_entries) != Platform::Folders;
+    // Archives often wrap their contents in a folder, and so does Classroom 50.
+    let may_be_wrapper = path.is_file() || subfolder.contains("_submissions_");
+    let is_wrapper =
+        holds_lms_download || (may_be_wrapper && !is_submission(&inner_entries, exercises));
+    if !is_wrapper {
+        return Ok(root);
+    }
+
+    tree.enter(subfolder);
+    Ok(ClassFolder {
+        name: subfolder.to_owned(),
+        entries: inner_entries,
+    })
+}
+
+/// Returns the name of the only entry, if there is just one and it is a folder.
+fn only_folder(entries: &Entries) -> Option<&str> {
+    let (name, &is_dir) = entries.first_key_value()?;
+    (is_dir && entries.len() == 1).then_some(name)
+}
+
+/// Returns whether `entries` has `src`, or a name such as `ex00` or `ex00-locks`.
+fn is_submission(entries: &Entries, exercises: &[ExerciseId]) -> bool {
+    let is_exercise = |name: &String| {
+        let first_word = name.split(['_', '-']).next();
+        exercises.iter().any(|id| first_word == Some(id.as_str()))
+    };
+    entries.contains_key("src") || entries.keys().any(is_exercise)
+}
+
+/// Returns the platform that explains the most entries, so that one odd name changes nothing.
+fn detect_platform(entries: &Entries) -> Platform {
+    if entries.contains_key(gradescope::METADATA) {
+        return Platform::Gradescope;
+    }
+
+    let plain_count = count_parts(Platform::Folders, entries);
+    for platform in [Platform::Moodle, Platform::Canvas] {
+        if 2 * count_parts(platform, entries) > plain_count {
+            return platform;
+        }
+    }
+    Platform::Folders
+}
+
+/// Counts the entries that would be parts of uploads in a download of `platform`.
+fn count_parts(platform: Platform, entries: &Entries) -> usize {
+    entries
+        .iter()
+        .filter(|(name, is_dir)| entry_names::parse(platform, name, **is_dir).is_some())
+        .count()
+}
+
+/// Returns, by name, the uploads that the platform describes in a file of its own, and removes the
+/// entries that this uses up from `folder`. `scores` is the text of Classroom 50's file.
+fn take_described_uploads(
+    tree: &Tree,
+    platform: Platform,
+    folder: &mut ClassFolder,
+    scores: Option<&str>,
+) -> Result<BTreeMap<String, Found>, LayoutError> {
+    match platform {
+        Platform::Classroom50 => Ok(classroom50::take_uploads(
+            tree,
+            &mut folder.entries,
+            scores,
+            &folder.name,
+        )?),
+        Platform::Gradescope => {
+            folder.entries.remove(gradescope::METADATA);
+            Ok(tree.read(gradescope::METADATA, gradescope::parse)?)
+        }
+        Platform::Folders | Platform::Moodle | Platform::Canvas => Ok(BTreeMap::new()),
+    }
+}
+
+/// Adds each entry to the upload that its name stands for, which is created if need be. Returns the
+/// names of the entries that belong to none.
+fn add_entries(
+    tree: &Tree,
+    platform: Platform,
+    mut entries: Entries,
+    uploads: &mut BTreeMap<String, Found>,
+) -> io::Result<Vec<String>> {
+    let mut ignored = Vec::new();
+
+    // Of the names that start with a dot, only Moodle's can be uploads, as that of a group `.NET`.
+    let hidden = tree.list_hidden()?;
+    if platform == Platform::Moodle {
+        entries.extend(hidden);
+    } else {
+        ignored.extend(hidden.into_keys());
+    }
+
+    for (entry, is_dir) in entries {
+        let Some(mut parsed) = entry_names::parse(platform, &entry, is_dir) else {
+            ignored.push(entry);
+            continue;
+        };
+        let parts = mem::take(&mut parsed.parts);
+        let is_late = parsed.late;
+
+        let upload = uploads.entry(parsed.name.clone()).or_insert(parsed);
+        upload.parts.extend(parts);
+        upload.late |= is_late;
+    }
+    Ok(ignored)
+}

@@ -1,0 +1,87 @@
+//! A line of a roster, prepared for comparison with many names.
+
+use super::spellings;
+use crate::{Platform, Student};
+
+/// A name or an identifier in the forms in which it is compared, strictest first.
+pub(super) struct Forms<'a> {
+    pub exact: &'a str,
+    pub lower: String,
+    /// Without case, accents and punctuation.
+    pub folded: String,
+}
+
+impl<'a> Forms<'a> {
+    pub fn of(text: &'a str) -> Self {
+        Self {
+            exact: text,
+            lower: text.to_lowercase(),
+            folded: spellings::fold(text),
+        }
+    }
+}
+
+/// A line of a roster, with its names in all forms.
+pub(super) struct Candidate<'a> {
+    pub student: &'a Student,
+    /// Whether the student is in a real team, and not in a placeholder such as `N/A`.
+    pub has_team: bool,
+    /// The identifiers that a folder may be named after. The name serves if there is no other.
+    pub identifiers: Vec<Forms<'a>>,
+    /// The folded name, starting at each of its words.
+    rotations: Vec<String>,
+    pub lower_name: String,
+    pub moodle_name: String,
+    pub canvas_name: String,
+    pub team: Forms<'a>,
+    pub moodle_teams: [String; 2],
+    pub canvas_team: String,
+}
+
+impl<'a> Candidate<'a> {
+    pub fn new(student: &'a Student) -> Self {
+        let mut identifiers: Vec<&str> = student.identifiers.iter().map(String::as_str).collect();
+        identifiers.push(&student.lms_id);
+        identifiers.push(&student.email);
+        identifiers.retain(|id| !id.is_empty());
+        if identifiers.is_empty() {
+            identifiers.push(&student.name);
+        }
+
+        Self {
+            student,
+            has_team: !spellings::is_placeholder(&student.team),
+            identifiers: identifiers.into_iter().map(Forms::of).collect(),
+            rotations: spellings::rotations(&student.name),
+            lower_name: student.name.to_lowercase(),
+            moodle_name: spellings::moodle_person(&student.name),
+            canvas_name: spellings::canvas_person(&student.name),
+            team: Forms::of(&student.team),
+            moodle_teams: spellings::moodle_group(&student.team),
+            canvas_team: spellings::canvas_group(&student.team),
+        }
+    }
+
+    /// Returns the student's number on `platform`, or an empty text.
+    ///
+    /// [`Platform::Folders`] stands for an unknown platform, and so agrees with any other.
+    pub fn number_on(&self, platform: Platform) -> &str {
+        let origin = self.student.lms_platform;
+        let is_either_unknown = origin == Platform::Folders || platform == Platform::Folders;
+        if origin == platform || is_either_unknown {
+            &self.student.lms_id
+        } else {
+            ""
+        }
+    }
+
+    /// Returns whether `folded` is the student's folded name, starting at any of its words.
+    pub fn has_name_like(&self, folded: &str) -> bool {
+        self.rotations.iter().any(|name| name == folded)
+    }
+
+    /// Returns whether `id` is the student's `id` in the roster, login or student number.
+    pub fn has_id(&self, id: &str) -> bool {
+        self.student.identifiers.iter().any(|own| own == id)
+    }
+}

@@ -1,0 +1,94 @@
+//! Weighs how well one name in a download, or one student, fits one line of a roster.
+
+use super::candidate::{Candidate, Forms};
+use crate::{Author, Platform, Student};
+
+mod folders;
+mod lms_entries;
+mod persons;
+
+use folders::{weigh_classroom50, weigh_folder};
+use lms_entries::{folded_endings, weigh_canvas, weigh_moodle};
+use persons::weigh_student;
+
+/// The reason to believe that a claim concerns a person or a team, weakest first.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Evidence {
+    #[default]
+    None,
+    /// A folder's name contains an identifier of this length. With 0, only a number is the same.
+    Part(usize),
+    /// The names are equal once folded, or something else contradicts them.
+    Similar,
+    /// Too weak for a match, but strong enough to put any other match in doubt.
+    Rival,
+    /// The exact name, or the platform's rewriting of it, and nothing contradicts it.
+    Name,
+    /// An exact identifier.
+    Id,
+}
+
+/// The evidence for the person on a line, and for their team.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Fit {
+    pub person: Evidence,
+    pub team: Evidence,
+}
+
+impl Fit {
+    pub fn strongest(&self) -> Evidence {
+        self.person.max(self.team)
+    }
+}
+
+/// Something to be matched with the lines of a roster.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Claim<'a> {
+    /// An author of an upload.
+    Author(Platform, &'a Author),
+    /// A student of another list.
+    Student(&'a Student),
+}
+
+/// Returns how well `claim` fits each candidate. `has_groups` says that Moodle uploads may be by
+/// groups.
+pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: bool) -> Vec<Fit> {
+    match claim {
+        Claim::Author(Platform::Folders, author) => {
+            let name = Forms::of(&author.name);
+            candidates
+                .iter()
+                .map(|candidate| weigh_folder(&name, candidate))
+                .collect()
+        }
+        Claim::Author(Platform::Classroom50, author) => {
+            let username = Forms::of(&author.name);
+            candidates
+                .iter()
+                .map(|candidate| weigh_classroom50(&username, &author.email, candidate))
+                .collect()
+        }
+        Claim::Author(Platform::Moodle, author) => {
+            let endings = folded_endings(&author.name);
+            candidates
+                .iter()
+                .map(|candidate| weigh_moodle(author, &endings, candidate, has_groups))
+                .collect()
+        }
+        Claim::Author(Platform::Canvas, author) => weigh_canvas(author, candidates),
+        Claim::Author(Platform::Gradescope, author) => {
+            weigh_student(&author.to_student(Platform::Gradescope), candidates)
+        }
+        Claim::Student(student) => weigh_student(student, candidates),
+    }
+}
+
+/// Compares two texts exactly. An empty one equals nothing.
+fn same(a: &str, b: &str) -> bool {
+    !a.is_empty() && a == b
+}
+
+/// Returns whether two texts contradict each other. An empty one contradicts nothing.
+fn differ(a: &str, b: &str) -> bool {
+    !a.is_empty() && !b.is_empty() && a != b
+}

@@ -1,0 +1,93 @@
+//! Compares two full records of a person, such as a line of a roster and one of an LMS's sheet.
+
+use std::iter;
+
+use super::{Evidence, Fit, differ, same};
+use crate::matching::candidate::Candidate;
+use crate::matching::spellings::fold;
+use crate::{Platform, Student};
+
+/// Weighs a person of another list against each candidate. Such a claim is never a team's.
+pub(super) fn weigh_student(other: &Student, candidates: &[Candidate<'_>]) -> Vec<Fit> {
+    let folded_name = fold(&other.name);
+    let is_name_on_roster = candidates
+        .iter()
+        .any(|candidate| candidate.has_name_like(&folded_name));
+
+    let mut fits = Vec::new();
+    for candidate in candidates {
+        fits.push(Fit {
+            person: compare_persons(other, &folded_name, candidate, is_name_on_roster),
+            team: Evidence::None,
+        });
+    }
+    fits
+}
+
+/// Returns the evidence that `other`, whose name folds to `folded_name`, is the candidate.
+///
+/// A shared address or number identifies a person unless the rest contradicts it, and is then only
+/// a [`Evidence::Rival`]. A different name that `is_name_on_roster` belongs to somebody else, and
+/// contradicts a shared number, since numbers get mistyped.
+fn compare_persons(
+    other: &Student,
+    folded_name: &str,
+    candidate: &Candidate<'_>,
+    is_name_on_roster: bool,
+) -> Evidence {
+    let student = candidate.student;
+    let lms_number = candidate.number_on(other.lms_platform);
+
+    let shares_email = share_email_address(student, other);
+    let shares_id = other.identifiers.iter().any(|id| candidate.has_id(id));
+    let shares_lms_number = same(lms_number, &other.lms_id);
+    let is_similar_name = candidate.has_name_like(folded_name);
+
+    // A login says nothing against a student number, but another student number does.
+    let student_numbers_differ =
+        !shares_id && has_student_number(student) && has_student_number(other);
+    let numbers_differ = student_numbers_differ || differ(lms_number, &other.lms_id);
+    let emails_differ = !shares_email && differ(&student.email, &other.email);
+    let names_differ = !is_similar_name && differ(&student.name, &other.name);
+
+    // Under another name, the LMS's number may be a Moodle group's or another platform's.
+    let is_lms_number_trusted =
+        !names_differ || matches!(other.lms_platform, Platform::Canvas | Platform::Gradescope);
+    let shares_number = shares_id || (shares_lms_number && is_lms_number_trusted);
+
+    let is_email_contradicted = numbers_differ && names_differ;
+    let is_number_contradicted =
+        !is_similar_name && (emails_differ || (names_differ && is_name_on_roster));
+
+    if (shares_email && !is_email_contradicted) || (shares_number && !is_number_contradicted) {
+        Evidence::Id
+    } else if shares_email || shares_number {
+        Evidence::Rival
+    } else if same(&student.name, &other.name) && !numbers_differ && !emails_differ {
+        Evidence::Name
+    } else if is_similar_name || shares_lms_number {
+        Evidence::Similar
+    } else {
+        Evidence::None
+    }
+}
+
+/// Returns whether both have the same address, as their `email` or among their identifiers.
+fn share_email_address(a: &Student, b: &Student) -> bool {
+    email_addresses(a)
+        .any(|address| email_addresses(b).any(|other| address.eq_ignore_ascii_case(other)))
+}
+
+fn email_addresses(student: &Student) -> impl Iterator<Item = &String> {
+    iter::once(&student.email)
+        .chain(&student.identifiers)
+        .filter(|text| text.contains('@'))
+}
+
+/// Returns whether an identifier of `student` has a digit and is no email address.
+fn has_student_number(student: &Student) -> bool {
+    student
+        .identifiers
+        .iter()
+        .any(|id| id.contains(|c: char| c.is_ascii_digit()) && !id.contains('@'))
+}

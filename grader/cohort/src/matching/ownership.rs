@@ -1,0 +1,139 @@
+//! Finds the uploads that are a student's own: those that the roster names or that certainly match.
+
+use std::collections::BTreeSet;
+
+use super::decision::Basis;
+use super::{Authorship, NO_UPLOAD};
+use crate::roster::Line;
+use crate::{Attention, Author, Concern, Platform, Student, Upload, safe_cell};
+
+/// Indices of uploads.
+pub(super) type UploadSet = BTreeSet<usize>;
+
+/// Returns the own uploads of each line, and adds what they tell about their owners to `students`,
+/// which has an element for each line.
+///
+/// A line whose `upload` cell is filled in gets only what that cell names.
+pub(super) fn assign(
+    uploads: &[Upload],
+    lines: &[Line],
+    authorships: &[Authorship<'_>],
+    students: &mut [Student],
+) -> Vec<UploadSet> {
+    let mut own_uploads = Vec::new();
+    for (line, student) in lines.iter().zip(students.iter_mut()) {
+        own_uploads.push(resolve_upload_cell(
+            &line.upload,
+            uploads,
+            &mut student.attention,
+        ));
+    }
+    let named_in_roster: UploadSet = own_uploads.iter().flatten().copied().collect();
+
+    for authorship in authorships {
+        let Ok(basis) = authorship.decision.outcome else {
+            continue;
+        };
+        let found = &uploads[authorship.upload].found;
+
+        // The instructor's word on the work of one person counts for more than a matching name.
+        let is_overruled = basis == Basis::Name
+            && found.authors.len() == 1
+            && named_in_roster.contains(&authorship.upload);
+        if is_overruled {
+            continue;
+        }
+
+        for &index in &authorship.decision.lines {
+            let line = &lines[index];
+            if !line.upload.is_empty() {
+                continue;
+            }
+            own_uploads[index].insert(authorship.upload);
+
+            let student = &mut students[index];
+            if basis != Basis::Team {
+                complete_identity(student, authorship.author, found.platform);
+            }
+            if found.authors.len() > 1 && line.student.team.is_empty() {
+                student.team.clone_from(&found.name);
+            }
+        }
+    }
+    own_uploads
+}
+
+/// Returns the uploads that an `upload` cell such as `hw-ada | ada` names. Names that do not exist
+/// are reported in `attention`.
+fn resolve_upload_cell(
+    cell: &str,
+    uploads: &[Upload],
+    attention: &mut Vec<Attention>,
+) -> UploadSet {
+    if cell.is_empty() || cell == NO_UPLOAD {
+        return UploadSet::new();
+    }
+
+    // The name of an upload may itself contain the separator.
+    let named_by_whole_cell = uploads_named(cell, uploads);
+    if !named_by_whole_cell.is_empty() {
+        return named_by_whole_cell;
+    }
+
+    let mut all_named = UploadSet::new();
+    for name in cell.split('|').map(str::trim) {
+        let named = uploads_named(name, uploads);
+        if named.is_empty() {
+            let text = format!("there is no upload `{name}`; correct the roster's `upload` column");
+            attention.push(Attention::new(Concern::Roster, text));
+        }
+        all_named.extend(named);
+    }
+    all_named
+}
+
+fn uploads_named(name: &str, uploads: &[Upload]) -> UploadSet {
+    let mut named = UploadSet::new();
+    for (index, upload) in uploads.iter().enumerate() {
+        // The name may have been copied from `grades.csv`, where it is escaped.
+        if upload.name.trim() == name || safe_cell(&upload.name).trim() == name {
+            named.insert(index);
+        }
+    }
+    named
+}
+
+/// Fills in the parts of the student's identity that the roster lacks and the download has.
+fn complete_identity(student: &mut Student, author: &Author, platform: Platform) {
+    // With blind marking, Moodle calls everybody `Participant`.
+    let is_anonymous = author.name == "Participant";
+    if student.name.is_empty() && !is_anonymous {
+        if platform == Platform::Moodle {
+            let text = "matched by the number alone, which could be a Moodle group's; add `name` to the roster to confirm";
+            student
+                .attention
+                .push(Attention::new(Concern::Roster, text));
+        }
+        // A folder's name is an identifier, and Canvas's may be a group's.
+        if matches!(platform, Platform::Moodle | Platform::Gradescope) {
+            student.name.clone_from(&author.name);
+        }
+    }
+
+    let has_student_number = platform == Platform::Gradescope && !author.lms_id.is_empty();
+    if has_student_number && !student.identifiers.contains(&author.lms_id) {
+        student.identifiers.push(author.lms_id.clone());
+    }
+    if student.email.is_empty() {
+        student.email.clone_from(&author.email);
+    }
+
+    let is_number_certain = author.alternatives.is_empty();
+    if student.lms_id.is_empty() && is_number_certain {
+        student.lms_id.clone_from(&author.lms_id);
+    }
+    let is_platform_unknown = student.lms_platform == Platform::Folders;
+    if is_platform_unknown && student.lms_id == author.lms_id {
+        student.lms_platform = platform;
+    }
+}

@@ -1,0 +1,132 @@
+//! Makes students of the authors who are not on the roster, or of all authors if there is none.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Authorship;
+use crate::{Attempt, Attention, Author, Concern, Platform, Student, StudentId, Upload};
+
+/// The authors who are not on the roster, in order of arrival.
+pub(super) struct UnlistedAuthors {
+    students: Vec<Student>,
+    /// The index in `students` of each account, by the number of its platform.
+    by_account: BTreeMap<(u8, Account), usize>,
+    /// The IDs in use, in lower case because some file systems ignore case.
+    used_ids: BTreeSet<String>,
+}
+
+/// The part of an author's identity that is the same in all their uploads to one platform.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Account {
+    Email(String),
+    NameAndNumber { name: String, lms_id: String },
+    NameInUpload { name: String, upload: String },
+}
+
+impl Account {
+    fn of(author: &Author, upload: &Upload) -> Self {
+        let name = author.name.clone();
+        // On Gradescope, only the address is sure to identify an account. Without one, a name is
+        // not enough.
+        match upload.found.platform {
+            Platform::Gradescope if !author.email.is_empty() => {
+                Self::Email(author.email.to_lowercase())
+            }
+            Platform::Gradescope if author.lms_id.is_empty() => Self::NameInUpload {
+                name,
+                upload: upload.name.clone(),
+            },
+            _ => Self::NameAndNumber {
+                name,
+                lms_id: author.lms_id.clone(),
+            },
+        }
+    }
+}
+
+impl UnlistedAuthors {
+    /// Starts an empty list, whose IDs will differ from those of the `enrolled` students.
+    pub fn new(enrolled: &[Student]) -> Self {
+        Self {
+            students: Vec::new(),
+            by_account: BTreeMap::new(),
+            used_ids: enrolled
+                .iter()
+                .map(|student| student.id.as_str().to_lowercase())
+                .collect(),
+        }
+    }
+
+    /// Gives the upload to its author, who is added at their first upload. `remark` says why the
+    /// roster has not taken the upload, and is `None` if there is no roster.
+    pub fn add(&mut self, upload: &Upload, authorship: &Authorship<'_>, remark: Option<Attention>) {
+        let author = authorship.author;
+        let key = (upload.found.platform as u8, Account::of(author, upload));
+        let index = match self.by_account.get(&key) {
+            Some(&index) => index,
+            None => {
+                let mut student = self.create_student(author, upload);
+                student.unmatched = remark.is_some();
+
+                let index = self.students.len();
+                self.students.push(student);
+                self.by_account.insert(key, index);
+                index
+            }
+        };
+
+        let student = &mut self.students[index];
+        if upload.found.authors.len() > 1 {
+            student.team.clone_from(&upload.name);
+        }
+        student.attempts.push(Attempt::of(authorship.upload));
+        if let Some(remark) = remark {
+            student.attention.push(remark);
+        }
+    }
+
+    pub fn into_students(self) -> Vec<Student> {
+        self.students
+    }
+
+    /// Returns `author` as a student with a new ID. A folder that is named like an earlier author,
+    /// apart from case, gets a remark.
+    fn create_student(&mut self, author: &Author, upload: &Upload) -> Student {
+        let platform = upload.found.platform;
+        let mut student = author.to_student(platform);
+        student.id = self.reserve_id(author, &upload.name);
+
+        let has_similar_id =
+            |other: &&Student| other.id.as_str().eq_ignore_ascii_case(&author.name);
+        if platform == Platform::Folders
+            && let Some(other) = self.students.iter().find(has_similar_id)
+        {
+            let text = format!(
+                "`{}` may be more work of {}; if so, name both uploads in a roster's `upload` column",
+                upload.name, other.id
+            );
+            student
+                .attention
+                .push(Attention::new(Concern::Doubtful, text));
+        }
+        student
+    }
+
+    /// Returns an unused ID from the author's number, address or name, or else from the name of the
+    /// upload. One that is taken gets a number, as in `ada-2`.
+    fn reserve_id(&mut self, author: &Author, upload_name: &str) -> StudentId {
+        let by_preference = [author.lms_id.as_str(), &author.email, &author.name];
+        let base = by_preference
+            .into_iter()
+            .find(|text| !text.is_empty())
+            .unwrap_or(upload_name);
+
+        let mut id = StudentId::new(base);
+        let mut number = 1;
+        while !self.used_ids.insert(id.as_str().to_lowercase()) {
+            number += 1;
+            // The base is shortened so that the limit on an ID's length does not cut off the number.
+            id = StudentId::new(&format!("{base:.25}-{number}"));
+        }
+        id
+    }
+}
