@@ -1,24 +1,160 @@
 //! Property-based testing of scripts, with shrinking.
+//!
+//! A check takes its scripts from `generated`, `listed`, `explore` or `races`. `search` runs them,
+//! and `evaluate` decides whether a run has failed. `conclude` turns the first failure into a
+//! verdict, after the `shrinker` has shortened its script.
 
 mod case;
-mod domain;
+mod conclude;
+mod derived_test;
+mod evaluate;
 mod explore;
 mod failure;
 mod generated;
 mod listed;
-mod orders;
 mod progress;
+mod races;
+mod replaying;
 mod search;
 pub mod shrink;
 mod shrinker;
+mod verdict;
 mod violation;
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use runner::Protocol;
+
+use crate::subject::Subject;
 
 pub use case::{Case, assuming, matches_reference};
 pub use explore::{Search, State};
 pub use generated::{Generated, with_suffix};
 pub use listed::Listed;
 pub use progress::Progress;
-pub(crate) use search::races::UNCONTROLLED;
-pub use search::races::pairs;
-pub use search::{PropertyRunner, Verdict};
+pub(crate) use races::UNCONTROLLED;
+pub use races::pairs;
+pub use verdict::Verdict;
 pub use violation::Violation;
+
+/// Default number of scripts per check.
+const DEFAULT_CASES: u32 = 256;
+
+/// A predicate over a script and its responses.
+type Property<'l, L> = &'l dyn Fn(&Case<'_, L>) -> Result<(), Violation>;
+
+/// Runs the scripts of one check on a subject and on the reference.
+///
+/// Use [`Self::forall`] for generated scripts and [`Self::every`] for listed ones.
+pub struct PropertyRunner<'a, L: Protocol> {
+    subject: &'a mut dyn Subject<L>,
+    reference: &'a mut dyn Subject<L>,
+    seed: [u8; 32],
+    /// The number of scripts that `forall` generates.
+    cases: u32,
+    /// The number of runs of each script.
+    tries: u32,
+    /// The number of scripts that the subject has run.
+    runs: u32,
+    /// Whether failing scripts are shrunk.
+    shrinks: bool,
+    /// The number of searches that the check has started. A stored script names the one that found
+    /// it, so that a replay applies the same property.
+    parts: u32,
+    /// The reason for the first script on which a property was undecided.
+    undecided: Option<String>,
+    replaying: Option<replaying::Replaying>,
+}
+
+impl<'a, L: Protocol> PropertyRunner<'a, L> {
+    /// Creates a runner whose scripts depend only on `seed` and the name of the check.
+    pub(crate) fn new(
+        subject: &'a mut dyn Subject<L>,
+        reference: &'a mut dyn Subject<L>,
+        seed: u64,
+        check: &str,
+    ) -> Self {
+        subject.begin();
+        Self {
+            subject,
+            reference,
+            seed: seed_for_check(seed, check),
+            cases: DEFAULT_CASES,
+            tries: 1,
+            runs: 0,
+            shrinks: true,
+            parts: 0,
+            undecided: None,
+            replaying: None,
+        }
+    }
+
+    /// Sets whether failing scripts are shrunk.
+    pub(crate) fn shrinks(&mut self, shrinks: bool) {
+        self.shrinks = shrinks;
+    }
+
+    /// Runs a check. A panic gives [`Verdict::Error`], and a pass with an undecided script gives
+    /// [`Verdict::Inconclusive`].
+    pub(crate) fn run_check(&mut self, check: impl FnOnce(&mut Self) -> Verdict) -> Verdict {
+        let verdict = match catch_unwind(AssertUnwindSafe(|| check(self))) {
+            Ok(verdict) => verdict,
+            Err(payload) => return Verdict::Error(evaluate::panic_message(&*payload)),
+        };
+
+        if verdict == Verdict::Passed
+            && let Some(reason) = self.undecided.take()
+        {
+            return Verdict::Inconclusive(reason);
+        }
+        verdict
+    }
+
+    /// Sets the number of scripts that later calls of [`Self::forall`] generate. The default is 256.
+    pub fn cases(&mut self, cases: u32) -> &mut Self {
+        self.cases = cases;
+        self
+    }
+
+    /// Sets how often each script runs, also during shrinking. Use this for concurrent scripts,
+    /// whose responses vary between runs.
+    pub fn tries(&mut self, tries: u32) -> &mut Self {
+        self.tries = tries.max(1);
+        self
+    }
+
+    /// Returns the number of scripts that the subject has run.
+    pub fn runs(&self) -> u32 {
+        self.runs
+    }
+
+    /// Returns a new random generator, seeded for this check. Each one gives the same sequence.
+    fn random(&self) -> TestRunner {
+        let config = Config {
+            failure_persistence: None,
+            ..Config::default()
+        };
+        TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &self.seed))
+    }
+
+    /// Makes the check inconclusive unless a script fails. Only the first reason is kept.
+    fn record_undecided(&mut self, reason: &str) {
+        if self.undecided.is_none() {
+            self.undecided = Some(reason.to_owned());
+        }
+    }
+}
+
+/// Returns the 8 bytes of `seed`, followed by the name of the check folded into 24 bytes.
+fn seed_for_check(seed: u64, check: &str) -> [u8; 32] {
+    let mut bytes = [0_u8; 32];
+    let (seed_bytes, name_bytes) = bytes.split_at_mut(size_of::<u64>());
+    seed_bytes.copy_from_slice(&seed.to_le_bytes());
+
+    for (index, byte) in check.bytes().enumerate() {
+        let slot = index % name_bytes.len();
+        name_bytes[slot] = name_bytes[slot].rotate_left(3) ^ byte;
+    }
+    bytes
+}

@@ -9,33 +9,37 @@ use super::violation::Violation;
 use crate::subject::Transcript;
 
 /// Runs a script on the reference.
-pub(crate) type Ask<'a, L> =
+type Ask<'a, L> =
     &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Transcript<<L as Protocol>::Response>;
 
 /// A script and the responses to it. Every step has returned.
 pub struct Case<'a, L: Protocol> {
     script: &'a [L::Step],
-    response: Vec<&'a L::Response>,
+    responses: Vec<&'a L::Response>,
     reference: RefCell<Ask<'a, L>>,
+    /// The reference's responses, once the property has asked for them.
     expected: OnceCell<Vec<L::Response>>,
+    /// Whether the property has asked, even if the reference then failed.
     asked: Cell<bool>,
 }
 
 impl<'a, L: Protocol> Case<'a, L> {
     /// Creates a case from a transcript in which every step returned.
-    pub(crate) fn new(
+    pub(super) fn new(
         script: &'a [L::Step],
         transcript: &'a Transcript<L::Response>,
         reference: Ask<'a, L>,
     ) -> Self {
-        let returned = |answer: &'a Answer<L::Response>| match answer {
-            Answer::Returned(response) => Some(response),
-            Answer::Panicked(_) | Answer::Unavailable(_) => None,
-        };
-        let response = transcript.answers.iter().filter_map(returned).collect();
+        let mut responses = Vec::with_capacity(transcript.answers.len());
+        for answer in &transcript.answers {
+            if let Answer::Returned(response) = answer {
+                responses.push(response);
+            }
+        }
+
         Self {
             script,
-            response,
+            responses,
             reference: RefCell::new(reference),
             expected: OnceCell::new(),
             asked: Cell::new(false),
@@ -49,7 +53,7 @@ impl<'a, L: Protocol> Case<'a, L> {
     {
         self.script
             .iter()
-            .zip(&self.response)
+            .zip(&self.responses)
             .enumerate()
             .map(|(at, (step, response))| (at, step, *response))
     }
@@ -61,28 +65,37 @@ impl<'a, L: Protocol> Case<'a, L> {
     /// Panics if the reference fails a step, which is a bug in the exercise.
     pub fn expected(&self) -> &[L::Response] {
         self.asked.set(true);
-        self.expected.get_or_init(|| {
-            let transcript = (self.reference.borrow_mut())(self.script);
-            if let Some(termination) = transcript.termination {
-                panic!("the reference did not finish: {termination}");
-            }
-            let answers = transcript.answers.into_iter().map(|answer| match answer {
-                Answer::Returned(response) => response,
+        self.expected.get_or_init(|| self.run_reference())
+    }
+
+    /// Returns the reference's responses to the script, and panics if a step does not return.
+    fn run_reference(&self) -> Vec<L::Response> {
+        let transcript = (self.reference.borrow_mut())(self.script);
+        if let Some(termination) = transcript.termination {
+            panic!("the reference did not finish: {termination}");
+        }
+
+        let mut responses = Vec::with_capacity(transcript.answers.len());
+        for answer in transcript.answers {
+            match answer {
+                Answer::Returned(response) => responses.push(response),
                 Answer::Panicked(message) => panic!("the reference panicked: {message}"),
                 Answer::Unavailable(message) => panic!("the reference lacks a step: {message}"),
-            });
-            answers.collect()
-        })
+            }
+        }
+        responses
     }
 
     /// Returns the violation that the step at the index `at` did not return the reference's value.
     pub fn wrong_response(&self, at: usize) -> Violation {
-        let (expected, actual) = (L::show(&self.expected()[at]), L::show(self.response[at]));
+        let expected = L::show(&self.expected()[at]);
+        let actual = L::show(self.responses[at]);
+        // The `Debug` form of `format_args!` is its text, without the quotes of a string.
         Violation::wrong_value(at, format_args!("{expected}"), format_args!("{actual}"))
     }
 
     /// Returns whether [`Self::expected`] was called.
-    pub(crate) fn compared(&self) -> bool {
+    pub(super) fn compared(&self) -> bool {
         self.asked.get()
     }
 }
@@ -90,17 +103,15 @@ impl<'a, L: Protocol> Case<'a, L> {
 /// The property that each step returns the same value as in the reference.
 pub fn matches_reference<L: Protocol>(case: &Case<'_, L>) -> Result<(), Violation> {
     let expected = case.expected();
-    // NaN differs from itself, so compare the encodings too.
-    let differ = |response: &L::Response, other: &L::Response| {
-        response != other && postcard::to_stdvec(response) != postcard::to_stdvec(other)
-    };
-    match case
-        .steps()
-        .find(|(at, _, response)| differ(response, &expected[*at]))
-    {
-        Some((at, ..)) => Err(case.wrong_response(at)),
-        None => Ok(()),
+    for (at, _, response) in case.steps() {
+        // NaN differs from itself, so compare the encodings too.
+        let is_equal = *response == expected[at]
+            || postcard::to_stdvec(response) == postcard::to_stdvec(&expected[at]);
+        if !is_equal {
+            return Err(case.wrong_response(at));
+        }
     }
+    Ok(())
 }
 
 /// Applies `property` only to the scripts that `is_valid` accepts. Use it if shrinking can produce

@@ -12,8 +12,8 @@ use proptest::strategy::{Just, Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use runner::Protocol;
 
-use super::search::{DOMAIN_SAMPLES, PropertyRunner, Verdict};
-use super::{Case, Violation};
+use super::shrinker::{DOMAIN_SAMPLES, Origin};
+use super::{Case, PropertyRunner, Verdict, Violation};
 
 #[cfg(test)]
 mod tests;
@@ -48,76 +48,115 @@ impl<S> State<S> {
     }
 }
 
+/// A script of the next level: a script of the current level, and one more move.
+struct Successor<S> {
+    /// The index of the script in the current level.
+    parent: usize,
+    steps: Vec<S>,
+}
+
 /// The progress of a search.
 struct Frontier<S> {
-    /// The scripts of the current level. `issued` have been started, and `visited` have passed.
+    /// The scripts of the current level, which all have the same number of moves.
     level: Vec<Vec<S>>,
+    /// The number of scripts of `level` that have been started.
     issued: usize,
+    /// The number of scripts of `level` that have passed.
     visited: usize,
-    /// The next level, as moves from scripts of `level`.
-    successors: Vec<(usize, Vec<S>)>,
+    successors: Vec<Successor<S>>,
+    /// The fingerprints of the states that have been expanded.
     seen: HashSet<u64>,
     depth_left: u32,
+    /// The number of scripts that later levels may still have.
     scripts_left: usize,
     random: TestRunner,
 }
 
 impl<S: Clone + PartialEq> Frontier<S> {
+    /// Starts a search whose first level is the prefixes.
+    fn new(search: Search<S>, random: TestRunner) -> Self {
+        Self {
+            scripts_left: (search.scripts as usize).saturating_sub(search.prefixes.len()),
+            depth_left: search.depth,
+            level: search.prefixes,
+            issued: 0,
+            visited: 0,
+            successors: Vec::new(),
+            seen: HashSet::new(),
+            random,
+        }
+    }
+
     /// Returns the next script, or `None` if the search is over or must wait for results.
     fn issue(&mut self) -> Option<Vec<S>> {
         if self.visited == self.level.len() {
             self.descend();
         }
+
         let script = self.level.get(self.issued)?.clone();
         self.issued += 1;
         Some(script)
     }
 
+    /// Replaces the level by its successors, or by a random subset if there are too many.
     fn descend(&mut self) {
-        let successors = std::mem::take(&mut self.successors);
-        let mut chosen: Vec<usize> = (0..successors.len()).collect();
+        let mut chosen: Vec<usize> = (0..self.successors.len()).collect();
         if chosen.len() > self.scripts_left {
             // Truncating without a shuffle would spend all scripts on the first prefix.
             chosen = draw(&Just(chosen).prop_shuffle(), &mut self.random);
             chosen.truncate(self.scripts_left);
         }
-        let extend =
-            |(parent, steps): &(usize, Vec<S>)| [self.level[*parent].as_slice(), steps].concat();
-        self.level = chosen
-            .iter()
-            .map(|index| extend(&successors[*index]))
-            .collect();
-        self.scripts_left -= chosen.len();
+
+        let mut next_level = Vec::with_capacity(chosen.len());
+        for index in chosen {
+            let Successor { parent, steps } = &self.successors[index];
+            next_level.push([self.level[*parent].as_slice(), steps].concat());
+        }
+
+        self.level = next_level;
+        self.successors.clear();
+        self.scripts_left -= self.level.len();
         self.depth_left = self.depth_left.saturating_sub(1);
-        (self.issued, self.visited) = (0, 0);
+        self.issued = 0;
+        self.visited = 0;
     }
 
-    /// Records that a script has passed. Repeated tries and shrinking candidates are ignored.
+    /// Records that a script has passed, and queues the moves from its state if that is new.
     fn visit<L: Protocol<Step = S>>(
         &mut self,
         case: &Case<'_, L>,
         expand: &dyn Fn(&Case<'_, L>) -> State<S>,
     ) {
+        // Results arrive in order. Any other script is a repeated try or a shrinking candidate.
         let parent = self.visited;
-        if parent == self.issued
-            || !case
-                .steps()
-                .map(|(_, step, _)| step)
-                .eq(&self.level[parent])
-        {
+        let steps = case.steps().map(|(_, step, _)| step);
+        let is_awaited = parent < self.issued && steps.eq(&self.level[parent]);
+        if !is_awaited {
             return;
         }
         self.visited += 1;
-        if self.depth_left > 0 && self.scripts_left > 0 {
-            let State { fingerprint, moves } = expand(case);
-            if self.seen.insert(fingerprint) {
-                self.successors
-                    .extend(moves.into_iter().map(|steps| (parent, steps)));
+
+        let is_last_level = self.depth_left == 0 || self.scripts_left == 0;
+        if is_last_level {
+            return;
+        }
+
+        let state = expand(case);
+        let is_new = self.seen.insert(state.fingerprint);
+        if is_new {
+            for steps in state.moves {
+                self.successors.push(Successor { parent, steps });
             }
         }
     }
+
+    /// Returns the first scripts of the level, from which the shrinker infers valid arguments.
+    fn samples(&self) -> Vec<Vec<S>> {
+        self.level.iter().take(DOMAIN_SAMPLES).cloned().collect()
+    }
 }
 
+/// Generates one value.
 fn draw<T: Strategy>(strategy: &T, random: &mut TestRunner) -> T::Value {
     strategy
         .new_tree(random)
@@ -144,42 +183,28 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         expand: impl Fn(&Case<'_, L>) -> State<L::Step>,
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        let frontier = RefCell::new(Frontier {
-            scripts_left: (search.scripts as usize).saturating_sub(search.prefixes.len()),
-            depth_left: search.depth,
-            level: search.prefixes,
-            issued: 0,
-            visited: 0,
-            successors: Vec::new(),
-            seen: HashSet::new(),
-            random: self.random(),
-        });
-        let visit = |case: &Case<'_, L>| {
+        let cases = search.scripts;
+        let frontier = RefCell::new(Frontier::new(search, self.random()));
+
+        // Only a property sees the responses, so the frontier is extended from inside it.
+        let check_and_expand = |case: &Case<'_, L>| {
             let result = property(case);
-            if result
-                .as_ref()
-                .err()
-                .is_none_or(|violation| violation.undecided_reason().is_some())
-            {
+            let goes_on = match &result {
+                Ok(()) => true,
+                Err(violation) => violation.undecided_reason().is_some(),
+            };
+            if goes_on {
                 frontier.borrow_mut().visit(case, &expand);
             }
             result
         };
-        let samples = || {
-            frontier
-                .borrow()
-                .level
-                .iter()
-                .take(DOMAIN_SAMPLES as usize)
-                .cloned()
-                .collect()
+
+        let origin = Origin {
+            cases,
+            suffix: &[],
+            samples: &|| frontier.borrow().samples(),
         };
-        self.search(
-            search.scripts,
-            &mut || frontier.borrow_mut().issue(),
-            &[],
-            &visit,
-            &samples,
-        )
+        let mut next = || frontier.borrow_mut().issue();
+        self.search(&mut next, &origin, &check_and_expand)
     }
 }

@@ -5,10 +5,14 @@ use runner::Protocol;
 use super::violation::Violation;
 use crate::diagram::{self, Diagram};
 use crate::subject::{Subject, Termination, Transcript};
+use crate::timeouts::Hang;
+
+/// The message for a hang quotes at most this many bytes of the call.
+const MAX_QUOTED_BYTES: usize = 120;
 
 /// The reason why a script failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Fault {
+pub(super) enum Fault {
     /// The property does not hold.
     Violation(Violation),
     /// A step panicked.
@@ -24,8 +28,44 @@ pub(crate) enum Fault {
     Internal(String),
 }
 
+impl Fault {
+    /// Returns the index of the step that is blamed, if one is.
+    pub(super) fn step(&self) -> Option<usize> {
+        match self {
+            Self::Violation(violation) => Some(violation.step),
+            _ => self.unfinished_step(),
+        }
+    }
+
+    /// Returns the index of the step that panicked or ended the process, if one did.
+    pub(super) fn unfinished_step(&self) -> Option<usize> {
+        match self {
+            Self::Panicked { step, .. } | Self::Ended { step, .. } => Some(*step),
+            Self::Violation(_) | Self::Missing(_) | Self::Internal(_) => None,
+        }
+    }
+
+    /// Returns how the process ended, if that is the fault.
+    pub(super) fn termination(&self) -> Option<Termination> {
+        match self {
+            Self::Ended { termination, .. } => Some(*termination),
+            _ => None,
+        }
+    }
+
+    /// Returns whether two faults are of the same kind. A different kind suggests a different bug.
+    pub(super) fn is_same_kind(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Violation(_), Self::Violation(_)) => true,
+            (Self::Panicked { .. }, Self::Panicked { .. }) => true,
+            (Self::Ended { .. }, Self::Ended { .. }) => self.termination() == other.termination(),
+            _ => false,
+        }
+    }
+}
+
 /// A failing script with its transcript.
-pub(crate) struct Failure<L: Protocol> {
+pub(super) struct Failure<L: Protocol> {
     pub script: Vec<L::Step>,
     pub transcript: Transcript<L::Response>,
     pub fault: Fault,
@@ -33,24 +73,62 @@ pub(crate) struct Failure<L: Protocol> {
     pub compared: bool,
 }
 
+// Deriving this would require `L: Clone`.
+impl<L: Protocol> Clone for Failure<L> {
+    fn clone(&self) -> Self {
+        Self {
+            script: self.script.clone(),
+            transcript: self.transcript.clone(),
+            fault: self.fault.clone(),
+            compared: self.compared,
+        }
+    }
+}
+
 impl<L: Protocol> Failure<L> {
+    /// Returns the message for the fault. It is empty for a violation, which has its own.
+    pub(super) fn describe_fault(&self) -> String {
+        match &self.fault {
+            Fault::Violation(_) => String::new(),
+            Fault::Panicked { message, .. } => format!("panicked: {message}"),
+            Fault::Ended { step, termination } => match (termination, self.script.get(*step)) {
+                (Termination::Hung(hang), Some(call)) => describe_hang(*hang, &call.to_string()),
+                _ => termination.to_string(),
+            },
+            Fault::Missing(message) | Fault::Internal(message) => message.clone(),
+        }
+    }
+
     /// Returns the picture of the failure, which may take another run of the script.
-    pub(crate) fn draw(
+    ///
+    /// A history that the property attached comes first, then the driver's trace, then any other
+    /// attached picture.
+    pub(super) fn draw(
         &self,
         subject: &mut dyn Subject<L>,
         reference: &mut dyn Subject<L>,
     ) -> Option<Box<Diagram>> {
-        let (step, attached) = match &self.fault {
-            Fault::Violation(violation) => (violation.step, violation.diagram.clone()),
-            Fault::Panicked { step, .. } | Fault::Ended { step, .. } => (*step, None),
-            Fault::Missing(_) | Fault::Internal(_) => return None,
+        let step = self.fault.step()?.min(self.script.len());
+        let attached = match &self.fault {
+            Fault::Violation(violation) => violation.diagram.clone(),
+            _ => None,
         };
         if matches!(attached.as_deref(), Some(Diagram::History(_))) {
             return attached;
         }
-        let step = step.min(self.script.len());
-        diagram::record(subject, reference, &self.script, &self.transcript, step)
-            .map(Box::new)
-            .or(attached)
+
+        match diagram::record(subject, reference, &self.script, &self.transcript, step) {
+            Some(trace) => Some(Box::new(trace)),
+            None => attached,
+        }
     }
+}
+
+/// Returns the message for a call that hung. Long calls are abbreviated to leave room for the
+/// cause.
+fn describe_hang(hang: Hang, statement: &str) -> String {
+    let call = statement.trim_end_matches(';');
+    let (shown, omitted) = call.split_at(call.floor_char_boundary(MAX_QUOTED_BYTES));
+    let ellipsis = if omitted.is_empty() { "" } else { "..." };
+    format!("`{shown}{ellipsis}` did not return: {hang}")
 }

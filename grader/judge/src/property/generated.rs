@@ -2,14 +2,19 @@
 
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
+use runner::Protocol;
 
+use super::shrinker::{DOMAIN_SAMPLES, Origin};
+use super::{Case, Property, PropertyRunner, Verdict, Violation};
+
+/// Generates one script.
 type Draw<'a, S> = Box<dyn Fn(&mut TestRunner) -> Vec<S> + 'a>;
 
 /// The scripts of [`PropertyRunner::forall`]: any proptest strategy of scripts, or the result of
 /// [`with_suffix`].
 pub struct Generated<'a, S> {
-    pub(super) draw: Draw<'a, S>,
-    pub(super) suffix: &'a [S],
+    draw: Draw<'a, S>,
+    suffix: &'a [S],
 }
 
 impl<'a, S, T: Strategy<Value = Vec<S>> + 'a> From<T> for Generated<'a, S> {
@@ -33,5 +38,53 @@ pub fn with_suffix<'a, S>(
     Generated {
         draw: Box::new(draw),
         suffix,
+    }
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Runs generated scripts until one violates the property, and shrinks that one.
+    ///
+    /// [`Self::cases`] sets the number of scripts, and [`with_suffix`] gives them a fixed ending.
+    ///
+    /// ```ignore
+    /// property.forall(scripts(), matches_reference)
+    /// property.cases(64).forall(with_suffix(faults(), &[heal()]), has_a_leader)
+    /// ```
+    pub fn forall<'s>(
+        &mut self,
+        scripts: impl Into<Generated<'s, L::Step>>,
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        // Keep the generic part small: it is compiled once per check.
+        self.run_generated(&scripts.into(), &property)
+    }
+
+    fn run_generated(
+        &mut self,
+        scripts: &Generated<'_, L::Step>,
+        property: Property<'_, L>,
+    ) -> Verdict {
+        let mut random = self.random();
+        let mut next = || {
+            let mut script = (scripts.draw)(&mut random);
+            script.extend_from_slice(scripts.suffix);
+            Some(script)
+        };
+
+        // Samples are drawn only after a failure, from the start of the same random sequence.
+        let initial_random = self.random();
+        let samples = || {
+            let mut random = initial_random.clone();
+            (0..DOMAIN_SAMPLES)
+                .map(|_| (scripts.draw)(&mut random))
+                .collect()
+        };
+
+        let origin = Origin {
+            cases: self.cases,
+            suffix: scripts.suffix,
+            samples: &samples,
+        };
+        self.search(&mut next, &origin, property)
     }
 }

@@ -4,9 +4,8 @@ use std::fmt::Display;
 
 use runner::Protocol;
 
-use super::case::Case;
-use super::search::{Property, PropertyRunner, Verdict};
-use super::violation::Violation;
+use super::shrinker::{MAX_EQUAL_SAMPLES, Origin};
+use super::{Case, Property, PropertyRunner, Verdict, Violation};
 
 /// A script with more steps takes too long to shrink.
 const MAX_SHRUNK_STEPS: usize = 40;
@@ -21,6 +20,7 @@ pub struct Listed<S> {
 }
 
 /// The way in which a listed script is shrunk. [`crate::shrink`] describes each.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shrinking {
     StepsAndArguments,
     BySteps,
@@ -58,36 +58,58 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         scripts: impl Into<Listed<L::Step>>,
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
+        // Keep the generic part small: it is compiled once per check.
         self.run_listed(scripts.into(), &property)
     }
 
     fn run_listed(&mut self, listed: Listed<L::Step>, property: Property<'_, L>) -> Verdict {
-        if matches!(listed.shrinking, Shrinking::StepsAndArguments) {
-            let scripts = listed.scripts;
-            let mut next = scripts.iter().cloned();
-            let samples = || scripts.clone();
-            let cases = scripts.len() as u32;
-            return self.search(cases, &mut || next.next(), &[], property, &samples);
+        let Listed { scripts, shrinking } = listed;
+        if shrinking == Shrinking::StepsAndArguments {
+            return self.run_together(&scripts, property);
         }
-        for script in &listed.scripts {
-            let shrinks = match listed.shrinking {
-                Shrinking::Never => false,
-                Shrinking::IfShort => is_short(script),
-                _ => true,
-            };
-            let verdict = if shrinks {
-                self.generate(1, &|_| script.clone(), &[], property)
-            } else {
-                self.generate(1, &|_| Vec::new(), script, property)
-            };
+
+        for script in &scripts {
+            let is_fixed = shrinking == Shrinking::Never
+                || (shrinking == Shrinking::IfShort && !is_short(script));
+            // The shrinker leaves a suffix alone.
+            let suffix: &[L::Step] = if is_fixed { script } else { &[] };
+
+            let verdict = self.run_alone(script, suffix, property);
             if verdict != Verdict::Passed {
                 return verdict;
             }
         }
         Verdict::Passed
     }
+
+    /// Runs `scripts` as one part of the check. Shrinking takes arguments from all of them.
+    fn run_together(&mut self, scripts: &[Vec<L::Step>], property: Property<'_, L>) -> Verdict {
+        let origin = Origin {
+            cases: scripts.len() as u32,
+            suffix: &[],
+            samples: &|| scripts.to_vec(),
+        };
+        let mut remaining = scripts.iter().cloned();
+        self.search(&mut || remaining.next(), &origin, property)
+    }
+
+    /// Runs `script` as a part of its own. Shrinking uses only its steps, and keeps `suffix`.
+    fn run_alone(
+        &mut self,
+        script: &[L::Step],
+        suffix: &[L::Step],
+        property: Property<'_, L>,
+    ) -> Verdict {
+        let origin = Origin {
+            cases: 1,
+            suffix,
+            samples: &|| vec![script.to_vec(); MAX_EQUAL_SAMPLES],
+        };
+        self.search(&mut || Some(script.to_vec()), &origin, property)
+    }
 }
 
+/// Returns whether a script can be shrunk quickly.
 fn is_short(script: &[impl Display]) -> bool {
     script.len() <= MAX_SHRUNK_STEPS
         && script
@@ -140,41 +162,46 @@ mod tests {
 
     #[test]
     fn only_short_examples_are_shrunk() {
-        let examples = |length| {
-            shown_steps(|it| {
-                it.every(
-                    shrink::if_short([vec![], failing(length)]),
-                    matches_reference,
-                )
-            })
+        let shown_of = |length| {
+            let scripts = shrink::if_short([vec![], failing(length)]);
+            shown_steps(|runner| runner.every(scripts, matches_reference))
         };
-        assert_eq!(examples(MAX_SHRUNK_STEPS), 1);
-        assert!(examples(MAX_SHRUNK_STEPS + 1) > 1);
-        assert_eq!(
-            shown_steps(|it| it.every(shrink::never([vec![], failing(2)]), matches_reference)),
-            2
-        );
+
+        assert_eq!(shown_of(MAX_SHRUNK_STEPS), 1);
+        assert!(shown_of(MAX_SHRUNK_STEPS + 1) > 1);
+    }
+
+    #[test]
+    fn a_script_can_be_left_unshrunk() {
+        let scripts = shrink::never([vec![], failing(2)]);
+
+        let shown = shown_steps(|runner| runner.every(scripts, matches_reference));
+
+        assert_eq!(shown, 2);
     }
 
     #[test]
     fn shrinking_keeps_an_assumption() {
         let property = assuming::<Script>(|steps| steps.len() >= 2, matches_reference);
-        assert_eq!(
-            shown_steps(|it| it.every(shrink::by_steps([failing(5)]), property)),
-            2
-        );
+
+        let shown = shown_steps(|runner| runner.every(shrink::by_steps([failing(5)]), property));
+
+        assert_eq!(shown, 2);
     }
 
     #[test]
     fn explicit_scripts_leave_the_number_of_cases_alone() {
         let script = || vec![steps::echo(0)];
-        let ran = run(|it| {
-            it.cases(10)
+
+        let ran = run(|runner| {
+            runner
+                .cases(10)
                 .every(shrink::by_steps([script()]), matches_reference)
-                .and_then(|| it.every(vec![script(); 2], matches_reference))
-                .and_then(|| it.every(shrink::never([script()]), matches_reference))
-                .and_then(|| it.forall(proptest::strategy::Just(script()), matches_reference))
+                .and_then(|| runner.every(vec![script(); 2], matches_reference))
+                .and_then(|| runner.every(shrink::never([script()]), matches_reference))
+                .and_then(|| runner.forall(proptest::strategy::Just(script()), matches_reference))
         });
+
         assert_eq!(ran, (Verdict::Passed, 14));
     }
 }

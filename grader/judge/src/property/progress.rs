@@ -3,10 +3,7 @@
 
 use runner::Protocol;
 
-use super::case::Case;
-use super::search::{PropertyRunner, Verdict};
-use super::shrink;
-use super::violation::Violation;
+use super::{Case, PropertyRunner, Verdict, Violation, shrink};
 
 type BoxedProperty<'a, L> = Box<dyn Fn(&Case<'_, L>) -> Result<(), Violation> + 'a>;
 

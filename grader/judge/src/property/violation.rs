@@ -21,9 +21,19 @@ pub struct Violation {
     rule: Option<String>,
     expected: String,
     actual: String,
-    is_value: bool,
-    is_undecided: bool,
+    kind: Kind,
     pub(crate) diagram: Option<Box<Diagram>>,
+}
+
+/// The meaning of the texts `expected` and `actual` of a violation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    /// They describe the outcomes in words.
+    Phrases,
+    /// They are the `Debug` forms of return values.
+    Values,
+    /// `actual` is the reason why the property could not be evaluated.
+    Undecided,
 }
 
 impl Violation {
@@ -35,8 +45,7 @@ impl Violation {
             rule: None,
             expected: expected.to_string(),
             actual: actual.to_string(),
-            is_value: false,
-            is_undecided: false,
+            kind: Kind::Phrases,
             diagram: None,
         }
     }
@@ -45,7 +54,7 @@ impl Violation {
     /// implementation. Generated tests assert that value.
     pub fn wrong_value(step: usize, expected: impl Debug, actual: impl Debug) -> Self {
         Self {
-            is_value: true,
+            kind: Kind::Values,
             ..Self::new(
                 step,
                 format_args!("{expected:?}"),
@@ -58,14 +67,17 @@ impl Violation {
     /// check goes on, and is inconclusive with `reason` as its message unless another script fails.
     pub fn undecided(step: usize, reason: impl Display) -> Self {
         Self {
-            is_undecided: true,
+            kind: Kind::Undecided,
             ..Self::new(step, "", reason)
         }
     }
 
     /// Returns the reason that was given to [`Self::undecided`].
     pub fn undecided_reason(&self) -> Option<&str> {
-        self.is_undecided.then_some(&self.actual)
+        match self.kind {
+            Kind::Undecided => Some(&self.actual),
+            Kind::Phrases | Kind::Values => None,
+        }
     }
 
     /// Names the violated rule, for a property that checks several.
@@ -84,26 +96,28 @@ impl Violation {
 
     /// Returns the `Debug` form of the only correct return value, if there is one.
     pub(crate) fn expected_value(&self) -> Option<&str> {
-        self.is_value.then_some(&self.expected)
+        match self.kind {
+            Kind::Values => Some(&self.expected),
+            Kind::Phrases | Kind::Undecided => None,
+        }
     }
 
     /// Returns the labelled lines of the message. Untrusted text is escaped and truncated.
     pub(crate) fn message(&self, call: &str) -> String {
-        let [expected, actual] = if self.is_value {
-            excerpt_difference(&self.expected, &self.actual)
+        let mut lines = Vec::new();
+        if let Some(rule) = &self.rule {
+            lines.push(labelled("rule:", rule));
+        }
+        lines.push(labelled("call:", call));
+
+        if self.kind == Kind::Values {
+            let start = excerpt_start(&self.expected, &self.actual);
+            lines.push(labelled("expected:", &excerpt(&self.expected, start)));
+            lines.push(labelled("actual:", &excerpt(&self.actual, start)));
         } else {
-            [self.expected.clone(), self.actual.clone()]
-        };
-        let rule = self.rule.as_deref().map(|rule| ("rule:", rule));
-        let rest = [
-            ("call:", call),
-            ("expected:", &expected),
-            ("actual:", &actual),
-        ];
-        let lines = rule.into_iter().chain(rest);
-        let lines: Vec<_> = lines
-            .map(|(label, text)| format!("{label:9} {}", sanitize(text)))
-            .collect();
+            lines.push(labelled("expected:", &self.expected));
+            lines.push(labelled("actual:", &self.actual));
+        }
         lines.join("\n")
     }
 }
@@ -132,29 +146,32 @@ macro_rules! ensure {
     };
 }
 
-/// Shortens two long values to the part around their first difference.
-fn excerpt_difference(left: &str, right: &str) -> [String; 2] {
-    let common = left
-        .chars()
-        .zip(right.chars())
-        .take_while(|(a, b)| a == b)
-        .count();
-    let is_long = left.chars().count().max(right.chars().count()) > MAX_VALUE_CHARS;
-    let skipped = if is_long {
-        common.saturating_sub(CONTEXT_CHARS)
-    } else {
-        0
-    };
-    [left, right].map(|value| {
-        let mut rest = value.chars().skip(skipped);
-        let shown: String = rest.by_ref().take(MAX_VALUE_CHARS).collect();
-        let dots = |is_cut| if is_cut { "..." } else { "" };
-        format!(
-            "{}{shown}{}",
-            dots(skipped > 0),
-            dots(rest.next().is_some())
-        )
-    })
+/// Returns one line of a message. The label is padded to the width of the longest, `expected:`.
+fn labelled(label: &str, text: &str) -> String {
+    format!("{label:9} {}", sanitize(text))
+}
+
+/// Returns the index of the character from which two values are shown: shortly before their first
+/// difference if either is long, and otherwise 0.
+fn excerpt_start(expected: &str, actual: &str) -> usize {
+    let longest = expected.chars().count().max(actual.chars().count());
+    if longest <= MAX_VALUE_CHARS {
+        return 0;
+    }
+
+    let pairs = expected.chars().zip(actual.chars());
+    let common_prefix = pairs.take_while(|(left, right)| left == right).count();
+    common_prefix.saturating_sub(CONTEXT_CHARS)
+}
+
+/// Returns up to [`MAX_VALUE_CHARS`] characters from the index `start`, with `...` at each cut end.
+fn excerpt(value: &str, start: usize) -> String {
+    let mut chars = value.chars().skip(start);
+    let shown: String = chars.by_ref().take(MAX_VALUE_CHARS).collect();
+
+    let before = if start > 0 { "..." } else { "" };
+    let after = if chars.next().is_some() { "..." } else { "" };
+    format!("{before}{shown}{after}")
 }
 
 #[cfg(test)]
@@ -171,6 +188,7 @@ mod tests {
             });
             Ok(())
         };
+
         assert_eq!(check(1), Ok(()));
         assert_eq!(check(2), Err(Violation::new(0, "less than 2", 2)));
         assert_eq!(built, 1);
@@ -189,9 +207,12 @@ mod tests {
 
     #[test]
     fn long_values_keep_their_first_difference() {
-        let (expected, mut actual) = (vec![0; 900], vec![0; 900]);
+        let expected = vec![0; 900];
+        let mut actual = expected.clone();
         actual[600] = 7;
+
         let message = Violation::wrong_value(0, expected, actual).message("all()");
+
         assert!(
             message.contains("0, 7, 0") && message.len() < 400,
             "{message}"

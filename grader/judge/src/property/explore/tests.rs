@@ -43,23 +43,24 @@ fn sum(case: &Case<'_, Script>) -> u32 {
 
 /// Searches for the sum `bad` by adding 1 or 2. Returns the verdict and the sum of each script run.
 fn run(prefixes: Vec<Vec<Step>>, depth: u32, scripts: u32, bad: u32) -> (Verdict, Vec<u32>) {
-    let new = || InProcess::<Script>::new(|| Box::new(0_u32));
+    let mut subject = InProcess::<Script>::new(|| Box::new(0_u32));
+    let mut reference = InProcess::<Script>::new(|| Box::new(0_u32));
+    let mut runner = PropertyRunner::new(&mut subject, &mut reference, 1, "check");
+    let search = Search {
+        prefixes,
+        depth,
+        scripts,
+    };
+
     let sums = RefCell::new(Vec::new());
-    let verdict = PropertyRunner::new(&mut new(), &mut new(), 1, "check").explore(
-        Search {
-            prefixes,
-            depth,
-            scripts,
-        },
+    let verdict = runner.explore(
+        search,
         |case| State::new(sum(case), vec![vec![add(1)], vec![add(2)]]),
         |case| {
             sums.borrow_mut().push(sum(case));
             if sum(case) == bad {
-                return Err(Violation::new(
-                    case.steps().count() - 1,
-                    "another sum",
-                    bad.to_string(),
-                ));
+                let last_step = case.steps().count() - 1;
+                return Err(Violation::new(last_step, "another sum", bad));
             }
             Ok(())
         },
@@ -75,35 +76,30 @@ fn each_state_is_expanded_once_up_to_the_depth() {
 
 #[test]
 fn pruning_reaches_a_failure_twenty_moves_deep() {
-    assert!(matches!(
-        run(vec![vec![add(0)]], 20, 80, 40).0,
-        Verdict::Failed(_)
-    ));
+    let (verdict, _) = run(vec![vec![add(0)]], 20, 80, 40);
+
+    assert!(matches!(verdict, Verdict::Failed(_)));
 }
 
 #[test]
 fn the_last_level_is_sampled_deterministically_from_all_prefixes() {
-    let search = || {
-        run(
-            (0..40).map(|index| vec![add(index * 10)]).collect(),
-            9,
-            60,
-            999,
-        )
-        .1
-    };
-    let sums = search();
+    let prefixes: Vec<_> = (0..40).map(|index| vec![add(index * 10)]).collect();
+
+    let (_, sums) = run(prefixes.clone(), 9, 60, 999);
+    let (_, repeated_sums) = run(prefixes, 9, 60, 999);
+
     assert_eq!(sums.len(), 60);
     assert!(sums[40..].iter().any(|sum| *sum > 300));
-    assert_eq!(sums, search());
+    assert_eq!(sums, repeated_sums);
 }
 
 #[test]
 fn shrinking_includes_the_prefix() {
-    let (Verdict::Failed(found), _) = run(vec![vec![add(0), add(50), add(0)]], 2, 100, 54) else {
+    let (Verdict::Failed(counterexample), _) = run(vec![vec![add(0), add(50), add(0)]], 2, 100, 54)
+    else {
         panic!("54 is two moves away");
     };
-    assert_eq!(found.lines.len(), 3);
+    assert_eq!(counterexample.lines.len(), 3);
 }
 
 #[test]
@@ -111,6 +107,7 @@ fn shrinking_keeps_to_scripts_that_the_reference_passes() {
     let mut subject = InProcess::<Script>::new(|| Box::new(counter::Saturating(0)));
     let mut reference = InProcess::<Script>::new(|| Box::new(0_u32));
     let scripts = Just(vec![add(5); 3]);
+
     let verdict =
         PropertyRunner::new(&mut subject, &mut reference, 1, "check").forall(scripts, |case| {
             if sum(case) < 10 {
@@ -118,6 +115,7 @@ fn shrinking_keeps_to_scripts_that_the_reference_passes() {
             }
             Ok(())
         });
+
     let Verdict::Failed(counterexample) = verdict else {
         panic!("{verdict:?}")
     };

@@ -4,18 +4,19 @@
 //! uses the inferred domain to avoid arguments that the check would never generate.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
+use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-/// Mean occurrences per distinct step above which the sample counts as exhaustive for that kind.
-const COVERED: usize = 8;
+/// Mean occurrences per distinct step from which the sample counts as exhaustive for that kind.
+const EXHAUSTIVE_REPEATS: usize = 8;
 
 /// The steps and arguments observed in a sample of scripts.
 #[derive(Default)]
-pub(crate) struct ArgumentDomain {
+pub(super) struct ArgumentDomain {
     /// Whole steps, for each kind.
     steps: HashMap<String, Observed>,
-    /// Values by path, such as `put.key`, `merge.clocks[]` (items) or `merge.clocks#` (length).
+    /// Values by path, such as `.put.key`, `.merge.clocks[]` (items) or `.merge.clocks#` (length).
     paths: HashMap<String, Observed>,
 }
 
@@ -32,39 +33,38 @@ struct Observed {
 
 impl ArgumentDomain {
     /// Adds `count` occurrences of a step to the sample.
-    pub(crate) fn learn(&mut self, step: &Value, count: usize) {
-        self.steps
-            .entry(kind(step).to_owned())
-            .or_default()
-            .add(step, count);
-        walk("", step, &mut |path, value| {
-            self.paths
-                .entry(path.to_owned())
-                .or_default()
-                .add(value, count);
+    pub(super) fn learn(&mut self, step: &Value, count: usize) {
+        let whole_steps = self.steps.entry(kind(step).to_owned()).or_default();
+        whole_steps.add(step, count);
+
+        visit_leaves("", step, &mut |path, value| {
+            let observed = self.paths.entry(path.to_owned()).or_default();
+            observed.add(value, count);
             true
         });
     }
 
     /// Returns whether `step` is in the domain. If the sample is exhaustive for its kind, the whole
     /// step must match, because arguments may depend on each other.
-    pub(crate) fn allows(&self, step: &Value) -> bool {
-        let whole = self.steps.get(kind(step));
-        if let Some(known) = whole.filter(|known| known.count >= known.distinct.len() * COVERED) {
-            return known.distinct.contains(&step.to_string());
+    pub(super) fn allows(&self, step: &Value) -> bool {
+        if let Some(whole_steps) = self.steps.get(kind(step))
+            && whole_steps.is_exhaustive()
+        {
+            return whole_steps.contains(step);
         }
-        walk("", step, &mut |path, value| {
-            self.paths
-                .get(path)
-                .is_some_and(|observed| observed.allow(value))
+
+        visit_leaves("", step, &mut |path, value| match self.paths.get(path) {
+            Some(observed) => observed.allows(value),
+            None => false,
         })
     }
 
     /// Returns the smallest valid number at a path that is at least `wanted`.
-    pub(crate) fn number(&self, path: &str, wanted: u64) -> Option<u64> {
+    pub(super) fn number_at_least(&self, path: &str, wanted: u64) -> Option<u64> {
         let observed = self.paths.get(path)?;
         if observed.is_range() {
-            return observed.least().map(|least| wanted.max(least));
+            let range = observed.estimate_range()?;
+            return Some(wanted.max(*range.start()));
         }
         observed.numbers.range(wanted..).next().copied()
     }
@@ -74,15 +74,33 @@ impl Observed {
     fn add(&mut self, value: &Value, count: usize) {
         self.count += count;
         self.distinct.insert(value.to_string());
-        self.numbers.extend(size(value));
+        if let Some(size) = size(value) {
+            self.numbers.insert(size);
+        }
     }
 
-    fn allow(&self, value: &Value) -> bool {
-        let is_between = |size| {
-            self.least().is_some_and(|least| least <= size) && self.numbers.last() >= Some(&size)
-        };
+    fn contains(&self, value: &Value) -> bool {
         self.distinct.contains(&value.to_string())
-            || (self.is_range() && size(value).is_some_and(is_between))
+    }
+
+    /// Returns whether `value` was observed, or lies in the range that the values seem to come from.
+    fn allows(&self, value: &Value) -> bool {
+        if self.contains(value) {
+            return true;
+        }
+        if !self.is_range() {
+            return false;
+        }
+
+        match (self.estimate_range(), size(value)) {
+            (Some(range), Some(size)) => range.contains(&size),
+            _ => false,
+        }
+    }
+
+    /// Returns whether the values repeat so often that there are probably no others.
+    fn is_exhaustive(&self) -> bool {
+        self.count >= self.distinct.len() * EXHAUSTIVE_REPEATS
     }
 
     /// Returns whether most values are distinct, which suggests a sample from a larger range.
@@ -90,16 +108,21 @@ impl Observed {
         self.distinct.len() * 2 > self.count
     }
 
-    /// Estimates the start of the range as the minimum less the mean gap.
-    fn least(&self) -> Option<u64> {
-        let (first, last) = (self.numbers.first()?, self.numbers.last()?);
-        Some(first.saturating_sub((last - first) / self.count as u64))
+    /// Estimates the range of the numbers: from the minimum less the mean gap, to the maximum.
+    fn estimate_range(&self) -> Option<RangeInclusive<u64>> {
+        let min = *self.numbers.first()?;
+        let max = *self.numbers.last()?;
+        let mean_gap = (max - min) / self.count as u64;
+        Some(min.saturating_sub(mean_gap)..=max)
     }
 }
 
+/// Returns the name of a step: `put` for `{"put": {"key": 1}}`.
 fn kind(step: &Value) -> &str {
-    let name = step.as_object().and_then(|step| step.keys().next());
-    name.map_or("", String::as_str)
+    let Some(variant) = step.as_object() else {
+        return "";
+    };
+    variant.keys().next().map_or("", String::as_str)
 }
 
 /// Returns the value of an unsigned integer or the length of a string.
@@ -110,32 +133,40 @@ fn size(value: &Value) -> Option<u64> {
     }
 }
 
-/// Returns whether `accepts` accepts every leaf and list length in `value`.
-fn walk(path: &str, value: &Value, accepts: &mut impl FnMut(&str, &Value) -> bool) -> bool {
+/// Calls `visit` with the path and the value of each leaf and each list length in `value`, for as
+/// long as it returns `true`. Returns whether it always did.
+///
+/// For `{"to": [7]}`, it visits `(".to#", 1)` and `(".to[]", 7)`.
+fn visit_leaves(path: &str, value: &Value, visit: &mut impl FnMut(&str, &Value) -> bool) -> bool {
     match value {
         Value::Array(items) => {
-            accepts(&length(path), &items.len().into())
-                && items.iter().all(|item| walk(&item_of(path), item, accepts))
+            if !visit(&length_of(path), &items.len().into()) {
+                return false;
+            }
+            let item_path = item_of(path);
+            items
+                .iter()
+                .all(|item| visit_leaves(&item_path, item, visit))
         }
         Value::Object(fields) => fields
             .iter()
-            .all(|(name, field)| walk(&field_of(path, name), field, accepts)),
-        value => accepts(path, value),
+            .all(|(name, field)| visit_leaves(&field_of(path, name), field, visit)),
+        leaf => visit(path, leaf),
     }
 }
 
 /// Returns the path of a list's length.
-fn length(path: &str) -> String {
+fn length_of(path: &str) -> String {
     format!("{path}#")
 }
 
 /// Returns the path of a list's items.
-pub(crate) fn item_of(path: &str) -> String {
+pub(super) fn item_of(path: &str) -> String {
     format!("{path}[]")
 }
 
 /// Returns the path of a field.
-pub(crate) fn field_of(path: &str, name: &str) -> String {
+pub(super) fn field_of(path: &str, name: &str) -> String {
     format!("{path}.{name}")
 }
 
@@ -147,7 +178,9 @@ mod tests {
 
     fn of(steps: impl IntoIterator<Item = Value>) -> ArgumentDomain {
         let mut domain = ArgumentDomain::default();
-        steps.into_iter().for_each(|step| domain.learn(&step, 1));
+        for step in steps {
+            domain.learn(&step, 1);
+        }
         domain
     }
 
@@ -159,10 +192,11 @@ mod tests {
         let lose = |percent: u64, seed: u64| {
             known.allows(&json!({ "lose": { "percent": percent, "seed": seed } }))
         };
+
         assert!(lose(0, 3) && lose(100, 0));
         assert!(!lose(50, 7) && !lose(0, 1000));
-        assert_eq!(known.number(".lose.percent", 1), Some(100));
-        assert_eq!(known.number(".lose.seed", 1), Some(1));
+        assert_eq!(known.number_at_least(".lose.percent", 1), Some(100));
+        assert_eq!(known.number_at_least(".lose.seed", 1), Some(1));
     }
 
     #[test]
@@ -174,6 +208,7 @@ mod tests {
             }
             known.allows(&json!({ "wait": { "ms": 15 } }))
         };
+
         assert!(allows_gap(1) && !allows_gap(2));
     }
 
@@ -181,6 +216,7 @@ mod tests {
     fn list_lengths_stay_within_the_generated_range() {
         let known =
             of((1..64_usize).map(|at| json!({ "send": { "to": vec![at % 5; 1 + at % 3] } })));
+
         assert!(known.allows(&json!({ "send": { "to": [0, 4] } })));
         assert!(!known.allows(&json!({ "send": { "to": [] } })));
         assert!(!known.allows(&json!({ "send": { "to": [5] } })));
@@ -190,14 +226,18 @@ mod tests {
     fn arguments_that_belong_together_stay_together() {
         let known =
             of((0..64_u64).map(|at| json!({ "quorum": { "n": 3 + at % 3, "w": 2 + at % 3 } })));
+
         assert!(known.allows(&json!({ "quorum": { "n": 3, "w": 2 } })));
         assert!(!known.allows(&json!({ "quorum": { "n": 5, "w": 2 } })));
     }
 
     #[test]
     fn texts_may_be_shorter_where_there_are_many() {
-        let known = of((0..26_u8)
-            .map(|at| json!({ "put": { "key": char::from(b'a' + at).to_string().repeat(1 + usize::from(at) % 4) } })));
+        let known = of((0..26_u8).map(|at| {
+            let letter = char::from(b'a' + at).to_string();
+            json!({ "put": { "key": letter.repeat(1 + usize::from(at) % 4) } })
+        }));
+
         assert!(known.allows(&json!({ "put": { "key": "d" } })));
         assert!(!known.allows(&json!({ "put": { "key": "" } })));
     }

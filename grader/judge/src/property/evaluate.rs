@@ -1,0 +1,175 @@
+//! Decides whether a run of a script has failed, and why.
+
+use std::any::Any;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use runner::Protocol;
+use runner::wire::Answer;
+
+use super::failure::{Failure, Fault};
+use super::{Case, Property, PropertyRunner, Violation};
+use crate::subject::Transcript;
+
+/// The result of calling a property once.
+pub(super) struct Evaluation {
+    outcome: Outcome,
+    /// Whether the property used the reference's responses.
+    pub(super) compared: bool,
+}
+
+/// The way in which a call of a property ended.
+enum Outcome {
+    Holds,
+    Violated(Violation),
+    /// The property itself panicked, with this message.
+    Panicked(String),
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Runs one script on the subject up to `tries` times, and returns the first failure.
+    pub(super) fn attempt(
+        &mut self,
+        script: &[L::Step],
+        property: Property<'_, L>,
+    ) -> Option<Failure<L>> {
+        for _ in 0..self.tries {
+            self.runs += 1;
+            let transcript = self.subject.run(script);
+            if let Some(failure) = self.find_failure(script, transcript, property) {
+                return Some(failure);
+            }
+        }
+        None
+    }
+
+    /// Runs a script on the reference, and returns whether that fails.
+    pub(super) fn reference_fails(
+        &mut self,
+        script: &[L::Step],
+        property: Property<'_, L>,
+    ) -> bool {
+        let transcript = self.reference.run(script);
+        self.find_failure(script, transcript, property).is_some()
+    }
+
+    /// Returns the failure of a run in which a step did not return or `property` does not hold.
+    ///
+    /// An undecided property is no failure, but its reason is recorded for the check's verdict.
+    pub(super) fn find_failure(
+        &mut self,
+        script: &[L::Step],
+        transcript: Transcript<L::Response>,
+        property: Property<'_, L>,
+    ) -> Option<Failure<L>> {
+        if let Some(fault) = find_unfinished_step(&transcript, script.len()) {
+            return Some(Failure {
+                script: script.to_vec(),
+                transcript,
+                fault,
+                compared: false,
+            });
+        }
+
+        let evaluation = self.evaluate(script, &transcript, property);
+        let fault = match evaluation.outcome {
+            Outcome::Holds => return None,
+            Outcome::Violated(violation) => {
+                if let Some(reason) = violation.undecided_reason() {
+                    self.record_undecided(reason);
+                    return None;
+                }
+                Fault::Violation(violation)
+            }
+            Outcome::Panicked(message) => self.attribute_panic(script, property, message),
+        };
+        Some(Failure {
+            script: script.to_vec(),
+            transcript,
+            fault,
+            compared: evaluation.compared,
+        })
+    }
+
+    /// Calls `property` on a run, and catches its panic. The reference runs only if the property
+    /// asks for its responses.
+    pub(super) fn evaluate(
+        &mut self,
+        script: &[L::Step],
+        transcript: &Transcript<L::Response>,
+        property: Property<'_, L>,
+    ) -> Evaluation {
+        let mut run_reference = |script: &[L::Step]| self.reference.run(script);
+        let case = Case::new(script, transcript, &mut run_reference);
+
+        let outcome = match catch_unwind(AssertUnwindSafe(|| property(&case))) {
+            Ok(Ok(())) => Outcome::Holds,
+            Ok(Err(violation)) => Outcome::Violated(violation),
+            Err(payload) => Outcome::Panicked(panic_message(&*payload)),
+        };
+        Evaluation {
+            outcome,
+            compared: case.compared(),
+        }
+    }
+
+    /// Returns the fault for a property that panicked on the subject's responses.
+    ///
+    /// The subject is to blame if the property copes with the reference's responses to the same
+    /// script. Otherwise the check is faulty.
+    fn attribute_panic(
+        &mut self,
+        script: &[L::Step],
+        property: Property<'_, L>,
+        message: String,
+    ) -> Fault {
+        let reference = self.reference.run(script);
+        let all_returned = reference
+            .answers
+            .iter()
+            .all(|answer| matches!(answer, Answer::Returned(_)));
+        if !all_returned {
+            return Fault::Internal(message);
+        }
+
+        let on_reference = self.evaluate(script, &reference, property);
+        if matches!(on_reference.outcome, Outcome::Panicked(_)) {
+            return Fault::Internal(message);
+        }
+
+        Fault::Violation(Violation::new(
+            script.len().saturating_sub(1),
+            "values that agree with the earlier calls",
+            format!("the returned values are inconsistent: {message}"),
+        ))
+    }
+}
+
+/// Returns the fault of the first step that did not return, in a script of `step_count` steps.
+fn find_unfinished_step<R>(transcript: &Transcript<R>, step_count: usize) -> Option<Fault> {
+    for (step, answer) in transcript.answers.iter().enumerate() {
+        match answer {
+            Answer::Returned(_) => {}
+            Answer::Panicked(message) => {
+                let message = message.clone();
+                return Some(Fault::Panicked { step, message });
+            }
+            Answer::Unavailable(message) => return Some(Fault::Missing(message.clone())),
+        }
+    }
+
+    // A process that ends after its last answer is blamed on the last step.
+    let termination = transcript.termination?;
+    let step = transcript.answers.len().min(step_count.saturating_sub(1));
+    Some(Fault::Ended { step, termination })
+}
+
+/// Returns the text of a caught panic.
+pub(super) fn panic_message(payload: &(dyn Any + Send)) -> String {
+    if let Some(text) = payload.downcast_ref::<String>() {
+        text.clone()
+    } else if let Some(text) = payload.downcast_ref::<&str>() {
+        (*text).to_owned()
+    } else {
+        "it panicked".to_owned()
+    }
+}

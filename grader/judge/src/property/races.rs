@@ -1,0 +1,135 @@
+//! Searches the schedules of two concurrent operations, with at most two preemptions, after CHESS
+//! (Musuvathi and Qadeer, PLDI 2007).
+
+mod orders;
+mod race;
+mod report;
+mod schedules;
+mod search;
+
+use std::fmt::Debug;
+
+use runner::Protocol;
+use runner::schedule::Schedule;
+
+use super::replaying::{Part, stale_verdict};
+use super::{Case, PropertyRunner, Verdict, Violation};
+use race::Oracle;
+
+pub(super) use race::schedule_of;
+pub(crate) use search::UNCONTROLLED;
+
+/// Returns each unordered pair of `operations`, including each operation with itself.
+pub fn pairs<T: Clone>(operations: &[T]) -> Vec<(T, T)> {
+    let mut pairs = Vec::new();
+    for (index, first) in operations.iter().enumerate() {
+        for second in &operations[index..] {
+            pairs.push((first.clone(), second.clone()));
+        }
+    }
+    pairs
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Checks `property` on the schedules of `scripts`, including the sequential ones.
+    ///
+    /// Each script has exactly one race step; see [`runner::schedule`]. Scripts are not shrunk.
+    pub fn races(
+        &mut self,
+        scripts: Vec<Vec<L::Step>>,
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.check_races(scripts, &Oracle::Invariant(&property))
+    }
+
+    /// Like [`Self::races`], and requires all responses to be those that the subject itself gives
+    /// when one operation runs after the other. Responses that vary between such runs are ignored.
+    pub fn atomic(&mut self, scripts: Vec<Vec<L::Step>>) -> Verdict {
+        self.check_races(scripts, &Oracle::Atomic(&show_responses))
+    }
+
+    /// Like [`Self::atomic`], but compares only the `Debug` text of `view`.
+    pub fn atomic_by<V: Debug>(
+        &mut self,
+        scripts: Vec<Vec<L::Step>>,
+        view: impl Fn(&Case<'_, L>) -> V,
+    ) -> Verdict {
+        let show_view = |case: &Case<'_, L>| vec![format!("{:?}", view(case))];
+        self.check_races(scripts, &Oracle::Atomic(&show_view))
+    }
+
+    /// Searches the schedules of `scripts` as one part of the check, or replays a stored script.
+    fn check_races(&mut self, scripts: Vec<Vec<L::Step>>, oracle: &Oracle<'_, L>) -> Verdict {
+        match self.begin_part() {
+            Part::Search => self.search_races(scripts, None, oracle),
+            Part::Replay(script) => self.replay_race(script, oracle),
+            Part::Skip => Verdict::Passed,
+            Part::Stale => stale_verdict(),
+        }
+    }
+
+    /// Checks a stored script, starting with its stored schedule. The script is stale if the
+    /// reference fails it too.
+    fn replay_race(&mut self, script: Vec<L::Step>, oracle: &Oracle<'_, L>) -> Verdict {
+        let Some(stored_schedule) = schedule_of::<L>(&script) else {
+            return stale_verdict();
+        };
+        // After an edit, the same race may need another schedule, so all are tried.
+        let verdict = self.search_races(vec![script.clone()], Some(stored_schedule), oracle);
+
+        if self.is_detailed_replay() {
+            let failing = failing_script::<L>(&verdict);
+            self.run_and_record(failing.as_ref().unwrap_or(&script));
+        }
+
+        let may_be_stale = matches!(verdict, Verdict::Failed(_) | Verdict::Error(_));
+        if may_be_stale && self.reference_fails_race(script, stored_schedule, oracle) {
+            return stale_verdict();
+        }
+        verdict
+    }
+
+    /// Searches the schedules of a stored script on the reference, and returns whether one fails.
+    fn reference_fails_race(
+        &mut self,
+        script: Vec<L::Step>,
+        stored_schedule: Schedule,
+        oracle: &Oracle<'_, L>,
+    ) -> bool {
+        let runs_of_subject = self.runs;
+        std::mem::swap(&mut self.subject, &mut self.reference);
+
+        let verdict = self.search_races(vec![script], Some(stored_schedule), oracle);
+
+        std::mem::swap(&mut self.subject, &mut self.reference);
+        self.runs = runs_of_subject;
+        verdict != Verdict::Passed
+    }
+}
+
+/// Returns each response as reports show it.
+fn show_responses<L: Protocol>(case: &Case<'_, L>) -> Vec<String> {
+    case.steps()
+        .map(|(_, _, response)| L::show(response))
+        .collect()
+}
+
+/// Returns the script of a verdict's counterexample, which contains the schedule that failed.
+fn failing_script<L: Protocol>(verdict: &Verdict) -> Option<Vec<L::Step>> {
+    match verdict {
+        Verdict::Failed(counterexample)
+        | Verdict::Crashed(counterexample)
+        | Verdict::TimedOut(counterexample) => counterexample.script.as_ref()?.decode::<L>(),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pairs_include_each_operation_with_itself() {
+        assert_eq!(pairs(&['a', 'b']), [('a', 'a'), ('a', 'b'), ('b', 'b')]);
+    }
+}

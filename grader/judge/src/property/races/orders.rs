@@ -1,0 +1,133 @@
+//! The outcomes of running two operations one after the other, which define atomicity.
+
+use crate::property::Violation;
+
+/// The results of each of the two orders.
+#[derive(Debug, Default)]
+pub(super) struct Orders {
+    /// Indexed by the thread that runs first. `None` until that order has run.
+    orders: [Option<Order>; 2],
+    runs: usize,
+}
+
+/// The results of the runs in which one thread ran before the other.
+#[derive(Debug)]
+struct Order {
+    /// The thread that ran first, as reports number it: 1 or 2.
+    first_thread: usize,
+    /// A result that varied between runs is `None`.
+    results: Vec<Option<String>>,
+}
+
+impl Order {
+    /// Returns the result at an index, if it was the same in all runs.
+    fn expected(&self, index: usize) -> Option<&str> {
+        self.results.get(index)?.as_deref()
+    }
+
+    fn allows(&self, index: usize, actual: &str) -> bool {
+        self.expected(index)
+            .is_none_or(|expected| expected == actual)
+    }
+}
+
+impl Orders {
+    /// Adds a run of one order.
+    pub(super) fn record(&mut self, is_reversed: bool, results: Vec<String>) {
+        self.runs += 1;
+
+        let first = usize::from(is_reversed);
+        let Some(order) = &mut self.orders[first] else {
+            self.orders[first] = Some(Order {
+                first_thread: first + 1,
+                results: results.into_iter().map(Some).collect(),
+            });
+            return;
+        };
+
+        for (known, result) in order.results.iter_mut().zip(&results) {
+            if known.as_ref() != Some(result) {
+                *known = None;
+            }
+        }
+    }
+
+    /// Returns the number of runs recorded.
+    pub(super) fn runs(&self) -> usize {
+        self.runs
+    }
+
+    /// Fails at the first result that rules out both orders. `results` belong to the last steps of
+    /// a script with `step_count` steps.
+    pub(super) fn compare(&self, results: &[String], step_count: usize) -> Result<(), Violation> {
+        let first_step = step_count.saturating_sub(results.len());
+        let mut possible: Vec<&Order> = self.orders.iter().flatten().collect();
+
+        for (index, actual) in results.iter().enumerate() {
+            if !possible.iter().any(|order| order.allows(index, actual)) {
+                let expected = describe_expected(&possible, index);
+                return Err(Violation::new(first_step + index, expected, actual));
+            }
+            possible.retain(|order| order.allows(index, actual));
+        }
+        Ok(())
+    }
+}
+
+/// Returns the results that `orders` have at an index, such as "1 if thread 1 runs first, or 2 if
+/// thread 2 runs first".
+fn describe_expected(orders: &[&Order], index: usize) -> String {
+    if let [one, other] = orders
+        && let Some(result) = one.expected(index)
+        && other.expected(index) == Some(result)
+    {
+        return format!("{result}, whichever thread runs first");
+    }
+
+    let mut alternatives = Vec::new();
+    for order in orders {
+        if let Some(result) = order.expected(index) {
+            let thread = order.first_thread;
+            alternatives.push(format!("{result} if thread {thread} runs first"));
+        }
+    }
+    alternatives.join(", or ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn results(text: &str) -> Vec<String> {
+        text.chars().map(String::from).collect()
+    }
+
+    fn failing_step(orders: &Orders, text: &str) -> Option<usize> {
+        orders
+            .compare(&results(text), 3)
+            .err()
+            .map(|violation| violation.step)
+    }
+
+    #[test]
+    fn all_results_must_come_from_one_order() {
+        let mut orders = Orders::default();
+        orders.record(false, results("a1x"));
+        orders.record(true, results("a2y"));
+
+        assert_eq!(failing_step(&orders, "a2y"), None);
+        assert_eq!(failing_step(&orders, "a3x"), Some(1));
+        assert_eq!(failing_step(&orders, "a1y"), Some(2));
+    }
+
+    #[test]
+    fn varying_results_are_ignored() {
+        let mut orders = Orders::default();
+        orders.record(false, results("a1x"));
+        orders.record(false, results("a7x"));
+        orders.record(true, results("a2y"));
+
+        assert_eq!(failing_step(&orders, "a9x"), None);
+        assert_eq!(failing_step(&orders, "a9y"), Some(2));
+    }
+}

@@ -1,0 +1,83 @@
+//! A script with a race step, and the requirement on its runs.
+
+use std::cell::RefCell;
+
+use runner::Protocol;
+use runner::schedule::{Log, Schedule};
+use runner::wire::Answer;
+
+use super::orders::Orders;
+use super::schedules::is_sequential;
+use crate::property::{Case, Property, Violation};
+use crate::subject::Transcript;
+
+/// The requirement on each run of a race.
+pub(super) enum Oracle<'a, L: Protocol> {
+    /// The property holds.
+    Invariant(Property<'a, L>),
+    /// These results, which belong to the last steps, are those of a sequential order.
+    Atomic(&'a dyn Fn(&Case<'_, L>) -> Vec<String>),
+}
+
+/// A script with a race step.
+pub(super) struct Race<'a, L: Protocol> {
+    /// The one-based index among the scripts of the property.
+    pub number: u32,
+    pub script: Vec<L::Step>,
+    pub oracle: &'a Oracle<'a, L>,
+    /// The results of the sequential runs so far, for [`Oracle::Atomic`].
+    pub orders: RefCell<Orders>,
+}
+
+impl<L: Protocol> Race<'_, L> {
+    /// Returns the script with `schedule` in its race step.
+    pub(super) fn script_with(&self, schedule: Schedule) -> Vec<L::Step> {
+        let mut script = self.script.clone();
+        for step in &mut script {
+            if let Some(slot) = L::schedule(step) {
+                *slot = schedule;
+            }
+        }
+        script
+    }
+
+    /// Evaluates the oracle. A sequential run adds to the outcomes that others are compared with.
+    pub(super) fn check(&self, schedule: Schedule, case: &Case<'_, L>) -> Result<(), Violation> {
+        let results = match self.oracle {
+            Oracle::Invariant(property) => return property(case),
+            Oracle::Atomic(results_of) => results_of(case),
+        };
+
+        let mut orders = self.orders.borrow_mut();
+        if is_sequential(schedule) {
+            orders.record(schedule.is_reversed, results);
+            Ok(())
+        } else {
+            orders.compare(&results, self.script.len())
+        }
+    }
+}
+
+/// Returns the schedule of a script that has exactly one race step.
+pub(in crate::property) fn schedule_of<L: Protocol>(script: &[L::Step]) -> Option<Schedule> {
+    let mut schedules = Vec::new();
+    for step in script {
+        // The protocol gives only mutable access to a schedule, hence the copy.
+        if let Some(schedule) = L::schedule(&mut step.clone()) {
+            schedules.push(*schedule);
+        }
+    }
+
+    match schedules[..] {
+        [schedule] => Some(schedule),
+        _ => None,
+    }
+}
+
+/// Returns the log of the race step, if that step returned.
+pub(super) fn log_of<L: Protocol>(transcript: &Transcript<L::Response>) -> Option<Log> {
+    transcript.answers.iter().find_map(|answer| match answer {
+        Answer::Returned(response) => L::race_log(response).cloned(),
+        Answer::Panicked(_) | Answer::Unavailable(_) => None,
+    })
+}

@@ -1,0 +1,247 @@
+//! Runs races under schedules with no, one and two preemptions, until one fails.
+
+use std::cell::RefCell;
+
+use runner::Protocol;
+use runner::schedule::{Log, Schedule};
+
+use super::race::{Oracle, Race, log_of, schedule_of};
+use super::schedules::{choose_points, is_sequential, preempt, sequential, spread};
+use crate::property::failure::{Failure, Fault};
+use crate::property::search::{BATCH, NOTHING_RAN};
+use crate::property::{Property, PropertyRunner, Verdict};
+use crate::subject::Transcript;
+
+/// The number of schedules with two preemptions, for all scripts of a property together.
+const MAX_DOUBLE_SCHEDULES: usize = 256;
+/// Runs of a schedule in which a thread stalls, before the check is undecided.
+const MAX_STALLS: usize = 5;
+/// Runs of each sequential order that must agree on a result before a difference from it counts.
+const ORDER_RUNS: usize = 64;
+/// An outcome that is not atomic must recur in half of this many runs.
+const CONFIRMATION_RUNS: usize = 8;
+
+/// The reason why race checks are undecided in a program that is not instrumented.
+pub(crate) const UNCONTROLLED: &str = "races cannot be checked, because this Rust toolchain failed to find a known \
+    race when the kit was built; run `moulinette kit clean`, then grade again with a toolchain that docs/races.md lists";
+
+const STALLED: &str = "the order of the threads cannot be controlled, because an operation keeps blocking in a \
+    system call or computing for a long time";
+
+/// The result of a step of the search. `Err` ends the search with that verdict, which is no pass.
+type Searched<T> = Result<T, Box<Verdict>>;
+
+/// A schedule with two preemptions, for one of the races.
+#[derive(Clone, Copy)]
+struct DoubleSchedule {
+    race_number: u32,
+    schedule: Schedule,
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Checks `oracle` on the schedules of `scripts`. `preferred` is the first schedule to run after
+    /// the sequential ones.
+    pub(super) fn search_races(
+        &mut self,
+        scripts: Vec<Vec<L::Step>>,
+        preferred: Option<Schedule>,
+        oracle: &Oracle<'_, L>,
+    ) -> Verdict {
+        let mut races = Vec::new();
+        for (number, script) in (1..).zip(scripts) {
+            races.push(Race {
+                number,
+                script,
+                oracle,
+                orders: RefCell::default(),
+            });
+        }
+
+        match self.try_races(&races, preferred) {
+            Ok(()) => Verdict::Passed,
+            Err(verdict) => *verdict,
+        }
+    }
+
+    /// Runs each race with at most one preemption, and then a sample of all schedules with two.
+    fn try_races(&mut self, races: &[Race<'_, L>], preferred: Option<Schedule>) -> Searched<()> {
+        let mut doubles = Vec::new();
+        for race in races {
+            let untried = self.try_up_to_one_preemption(race, preferred)?;
+            for schedule in untried {
+                doubles.push(DoubleSchedule {
+                    race_number: race.number,
+                    schedule,
+                });
+            }
+        }
+
+        let sample = spread(doubles.len(), MAX_DOUBLE_SCHEDULES);
+        for race in races {
+            let mut schedules = Vec::new();
+            for &index in &sample {
+                if doubles[index].race_number == race.number {
+                    schedules.push(doubles[index].schedule);
+                }
+            }
+            self.subject.begin();
+            self.run_schedules(race, &schedules)?;
+        }
+        Ok(())
+    }
+
+    /// Runs the two sequential orders of a race, `preferred`, and the schedules with one preemption.
+    /// Returns the schedules with two, which have not run yet.
+    fn try_up_to_one_preemption(
+        &mut self,
+        race: &Race<'_, L>,
+        preferred: Option<Schedule>,
+    ) -> Searched<Vec<Schedule>> {
+        if schedule_of::<L>(&race.script).is_none() {
+            return Err(faulty_check("a script must have exactly one race step"));
+        }
+
+        self.subject.begin();
+        let sequential_logs = self.run_schedules(race, &[sequential(0), sequential(1)])?;
+        if sequential_logs.iter().any(|log| !log.is_controlled) {
+            self.record_undecided(UNCONTROLLED);
+            return Ok(Vec::new());
+        }
+
+        if let Some(schedule) = preferred {
+            self.run_schedules(race, &[schedule])?;
+        }
+
+        let mut doubles = Vec::new();
+        for (first, log) in sequential_logs.iter().enumerate() {
+            let point_count = log.points[first] as usize;
+            doubles.extend(self.try_preempting(race, first, point_count)?);
+        }
+        Ok(doubles)
+    }
+
+    /// Runs the schedules in which the thread `first` starts and is preempted at one of its
+    /// `point_count` points. Returns, without running them, those that also preempt the other thread.
+    fn try_preempting(
+        &mut self,
+        race: &Race<'_, L>,
+        first: usize,
+        point_count: usize,
+    ) -> Searched<Vec<Schedule>> {
+        // The point after the last one lets the threads switch only where they block. Late points
+        // come first, so that a report names the line that uses a stale value.
+        let mut singles = Vec::new();
+        for point in choose_points(point_count + 1).into_iter().rev() {
+            singles.push(preempt(sequential(first), first, point));
+        }
+        let logs = self.run_schedules(race, &singles)?;
+
+        let second = 1 - first;
+        let mut doubles = Vec::new();
+        for (single, log) in singles.into_iter().zip(logs) {
+            // At point 0, the second thread would hand back before its first atomic operation.
+            let points = choose_points(log.points[second] as usize);
+            for point in points.into_iter().skip(1) {
+                doubles.push(preempt(single, second, point));
+            }
+        }
+        Ok(doubles)
+    }
+
+    /// Runs a race under each schedule, and returns one log per schedule if none fails.
+    ///
+    /// A run that stalled has left its schedule, so it is repeated alone, up to [`MAX_STALLS`] runs.
+    fn run_schedules(&mut self, race: &Race<'_, L>, schedules: &[Schedule]) -> Searched<Vec<Log>> {
+        let mut logs = Vec::new();
+        let mut stalls = 0;
+        while logs.len() < schedules.len() {
+            let pending = &schedules[logs.len()..];
+            let batch_size = if stalls == 0 { BATCH } else { 1 };
+            let scripts: Vec<_> = pending
+                .iter()
+                .take(batch_size)
+                .map(|schedule| race.script_with(*schedule))
+                .collect();
+
+            let transcripts = self.subject.run_all(&scripts);
+            if transcripts.is_empty() {
+                return Err(faulty_check(NOTHING_RAN));
+            }
+            self.runs += transcripts.len() as u32;
+
+            for (script, transcript) in scripts.iter().zip(transcripts) {
+                let schedule = schedules[logs.len()];
+                let log = self.check_run(race, schedule, script, transcript)?;
+                if log.stalled {
+                    stalls += 1;
+                    break;
+                }
+                stalls = 0;
+                logs.push(log);
+            }
+            if stalls == MAX_STALLS {
+                return Err(Box::new(Verdict::Inconclusive(STALLED.to_owned())));
+            }
+        }
+        Ok(logs)
+    }
+
+    /// Applies the oracle to one run. Returns the run's log, unless it has a confirmed failure.
+    fn check_run(
+        &mut self,
+        race: &Race<'_, L>,
+        schedule: Schedule,
+        script: &[L::Step],
+        transcript: Transcript<L::Response>,
+    ) -> Searched<Log> {
+        let log = log_of::<L>(&transcript);
+
+        let property: Property<'_, L> = &|case| race.check(schedule, case);
+        if let Some(failure) = self.find_failure(script, transcript, property)
+            && self.confirm(race, schedule, &failure)?
+        {
+            return Err(Box::new(self.report_race(race, schedule, failure)));
+        }
+
+        log.ok_or_else(|| faulty_check("the race step does not return `Raced`"))
+    }
+
+    /// Returns whether a failure is real. A difference from the sequential orders may be chance; any
+    /// other failure counts at once.
+    fn confirm(
+        &mut self,
+        race: &Race<'_, L>,
+        schedule: Schedule,
+        failure: &Failure<L>,
+    ) -> Searched<bool> {
+        let differs_from_orders = matches!(race.oracle, Oracle::Atomic(_))
+            && matches!(failure.fault, Fault::Violation(_))
+            && !is_sequential(schedule);
+        if !differs_from_orders {
+            return Ok(true);
+        }
+
+        // Repeat both orders to learn which results vary anyway, and compare again without those.
+        if race.orders.borrow().runs() < 2 * ORDER_RUNS {
+            self.run_schedules(race, &[sequential(0), sequential(1)].repeat(ORDER_RUNS))?;
+        }
+        let property: Property<'_, L> = &|case| race.check(schedule, case);
+        let difference = self.find_failure(&failure.script, failure.transcript.clone(), property);
+        if difference.is_none() {
+            return Ok(false);
+        }
+
+        let mut recurrences = 0;
+        for _ in 0..CONFIRMATION_RUNS {
+            if self.attempt(&failure.script, property).is_some() {
+                recurrences += 1;
+            }
+        }
+        Ok(recurrences >= CONFIRMATION_RUNS / 2)
+    }
+}
+
+/// Returns the verdict that ends the search if the check itself is faulty.
+fn faulty_check(reason: &str) -> Box<Verdict> {
+    Box::new(Verdict::Error(reason.to_owned()))
+}

@@ -1,0 +1,153 @@
+//! Runs a stored counterexample again, in place of the scripts of its check.
+
+use runner::Protocol;
+
+use super::failure::Fault;
+use super::{Property, PropertyRunner, Verdict};
+use crate::counterexample::{sanitize, show};
+use crate::replay::{ReplayedCall, StoredScript, attach_output};
+use crate::subject::Transcript;
+
+/// A detailed replay repeats a passing script, because a failure may depend on chance.
+const DETAILED_ROUNDS: u32 = 8;
+
+const STALE: &str = "the stored counterexample does not apply to this check any more; grade again";
+
+/// The state of a runner that replays a script instead of generating any.
+pub(super) struct Replaying {
+    script: StoredScript,
+    detailed: bool,
+    /// The calls of the last run of a detailed replay.
+    calls: Vec<ReplayedCall>,
+}
+
+/// The task of one part of a check, such as one call of `forall`.
+pub(super) enum Part<S> {
+    /// Search for a failure, since nothing is being replayed.
+    Search,
+    /// Run only this stored script, which failed this part.
+    Replay(Vec<S>),
+    /// Pass without running, since the stored script failed another part.
+    Skip,
+    /// Give up, since the stored script no longer fits the protocol.
+    Stale,
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Makes the check run only `script`, against the property that it violated. A `detailed`
+    /// replay also records the calls and derives a test.
+    pub(crate) fn start_replay(&mut self, script: StoredScript, detailed: bool) {
+        self.shrinks = false;
+        self.replaying = Some(Replaying {
+            script,
+            detailed,
+            calls: Vec::new(),
+        });
+    }
+
+    /// Returns the final verdict of the check and, after a detailed replay, the calls.
+    pub(crate) fn finish_replay(&mut self, verdict: Verdict) -> (Verdict, Vec<ReplayedCall>) {
+        let Some(replaying) = self.replaying.take() else {
+            return (verdict, Vec::new());
+        };
+
+        let part_was_reached = replaying.script.part < self.parts;
+        if part_was_reached || matches!(verdict, Verdict::Error(_)) {
+            (verdict, replaying.calls)
+        } else {
+            (stale_verdict(), Vec::new())
+        }
+    }
+
+    /// Counts a new part of the check, and returns its task.
+    pub(super) fn begin_part(&mut self) -> Part<L::Step> {
+        let part = self.parts;
+        self.parts += 1;
+
+        let Some(replaying) = &self.replaying else {
+            return Part::Search;
+        };
+        if replaying.script.part != part {
+            return Part::Skip;
+        }
+        match replaying.script.decode::<L>() {
+            Some(script) => Part::Replay(script),
+            None => Part::Stale,
+        }
+    }
+
+    pub(super) fn is_detailed_replay(&self) -> bool {
+        matches!(self.replaying, Some(Replaying { detailed: true, .. }))
+    }
+
+    /// Checks `property` on a stored script. The script is stale if the reference fails it too.
+    pub(super) fn replay(&mut self, script: &[L::Step], property: Property<'_, L>) -> Verdict {
+        let rounds = if self.is_detailed_replay() {
+            DETAILED_ROUNDS
+        } else {
+            1
+        };
+
+        for _ in 0..rounds * self.tries {
+            self.runs += 1;
+            self.reference.begin();
+            let transcript = self.run_and_record(script);
+            let Some(failure) = self.find_failure(script, transcript, property) else {
+                continue;
+            };
+
+            let comes_from_property =
+                matches!(failure.fault, Fault::Violation(_) | Fault::Internal(_));
+            if comes_from_property && self.reference_fails(script, property) {
+                return stale_verdict();
+            }
+            let found_after = 1;
+            return self.conclude(failure, None, found_after, property);
+        }
+        Verdict::Passed
+    }
+
+    /// Runs a script on the subject. A detailed replay shows the calls of the last such run.
+    pub(super) fn run_and_record(&mut self, script: &[L::Step]) -> Transcript<L::Response> {
+        self.subject.begin();
+        let transcript = self.subject.run(script);
+
+        if let Some(replaying) = &mut self.replaying
+            && replaying.detailed
+        {
+            replaying.calls = list_calls::<L>(script, &transcript);
+            attach_output(&mut replaying.calls, &self.subject.take_output());
+        }
+        transcript
+    }
+}
+
+/// Returns the verdict for a stored script that does not apply to its check any more.
+pub(super) fn stale_verdict() -> Verdict {
+    Verdict::Inconclusive(STALE.to_owned())
+}
+
+/// Returns the result of each step that was started, as reports show it.
+pub(super) fn show_results<L: Protocol>(transcript: &Transcript<L::Response>) -> Vec<String> {
+    let mut results: Vec<String> = transcript.answers.iter().map(show::<L>).collect();
+    if let Some(termination) = &transcript.termination {
+        results.push(termination.to_string());
+    }
+    results
+}
+
+/// Returns each step that was started with its result, still without its output.
+fn list_calls<L: Protocol>(
+    script: &[L::Step],
+    transcript: &Transcript<L::Response>,
+) -> Vec<ReplayedCall> {
+    let mut calls = Vec::new();
+    for (step, result) in script.iter().zip(show_results::<L>(transcript)) {
+        calls.push(ReplayedCall {
+            call: sanitize(&step.to_string()),
+            result: sanitize(&result),
+            output: String::new(),
+        });
+    }
+    calls
+}
