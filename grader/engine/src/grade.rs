@@ -7,12 +7,11 @@ use std::sync::Arc;
 use futures_util::future::try_join_all;
 
 use crate::run::result_cache::{Key, ResultCache};
-use crate::run::{self, RunError, RunOptions};
-use moulinette_compile::context::{Context, Environment};
-use moulinette_compile::programs::{self, Built};
+use crate::run::{RunError, RunOptions};
+use moulinette_compile::context::Environment;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_host::isolation;
-use moulinette_host::scheduler::{Queue, Stage};
+use moulinette_host::scheduler::Queue;
 use moulinette_model::exercise::Network;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
@@ -21,8 +20,8 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_model::scorecard::Scorecard;
 use moulinette_submission::load::{LoadOutcome, Sources, Submission};
-use moulinette_submission::policy::{self, Admission, Admitted};
 
+mod build;
 mod error;
 mod grading;
 pub mod listing;
@@ -31,6 +30,7 @@ mod reference;
 mod request;
 mod summary;
 
+pub use build::{Build, BuildMode, BuildStage};
 pub use error::GradeError;
 pub use grading::{ExerciseRun, Grading};
 pub use load::{Loaded, load};
@@ -58,7 +58,10 @@ impl Grader {
         catalog: &Arc<Catalog>,
         request: &Request,
     ) -> Result<Scorecard, GradeError> {
+        // 1 to 4. Load, policy, build and run.
         let grading = self.run(catalog, request).await?;
+
+        // 5. Score: apply the rubrics, the penalties and the late policy.
         Ok(grading.score(catalog, &catalog.rules))
     }
 
@@ -76,33 +79,42 @@ impl Grader {
             submission,
         } = load::in_job(catalog, request, &summary.queue).await?;
 
-        let exercises = slowest_first(&catalog).into_iter().map(|package| {
+        // 2 to 4, for all exercises at once.
+        let mut exercises = Vec::new();
+        for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
-            self.cached_or(
-                package,
-                outcome,
-                request,
-                move |sources, queue| async move {
-                    // 2. Policy: refuse sources that must not be built.
-                    let admitted = match self.admit(package, sources, &queue).await {
-                        Ok(admitted) => admitted,
-                        Err(refused) => return Ok(refused),
-                    };
-
-                    // 3. Build: compile the sources and link them with the exercise's driver.
-                    let context = Context::prepare(&self.env, package, &queue).await?;
-                    let programs = match programs::compile(&context, admitted, &Scope::All).await? {
-                        Ok(programs) => programs,
-                        Err(rejected) => return Ok(rejected),
-                    };
-
-                    // 4. Run: public checks, hidden checks and budgets.
-                    run::run_checks(&context, &programs, &Scope::All, &self.options).await
-                },
-            )
-        });
+            let stages = |sources, queue| self.run_exercise(package, sources, &Scope::All, queue);
+            exercises.push(self.cached_or(package, outcome, request, stages));
+        }
         let graded = try_join_all(exercises).await?;
+
         Ok(summary.finish(graded, &submission))
+    }
+
+    /// Runs the stages that concern one exercise, with their jobs in `queue`.
+    async fn run_exercise(
+        &self,
+        package: &Package,
+        sources: Sources,
+        scope: &Scope,
+        queue: Queue,
+    ) -> Result<RunResults, RunError> {
+        let stage = BuildStage::with_queue(self, package, queue);
+
+        // 2. Policy: refuse sources that must not be built.
+        let admitted = match stage.admit(sources).await {
+            Ok(admitted) => admitted,
+            Err(refused) => return Ok(refused),
+        };
+
+        // 3. Build: compile the sources and link them with the exercise's driver.
+        let build = match stage.compile(admitted, BuildMode::Clean(scope)).await? {
+            Ok(build) => build,
+            Err(rejected) => return Ok(rejected),
+        };
+
+        // 4. Run: public checks, hidden checks and budgets.
+        build.run_checks(scope, &self.options).await
     }
 
     /// Builds `sources` and runs the checks in `scope`, without caching or scoring.
@@ -113,15 +125,7 @@ impl Grader {
         scope: &Scope,
     ) -> Result<RunResults, RunError> {
         let queue = self.env.scheduler.queue();
-        let admitted = match self.admit(package, sources, &queue).await {
-            Ok(admitted) => admitted,
-            Err(refused) => return Ok(refused),
-        };
-        let context = Context::prepare(&self.env, package, &queue).await?;
-        match programs::compile(&context, admitted, scope).await? {
-            Ok(programs) => run::run_checks(&context, &programs, scope, &self.options).await,
-            Err(rejected) => Ok(rejected),
-        }
+        self.run_exercise(package, sources, scope, queue).await
     }
 
     /// Scores results that were obtained outside the pipeline. The scorecard lists only their
@@ -147,24 +151,6 @@ impl Grader {
             letter: None,
             passed: false,
             ..grading.score(catalog, &catalog.rules)
-        }
-    }
-
-    /// Applies the policy, and checks that this host can run the exercise.
-    pub async fn admit(
-        &self,
-        package: &Package,
-        sources: Sources,
-        queue: &Queue,
-    ) -> Built<Admitted> {
-        let exercise = package.exercise.clone();
-        let admission = queue
-            .run(Stage::Policy, move || policy::scan(sources, &exercise))
-            .await;
-        match (admission, self.unsupported(package)) {
-            (Admission::Refused(findings), _) => Err(RunResults::Refused { findings }),
-            (_, Some(reason)) => Err(RunResults::Unfinished { reason }),
-            (Admission::Admitted(admitted), None) => Ok(admitted),
         }
     }
 

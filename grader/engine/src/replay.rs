@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::grade::Grader;
+use crate::grade::{Build, BuildMode, BuildStage, Grader};
 pub use crate::run::replay::Replayed;
 use crate::run::{self, RunError};
 use moulinette_compile::context::Context;
-use moulinette_compile::programs::{self, Built};
+use moulinette_compile::programs::Built;
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
 use moulinette_model::check::CheckInfo;
@@ -85,20 +85,17 @@ impl Replay {
         check: &CheckInfo,
         script: Option<StoredScript>,
     ) -> Result<Built<Self>, RunError> {
-        let context = Context::prepare(&grader.env, package, &grader.env.scheduler.queue()).await?;
-        let admitted = match grader.admit(package, sources.clone(), &context.queue).await {
-            Ok(admitted) => admitted,
-            Err(refused) => return Ok(Err(refused)),
-        };
         let scope = Scope::Only(vec![check.id.clone()]);
-        let built = match check.id.kind() {
-            CheckKind::Budget => programs::compile(&context, admitted, &scope).await,
-            _ => programs::compile_for_debugging(&context, admitted, scope).await,
+        let mode = match check.id.kind() {
+            CheckKind::Budget => BuildMode::Clean(&scope),
+            _ => BuildMode::Debug(&scope),
         };
-        let programs = match built? {
-            Ok(programs) => programs,
+        let stage = BuildStage::new(grader, package);
+        let Build { context, programs } = match stage.build(sources.clone(), mode).await? {
+            Ok(build) => build,
             Err(rejected) => return Ok(Err(rejected)),
         };
+
         let mut outcome = run::replay::with_output(
             &context,
             &programs,

@@ -5,11 +5,9 @@ use tokio::sync::OnceCell;
 
 use super::metamutant::{Metamutant, VERSION};
 use super::written_tests::Version;
-use moulinette_compile::context::Context;
-use moulinette_compile::programs::{self, Programs};
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::Grader;
-use moulinette_engine::run::{self, RunError, RunOptions};
+use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -42,8 +40,8 @@ pub(super) struct Batch<'a> {
 
 struct Binary<'a> {
     versions: Metamutant<'a>,
-    context: Context,
-    programs: Programs,
+    stage: BuildStage<'a>,
+    build: Build,
 }
 
 impl<'a> Batch<'a> {
@@ -91,13 +89,11 @@ impl<'a> Batch<'a> {
             return Ok(None);
         };
         let binary = self.binary.get_or_try_init(|| self.build()).await?.as_ref();
-        let Some(Binary {
-            context, programs, ..
-        }) = binary.filter(|binary| binary.versions.has(number))
+        let Some(Binary { stage, build, .. }) = binary.filter(|binary| binary.versions.has(number))
         else {
             return Ok(None);
         };
-        let Some(findings) = self.findings(context, member).await? else {
+        let Some(findings) = Self::findings(stage, member).await? else {
             return Ok(None);
         };
         let options = RunOptions {
@@ -105,7 +101,7 @@ impl<'a> Batch<'a> {
             env: vec![(VERSION.into(), number.to_string().into())],
             ..self.grader.options.clone()
         };
-        match run::run_checks(context, programs, scope, &options).await? {
+        match build.run_checks(scope, &options).await? {
             // A check that did not compile may have been broken by another member.
             RunResults::Graded { checks, .. }
                 if checks
@@ -125,32 +121,23 @@ impl<'a> Batch<'a> {
             .get()?
             .as_ref()
             .filter(|binary| binary.versions.has(number))?;
-        Some((binary.programs.runner.clone()?, number))
+        Some((binary.build.programs.runner.clone()?, number))
     }
 
     /// Returns the member's own findings, or `None` if it is refused or does not compile alone.
     async fn findings(
-        &self,
-        context: &Context,
+        stage: &BuildStage<'_>,
         member: &Member<'_>,
     ) -> Result<Option<Vec<Finding>>, RunError> {
         if member.checks.is_some() {
             return Ok(Some(Vec::new()));
         }
-        match self
-            .grader
-            .admit(self.package, member.sources.clone(), &context.queue)
-            .await
-        {
-            Ok(admitted) => Ok(programs::lint(context, admitted).await?.ok()),
-            Err(_) => Ok(None),
-        }
+        Ok(stage.lint(member.sources.clone()).await?.ok())
     }
 
     /// Builds the binary, leaving out members until the rest compile.
     async fn build(&self) -> Result<Option<Binary<'a>>, RunError> {
-        let env = &self.grader.env;
-        let context = Context::prepare(env, self.package, &env.scheduler.queue()).await?;
+        let stage = BuildStage::new(self.grader, self.package);
         let members = self
             .members
             .iter()
@@ -160,19 +147,15 @@ impl<'a> Batch<'a> {
             self.members.iter().map(|member| member.checks).collect();
         let scope = checks.map_or(Scope::Unmeasured, |checks| Scope::Only(checks.concat()));
         while versions.len() >= MIN_MEMBERS {
-            let Ok(admitted) = self
-                .grader
-                .admit(self.package, versions.sources(), &context.queue)
-                .await
-            else {
-                break;
-            };
-            match programs::compile(&context, admitted, &scope).await? {
-                Ok(programs) => {
+            match stage
+                .build(versions.sources(), BuildMode::Clean(&scope))
+                .await?
+            {
+                Ok(build) => {
                     return Ok(Some(Binary {
                         versions,
-                        context,
-                        programs,
+                        stage,
+                        build,
                     }));
                 }
                 Err(RunResults::BuildFailed { errors, .. }) if versions.leave_out(&errors) => {}

@@ -7,11 +7,9 @@ use futures_util::future::try_join_all;
 
 use super::case::VerifyCase;
 use super::{mutants, samples};
-use moulinette_compile::context::Context;
-use moulinette_compile::programs::{self, Programs};
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::Grader;
-use moulinette_engine::run::{self, RunError, RunOptions};
+use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
@@ -151,8 +149,7 @@ async fn repeat(
 
 /// Sources that were compiled for measuring budgets.
 pub(super) struct Bench {
-    context: Context,
-    programs: Programs,
+    build: Build,
 }
 
 impl Bench {
@@ -163,12 +160,10 @@ impl Bench {
         sources: Sources,
         ids: &[CheckId],
     ) -> Result<Option<Self>, RunError> {
-        let context = Context::prepare(&grader.env, package, &grader.env.scheduler.queue()).await?;
-        let Ok(admitted) = grader.admit(package, sources, &context.queue).await else {
-            return Ok(None);
-        };
-        let built = programs::compile(&context, admitted, &Scope::Only(ids.to_vec())).await?;
-        Ok(built.ok().map(|programs| Self { context, programs }))
+        let scope = Scope::Only(ids.to_vec());
+        let stage = BuildStage::new(grader, package);
+        let built = stage.build(sources, BuildMode::Clean(&scope)).await?;
+        Ok(built.ok().map(|build| Self { build }))
     }
 
     /// Measures the budgets `ids` once.
@@ -178,11 +173,9 @@ impl Bench {
         options: &RunOptions,
     ) -> Result<Vec<CheckRecord>, RunError> {
         let scope = Scope::Only(ids.to_vec());
-        Ok(
-            match run::run_checks(&self.context, &self.programs, &scope, options).await? {
-                RunResults::Graded { checks, .. } => checks,
-                _ => Vec::new(),
-            },
-        )
+        Ok(match self.build.run_checks(&scope, options).await? {
+            RunResults::Graded { checks, .. } => checks,
+            _ => Vec::new(),
+        })
     }
 }

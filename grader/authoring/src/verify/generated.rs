@@ -10,9 +10,8 @@ use std::process::{Command, Stdio};
 use serde::Deserialize;
 
 use super::case::{self, VerifyCase};
-use moulinette_compile::context::Context;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::Grader;
+use moulinette_engine::grade::{BuildStage, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::run_results::RunResults;
@@ -103,9 +102,7 @@ impl fmt::Display for Generated {
 
 /// Lists and grades the generated mutants of one exercise.
 pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, GeneratedError> {
-    Context::prepare(&grader.env, package, &grader.env.scheduler.queue())
-        .await
-        .map_err(RunError::from)?;
+    BuildStage::new(grader, package).context().await?;
     let reference = moulinette_compile::reference::sources(&grader.env.course, package);
     let reasons = super::mutants::reasons(&grader.env.course, &package.exercise.id);
     let functional: Vec<_> = package

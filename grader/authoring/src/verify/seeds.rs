@@ -9,11 +9,10 @@ use super::batch::{Batch, Member};
 use super::case::VerifyCase;
 use super::mutants::{self, Mutant};
 use super::samples;
-use moulinette_compile::context::Context;
-use moulinette_compile::{programs, reference};
+use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::Grader;
-use moulinette_engine::run::{self, RunError, RunOptions};
+use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
+use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckKind;
 use moulinette_model::scope::Scope;
 
@@ -115,15 +114,9 @@ async fn run_case(
     case: &VerifyCase<'_>,
     seeds: u64,
 ) -> Result<Option<String>, RunError> {
-    let context = Context::prepare(&grader.env, package, &grader.env.scheduler.queue()).await?;
+    let stage = BuildStage::new(grader, package);
     let alone = tokio::sync::OnceCell::new();
-    let compile = async || match grader
-        .admit(package, case.sources.clone(), &context.queue)
-        .await
-    {
-        Ok(admitted) => programs::compile(&context, admitted, &case.scope).await,
-        Err(refused) => Ok(Err(refused)),
-    };
+    let compile = || stage.build(case.sources.clone(), BuildMode::Clean(&case.scope));
     let check = async |seed| {
         for batch in batches {
             if let Some(results) = batch.check(number, &case.scope, seed).await? {
@@ -135,7 +128,7 @@ async fn run_case(
             ..grader.options.clone()
         };
         match alone.get_or_try_init(&compile).await? {
-            Ok(programs) => run::run_checks(&context, programs, &case.scope, &options).await,
+            Ok(build) => build.run_checks(&case.scope, &options).await,
             Err(rejected) => Ok(rejected.clone()),
         }
     };

@@ -11,10 +11,10 @@ use futures_util::future::try_join_all;
 use super::case::VerifyCase;
 use super::metamutant::VERSION;
 use moulinette_compile::context::Context;
-use moulinette_compile::programs::{self, Programs};
+use moulinette_compile::programs::Programs;
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::Grader;
+use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
 use moulinette_engine::replay::TestCrate;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::{self, RunError, RunOptions};
@@ -49,6 +49,7 @@ struct Offer<'a> {
 
 struct Prover<'a> {
     grader: &'a Grader,
+    stage: BuildStage<'a>,
     context: Context,
 }
 
@@ -73,8 +74,13 @@ pub(super) async fn prove(
     if mutants.is_empty() {
         return Ok(proof);
     }
-    let context = Context::prepare(&grader.env, package, &grader.env.scheduler.queue()).await?;
-    let prover = Prover { grader, context };
+    let stage = BuildStage::new(grader, package);
+    let context = stage.context().await?.clone();
+    let prover = Prover {
+        grader,
+        stage,
+        context,
+    };
     let offers = mutants
         .into_iter()
         .enumerate()
@@ -141,17 +147,12 @@ impl Prover<'_> {
         if version.is_some() {
             return Ok(version);
         }
-        let context = &self.context;
-        let Ok(admitted) = self
-            .grader
-            .admit(&context.package, case.sources.clone(), &context.queue)
-            .await
-        else {
-            return Ok(None);
-        };
-        let built =
-            programs::compile(context, admitted, &Scope::Only(self.hidden_checks(case))).await?;
-        Ok(built.ok().and_then(|programs| Some((programs.runner?, 0))))
+        let scope = Scope::Only(self.hidden_checks(case));
+        let sources = case.sources.clone();
+        let built = self.stage.build(sources, BuildMode::Clean(&scope)).await?;
+        Ok(built
+            .ok()
+            .and_then(|build| Some((build.programs.runner?, 0))))
     }
 
     fn hidden_checks(&self, case: &VerifyCase<'_>) -> Vec<CheckId> {

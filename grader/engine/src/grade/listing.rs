@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use futures_util::future::try_join_all;
 
-use super::Grader;
+use super::{BuildStage, Grader};
 use crate::run::RunError;
-use moulinette_compile::context::{Context, PrepareError};
+use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::Kit;
 use moulinette_compile::rustc::BuildError;
 use moulinette_compile::suite;
@@ -51,7 +51,9 @@ pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError
     if let Some(text) = read_kept(&env.kit, &env.course, package, env.engine_digest) {
         return Ok(text);
     }
-    let context = Context::prepare(env, package, &env.scheduler.queue()).await?;
+
+    let stage = BuildStage::new(grader, package);
+    let context = stage.context().await?;
     let text = match context.job(Stage::Build, suite::list).await {
         Err(PrepareError::Build(BuildError::Checks { exercise, text, .. })) => {
             let problems = vec![text];

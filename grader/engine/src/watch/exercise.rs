@@ -4,27 +4,26 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use crate::grade::Grader;
+use crate::grade::{Build, BuildMode, BuildStage, Grader};
 use crate::run::streaming::Streaming;
 use crate::run::{self, RunError, replay};
-use moulinette_compile::context::Context;
 use moulinette_compile::incremental::Incremental;
-use moulinette_compile::programs::{self, Programs};
 use moulinette_course::catalog::Package;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_model::watch::{Change, Update};
-use moulinette_submission::load::LoadOutcome;
+use moulinette_submission::load::{LoadOutcome, Sources};
+use moulinette_submission::policy::Admitted;
 
 /// An exercise that is being watched.
 pub(super) struct Watched<'a> {
     grader: &'a Grader,
     package: &'a Package,
     show: &'a dyn Fn(Update<'_>),
-    context: Option<Context>,
-    build: Incremental,
+    stage: BuildStage<'a>,
+    incremental: Incremental,
     /// The last conclusive result of each check, even from a run that was cancelled later.
     history: RefCell<BTreeMap<CheckId, CheckRecord>>,
     /// The results of the current run.
@@ -43,8 +42,8 @@ impl<'a> Watched<'a> {
             grader,
             package,
             show,
-            context: None,
-            build: Incremental::default(),
+            stage: BuildStage::new(grader, package),
+            incremental: Incremental::default(),
             history: RefCell::default(),
             current: RefCell::default(),
         };
@@ -63,64 +62,75 @@ impl<'a> Watched<'a> {
 
     /// Runs all checks on a version of the exercise. Dropping the future cancels the run.
     pub async fn run(&mut self, loaded: Option<LoadOutcome>) -> Result<RunResults, RunError> {
-        let (grader, started) = (self.grader, Instant::now());
+        let started = Instant::now();
         self.current.get_mut().clear();
+
         let sources = match loaded {
             Some(LoadOutcome::Received(sources)) => sources,
             Some(LoadOutcome::Malformed(findings)) => return Ok(RunResults::Refused { findings }),
             None => return Ok(RunResults::Missing),
         };
-        grader.check_reference(self.package).await?;
-        let queue = grader.env.scheduler.queue();
-        let admitted = match grader.admit(self.package, sources, &queue).await {
-            Ok(admitted) => admitted,
-            Err(refused) => return Ok(refused),
-        };
-        let context = match &self.context {
-            Some(context) => context.clone(),
-            None => self
-                .context
-                .insert(Context::prepare(&grader.env, self.package, &queue).await?)
-                .clone(),
-        };
-        let results = match self.build.checks(&context, admitted.clone()).await? {
-            Ok(built) => {
-                self.run_functional(&context, &built, started).await?;
-                let budgets = Scope::Only(self.failures_first(CheckKind::Budget));
-                if let Ok(programs) = programs::compile(&context, admitted, &budgets).await?
-                    && let RunResults::Graded { checks, .. } =
-                        run::run_checks(&context, &programs, &budgets, &grader.options).await?
-                {
-                    checks.into_iter().for_each(|record| self.record(record));
-                }
-                let mut checks = self.current.take();
-                run::public::charge_uncompiled(&self.package.suite, &built, &mut checks);
-                checks.sort_by_cached_key(|record| {
-                    self.package
-                        .checks
-                        .iter()
-                        .position(|check| check.id == record.id)
-                });
-                RunResults::Graded {
-                    checks,
-                    findings: built.findings,
-                }
-            }
-            Err(rejected) => rejected,
-        };
+        self.grader.check_reference(self.package).await?;
+
+        let results = self.build_and_check(sources, started).await?;
         if let RunResults::BuildFailed { errors, .. } = &results {
             (self.show)(Update::Errors(errors));
         }
         Ok(results)
     }
 
-    /// Runs the public checks and the stored counterexamples, and then the hidden checks.
-    async fn run_functional(
+    /// Builds `sources` incrementally and runs all checks, the budgets last.
+    async fn build_and_check(
         &self,
-        context: &Context,
-        programs: &Programs,
+        sources: Sources,
         started: Instant,
-    ) -> Result<(), RunError> {
+    ) -> Result<RunResults, RunError> {
+        let admitted = match self.stage.admit(sources).await {
+            Ok(admitted) => admitted,
+            Err(refused) => return Ok(refused),
+        };
+        let mode = BuildMode::Incremental(&self.incremental);
+        let build = match self.stage.compile(admitted.clone(), mode).await? {
+            Ok(build) => build,
+            Err(rejected) => return Ok(rejected),
+        };
+
+        self.run_functional(&build, started).await?;
+        self.run_budgets(admitted).await?;
+
+        let mut checks = self.current.take();
+        run::public::charge_uncompiled(&self.package.suite, &build.programs, &mut checks);
+        let listed = &self.package.checks;
+        checks.sort_by_cached_key(|record| listed.iter().position(|check| check.id == record.id));
+        Ok(RunResults::Graded {
+            checks,
+            findings: build.programs.findings,
+        })
+    }
+
+    /// Measures the budgets on a clean build of their own, as grading does.
+    async fn run_budgets(&self, admitted: Admitted) -> Result<(), RunError> {
+        let budgets = Scope::Only(self.failures_first(CheckKind::Budget));
+        let Ok(build) = self
+            .stage
+            .compile(admitted, BuildMode::Clean(&budgets))
+            .await?
+        else {
+            return Ok(());
+        };
+
+        let results = build.run_checks(&budgets, &self.grader.options).await?;
+        if let RunResults::Graded { checks, .. } = results {
+            for record in checks {
+                self.record(record);
+            }
+        }
+        Ok(())
+    }
+
+    /// Runs the public checks and the stored counterexamples, and then the hidden checks.
+    async fn run_functional(&self, build: &Build, started: Instant) -> Result<(), RunError> {
+        let Build { context, programs } = build;
         let options = &self.grader.options;
         let streaming = Streaming {
             context,

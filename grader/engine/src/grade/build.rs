@@ -1,0 +1,141 @@
+//! The policy and build stages, which turn sources into programs that checks can run.
+//!
+//! Grading, watching, replaying and verifying all build through [`BuildStage`].
+
+use tokio::sync::OnceCell;
+
+use super::Grader;
+use crate::run::{self, RunError, RunOptions};
+use moulinette_compile::context::Context;
+use moulinette_compile::incremental::Incremental;
+use moulinette_compile::programs::{self, Built, Programs};
+use moulinette_course::catalog::Package;
+use moulinette_host::scheduler::{Queue, Stage};
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Finding;
+use moulinette_submission::load::Sources;
+use moulinette_submission::policy::{self, Admission, Admitted};
+
+/// Builds any number of versions of one exercise.
+///
+/// The exercise's kit is prepared once, when it is first needed, so refused sources build no kit.
+pub struct BuildStage<'a> {
+    grader: &'a Grader,
+    package: &'a Package,
+    queue: Queue,
+    context: OnceCell<Context>,
+}
+
+/// The programs to build, and how.
+#[derive(Debug, Clone, Copy)]
+pub enum BuildMode<'a> {
+    /// Builds the programs for the checks in the scope from scratch. Marks come only from these.
+    Clean(&'a Scope),
+    /// Like `Clean`, but without budgets, and backtraces have line numbers.
+    Debug(&'a Scope),
+    /// Builds the programs for all public and hidden checks, reusing the previous build's state.
+    Incremental(&'a Incremental),
+}
+
+/// Sources that were compiled and are ready for their checks.
+pub struct Build {
+    /// The exercise, its kit and the queue for its jobs.
+    pub context: Context,
+    /// The test programs and runners.
+    pub programs: Programs,
+}
+
+impl<'a> BuildStage<'a> {
+    /// Creates a stage whose jobs have a lower priority than those of all earlier ones.
+    pub fn new(grader: &'a Grader, package: &'a Package) -> Self {
+        Self::with_queue(grader, package, grader.env.scheduler.queue())
+    }
+
+    pub(super) fn with_queue(grader: &'a Grader, package: &'a Package, queue: Queue) -> Self {
+        Self {
+            grader,
+            package,
+            queue,
+            context: OnceCell::new(),
+        }
+    }
+
+    /// Applies the policy to `sources`, and compiles them if it admits them.
+    ///
+    /// # Errors
+    ///
+    /// The outer error is a fault of the host or the course. The inner one holds the final results
+    /// of sources that were refused or do not compile.
+    pub async fn build(
+        &self,
+        sources: Sources,
+        mode: BuildMode<'_>,
+    ) -> Result<Built<Build>, RunError> {
+        match self.admit(sources).await {
+            Ok(admitted) => self.compile(admitted, mode).await,
+            Err(refused) => Ok(Err(refused)),
+        }
+    }
+
+    /// Returns the findings that [`Self::build`] would, without generating code.
+    pub async fn lint(&self, sources: Sources) -> Result<Built<Vec<Finding>>, RunError> {
+        match self.admit(sources).await {
+            Ok(admitted) => Ok(programs::lint(self.context().await?, admitted).await?),
+            Err(refused) => Ok(Err(refused)),
+        }
+    }
+
+    /// Applies the policy, and checks that this host can run the exercise.
+    pub(crate) async fn admit(&self, sources: Sources) -> Built<Admitted> {
+        let exercise = self.package.exercise.clone();
+        let scan = move || policy::scan(sources, &exercise);
+        let admitted = match self.queue.run(Stage::Policy, scan).await {
+            Admission::Admitted(admitted) => admitted,
+            Admission::Refused(findings) => return Err(RunResults::Refused { findings }),
+        };
+
+        match self.grader.unsupported(self.package) {
+            Some(reason) => Err(RunResults::Unfinished { reason }),
+            None => Ok(admitted),
+        }
+    }
+
+    /// Compiles sources that [`Self::admit`] has admitted.
+    pub(crate) async fn compile(
+        &self,
+        admitted: Admitted,
+        mode: BuildMode<'_>,
+    ) -> Result<Built<Build>, RunError> {
+        let context = self.context().await?;
+        let built = match mode {
+            BuildMode::Clean(scope) => programs::compile(context, admitted, scope).await?,
+            BuildMode::Debug(scope) => {
+                programs::compile_for_debugging(context, admitted, scope.clone()).await?
+            }
+            BuildMode::Incremental(state) => state.checks(context, admitted).await?,
+        };
+
+        Ok(built.map(|programs| Build {
+            context: context.clone(),
+            programs,
+        }))
+    }
+
+    /// Returns the context of the exercise's jobs. The first call validates or builds the kit.
+    pub async fn context(&self) -> Result<&Context, RunError> {
+        let prepare = || Context::prepare(&self.grader.env, self.package, &self.queue);
+        Ok(self.context.get_or_try_init(prepare).await?)
+    }
+}
+
+impl Build {
+    /// Runs the checks in `scope`, which must be among those that the programs were built for.
+    pub async fn run_checks(
+        &self,
+        scope: &Scope,
+        options: &RunOptions,
+    ) -> Result<RunResults, RunError> {
+        run::run_checks(&self.context, &self.programs, scope, options).await
+    }
+}
